@@ -13,6 +13,10 @@ const RATES = {
   dies: [tests('libs/jobs', 'key-rates.spec')],
   quiet: [testsNamed('libs/jobs', 'limit jobs without a key', 'key-rates.spec')],
 };
+const REINDEX = {
+  dies: [tests('libs/jobs', 'sweeps.spec')],
+  quiet: [testsNamed('libs/jobs', 'apply at once', 'sweeps.spec')],
+};
 
 export const FAIR_SHARE_MUTANTS = [
   mutant({
@@ -113,5 +117,25 @@ export const FAIR_SHARE_MUTANTS = [
     quietBecause: 'no coordinator restarts',
     edits: [edit('libs/jobs/src/checkpoints/restore-state.ts', 'this.keyBuckets.push(bucket);', '')],
     ...RATES,
+  }),
+  mutant({
+    id: 'p22-start-while-reindexing',
+    title: 'a queue starts jobs before it has counted the running jobs of their keys',
+    quietBecause: 'all jobs fit into one slice',
+    edits: [
+      edit(
+        queues('queue-entry.ts'),
+        "if (this.unindexed !== undefined) return { room: 0, block: 'queueReindexing' };",
+        '',
+      ),
+    ],
+    ...REINDEX,
+  }),
+  mutant({
+    id: 'p22-reindexing-forgotten-at-restart',
+    title: 'a restored queue forgets the jobs that it has yet to index',
+    quietBecause: 'all jobs fit into one slice',
+    edits: [edit('libs/jobs/src/checkpoints/restore-state.ts', 'entry.unindexed = leftToSweep;', '')],
+    ...REINDEX,
   }),
 ];

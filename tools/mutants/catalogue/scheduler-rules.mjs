@@ -177,7 +177,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     edits: [
       edit(
         jobs('checkpoints/restore-state.ts'),
-        'this.finishActive(counters.tokenCounter); this.finishQueues();',
+        'this.finishActive(counters.tokenCounter); yield* this.finishQueues();',
         'this.finishActive(counters.tokenCounter);',
       ),
     ],

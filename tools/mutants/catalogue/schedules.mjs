@@ -65,9 +65,9 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'a policy that cancels older jobs buffers none, unless the policy was changed',
     edits: [
       edit(
-        jobs('features/schedules/firing.ts'),
-        'for (const job of state.schedules.waiting(scheduleId)) end(job);\n  for (const job of state.schedules.active(scheduleId)) end(job);',
-        'for (const job of state.schedules.active(scheduleId)) end(job);\n  for (const job of state.schedules.waiting(scheduleId)) end(job);',
+        'libs/jobs/src/features/schedules/end-others.ts',
+        "for (const job of state.schedules.waiting(scheduleId)) cancelUnfinished(state, entry, job, REASON, withoutGrace); endActive(state, entry, { action: withoutGrace ? 'terminate' : 'cancel', name: scheduleId });",
+        "endActive(state, entry, { action: withoutGrace ? 'terminate' : 'cancel', name: scheduleId }); for (const job of state.schedules.waiting(scheduleId)) cancelUnfinished(state, entry, job, REASON, withoutGrace);",
       ),
     ],
     ...IN_JOBS,

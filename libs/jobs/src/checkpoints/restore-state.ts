@@ -2,7 +2,7 @@ import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '../features/jobs/job.js';
 import { parseJobId } from '../features/jobs/job-id.js';
 import { JobsError, levelUnsupported } from '../state-machine/jobs-error.js';
-import { keyedJobs } from '../features/queues/handlers.js';
+import { sweepKey } from '../features/sweeps/records.js';
 import { KeyBucket } from '../features/queues/key-rates.js';
 import type { StateRecord } from './state-record.js';
 import { MAX_KEPT_ATTEMPTS } from '../state-machine/options.js';
@@ -32,6 +32,7 @@ export class StateRestore {
   private readonly offline: WorkerEntry[] = [];
   private readonly keyBuckets: KeyBucket[] = [];
   private readonly orders: number[] = [];
+  private readonly steps = this.link();
   private isFinished = false;
 
   constructor(
@@ -52,25 +53,38 @@ export class StateRestore {
     }
   }
 
+  /** Does a bounded part of the work of `finish`. Returns true while work is left. */
+  step(): boolean {
+    return this.steps.next().done !== true;
+  }
+
   /** Returns the restored state. If `stateHash` is given, throws when the restored state has a different hash. */
   finish(stateHash: string | undefined): JobsState {
     assert(!this.isFinished, 'a state is restored once');
     this.isFinished = true;
+    while (this.step()) continue;
+    const { state } = this;
+    const restored = state.digest();
+    if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
+    throw checkpointDamaged('', `its state hash is ${restored}, not ${stateHash}`);
+  }
+
+  /** Links the restored objects and builds their indexes, pausing after each slice of the work. */
+  private *link(): Generator<void> {
     const { state, counters } = this;
     if (counters === undefined) throw checkpointDamaged(COUNTERS_KEY, 'is missing');
     state.restoreCounters(counters);
     this.finishOrders(counters.orderCounter);
+    yield;
     this.finishActive(counters.tokenCounter);
-    this.finishQueues();
+    yield* this.finishQueues();
     state.applied.finishRestore();
-    this.finishChildren();
+    yield* this.finishChildren();
+    state.sweeps.finishRestore();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
       table.finishRestore();
     if (!state.bundles.isConsistent()) throw checkpointDamaged('', 'a bundle or one of its chunks is missing');
     state.deliveries.finishRestore();
-    const restored = state.digest();
-    if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
-    throw checkpointDamaged('', `its state hash is ${restored}, not ${stateHash}`);
   }
 
   private addCounters(value: unknown): void {
@@ -145,6 +159,8 @@ export class StateRestore {
           return rows.notifications.restore(number, value, (row) =>
             requireRestored(this.state.notifications.restore(row)),
           );
+        case 'c':
+          return rows.sweeps.restore(number, value, (row) => requireRestored(this.state.sweeps.restore(row)));
         case 'd':
           return rows.workdays.restore(number, value, (row) => requireRestored(this.state.workdays.restore(row)));
         case 'e':
@@ -247,8 +263,9 @@ export class StateRestore {
     }
   }
 
-  private finishChildren(): void {
-    for (const job of this.liveChildren) {
+  private *finishChildren(): Generator<void> {
+    for (const [at, job] of this.liveChildren.entries()) {
+      if (at % this.options.maxJobsPerSlice === 0) yield;
       const { parent = '', index = 0 } = job.part ?? {};
       const live = this.state.parents.running.get(parent)?.parts.live;
       if (live === undefined || live.has(index))
@@ -261,16 +278,25 @@ export class StateRestore {
    * Rebuilds each queue's limits and turns per `limitKey`. All jobs must be restored first,
    * because whether a job has to wait depends on the other jobs with the same `limitKey`.
    */
-  private finishQueues(): void {
+  private *finishQueues(): Generator<void> {
     const { state } = this;
-    for (const bucket of this.keyBuckets) {
+    for (const [at, bucket] of this.keyBuckets.entries()) {
+      if (at % this.options.maxJobsPerSlice === 0) yield;
       if (state.queues.find(bucket.queue)?.rates?.restore(bucket) !== true) {
         throw checkpointDamaged('', `queue ${bucket.queue} has a token bucket twice, or without a rate per key`);
       }
     }
+    // A queue that has lost its settings and its jobs exists until its sweep ends.
+    for (const { action, name } of state.sweeps.all()) if (action === 'reindex') state.queues.ensure(name);
     for (const entry of state.queues.entries()) {
-      if (entry.limitsKeys) entry.regroup(keyedJobs(state, entry.queue));
-      entry.restartTurns();
+      const leftToSweep = state.sweeps.get(sweepKey({ action: 'reindex', name: entry.queue }))?.remaining;
+      if (!entry.limitsKeys && !entry.isFair && leftToSweep === undefined) continue;
+      entry.clearIndexes();
+      while (entry.unindexed !== undefined) {
+        entry.indexSlice(this.options.maxJobsPerSlice, leftToSweep);
+        yield;
+      }
+      entry.unindexed = leftToSweep;
     }
   }
 }

@@ -3,17 +3,19 @@ import { fireTimers } from './fire-timers.js';
 import type { JobsState } from './jobs-state.js';
 import type { StoredReply } from './replies.js';
 import { endSlice } from '../features/jobs/handlers/staged-jobs.js';
+import { advanceSweep } from '../features/sweeps/advance-sweep.js';
 
 /**
  * Applies the `advanceTime` command. It fires the timers that are due at the command's timestamp, earliest first. If a
  * large submission is waiting to become jobs, it also processes one batch of that submission. Bundles whose time is
- * over are dropped. The work per command is limited, so the reply tells the leader whether to send another
- * `advanceTime` at once.
+ * over are dropped, and one sweep advances by a slice. The work per command is limited, so the reply tells the leader
+ * whether to send another `advanceTime` at once.
  */
 export function advanceTime(state: JobsState, entry: EntryContext): StoredReply {
   const slice = state.staged.firstDue(entry.timeMs);
   if (slice !== undefined) endSlice(state, entry, slice);
   state.bundles.expire();
+  advanceSweep(state, entry);
   const fired = fireTimers(state, entry);
   // Each `advanceTime` command creates only one batch of a large submission's jobs. The leader normally pauses between
   // these commands, so that other commands can run. If many jobs are waiting to be created, ask the leader to skip that
@@ -22,6 +24,6 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   return {
     type: 'timeAdvanced',
     fired,
-    moreDue: areSlicesPilingUp || state.nextTimerMs <= entry.timeMs,
+    moreDue: areSlicesPilingUp || state.sweeps.size > 0 || state.nextTimerMs <= entry.timeMs,
   };
 }

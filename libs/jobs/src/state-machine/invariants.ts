@@ -6,7 +6,7 @@ import type { JobState } from '../features/jobs/job.js';
 import { MAX_KEPT_ATTEMPTS } from './options.js';
 import { checkWorkflows } from '../features/workflows/workflow-invariants.js';
 import type { JobEntry } from '../features/jobs/state/job-entry.js';
-import { checkQueues } from '../features/queues/queue-invariants.js';
+import { checkQueues, countWithheld } from '../features/queues/queue-invariants.js';
 import { scheduleIdOf } from '../features/jobs/job-filter.js';
 import { isIndexed } from '../features/jobs/state/job-index.js';
 import { isAssignedFirst } from '../features/jobs/state/ordered-jobs.js';
@@ -28,7 +28,8 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * - J3: A worker's capacity is never exceeded, except by a bounded number of prefetched attempts.
  * - J4: A job has an active attempt exactly while it is assigned or running.
  * - J5: Fencing tokens increase, and none is used twice.
- * - J6: The ready index holds the ready jobs, grouped by their requirements and in order.
+ * - J6: The ready index holds the ready jobs, grouped by their requirements and in order, except for those that
+ *   wait for their key or to be re-indexed.
  * - J7: The jobs that finished first are retired first.
  * - J8: Everything is bounded.
  * - J9: The incremental state hash equals the hash computed from scratch.
@@ -247,10 +248,10 @@ function checkReadyIndex(state: JobsState): void {
   }
   state.jobs.ready.check();
   const ready = state.jobs.ready.size;
-  let parked = 0;
-  for (const queue of state.queues.entries()) parked += queue.keys?.waiting ?? 0;
+  let withheld = 0;
+  for (const queue of state.queues.entries()) withheld += countWithheld(state, queue);
   assert(
-    count === ready && ready + parked === state.jobs.counts().ready,
+    count === ready && ready + withheld === state.jobs.counts().ready,
     'J6 all ready jobs are indexed',
     () => `${count}`,
   );

@@ -53,6 +53,7 @@ import { DELIVERY_ROWS, DeliveryTable } from '../features/webhooks/delivery-tabl
 import { workdaySet } from '../features/workdays/workdays.js';
 import { WORKER_ROWS } from '../features/workers/worker-entry.js';
 import { WorkerTable } from '../features/workers/worker-table.js';
+import { sweepKey, sweepRecord } from '../features/sweeps/records.js';
 
 /** The state's global counters, which are not part of any job, worker or other record. */
 export const stateCounters = record({
@@ -77,6 +78,7 @@ export type StateCounters = ValueOf<typeof stateCounters>;
 export class JobsState {
   private readonly hash = new HashSum();
   readonly rows = {
+    sweeps: new RowTable(keyedRowKind('c', sweepRecord), this.hash),
     workdays: new RowTable(keyedRowKind('d', workdaySet), this.hash),
     backlog: new RowTable(BACKLOG_ROWS, this.hash),
     archives: new RowTable(ARCHIVE_ROWS, this.hash),
@@ -128,6 +130,7 @@ export class JobsState {
   readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
   readonly workdays = new KeyedRows(this.rows.workdays, ({ name }) => name);
   readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));
+  readonly sweeps = new KeyedRows(this.rows.sweeps, (sweep) => sweepKey(sweep));
   readonly outbox = new KeyedRows(this.rows.outbox, ({ order }) => order);
 
   /**
@@ -193,9 +196,10 @@ export class JobsState {
 
   /**
    * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle expires.
-   * Undefined if none of these is pending.
+   * Undefined if none of these is pending. The next slice of a sweep is always due.
    */
   get nextDueMs(): number | undefined {
+    if (this.sweeps.size > 0) return this.timeMs;
     const { nextTimerMs, staged, bundles } = this;
     const dueMs = Math.min(nextTimerMs, staged.nextDueMs ?? Infinity, bundles.nextDueMs);
     return dueMs === Infinity ? undefined : dueMs;

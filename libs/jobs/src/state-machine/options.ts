@@ -34,6 +34,11 @@ export interface JobsOptions {
    */
   readonly maxStagedJobs: number;
   /**
+   * The most jobs that one command visits when it re-indexes a queue, replaces a schedule's jobs or releases a restored
+   * cluster. Default 1,000. Later commands do the rest. Applies from feature level 12.
+   */
+  readonly maxJobsPerSlice: number;
+  /**
    * The maximum number of unfinished jobs. Default 10,000,000, and at most 2,000,000 below feature level 12. At the
    * limit, new work is refused, but all other commands still work.
    */
@@ -97,6 +102,7 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
   maxJobsPerCommand: 10_000,
   maxJobsPerEntry: 500_000,
   maxStagedJobs: 200_000,
+  maxJobsPerSlice: 1_000,
   maxUnfinishedJobs: 10_000_000,
   maxFinishedJobs: 50_000,
   maxFinishedTextUnits: 64 * 2 ** 20,
@@ -134,6 +140,7 @@ const RANGES: Readonly<Record<keyof JobsOptions, readonly [minimum: number, maxi
   maxJobsPerCommand: [1, 100_000],
   maxJobsPerEntry: [1, 500_000],
   maxStagedJobs: [1, 10_000_000],
+  maxJobsPerSlice: [1, 100_000],
   maxUnfinishedJobs: [1, 100_000_000],
   maxFinishedJobs: [0, 10_000_000],
   maxFinishedTextUnits: [0, 2 ** 40],

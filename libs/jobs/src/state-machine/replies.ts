@@ -19,6 +19,7 @@ const assignmentRefusal = word(
   'queuePaused',
   'queueFull',
   'rateLimited',
+  'queueReindexing',
 );
 export type AssignmentRefusal = ValueOf<typeof assignmentRefusal>;
 
@@ -211,9 +212,10 @@ export const storedReply = choice('type', {
   /**
    * The reply to the command that resumes a cluster after a restore from a backup. `failedJobs` is the number of
    * `atMostOnce` jobs that were marked failed, because they may have run after the backup was taken. `schedules` is the
-   * number of schedules that continue from the current time.
+   * number of schedules that continue from the current time. If `more` is set, the cluster is still on hold, and
+   * another `release` command must continue the work. `failedJobs` includes the jobs of the earlier commands.
    */
-  released: record({ type: only('released'), failedJobs: count, schedules: count }),
+  released: record({ type: only('released'), failedJobs: count, schedules: count, more: added(only(true)) }),
   /** The reply to a command that sets or deletes a definition as part of an apply. */
   definitionApplied: record({
     type: only('definitionApplied'),

@@ -70,6 +70,11 @@ export interface JobsRestore {
    */
   add(records: Iterable<StateRecord>): void;
   /**
+   * Does a bounded part of the work of `finish`, so that the caller can yield in between. Returns true while work is
+   * left. Call it only after all records were added. Throws like `finish`.
+   */
+  step(): boolean;
+  /**
    * Returns the restored state machine. Call it after all records were added. Throws `imageDamaged` if records are
    * missing or inconsistent, or if the state's hash differs from `stateHash`. Pass undefined to skip the hash check. A
    * mixture of records from different checkpoints then goes undetected.
@@ -89,6 +94,7 @@ export function beginJobsRestore(options: Partial<JobsOptions>, slot: number): J
     add(records) {
       for (const record of records) restore.add(record);
     },
+    step: () => restore.step(),
     finish: (stateHash) => new StateMachine(resolved, restore.finish(stateHash)),
   };
 }

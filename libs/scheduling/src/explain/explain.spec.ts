@@ -459,3 +459,19 @@ describe('planner and queues', () => {
     expect(new Planner().plan(scene.machine, everyone, 100).map(({ jobId }) => jobId)).toEqual([high]);
   });
 });
+
+describe('a queue that becomes fair behind a flood', () => {
+  it('explains why it starts nothing, and then gives the other key its turn', () => {
+    const scene = new Scene();
+    scene.submit(1_001, { limitKey: 'flood' });
+    const jobId = scene.submitOne({ limitKey: 'other' });
+    scene.setQueue({ fair: true });
+    scene.settle();
+    expect(scene.machine.counts().assigned).toBe(0);
+    expect(scene.codes(jobId)).toEqual(['queueReindexing']);
+    expect(scene.explain(jobId)?.summary).toContain('2 to go');
+    scene.command({ type: 'advanceTime' });
+    scene.settle();
+    expect(scene.state(jobId)).toBe('assigned');
+  });
+});

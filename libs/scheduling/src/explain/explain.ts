@@ -1,7 +1,7 @@
 import type { ChildrenRecord, JobRecord, JobsView, JobState } from '@synod/jobs';
 import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
-import { limitReasons, pauseReasons } from './queue-reasons.js';
+import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
 import { signalReason } from './signal-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
@@ -9,7 +9,7 @@ import type { PendingReason } from './pending-reason.js';
 
 export interface Explanation {
   readonly state: JobState;
-  /** How many ready jobs in the same queue will be assigned first. Undefined unless the job is ready. */
+  /** How many ready jobs in the same queue will be assigned first. Undefined if the job has no place there yet. */
   readonly jobsBefore: number | undefined;
   /** A one-sentence explanation. */
   readonly summary: string;
@@ -39,7 +39,8 @@ export function explainJob(
   if (job.parts !== undefined && job.state === 'running')
     return explainParent(view, job, job.parts, isReachable, nowMs);
   const hindrances = pendingReasonsOf(view, job, isReachable, nowMs);
-  const jobsBefore = job.state === 'ready' ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
+  const hasPlace = job.state === 'ready' && hindrances.every(({ code }) => code !== 'queueReindexing');
+  const jobsBefore = hasPlace ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
   return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances), hindrances };
 }
 
@@ -86,6 +87,9 @@ function pendingReasonsOf(
   const hasOwnWait = job.state === 'waiting' && job.waitReason !== 'uniqueKey';
   const wait = [...(hasOwnWait ? [waiting(view, job)] : []), ...uniqueKeyReasons(view, job)];
   if (job.parts !== undefined) return wait;
+  // A job's place in its queue is unknown until the queue is indexed.
+  const reindex = reindexReasons(view, job);
+  if (reindex.length > 0) return [...wait, ...reindex, ...pauseReasons(view, job)];
   const limits = limitReasons(view, job, place);
   const { reason, ...availability } = workerAvailability(view, job, isReachable, nowMs);
   const workers = reason === undefined ? [] : [reason];
@@ -119,9 +123,9 @@ function snoozing({ jobId, spec, waitsUntilMs }: JobRecord): PendingReason {
 }
 
 function overlapping(view: JobsView, jobId: string, scheduleId: string): PendingReason {
-  const { active } = view.scheduleJobs(scheduleId);
+  const { active, moreActive = 0 } = view.scheduleJobs(scheduleId);
   const [first = ''] = active;
-  const others = active.length > 1 ? ` and ${active.length - 1} more` : '';
+  const others = active.length > 1 ? ` and ${active.length + moreActive - 1} more` : '';
   return {
     code: 'overlap',
     message: `its schedule ${scheduleId} runs one job at a time: ${first}${others} has to finish first`,

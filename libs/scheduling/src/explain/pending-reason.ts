@@ -8,6 +8,7 @@ export interface PendingReason {
     | 'uniqueKey'
     | 'signal'
     | 'queuePaused'
+    | 'queueReindexing'
     | 'queueFull'
     | 'rateLimited'
     | 'keyFull'

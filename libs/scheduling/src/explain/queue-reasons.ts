@@ -28,6 +28,13 @@ export function pauseReasons(view: JobsView, { spec: { queue } }: JobRecord): Pe
   return [{ code: 'queuePaused', message, remedy: `synod queue resume ${queue}`, untilMs: undefined }];
 }
 
+export function reindexReasons(view: JobsView, { spec: { queue } }: JobRecord): PendingReason[] {
+  const jobsLeft = view.queue(queue)?.jobsToReindex;
+  if (jobsLeft === undefined) return [];
+  const message = `queue ${queue} is applying new settings to its jobs, with ${jobsLeft} to go`;
+  return [{ code: 'queueReindexing', message, remedy: 'wait: the queue continues by itself', untilMs: undefined }];
+}
+
 function queueLimitReasons(view: JobsView, record: QueueRecord): PendingReason[] {
   const { queue, settings, counts, tokens, nextTokenMs } = record;
   const running = counts.assigned + counts.running;

@@ -91,6 +91,7 @@ export class SubmissionPlan {
     if (needs !== undefined) return needs;
     if ([whole, spec].some(({ delayMs, runAtMs = 0 }) => delayMs !== undefined || runAtMs > nowMs))
       return 'for its time';
+    if (view.queue(spec.queue)?.jobsToReindex !== undefined) return `queue ${spec.queue} is applying new settings`;
     if (view.queueRoom(spec.queue) === 0)
       return `queue ${spec.queue} is ${view.queue(spec.queue)?.paused ? 'paused' : 'at its limit'}`;
     return room === 0 ? 'no worker that fits has room' : undefined;

@@ -31,8 +31,11 @@ export async function releaseCluster(
     const readyJobs = view.counts().ready - lost.ready;
     return { ...held, readyJobs, failedJobs: lost.ready + lost.waiting, schedules: countActiveSchedules(view) };
   }
-  const reply = await propose({ type: 'release', decidedAtMs: clock.wallMs() });
-  const { failedJobs, schedules } = expectReply(reply, 'released');
+  const releaseSlice = async () =>
+    expectReply(await propose({ type: 'release', decidedAtMs: clock.wallMs() }), 'released');
+  let reply = await releaseSlice();
+  while (reply.more) reply = await releaseSlice();
+  const { failedJobs, schedules } = reply;
   // The `release` command has just marked as failed the at-most-once jobs that the original cluster may have run. So
   // the count of ready jobs no longer includes those jobs.
   return { ...held, readyJobs: view.counts().ready, failedJobs, schedules };

@@ -23,13 +23,18 @@ export async function restoreState<Record>(
   const { clock, begin, decode } = modules;
   const restore = begin(of.slot);
   let sliceEndMs = clock.monotonicMs() + SLICE_MS;
+  const startNextSlice = async (): Promise<void> => {
+    await new Promise((resolve) => setImmediate(resolve));
+    sliceEndMs = clock.monotonicMs() + SLICE_MS;
+  };
   for await (const chunk of chunks) {
     for (const record of chunk) {
       restore.add([decode(record)]);
-      if (clock.monotonicMs() < sliceEndMs) continue;
-      await new Promise((resolve) => setImmediate(resolve));
-      sliceEndMs = clock.monotonicMs() + SLICE_MS;
+      if (clock.monotonicMs() >= sliceEndMs) await startNextSlice();
     }
+  }
+  while (restore.step()) {
+    if (clock.monotonicMs() >= sliceEndMs) await startNextSlice();
   }
   return restore.finish(of.stateHash);
 }

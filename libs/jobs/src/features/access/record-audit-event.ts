@@ -19,8 +19,11 @@ export function recordAuditEvent(
   if (caller === undefined || auditEvent === undefined) return apply();
   const former = formerOf(state, body);
   const detail = [childOf(state, body), auditEvent.detail, applyOf(body)].filter((text) => text !== '').join(': ');
+  const wasReleasing = state.hold?.progress !== undefined;
   const reply = apply();
   if (changedNothing(reply)) return reply;
+  // A release may take thousands of commands. Only the first and the last are recorded.
+  if (wasReleasing && reply.type === 'released' && reply.more) return reply;
   if (body.type === 'deliverWebhook' && reply.type === 'scheduleTriggered' && reply.jobId === undefined) return reply;
   const count = reply.type === 'submittedRange' ? reply.count : 1;
   // Use the later of the state machine's time and the command's timestamp. The state machine's time stands still while

@@ -1,8 +1,18 @@
-import { count } from '../../record-declarations/cells.js';
+import { added, count } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { Row } from '../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../checkpoints/rows.js';
+import { jobOrder } from '../sweeps/records.js';
+
+const releaseProgress = record({
+  /** The oldest job that has not been checked yet. */
+  next: jobOrder,
+  /** Jobs from this id on were created after the release had started. */
+  firstNew: jobOrder,
+  failedJobs: count,
+});
+export type ReleaseProgress = ValueOf<typeof releaseProgress>;
 
 const hold = record({
   /**
@@ -18,6 +28,8 @@ const hold = record({
    * cluster doesn't know about those.
    */
   lostAfterMs: count,
+  /** Present once a release has started that needs more than one command. */
+  progress: added(releaseProgress),
 });
 /**
  * Describes the pause of a cluster that was restored from a backup. The cluster starts no jobs until an operator ends

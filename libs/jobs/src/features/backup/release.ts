@@ -9,6 +9,10 @@ import type { StoredReply } from '../../state-machine/replies.js';
 import { finishJob } from '../jobs/transitions.js';
 import { passOver } from '../schedules/handlers.js';
 import { endSlice } from '../jobs/handlers/staged-jobs.js';
+import { isOlder } from '../jobs/state/ordered-jobs.js';
+import type { JobOrder } from '../jobs/state/ordered-jobs.js';
+import { sliceSize } from '../sweeps/progress.js';
+import type { Hold, ReleaseProgress } from './hold-row.js';
 
 /**
  * The commands that a cluster refuses after it was restored from a backup, until an operator runs `synod cluster
@@ -38,6 +42,8 @@ export function isRefusedWhileHeld(type: CommandType): boolean {
  * An `atMostOnce` job that was still waiting in the backup is marked as failed, because the old cluster may have
  * started it after the backup. An attempt that was running in the backup continues if its worker still reports it.
  * Otherwise the attempt is declared lost.
+ *
+ * One command checks one slice of the jobs. The cluster stays on hold until a command has checked the last slice.
  */
 export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: Release): StoredReply {
   const { hold } = state;
@@ -46,12 +52,15 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   if (decidedAtMs < untilMs) return { type: 'refused', refusal: { code: 'heldUntil', untilMs } };
   state.held.end();
   state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs);
-  // A large submission creates its jobs in batches, so the backup may hold a submission with jobs still to be created.
-  // Create those jobs now, so that the `atMostOnce` check below sees them. The old cluster may have started them after
-  // the backup.
-  for (const slice of state.staged.all()) endSlice(state, entry, slice);
-  let failedJobs = 0;
-  for (const job of loadAffectedJobs(state)) {
+  const progress = hold.progress ?? {
+    next: { slot: 0, index: 0 },
+    firstNew: { slot: entry.slot, index: entry.nextJobIndex },
+    failedJobs: 0,
+  };
+  if (!createStagedJobs(state, entry)) return keepHolding(state, hold, progress);
+  const { affected, next } = loadAffectedJobs(state, progress);
+  let { failedJobs } = progress;
+  for (const job of affected) {
     if (hasChildren(job) && job.parts.states.size > 0) {
       failedJobs += failWaitingChildren(state, job);
       continue;
@@ -61,6 +70,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
     finishJob(state, entry, job, 'failed');
     failedJobs += 1;
   }
+  if (next !== undefined) return keepHolding(state, hold, { ...progress, next, failedJobs });
   let schedules = 0;
   for (const scheduleId of [...state.schedules.idsInNoOrder()].sort()) {
     const schedule = state.schedules.get(scheduleId);
@@ -71,13 +81,43 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   return { type: 'released', failedJobs, schedules };
 }
 
-/** Loads the jobs that are `atMostOnce` or may have such children, oldest first. */
-function loadAffectedJobs({ jobs }: JobsState): JobEntry[] {
-  const affected: JobEntry[] = [];
-  for (const { terms, parts, handle } of jobs.values()) {
-    if (terms.mode === 'atMostOnce' || parts !== undefined) affected.push(jobs.store.load(handle));
+function keepHolding(state: JobsState, hold: Hold, progress: ReleaseProgress): StoredReply {
+  state.held.begin({ ...hold, progress });
+  return { type: 'released', failedJobs: progress.failedJobs, schedules: 0, more: true };
+}
+
+/**
+ * Creates about one slice of the jobs that a large submission in the backup had yet to create. The old cluster may have
+ * started those jobs too, so they must be checked like all others. Returns true if none is left.
+ */
+function createStagedJobs(state: JobsState, entry: EntryContext): boolean {
+  let created = 0;
+  for (const slice of state.staged.all()) {
+    if (created >= sliceSize(state)) return false;
+    endSlice(state, entry, slice);
+    created += slice.specs.length;
   }
-  return affected;
+  return true;
+}
+
+/**
+ * Loads the jobs of the next slice that are `atMostOnce` or may have such children, oldest first. `next` is where the
+ * following slice starts, or undefined after the last slice.
+ */
+function loadAffectedJobs(
+  state: JobsState,
+  progress: ReleaseProgress,
+): { readonly affected: readonly JobEntry[]; readonly next: JobOrder | undefined } {
+  const affected: JobEntry[] = [];
+  let visited = 0;
+  for (const job of state.jobs.values(progress.next)) {
+    if (visited === sliceSize(state)) return { affected, next: { slot: job.slot, index: job.index } };
+    visited += 1;
+    // A new on-failure job can't have run before. A new child job can, because its parent is in the backup.
+    if (job.part === undefined && !isOlder(job, progress.firstNew)) continue;
+    if (job.terms.mode === 'atMostOnce' || job.parts !== undefined) affected.push(state.jobs.store.load(job.handle));
+  }
+  return { affected, next: undefined };
 }
 
 /**

@@ -13,13 +13,17 @@ import { refuseOverCaps } from './unfinished-cap.js';
 import { reopenJob } from '../jobs/transitions.js';
 import { maxUnfinishedJobs, refuseReopening } from '../backlog/limits.js';
 import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
+import { NO_QUEUE_SETTINGS } from './queue.js';
+import { reindexIfNeeded } from './reindex.js';
 
 export function setQueue(state: JobsState, entry: EntryContext, command: SetQueue): StoredReply {
   const { queue, ifRevision } = command;
   const refusal = refusalOf(state, queue, ifRevision);
   if (refusal !== undefined) return refusal;
   const known = state.queues.ensure(queue);
-  state.queues.set(known, copyOf(command.settings), entry.timeMs, () => keyedJobs(state, queue));
+  const before = known.setup?.settings ?? NO_QUEUE_SETTINGS;
+  state.queues.set(known, copyOf(command.settings), entry.timeMs);
+  reindexIfNeeded(state, known, before);
   return changed(entry, known);
 }
 
@@ -45,7 +49,9 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
     return { type: 'refused', refusal: { code: 'revisionMismatch', revision } };
   }
   if (known?.setup === undefined) return { type: 'queueChanged', revision: 0 };
-  state.queues.reset(known, entry.timeMs, () => keyedJobs(state, queue));
+  const before = known.setup.settings;
+  state.queues.reset(known, entry.timeMs);
+  reindexIfNeeded(state, known, before);
   return changed(entry, known);
 }
 
@@ -160,17 +166,4 @@ function copyOfPlacement({ policy, options = {} }: Placement): Placement {
     ...(spreadLabel === undefined ? {} : { spreadLabel }),
   };
   return Object.keys(copy).length === 0 ? { policy } : { policy, options: copy };
-}
-
-/**
- * Yields the queue's ready and active jobs that have a limit key (the key by which `maxRunningPerKey` groups jobs).
- * This scans all jobs, which is acceptable because it is rarely needed: when a per-key limit changes, and when the
- * state is loaded from a checkpoint.
- */
-export function* keyedJobs(state: JobsState, queue: string): IterableIterator<JobEntry> {
-  for (const job of state.jobs.values()) {
-    const { terms } = job;
-    if (terms.limitKey === undefined || terms.queue !== queue || job.parts !== undefined) continue;
-    if (job.state === 'ready' || job.state === 'assigned' || job.state === 'running') yield job;
-  }
 }

@@ -36,7 +36,7 @@ class KeyGroup {
   }
 }
 
-const MAX_SCANNED_KEYS = 100_000;
+const MAX_SCANNED_KEYS = 10_000;
 
 /**
  * Enforces one queue's concurrency and rate limits for jobs with the same key. For each key, only as many ready jobs
@@ -143,14 +143,14 @@ export class KeyGroups {
     if (group === undefined) return;
     const { open, parked } = group;
     const room = this.room(key, group.active);
+    // While a queue is re-indexed, a key's running jobs may be counted after its ready jobs.
+    while (open.size > room) this.parkLast(group);
     while (parked.size > 0) {
       const first = parked.first() as ReadyRef;
       if (open.size >= room) {
         const last = open.last();
         if (last === undefined || !isAssignedFirst(first, last)) break;
-        this.close(group, this.lists.store.peek(last.handle));
-        assert(parked.insert(last), 'J11 a job is parked once', () => key);
-        this.parkedCount += 1;
+        this.parkLast(group);
       }
       this.openFirst(group, this.lists.store.peek(first.handle));
     }
@@ -172,6 +172,13 @@ export class KeyGroups {
     this.parkedCount -= 1;
     group.open.insert(job);
     this.ready.add(job);
+  }
+
+  private parkLast(group: KeyGroup): void {
+    const job = this.lists.store.peek((group.open.last() as ReadyRef).handle);
+    this.close(group, job);
+    assert(group.parked.insert(job), 'J11 a job is parked once', () => job.jobId);
+    this.parkedCount += 1;
   }
 
   private close(group: KeyGroup, job: JobEntry): void {

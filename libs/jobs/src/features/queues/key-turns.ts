@@ -10,7 +10,7 @@ import type { ReadyLists } from './ready-list.js';
 import type { KeyLane, TurnPlace } from './sharing.js';
 
 /** The most keys that are examined to tell a user how many jobs are ahead of a job. */
-const MAX_SCANNED_KEYS = 100_000;
+const MAX_SCANNED_KEYS = 10_000;
 
 /** A key that has jobs which may be assigned. */
 interface ReadyKey {

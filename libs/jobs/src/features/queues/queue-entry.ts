@@ -12,6 +12,9 @@ import { KeyTurns } from './key-turns.js';
 import type { QueueSetup } from './queue-setup.js';
 import type { ReadyIndex } from './ready-index.js';
 import type { QueueUsage } from './sharing.js';
+import { JobList } from '../jobs/storage/job-list.js';
+import { countInRange, isInRange, rangeOf, sliceOf } from '../sweeps/job-range.js';
+import type { JobRange } from '../sweeps/records.js';
 
 /** A queue: its job counts and its settings, if it has any. */
 export class QueueEntry implements QueueUsage, ReadyJobs {
@@ -22,6 +25,10 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
   rates: KeyRates | undefined = undefined;
   /** Set only while the queue is fair. */
   turns: KeyTurns | undefined = undefined;
+  /** The jobs that are ready or have an active attempt, by id. The queue's other indexes are built from this list. */
+  readonly readyOrActive: JobList;
+  /** While the queue is re-indexed: the jobs that are not yet in `keys`, in `turns` or in the index of ready jobs. */
+  unindexed: JobRange | undefined = undefined;
   resources: Resources | undefined = undefined;
   readonly counts: Record<JobState, number> = {
     waiting: 0,
@@ -41,7 +48,9 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     readonly queue: string,
     private readonly ready: ReadyIndex,
     public lastServed: number,
-  ) {}
+  ) {
+    this.readyOrActive = new JobList(ready.lists.store.handles);
+  }
 
   get weight(): number {
     return this.setup?.settings.weight ?? 1;
@@ -71,7 +80,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
   }
 
   get isEmpty(): boolean {
-    if (this.setup !== undefined) return false;
+    if (this.setup !== undefined || this.unindexed !== undefined) return false;
     for (const state in this.counts) if (this.counts[state as JobState] > 0) return false;
     return true;
   }
@@ -86,10 +95,23 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     if (from !== undefined) this.counts[from] -= 1;
     if (to !== undefined) this.counts[to] += 1;
     if (job.parts !== undefined) this.runningParents += Number(after === 'running') - Number(before === 'running');
-    const { limitKey: key, resources } = job.terms;
+    const { resources } = job.terms;
     if (resources !== undefined && isActive(from) !== isActive(to)) {
       this.resources = withResources(this.resources, resources, isActive(to) ? 1 : -1);
     }
+    if (isReadyOrActive(from) !== isReadyOrActive(to)) {
+      if (isReadyOrActive(to)) this.readyOrActive.insert(job.handle);
+      else this.readyOrActive.remove(job.handle);
+    }
+    if (this.isIndexed(job)) this.updateIndexes(job, from, to);
+  }
+
+  isIndexed(job: JobEntry): boolean {
+    return this.unindexed === undefined || !isInRange(job, this.unindexed);
+  }
+
+  private updateIndexes(job: JobEntry, from: JobState | undefined, to: JobState | undefined): void {
+    const key = job.terms.limitKey;
     if (this.keys === undefined || key === undefined) {
       if (from === 'ready') this.remove(job);
       if (to === 'ready') this.add(job);
@@ -116,35 +138,27 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     this.turns?.remove(job);
   }
 
-  /**
-   * Rebuilds the grouping of the queue's jobs by `limitKey`. Call it when a limit per key has changed. `jobs` must be
-   * all of the queue's ready, assigned and running jobs that have a `limitKey`.
-   */
-  regroup(jobs: Iterable<JobEntry>): void {
+  /** Replaces the queue's indexes by empty ones that suit its settings. `indexSlice` fills them. */
+  clearIndexes(): void {
+    const { lists } = this.ready;
     const limit = this.setup?.settings.maxRunningPerKey || Infinity;
-    const before = this.keys;
-    this.keys = this.limitsKeys ? new KeyGroups(limit, this.rates, this, this.ready.lists) : undefined;
-    const touched = new Set<string>();
-    for (const job of jobs) {
-      const key = job.terms.limitKey;
-      if (key === undefined) continue;
-      if (job.state === 'ready') {
-        if (!before?.isParked(job)) this.remove(job);
-        if (this.keys === undefined) this.add(job);
-        else this.keys.enter(key, job);
-      } else {
-        this.keys?.hold(key);
-      }
-      touched.add(key);
-    }
-    for (const key of touched) this.keys?.settle(key);
+    if (this.counts.ready > 0) this.ready.removeQueue(this.queue);
+    this.keys = this.limitsKeys ? new KeyGroups(limit, this.rates, this, lists) : undefined;
+    this.turns = this.isFair ? new KeyTurns(this.maxPriority, lists) : undefined;
+    this.unindexed = rangeOf(this.readyOrActive, lists.store.handles);
   }
 
-  /** Starts a new rotation of the keys, or ends the rotation if the queue is no longer fair. */
-  restartTurns(): void {
-    this.turns = this.isFair ? new KeyTurns(this.maxPriority, this.ready.lists) : undefined;
-    if (this.turns === undefined) return;
-    for (const job of this.ready.jobsOf(this.queue)) this.turns.add(job);
+  /** Indexes the oldest `limit` jobs that are not indexed yet, except for those in the range `skipped`. */
+  indexSlice(limit: number, skipped?: JobRange): void {
+    if (this.unindexed === undefined) return;
+    const { store } = this.ready.lists;
+    const { taken, remaining } = sliceOf(this.readyOrActive, store.handles, this.unindexed, limit);
+    for (const handle of taken) {
+      if (skipped !== undefined && isInRange(store.handles.orderOf(handle), skipped)) continue;
+      const job = store.peek(handle);
+      this.updateIndexes(job, undefined, job.state);
+    }
+    this.unindexed = remaining;
   }
 
   /**
@@ -153,8 +167,9 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
    */
   room(timeMs: number): { readonly room: number; readonly block: QueueBlock | undefined } {
     const { setup } = this;
+    if (setup?.paused) return { room: 0, block: 'queuePaused' };
+    if (this.unindexed !== undefined) return { room: 0, block: 'queueReindexing' };
     if (setup === undefined) return UNLIMITED;
-    if (setup.paused) return { room: 0, block: 'queuePaused' };
     const { maxRunning } = setup.settings;
     const free = maxRunning === 0 ? Infinity : Math.max(0, maxRunning - this.running);
     if (free === 0) return { room: 0, block: 'queueFull' };
@@ -177,6 +192,7 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
       tokens,
       nextTokenMs: tokens === 0 ? setup?.nextDueMs : undefined,
       ...(setup?.settings.maxUnfinished !== undefined && { unfinished: this.unfinished }),
+      ...(this.unindexed && { jobsToReindex: countInRange(this.readyOrActive, this.unindexed) }),
     };
   }
 }
@@ -190,6 +206,10 @@ export function stateInQueue(job: JobEntry, state: JobState): JobState {
 }
 
 const UNLIMITED = Object.freeze({ room: Infinity, block: undefined });
+
+export function isReadyOrActive(state: JobState | undefined): boolean {
+  return state === 'ready' || isActive(state);
+}
 
 function isActive(state: JobState | undefined): boolean {
   return state === 'assigned' || state === 'running';

@@ -4,7 +4,8 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { isAssignedFirst } from '../jobs/state/ordered-jobs.js';
 import type { QueueEntry } from './queue-entry.js';
-import { stateInQueue } from './queue-entry.js';
+import { isReadyOrActive, stateInQueue } from './queue-entry.js';
+import { sweepKey } from '../sweeps/records.js';
 
 interface Counted {
   readonly queue: string;
@@ -33,10 +34,15 @@ export function checkQueues(state: JobsState): void {
     checkKeys(entry, keys);
   }
   for (const entry of state.queues.entries()) {
-    assert(counted.has(entry.queue) || entry.setup !== undefined, 'J11 an empty queue is none', () => entry.queue);
+    const sweep = state.sweeps.get(sweepKey({ action: 'reindex', name: entry.queue }));
+    assert(sweep?.remaining === entry.unindexed, 'J6 a sweep will index the jobs that are left', () => entry.queue);
+    const expectedSize = entry.counts.ready + entry.running;
+    assert(entry.readyOrActive.size === expectedSize, 'J6 a queue lists no other jobs', () => entry.queue);
+    const isNeeded = counted.has(entry.queue) || entry.setup !== undefined || sweep !== undefined;
+    assert(isNeeded, 'J11 an empty queue is none', () => entry.queue);
     const setup = entry.setup;
     entry.rates?.check();
-    entry.turns?.check(entry.counts.ready - (entry.keys?.waiting ?? 0));
+    entry.turns?.check(entry.counts.ready - countWithheld(state, entry));
     assert(entry.isFair === (entry.turns !== undefined), 'J6 keys take turns in a fair queue', () => entry.queue);
     assert(
       entry.limitsKeys === (entry.keys !== undefined),
@@ -50,6 +56,17 @@ export function checkQueues(state: JobsState): void {
   }
 }
 
+/** Counts the queue's ready jobs that the planner is not offered, because they are parked or not indexed yet. */
+export function countWithheld({ jobs }: JobsState, entry: QueueEntry): number {
+  let count = entry.keys?.waiting ?? 0;
+  if (entry.unindexed === undefined) return count;
+  for (const handle of entry.readyOrActive.ascending()) {
+    const job = jobs.store.peek(handle);
+    if (job.state === 'ready' && !entry.isIndexed(job)) count += 1;
+  }
+  return count;
+}
+
 function countAll(state: JobsState): Map<string, Counted> {
   const all = new Map<string, Counted>();
   for (const job of state.jobs.values()) {
@@ -58,6 +75,13 @@ function countAll(state: JobsState): Map<string, Counted> {
     if (counted === undefined) all.set(queue, (counted = { queue, counts: {}, keys: new Map() }));
     const inQueue = stateInQueue(job, job.state);
     counted.counts[inQueue] = (counted.counts[inQueue] ?? 0) + 1;
+    const entry = state.queues.find(queue);
+    assert(
+      entry?.readyOrActive.has(job.handle) === isReadyOrActive(inQueue),
+      'J6 a queue lists its ready and active jobs',
+      () => job.jobId,
+    );
+    if (!entry.isIndexed(job)) continue;
     const isParked = state.queues.isParked(job);
     assert(!isParked || job.state === 'ready', 'J11 only ready jobs are parked', () => job.jobId);
     const isActive = inQueue === 'assigned' || inQueue === 'running';

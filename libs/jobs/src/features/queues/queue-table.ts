@@ -89,15 +89,12 @@ export class QueueTable implements SharingView {
     if (entry.isEmpty) this.byName.delete(entry.queue);
   }
 
-  /**
-   * Replaces a queue's settings. `keyed` must return the queue's ready and running jobs that have a `limitKey`. It is
-   * called only if a limit per key changes, to apply the new limit to those jobs.
-   */
-  set(entry: QueueEntry, settings: QueueSettings, timeMs: number, keyed: () => Iterable<JobEntry>): void {
+  /** Replaces a queue's settings. The caller must then call `reindexIfNeeded`. */
+  set(entry: QueueEntry, settings: QueueSettings, timeMs: number): void {
     const setup = this.setUp(entry);
     const before = setup.settings;
     setup.set(settings, timeMs);
-    this.applySettings(entry, before, timeMs, keyed);
+    this.applySettings(entry, before, timeMs);
     this.changed(setup);
   }
 
@@ -108,12 +105,12 @@ export class QueueTable implements SharingView {
     this.changed(setup);
   }
 
-  /** Removes the queue's settings and pause state. */
-  reset(entry: QueueEntry, timeMs: number, keyed: () => Iterable<JobEntry>): void {
+  /** Removes the queue's settings and pause state. The caller must then call `reindexIfNeeded`. */
+  reset(entry: QueueEntry, timeMs: number): void {
     const { setup } = entry;
     assert(setup !== undefined, 'there is something to reset', () => entry.queue);
     entry.setup = undefined;
-    this.applySettings(entry, setup.settings, timeMs, keyed);
+    this.applySettings(entry, setup.settings, timeMs);
     this.setups -= 1;
     this.timers.set(setup, undefined);
     this.rows.remove(setup);
@@ -159,7 +156,7 @@ export class QueueTable implements SharingView {
 
   /**
    * Restores a queue's settings from a checkpoint. Returns undefined if that queue was already restored. The caller
-   * must later call `regroup` and `restartTurns` of the `QueueEntry`, which apply the settings to its jobs.
+   * must later rebuild the queue's indexes, which applies the settings to its jobs.
    */
   restore(row: QueueRow): QueueSetup | undefined {
     const entry = this.ensure(row.queue);
@@ -189,20 +186,13 @@ export class QueueTable implements SharingView {
     return entries.map((entry) => entry.toRecord(timeMs));
   }
 
-  /** Updates everything that depends on the queue's settings, which have just replaced `before`. */
-  private applySettings(
-    entry: QueueEntry,
-    before: QueueSettings,
-    timeMs: number,
-    keyed: () => Iterable<JobEntry>,
-  ): void {
+  /** Updates the counters and token buckets that depend on the queue's settings, which have just replaced `before`. */
+  private applySettings(entry: QueueEntry, before: QueueSettings, timeMs: number): void {
     const after = entry.setup?.settings ?? NO_QUEUE_SETTINGS;
     this.countSharing(before, -1);
     this.countSharing(after, 1);
     const isNewRate = !queueSettings.fields.ratePerKey.equal(before.ratePerKey, after.ratePerKey);
     if (isNewRate) this.setKeyRate(entry, after.ratePerKey, timeMs);
-    if (isNewRate || after.maxRunningPerKey !== before.maxRunningPerKey) entry.regroup(keyed());
-    if (after.fair !== before.fair || after.maxPriority !== before.maxPriority) entry.restartTurns();
   }
 
   private setKeyRate(entry: QueueEntry, rate: RateLimit | undefined, timeMs: number): void {

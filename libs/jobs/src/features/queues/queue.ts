@@ -84,7 +84,9 @@ export interface QueueRecord {
   readonly nextTokenMs: number | undefined;
   /** The number of jobs that count against `maxUnfinished`. Present only if the queue has that setting. */
   readonly unfinished?: number;
+  /** Present only while the queue applies new settings to a large backlog: the number of jobs that are left. */
+  readonly jobsToReindex?: number;
 }
 
 /** The reason why no more jobs of a queue may be assigned now. */
-export type QueueBlock = 'queuePaused' | 'queueFull' | 'rateLimited';
+export type QueueBlock = 'queuePaused' | 'queueFull' | 'rateLimited' | 'queueReindexing';

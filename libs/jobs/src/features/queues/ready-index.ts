@@ -126,9 +126,14 @@ export class ReadyIndex {
     assert(this.inOrder.insert(readyClass), 'a job leads one class', () => readyClass.classKey);
   }
 
-  /** Yields the indexed jobs of one queue, group by group. */
-  *jobsOf(queue: string): IterableIterator<JobEntry> {
-    for (const readyClass of this.classes()) if (readyClass.queue === queue) yield* readyClass.ready.ascending();
+  /** Removes all jobs of one queue, without visiting them. */
+  removeQueue(queue: string): void {
+    for (const readyClass of this.byKey.values()) {
+      if (readyClass.queue !== queue) continue;
+      this.byKey.delete(readyClass.classKey);
+      this.inOrder.remove(readyClass);
+      this.count -= readyClass.ready.size;
+    }
   }
 
   /**

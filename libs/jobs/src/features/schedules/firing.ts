@@ -4,14 +4,14 @@ import type { EntryContext } from '../../state-machine/entry-context.js';
 import type { FiringDecision, FiringReason, OverlapPolicy } from './schedule.js';
 import type { FiringOrigin, JobSpec } from '../jobs/job.js';
 import { MAX_WAITING_FIRINGS } from './schedule.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { ScheduleEntry } from './schedule-entry.js';
-import { beginJob, cancelUnfinished } from '../jobs/transitions.js';
+import { beginJob } from '../jobs/transitions.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import type { RunInputs } from '../parameters/records.js';
 import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
 import { refuseNewJob } from '../backlog/limits.js';
+import { endOthers } from './end-others.js';
 
 /** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {
@@ -128,17 +128,6 @@ function applyOverlapPolicy(
     default:
       return unreachable(overlap);
   }
-}
-
-/**
- * Cancels a schedule's unfinished jobs. It cancels the waiting jobs first. In the opposite order, the end of an active
- * job would start the next waiting job.
- */
-function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, withoutGrace: boolean): void {
-  const reason = 'a newer firing of its schedule takes its place';
-  const end = (job: JobEntry): void => cancelUnfinished(state, entry, job, reason, withoutGrace);
-  for (const job of state.schedules.waiting(scheduleId)) end(job);
-  for (const job of state.schedules.active(scheduleId)) end(job);
 }
 
 /**

@@ -14,6 +14,7 @@ interface UnfinishedJobs {
   readonly waiting: JobList;
 }
 
+const MAX_LISTED_ACTIVE_JOBS = 1_000;
 const NO_JOBS: ScheduleJobs = { active: [], waiting: [] };
 
 /** All schedules, and an index of each schedule's unfinished jobs. */
@@ -96,13 +97,14 @@ export class ScheduleTable {
     return this.unfinished.get(scheduleId)?.waiting.size ?? 0;
   }
 
-  /** Loads the schedule's active jobs, oldest first. */
-  active(scheduleId: string): readonly JobEntry[] {
-    return this.loadAll(this.unfinished.get(scheduleId)?.active);
+  active(scheduleId: string): JobList {
+    return this.unfinished.get(scheduleId)?.active ?? new JobList(this.store.handles);
   }
 
+  /** Loads the jobs that wait for the schedule's active jobs, oldest first. */
   waiting(scheduleId: string): readonly JobEntry[] {
-    return this.loadAll(this.unfinished.get(scheduleId)?.waiting);
+    const handles = this.unfinished.get(scheduleId)?.waiting.ascending() ?? [];
+    return Array.from(handles, (handle) => this.store.load(handle));
   }
 
   /**
@@ -117,8 +119,9 @@ export class ScheduleTable {
   jobsOf(scheduleId: string): ScheduleJobs {
     const jobs = this.unfinished.get(scheduleId);
     if (jobs === undefined) return NO_JOBS;
-    const idsOf = (list: JobList): string[] => Array.from(list.ascending(), (handle) => this.store.idOf(handle));
-    return { active: idsOf(jobs.active), waiting: idsOf(jobs.waiting) };
+    const active = this.oldestIds(jobs.active, MAX_LISTED_ACTIVE_JOBS);
+    const moreActive = jobs.active.size - active.length;
+    return { active, waiting: this.oldestIds(jobs.waiting, Infinity), ...(moreActive > 0 && { moreActive }) };
   }
 
   /** Lists schedules sorted by id, starting after `afterId`. An empty id starts at the first schedule. */
@@ -152,7 +155,12 @@ export class ScheduleTable {
     return this.unfinished.keys();
   }
 
-  private loadAll(jobs: JobList | undefined): readonly JobEntry[] {
-    return Array.from(jobs?.ascending() ?? [], (handle) => this.store.load(handle));
+  private oldestIds(jobs: JobList, limit: number): string[] {
+    const ids: string[] = [];
+    for (const handle of jobs.ascending()) {
+      if (ids.length === limit) break;
+      ids.push(this.store.idOf(handle));
+    }
+    return ids;
   }
 }

@@ -226,6 +226,8 @@ export interface ScheduleJobs {
    * delayed or waiting for a retry.
    */
   readonly active: readonly JobId[];
+  /** `active` lists only the oldest 1,000 jobs. This is the number of the others, if there are any. */
+  readonly moreActive?: number;
   /** The schedule's jobs that can't start until its earlier jobs, listed in `active`, have finished. */
   readonly waiting: readonly JobId[];
 }

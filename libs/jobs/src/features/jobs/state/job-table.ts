@@ -21,6 +21,7 @@ import type { ReadyIndex } from '../../queues/ready-index.js';
 import type { ScheduleTable } from '../../schedules/schedule-table.js';
 import type { ClassifiedSpec, SharedSpec } from './shared-specs.js';
 import { UniqueKeys } from '../../unique-jobs/unique-keys.js';
+import type { JobOrder } from './ordered-jobs.js';
 
 export interface FinishedBounds {
   readonly maxFinishedJobs: number;
@@ -399,9 +400,9 @@ export class JobTable {
     return { ...this.byState };
   }
 
-  /** Yields all jobs for reading, oldest first. */
-  *values(): IterableIterator<JobEntry> {
-    for (const handle of this.jobs.ascending()) yield this.store.peek(handle);
+  /** Yields the jobs for reading, oldest first, leaving out those that are older than `from`. */
+  *values(from?: JobOrder): IterableIterator<JobEntry> {
+    for (const handle of this.jobs.ascending(from && keyOfId(from))) yield this.store.peek(handle);
   }
 }
 

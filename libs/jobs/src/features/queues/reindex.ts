@@ -1,0 +1,31 @@
+// Limits per key and fair turns need a queue's jobs to be indexed by key. When those settings change, the queue drops
+// its indexes and fills new ones, oldest job first. The range of jobs that is left is part of the replicated state, so
+// a replica that loads a checkpoint meanwhile indexes the same jobs as the others. Until the range is empty, the queue
+// starts nothing: it knows neither its first job, nor how many jobs of each key are running.
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { saveProgress, sliceSize } from '../sweeps/progress.js';
+import type { QueueEntry } from './queue-entry.js';
+import type { QueueSettings } from './queue.js';
+import { NO_QUEUE_SETTINGS, queueSettings } from './queue.js';
+
+/** Starts re-indexing a queue if its settings, which have just replaced `before`, need other indexes. */
+export function reindexIfNeeded(state: JobsState, queue: QueueEntry, before: QueueSettings): void {
+  if (needSameIndexes(before, queue.setup?.settings ?? NO_QUEUE_SETTINGS)) return;
+  queue.clearIndexes();
+  reindexSlice(state, queue);
+}
+
+export function reindexSlice(state: JobsState, queue: QueueEntry): void {
+  queue.indexSlice(sliceSize(state));
+  saveProgress(state, { action: 'reindex', name: queue.queue }, queue.unindexed);
+  state.queues.dropIfEmpty(queue);
+}
+
+function needSameIndexes(before: QueueSettings, after: QueueSettings): boolean {
+  return (
+    before.maxRunningPerKey === after.maxRunningPerKey &&
+    queueSettings.fields.ratePerKey.equal(before.ratePerKey, after.ratePerKey) &&
+    before.fair === after.fair &&
+    (!after.fair || before.maxPriority === after.maxPriority)
+  );
+}

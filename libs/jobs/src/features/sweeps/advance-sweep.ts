@@ -1,0 +1,12 @@
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { reindexSlice } from '../queues/reindex.js';
+import { endActiveSlice } from '../schedules/end-others.js';
+
+/** Does one slice of the sweep whose turn it is, if there is a sweep. */
+export function advanceSweep(state: JobsState, entry: EntryContext): void {
+  const sweep = state.sweeps.oldest;
+  if (sweep === undefined) return;
+  if (sweep.action === 'reindex') reindexSlice(state, state.queues.ensure(sweep.name));
+  else endActiveSlice(state, entry, sweep, sweep.remaining);
+}

@@ -1,0 +1,41 @@
+import { isOlder } from '../jobs/state/ordered-jobs.js';
+import type { JobOrder } from '../jobs/state/ordered-jobs.js';
+import type { JobHandle, JobHandles } from '../jobs/storage/job-handles.js';
+import { keyOfId } from '../jobs/storage/job-list.js';
+import type { JobList } from '../jobs/storage/job-list.js';
+import type { JobRange } from './records.js';
+
+export interface JobSlice {
+  readonly taken: readonly JobHandle[];
+  /** Undefined if the slice reached the end of the range. */
+  readonly remaining: JobRange | undefined;
+}
+
+export function isInRange(job: JobOrder, { first, last }: JobRange): boolean {
+  return !isOlder(job, first) && !isOlder(last, job);
+}
+
+/** Returns the range of a list that is sorted by id, or undefined if the list is empty. */
+export function rangeOf(jobs: JobList, handles: JobHandles): JobRange | undefined {
+  const first = jobs.first();
+  const last = jobs.last();
+  if (first === undefined || last === undefined) return undefined;
+  return { first: handles.orderOf(first), last: handles.orderOf(last) };
+}
+
+/** Returns the oldest `limit` jobs in a range of a list that is sorted by id. */
+export function sliceOf(jobs: JobList, handles: JobHandles, { first, last }: JobRange, limit: number): JobSlice {
+  const taken: JobHandle[] = [];
+  for (const handle of jobs.ascending(keyOfId(first))) {
+    const job = handles.orderOf(handle);
+    if (isOlder(last, job)) break;
+    if (taken.length === limit) return { taken, remaining: { first: job, last } };
+    taken.push(handle);
+  }
+  return { taken, remaining: undefined };
+}
+
+export function countInRange(jobs: JobList, { first, last }: JobRange): number {
+  const end = { slot: last.slot, index: last.index + 1 };
+  return jobs.countBefore(keyOfId(end)) - jobs.countBefore(keyOfId(first));
+}

@@ -1,0 +1,17 @@
+import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { sweepKey } from './records.js';
+import type { JobRange, SweepTask } from './records.js';
+
+/** Returns how many jobs one command may visit. Below feature level 12, a command does all of its work at once. */
+export function sliceSize({ featureLevel, options }: JobsState): number {
+  return featureLevel >= LARGE_BACKLOG_LEVEL ? options.maxJobsPerSlice : Infinity;
+}
+
+/** Stores what is left of a sweep, behind all other sweeps so that they take turns. A finished sweep is removed. */
+export function saveProgress(state: JobsState, task: SweepTask, remaining: JobRange | undefined): void {
+  const known = state.sweeps.get(sweepKey(task));
+  if (known !== undefined) state.sweeps.delete(known);
+  if (remaining === undefined) return;
+  state.sweeps.set({ order: state.nextOrder(), action: task.action, name: task.name, remaining });
+}

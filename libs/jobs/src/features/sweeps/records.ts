@@ -1,0 +1,28 @@
+import { count, text, word } from '../../record-declarations/cells.js';
+import { record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+
+export const jobOrder = record({ slot: count, index: count });
+
+const jobRange = record({ first: jobOrder, last: jobOrder });
+/** A span of job ids, including both ends. The jobs at its ends need not exist any more. */
+export type JobRange = ValueOf<typeof jobRange>;
+
+export const sweepRecord = record({
+  /** The sweep with the lowest number gets the next slice. */
+  order: count,
+  /** A sweep re-indexes the jobs of a queue, or ends the jobs of a schedule with or without a grace period. */
+  action: word('reindex', 'cancel', 'terminate'),
+  /** The name of the queue or schedule. */
+  name: text,
+  remaining: jobRange,
+});
+/** Work on more jobs than one command may visit. Each `advanceTime` command does one slice of one sweep. */
+export type Sweep = ValueOf<typeof sweepRecord>;
+
+export type SweepTask = Pick<Sweep, 'action' | 'name'>;
+
+/** Each queue and each schedule has at most one sweep. */
+export function sweepKey({ action, name }: SweepTask): string {
+  return `${action === 'reindex' ? 'queue' : 'schedule'} ${name}`;
+}
