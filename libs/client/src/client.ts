@@ -576,7 +576,7 @@ export class SynodClient {
 
   /**
    * Lets a cluster that was restored from a backup resume work. Until this call, such a cluster starts no jobs. With
-   * `dryRun`, only reports what would happen.
+   * `dryRun`, only reports what would happen. Both read every job, so pass a long `deadlineMs` for a large backlog.
    */
   async releaseCluster({
     dryRun = false,
@@ -584,7 +584,8 @@ export class SynodClient {
   }: CallOptions & { readonly dryRun?: boolean } = {}): Promise<ClusterRelease> {
     const response = await this.calls.withFailover(
       ({ cluster }, once) => callUnary(cluster, 'releaseCluster', { dryRun }, once),
-      options,
+      // A dry run starts over with each try, so one try must be long enough to read a large backlog.
+      { ...options, enoughMs: Math.floor((options.deadlineMs ?? 0) / 3) },
     );
     return readReleaseClusterResponse(response);
   }

@@ -11,6 +11,9 @@ import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 
+/** A release and its plan both read every job, which takes minutes with millions of jobs. */
+const RELEASE_DEADLINE_MS = 30 * 60_000;
+
 /**
  * Adds the disaster recovery commands: backup, restore, release and recover. `appsDir` is the directory that holds the
  * coordinator's bundle.
@@ -137,13 +140,13 @@ function addReleaseCommand(cluster: UsageCommand, session: CliSession): void {
     ['synod cluster release', 'show the same summary, then release the cluster'],
   ]);
   command.action(async ({ dryRun }: { readonly dryRun?: boolean }) => {
-    const plan = await session.client.releaseCluster({ dryRun: true });
+    const plan = await session.client.releaseCluster({ dryRun: true, deadlineMs: RELEASE_DEADLINE_MS });
     if (dryRun === true || !plan.wasHeld) return session.show(plan, planText);
     // Print the plan only if the output is meant for a person. JSON or YAML output must be a single document, and that
     // document is the command's result, printed later.
     if (!session.structured) await session.print(planText(plan));
     await waitUntil(session, plan.notBeforeMs);
-    return session.show(await session.client.releaseCluster(), releaseText);
+    return session.show(await session.client.releaseCluster({ deadlineMs: RELEASE_DEADLINE_MS }), releaseText);
   });
 }
 

@@ -15,6 +15,7 @@ import type { StateRecord } from './state-record.js';
 import type { JobRecord, JobSpec } from '../features/jobs/job.js';
 import { aNode, aSpec, aWorker } from '../testing/machine.spec-support.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
+import { LARGE_BACKLOG_LEVEL } from '../state-machine/feature-levels.js';
 
 type Step =
   | { readonly do: 'apply'; readonly entry: readonly Choice[] }
@@ -87,6 +88,15 @@ class World {
     this.replicas = [original];
     this.generator = new CommandGenerator(original.machine, undefined, this.retired);
     this.command({ type: 'setFeatureLevel', level });
+  }
+
+  /** Gives every queue settings for which it must index its jobs again. */
+  changeKeySettings(variant: number): void {
+    const { machine } = this.replicas[0] as CheckpointedReplica;
+    for (const { queue, settings: before } of machine.queues()) {
+      const settings = { ...before, fair: true, maxPriority: variant, maxRunningPerKey: variant % 3 } as const;
+      this.command({ type: 'setQueue', queue, settings, ifRevision: undefined });
+    }
   }
 
   run(all: readonly Step[]): void {
@@ -207,6 +217,23 @@ function reordered(records: StateRecord[], order: number): StateRecord[] {
 }
 
 describe('a checkpoint of the state', () => {
+  it('restores to a state that continues exactly like the original, in the middle of a sweep', () => {
+    let runsWithSweeps = 0;
+    fc.assert(
+      fc.property(steps, (drawn) => {
+        const world = new World(LARGE_BACKLOG_LEVEL);
+        for (const [at, step] of drawn.entries()) {
+          if (at % 8 === 0) world.changeKeySettings(at);
+          world.run([step]);
+        }
+        world.finish(false);
+        if (world.seen.has('gone c')) runsWithSweeps += 1;
+      }),
+      { numRuns: 12, seed: 1 },
+    );
+    expect(runsWithSweeps).toBeGreaterThan(3);
+  });
+
   it('restores to a state that continues exactly like the original, at any point of any log', () => {
     const seen = new Set<string>();
     fc.assert(

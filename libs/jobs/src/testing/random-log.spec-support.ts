@@ -28,6 +28,7 @@ export const TIGHT_OPTIONS: Partial<JobsOptions> = {
   idempotencyKeyLifetimeMs: 400,
   maxOfflineWorkers: 2,
   maxNodes: 3,
+  maxJobsPerSlice: 1,
 };
 
 export const COMMAND_KINDS = [

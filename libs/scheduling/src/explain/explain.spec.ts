@@ -222,7 +222,15 @@ const CODES: Readonly<
   Record<
     Exclude<
       PendingReason['code'],
-      'resourcesTaken' | 'workerHeld' | 'needs' | 'arrayFull' | 'clusterFull' | 'signal' | 'snooze' | 'uniqueKey'
+      | 'resourcesTaken'
+      | 'workerHeld'
+      | 'needs'
+      | 'arrayFull'
+      | 'clusterFull'
+      | 'queueReindexing'
+      | 'signal'
+      | 'snooze'
+      | 'uniqueKey'
     >,
     true
   >
