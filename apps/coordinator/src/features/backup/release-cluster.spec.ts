@@ -28,3 +28,20 @@ describe('a dry run of a release', () => {
     expect(propose).not.toHaveBeenCalled();
   });
 });
+
+describe('a release', () => {
+  it('proposes one slice after another, and reports the total of the last', async () => {
+    const view = {
+      hold: { backupMs: 1, restoredAtMs: 2, lostAfterMs: 3 },
+      counts: () => ({ ready: 2 }),
+    } as unknown as ReleaseModules['view'];
+    const propose = jest
+      .fn()
+      .mockResolvedValueOnce({ type: 'released', failedJobs: 3, schedules: 0, more: true })
+      .mockResolvedValueOnce({ type: 'released', failedJobs: 4, schedules: 0, more: true })
+      .mockResolvedValueOnce({ type: 'released', failedJobs: 6, schedules: 1 });
+    const readPoint = () => Promise.resolve();
+    const response = await releaseCluster({ clock: new VirtualClock(), view, readPoint, propose }, false);
+    expect(response).toMatchObject({ failedJobs: 6, schedules: 1 });
+  });
+});
