@@ -6,6 +6,7 @@ import { Dialog, DialogButton } from '../components/dialog.js';
 import { Card, Facts, Page } from '../components/layout.js';
 import { Ago, Badge } from '../components/marks.js';
 import { number, size, spaced } from '../text/format.js';
+import { Backlog } from './backlog.js';
 import { Notifications } from './notifications.js';
 import { HealthSummary } from './health-summary.js';
 
@@ -22,6 +23,7 @@ export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
               <MemberCard key={member.id} member={member} base={Number(data.base)} />
             ))}
           </div>
+          <Backlog backlog={data.backlog} />
           <Backups backup={data.backup} />
         </>
       )}
