@@ -109,7 +109,11 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
       'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar getRecentRuns',
     );
     expect(await tryAll(closed.ann, red.token)).toMatchObject({
-      ...only([...OF_NO_QUEUE, ...filtered, 'listStuckJobs', 'uploadBundle'], 'WRONG_QUEUE', 'WRONG_ROLE'),
+      ...only(
+        [...OF_NO_QUEUE, ...filtered, 'listStuckJobs', 'checkJobFile', 'uploadBundle'],
+        'WRONG_QUEUE',
+        'WRONG_ROLE',
+      ),
       leaks: false,
     });
   });

@@ -73,6 +73,17 @@ describe('a full worker, and 100,000 waiting jobs of one key in a queue of weigh
     expect(ratio).toBeGreaterThanOrEqual(3 * 0.95);
     expect(ratio).toBeLessThanOrEqual(3 * 1.05);
   });
+
+  it('a new limit per key is applied to all of them, and the queue then goes on', async () => {
+    await client.queues.pause('light');
+    await client.queues.set('heavy', { maxRunningPerKey: 1 });
+    const { jobId } = await client.submit({ queue: 'heavy', limitKey: 'late', ...job });
+    expect(await worker.freeSlots(1)).toEqual([jobId]);
+    const { ready, waitingForKey } = await client.queues.get('heavy');
+    expect(ready).toBeGreaterThan(99_000);
+    expect(waitingForKey).toBe(ready);
+    expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
+  });
 });
 
 describe('across 50 changes of leader, every tenth by SIGKILL', () => {

@@ -14,7 +14,7 @@ useProjectFolder({
   directory: '',
 });
 
-const PYTHON = "python3: can't open file '/work/j1/extract.py': [Errno 2] No such file or directory";
+const PYTHON = "python3: can't open file '/data/j1/extract.py': [Errno 2] No such file or directory";
 
 function failed(exec: ExecTaskSpec, stderr: string, others: Partial<Job> = {}): Job {
   const attempt = { message: '', stderrTail: Buffer.from(stderr), stdoutTail: Buffer.alloc(0) };
