@@ -7,8 +7,8 @@ import { bootstrap } from './bootstrap.js';
 // collections, which pause the leader.
 setFlagsFromString('--no-allocation-site-pretenuring');
 
-// Let the heap grow more between full garbage collections, to make them rare. With a million jobs, each one slows the
-// coordinator for a second or more, and V8's default can trigger two within a minute.
+// Let the heap grow more between full garbage collections, to make them rare. Running workflows and their child jobs
+// are on the heap, and with many of them each collection slows the coordinator noticeably.
 setFlagsFromString('--heap-growing-percent=200');
 
 void runApp({ name: 'coordinator', start: (context) => bootstrap(process.argv.slice(2), process.env, context) });

@@ -9,7 +9,7 @@ import { payloadJob, submitSeparate } from './separate-jobs.js';
 
 /** These jobs are submitted first, to estimate by when all others can be submitted. */
 const SAMPLE_JOBS = 100_000;
-const ESTIMATE_MARGIN = 1.2;
+const ESTIMATE_MARGIN = 1.4;
 const LIMIT_MS = 1_800_000;
 
 /** Lets a whole backlog fall due within one second, in random order, and watches whether the leader stays. */
