@@ -55,7 +55,7 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     const began = await hook('The cluster is running out of room for jobs');
     expect(began).toMatchObject({
       type: 'cluster',
-      details: expect.arrayContaining([expect.stringContaining(warning)]),
+      details: expect.arrayContaining([expect.stringContaining(warning)]) as unknown,
     });
     const { verdict, members } = await cluster.client.clusterStatus();
     expect(verdict).toContain(warning);

@@ -35,7 +35,7 @@ describe('checking the text of a job file', () => {
     'schedules: {s: {job: {exec: [a], files: [package.json]}}}',
   ])('reads no local file for %s', async (text) => {
     expect((await checkResponse(text)).problems).toEqual([
-      { line: 1, message: expect.stringContaining('names local files') },
+      { line: 1, message: expect.stringContaining('names local files') as unknown },
     ]);
   });
 });

@@ -47,11 +47,13 @@ describe('the health summary', () => {
       leaderId: 'c1',
       workers: [ONLINE, lost('w2', 1_000)],
       isHeld: true,
+      backlogProblems: ['the backlog is nearly full'],
       backupFailed: true,
       nowMs: NOW_MS,
     });
     expect(alerts).toMatchObject([
       { source: 'coordinators' },
+      { source: 'backlog' },
       { source: 'restore' },
       { source: 'workers', workerId: 'w2' },
       { source: 'backups' },
