@@ -159,7 +159,7 @@ export interface JobsView {
    * position that it would have if it were ready. Undefined for jobs in any other state.
    */
   readyPlace(jobId: JobId): ReadyPlace | undefined;
-  /** Returns the queue's oldest job that is ready to run. Only the queue's oldest 2,000 jobs are searched. */
+  /** Returns the queue's oldest job that is ready to run. The search gives up after 2,000 older running jobs. */
   oldestReady(queue: string): JobRecord | undefined;
   queue(queue: string): QueueRecord | undefined;
   /**

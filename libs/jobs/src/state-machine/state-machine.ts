@@ -333,7 +333,7 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   oldestReady(queue: string): JobRecord | undefined {
-    return this.state.jobs.index.oldestReady(queue)?.toRecord();
+    return this.state.queues.find(queue)?.oldestReady()?.toRecord();
   }
 
   queue(queue: string): QueueRecord | undefined {

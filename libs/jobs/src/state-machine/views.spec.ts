@@ -11,6 +11,13 @@ const RETRIES = {
 };
 const ids = (readyClass: ReadyClass | undefined) => [...(readyClass?.jobs() ?? [])].map((job) => job.jobId);
 
+it('the oldest ready job of a queue is found behind any number of delayed jobs', () => {
+  const driver = new Driver();
+  driver.raiseLevel();
+  const jobIds = driver.submit(...Array.from({ length: 2_001 }, () => aSpec({ delayMs: 1_000 })), aSpec(), aSpec());
+  expect(driver.machine.oldestReady('default')?.jobId).toBe(jobIds.at(-2));
+});
+
 describe('listJobs', () => {
   it('goes from the newest back, in pages without gap or repeat', () => {
     const driver = new Driver();

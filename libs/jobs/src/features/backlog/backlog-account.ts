@@ -17,7 +17,7 @@ export const BACKLOG_ROWS = keyedRowKind('e', backlogSettings);
  */
 export class BacklogAccount {
   private chargedBytes = 0;
-  private readonly limitKeys = new LimitKeyCounter();
+  readonly limitKeys = new LimitKeyCounter();
   private settings: KeyedRow<BacklogSettings> | undefined = undefined;
   private readonly resultsResized = (units: number): void => this.adjust(resultsCharge(units));
 

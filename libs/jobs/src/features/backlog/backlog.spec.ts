@@ -64,6 +64,13 @@ describe('the backlog', () => {
     expect(usedBytes()).toBe(jobBytes + 4_200);
   });
 
+  it('charges a limit key in each queue that uses it', () => {
+    const [jobId = ''] = driver.submit(aSpec({ limitKey: 'a' }), aSpec({ limitKey: 'a' }));
+    const before = usedBytes();
+    driver.command({ type: 'changeJob', jobId, ifRevision: undefined, priority: undefined, queue: 'other' });
+    expect(usedBytes() - before).toBe(4_200);
+  });
+
   it('refuses a submission whole, answers a repeated one, and has room again when a job ends', () => {
     setBudget(2 * JOB_BYTES);
     const jobId = driver.submitOne();

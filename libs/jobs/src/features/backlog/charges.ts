@@ -1,7 +1,7 @@
 // What an unfinished job takes from the backlog's budget. A charge estimates a coordinator's memory, but is computed
 // from the job alone, so that all replicas agree. Changing any figure in this file needs a new feature level.
 //
-// A job's queue, priority and times are never charged. Changing them therefore needs no room and no accounting.
+// A job's queue, priority and times are never charged. Changing them therefore needs no room.
 import { unreachable } from '@synod/base';
 import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';

@@ -113,11 +113,16 @@ function loadAffectedJobs(
   for (const job of state.jobs.values(progress.next)) {
     if (visited === sliceSize(state)) return { affected, next: { slot: job.slot, index: job.index } };
     visited += 1;
-    // A new on-failure job can't have run before. A new child job can, because its parent is in the backup.
-    if (job.part === undefined && !isOlder(job, progress.firstNew)) continue;
+    // A new on-failure job can't have run before, nor can its children. A new child of a job in the backup can.
+    if (!isOlder(outermostJob(state, job), progress.firstNew)) continue;
     if (job.terms.mode === 'atMostOnce' || job.parts !== undefined) affected.push(state.jobs.store.load(job.handle));
   }
   return { affected, next: undefined };
+}
+
+function outermostJob(state: JobsState, job: JobEntry): JobEntry {
+  const parent = job.part && state.parents.running.get(job.part.parent);
+  return parent === undefined ? job : outermostJob(state, parent);
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
+import { respecifyJob } from './respecify-job.js';
 import type { JobEntry } from './state/job-entry.js';
 import { endWait, waitUntil } from './transitions.js';
 
@@ -12,7 +13,7 @@ export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry
   // A spec's `delayMs` counts from the submission, so the new start is stored as a point in time.
   const { delayMs: _, ...spec } = job.spec;
   const runAtMs = entry.timeMs + delayMs;
-  state.jobs.respecify(job, state.specs.share({ ...spec, runAtMs }));
+  respecifyJob(state, job, state.specs.share({ ...spec, runAtMs }));
   emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
   if (job.waitReason === 'overlap') return;
   const reason = job.waitReason === 'uniqueKey' ? undefined : job.waitReason;

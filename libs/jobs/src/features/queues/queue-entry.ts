@@ -16,6 +16,8 @@ import { JobList } from '../jobs/storage/job-list.js';
 import { countInRange, isInRange, rangeOf, sliceOf } from '../sweeps/job-range.js';
 import type { JobRange } from '../sweeps/records.js';
 
+const MAX_SCANNED_FOR_READY = 2_000;
+
 /** A queue: its job counts and its settings, if it has any. */
 export class QueueEntry implements QueueUsage, ReadyJobs {
   setup: QueueSetup | undefined = undefined;
@@ -104,6 +106,18 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
       else this.readyOrActive.remove(job.handle);
     }
     if (this.isIndexed(job)) this.updateIndexes(job, from, to);
+  }
+
+  /** Only active jobs are passed over, and those are objects, so the search decodes at most one pack. */
+  oldestReady(): JobEntry | undefined {
+    let scanned = 0;
+    for (const handle of this.readyOrActive.ascending()) {
+      const job = this.ready.lists.store.peek(handle);
+      if (job.state === 'ready') return job;
+      scanned += 1;
+      if (scanned === MAX_SCANNED_FOR_READY) break;
+    }
+    return undefined;
   }
 
   isIndexed(job: JobEntry): boolean {

@@ -9,6 +9,7 @@ import { JobStore } from '../jobs/storage/job-store.js';
 import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
 import type { QueueSettings } from '../queues/queue.js';
 import type { OverlapPolicy } from '../schedules/schedule.js';
+import { anArray } from '../workflows/workflows.spec-support.js';
 
 const SLICE = 3;
 
@@ -209,5 +210,15 @@ describe('the release of a restored cluster', () => {
     expect(release()).toEqual({ type: 'released', failedJobs: 6, schedules: 0 });
     expect(driver.machine.hold).toBeUndefined();
     expect(driver.offered()).toEqual(others);
+  });
+
+  it('spares the tasks of an on-failure array that an earlier slice has created', () => {
+    const driver = new RestartingDriver();
+    driver.submitMany(1, { mode: 'atMostOnce', onFailure: aSpec({ ...anArray(2), mode: 'atMostOnce' }) });
+    driver.submitMany(SLICE);
+    driver.machine.beginNewGroup(1_000, driver.nowMs);
+    driver.nowMs += 60_000;
+    while (driver.machine.hold !== undefined) driver.command({ type: 'release', decidedAtMs: driver.nowMs });
+    expect(driver.machine.counts()).toMatchObject({ failed: 1, ready: SLICE + 2 });
   });
 });

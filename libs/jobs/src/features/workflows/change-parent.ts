@@ -1,6 +1,7 @@
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
+import { respecifyJob } from '../jobs/respecify-job.js';
 import { changedSpec } from '../jobs/changed-spec.js';
 import type { SpecChange } from '../jobs/changed-spec.js';
 import type { JobSpec, Step } from '../jobs/job.js';
@@ -87,7 +88,7 @@ function withMovedSteps(spec: JobSpec, oldQueue: string): JobSpec {
 }
 
 function respecify(state: JobsState, entry: EntryContext, job: JobEntry, shared: SharedSpec): void {
-  state.jobs.respecify(job, shared);
+  respecifyJob(state, job, shared);
   if (job.part?.quiet) return;
   const { jobId, priority } = job;
   emitJobEvent(entry, job, { type: 'jobChanged', jobId, priority, queue: shared.spec.queue });

@@ -9,6 +9,7 @@ import { FINAL_JOB_STATES } from '../job.js';
 import type { JobId, JobRecord, JobSpec } from '../job.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
+import { respecifyJob } from '../respecify-job.js';
 import type { StoredReply } from '../../../state-machine/replies.js';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../../state-machine/feature-levels.js';
 import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } from '../../workflows/change-parent.js';
@@ -154,7 +155,7 @@ function changePriorityOrQueue(state: JobsState, entry: EntryContext, job: JobEn
   if (next === spec) return changed(job);
   // Below feature level 10, a workflow can't change queues, because its steps would stay in their own queues.
   if (spec.task.kind === 'workflow' && next.queue !== spec.queue) return unfit(job);
-  state.jobs.respecify(job, state.specs.share(next));
+  respecifyJob(state, job, state.specs.share(next));
   const { jobId, priority } = job;
   emitJobEvent(entry, job, { type: 'jobChanged', jobId, priority, queue: next.queue });
   return changed(job);

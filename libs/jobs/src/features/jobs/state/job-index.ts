@@ -41,7 +41,6 @@ class JobsByWord {
   }
 }
 
-const MAX_SCANNED_FOR_READY = 2_000;
 /** Decoding a pack of jobs takes about as long as checking this many jobs, plus one for each `BYTES_PER_SCAN`. */
 const UNPACK_SCAN_COST = 100;
 const BYTES_PER_SCAN = 1_024;
@@ -127,15 +126,6 @@ export class JobIndex {
       if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: this.store.idOf(handle) };
     }
     return { jobs: found, next: undefined };
-  }
-
-  oldestReady(queue: string): JobEntry | undefined {
-    let scanned = 0;
-    for (const handle of this.queues.of(queue).ascending()) {
-      if (this.store.fieldsOf(handle).state === 'ready') return this.store.peek(handle);
-      if ((scanned += 1) >= MAX_SCANNED_FOR_READY) break;
-    }
-    return undefined;
   }
 
   /**
