@@ -14,7 +14,7 @@ import type { JobsState } from './jobs-state.js';
 const MAX_TIMERS = 250;
 const MAX_TIMERS_BELOW_LEVEL_12 = 1_000;
 /** More due jobs than this are a flood. */
-const FLOOD_JOBS = 1_000;
+const FLOOD_JOBS = 100;
 /** In a flood, a job takes along the due ones among this many older and this many newer jobs. */
 const NEIGHBOURS = 100;
 

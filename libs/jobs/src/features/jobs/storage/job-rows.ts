@@ -11,7 +11,8 @@ import type { JobStore } from './job-store.js';
 
 /** Hashing and packing this many bytes takes about as long as preparing one ordinary job. */
 const BYTES_PER_JOB = 1_024;
-/** Bounds the time that one log entry spends on packing. The next checkpoint packs the rest. */
+/** These bound the time that one log entry spends on packing. The next checkpoint packs the rest. */
+const MAX_REPACKED_PAGES = 40;
 const MAX_REPACKED_BYTES = 2 * 2 ** 20;
 
 /**
@@ -89,7 +90,7 @@ export class JobRows implements CheckpointedRows {
    */
   repackLoaded(): void {
     let bytes = 0;
-    for (const page of this.store.unload()) {
+    for (const page of this.store.unload().slice(0, MAX_REPACKED_PAGES)) {
       if (page.isCompact) continue;
       bytes += page.pack?.length ?? 0;
       if (bytes > MAX_REPACKED_BYTES) return;
