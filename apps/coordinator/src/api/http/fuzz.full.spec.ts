@@ -9,6 +9,11 @@ import type { OpenApiDocument } from './document.js';
 import { PROBLEM_TYPE } from './problems.js';
 import { SSE_TYPE } from './sse.js';
 
+// This test runs the coordinator from its source, so the checker of job files has to come from the build.
+jest.mock('../../features/job-files/checker-program.js', () => ({
+  CHECKER_PROGRAM: `${__dirname}/../../../../../dist/apps/coordinator/job-file-checker.cjs`,
+}));
+
 /**
  * How many random requests to send. For a longer run: `SYNOD_FUZZ_REQUESTS=5000 SYNOD_FUZZ_SEED=7 npx nx test
  * coordinator -- fuzz`

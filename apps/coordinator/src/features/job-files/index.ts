@@ -1,10 +1,10 @@
-import { join } from 'node:path';
 import type { Feature } from '../feature.js';
+import { CHECKER_PROGRAM } from './checker-program.js';
 import { JobFileChecker } from './job-file-checker.js';
 import { jobFileRpcs } from './job-file-rpcs.js';
 
 /** Reads job files for callers that have no command line, such as the console. */
 export function jobFilesFeature() {
-  const checker = new JobFileChecker(join(__dirname, 'job-file-checker.cjs'));
+  const checker = new JobFileChecker(CHECKER_PROGRAM);
   return { rpcs: jobFileRpcs(checker), drain: () => checker.stop() } satisfies Feature;
 }
