@@ -38,7 +38,7 @@ async function create(client: SynodClient, definition: Definition): Promise<void
 
 async function startFirstRuns({ schedules }: SynodClient, scheduleId: string): Promise<void> {
   const { set, ledger } = await schedules.get(scheduleId);
-  // A schedule outside the set is the user's own, and only shares its name with one of the demo's.
+  // A schedule that the demo did not apply belongs to the user, even if it has the name of a demo schedule.
   if (set !== DEMO_SET || ledger.length > 0) return;
   const backfillMs = BACKFILL_MS[scheduleId];
   if (backfillMs === undefined) {

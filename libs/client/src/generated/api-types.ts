@@ -1092,7 +1092,7 @@ export interface Backlog {
   /** The number of unfinished jobs, including the steps and array tasks that have been created. */
   readonly jobs: number;
   readonly maxJobs: number;
-  /** What the unfinished jobs take from the budget. It estimates their memory on each coordinator. */
+  /** The estimated memory of the unfinished jobs on each coordinator, which counts against the budget. */
   readonly usedBytes: number;
   /** The limit for `usedBytes`. Unset below feature level 12. */
   readonly budgetBytes: number | undefined;

@@ -2094,7 +2094,7 @@ class Backlog:
     """The number of unfinished jobs, including the steps and array tasks that have been created."""
     max_jobs: int = 0
     used_bytes: int = 0
-    """What the unfinished jobs take from the budget. It estimates their memory on each coordinator."""
+    """The estimated memory of the unfinished jobs on each coordinator, which counts against the budget."""
     budget_bytes: int | None = None
     """The limit for used_bytes. Unset below feature level 12."""
     warnings: Sequence[str] = dataclasses.field(default_factory=list)

@@ -19,7 +19,7 @@ export class BacklogAlert {
 
   /** Returns what to propose, or undefined if there is no news. */
   review(usage: BacklogUsage, incidents: readonly IncidentRecord[]): ReviewIncidents['backlog'] {
-    // A cluster without a budget is at a feature level that doesn't know this alert.
+    // The budget is unset below feature level 12, where the state machine doesn't support this alert.
     if (usage.budgetBytes === undefined) return undefined;
     if (backlogWarnings(usage, [this.leader], RECOVERY_MARGIN).length === 0) {
       this.isReported = false;

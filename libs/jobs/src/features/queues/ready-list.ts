@@ -5,12 +5,12 @@ import type { JobHandle } from '../jobs/storage/job-handles.js';
 import { JobList } from '../jobs/storage/job-list.js';
 import type { JobStore } from '../jobs/storage/job-store.js';
 
-/** What is known of a ready job without decoding it. */
+/** A ready job's handle, priority and id, which can be read without decoding the job. */
 export interface ReadyRef extends ReadyOrder {
   readonly handle: JobHandle;
 }
 
-/** What all lists of ready jobs share. */
+/** The job store and the column of priorities that all lists of ready jobs share. */
 export class ReadyLists {
   /** Each job's negated priority, because a list puts the lowest rank first. */
   readonly ranks = new Column(Int32Array);

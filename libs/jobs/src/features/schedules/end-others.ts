@@ -22,7 +22,7 @@ function endActive(state: JobsState, entry: EntryContext, task: SweepTask): void
   if (range === undefined) return;
   const sweep = state.sweeps.get(sweepKey(task));
   if (sweep === undefined) return endActiveSlice(state, entry, task, range);
-  // One command may fire a schedule many times, so further firings only widen the sweep.
+  // One command may fire a schedule many times, so further firings only extend the range of jobs left to cancel.
   saveProgress(state, sweep.action === 'terminate' ? sweep : task, range);
 }
 
