@@ -10,6 +10,8 @@ import { payloadJob, submitSeparate } from './separate-jobs.js';
 /** These jobs are submitted first, to estimate by when all others can be submitted. */
 const SAMPLE_JOBS = 100_000;
 const ESTIMATE_MARGIN = 1.4;
+/** The leader is watched from this long before the first job is due. */
+const WATCH_AHEAD_MS = 3_000;
 const LIMIT_MS = 1_800_000;
 
 /** Lets a whole backlog fall due within one second, in random order, and watches whether the leader stays. */
@@ -24,10 +26,10 @@ export async function measureFlood({ backlogJobs }: BacklogOptions): Promise<Row
     }));
     const waiting = async () => (await cluster.client.queues.get('default')).waiting;
     const scenario = `${await waiting()} jobs fall due in one second`;
+    await pause(Math.max(0, dueMs - WATCH_AHEAD_MS - Date.now()));
     const leader = await cluster.leader();
     const ballot = async () => JSON.stringify((await cluster.status()).members.find(({ id }) => id === leader)?.ballot);
     const ballotBefore = await ballot();
-    await pause(Math.max(0, dueMs - Date.now()));
 
     const turnMs = await longestTurnMs(cluster, leader, () =>
       untilWithin('all jobs to be ready', async () => (await waiting()) === 0 || undefined, LIMIT_MS),

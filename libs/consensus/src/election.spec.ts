@@ -156,6 +156,19 @@ describe('election, stability', () => {
     expect(perSecond).toBeLessThanOrEqual(10 * (0.8 * 2 * (size - 1) + 0.2 * 2 * size * (size - 1)));
   });
 
+  it.each([3, 5])('(N=%i) a leader stays although every follower misses one of its replies', (size) => {
+    const { cluster, leader, others } = started(size);
+    const before = elections(cluster);
+    for (let offsetMs = 0; offsetMs < 200; offsetMs += 10) {
+      for (const other of others) cluster.cutOneWay(leader.nodeId, other);
+      cluster.run(100);
+      cluster.heal();
+      cluster.run(1_000 + offsetMs);
+    }
+    expect(elections(cluster)).toBe(before);
+    expectServes(cluster, leader.nodeId);
+  });
+
   it('a former leader that comes back follows', () => {
     const { cluster, leader } = started(3);
     cluster.kill(leader.nodeId);

@@ -1,7 +1,7 @@
 import { ballotOwner, compareBallots, equalBallots, ZERO_BALLOT } from './ballot.js';
 import type { Environment } from './environment.js';
 import type { MemberReport, PollReplyBody } from './messages.js';
-import { MAX_UNHAPPY_ROUNDS, ROUNDS_BETWEEN_FULL_ONES } from './options.js';
+import { LEADER_TIMEOUT_ROUNDS, MAX_UNHAPPY_ROUNDS, ROUNDS_BETWEEN_FULL_ONES } from './options.js';
 import { RoundLength } from './round-length.js';
 import type { Awaited } from './round-length.js';
 import type { Ballot, NodeId } from './types.js';
@@ -42,6 +42,9 @@ export type Decision = 'stay' | 'takeOver' | 'giveWay';
  * connected to a quorum (the quorum-loss scenario), and keeps the leader of a chain whose middle node reaches both ends
  * (the chained scenario).
  *
+ * A busy process answers late now and then. So a follower doesn't give up on a working leader for one missed
+ * poll. A broken connection, or a report that the leader is unhappy, counts at once.
+ *
  * A healthy cluster needs few polls. A happy follower polls only its leader. A happy leader counts that poll as
  * support, and polls only the peers that didn't support it in the previous round. An unhappy node polls all peers
  * before it decides.
@@ -52,6 +55,8 @@ export class Election {
   /** The ballot of the leader or candidate that this node follows. `ZERO_BALLOT` if this node follows nobody. */
   private followedBallot: Ballot;
   private happyNow = false;
+  /** Until this time, a missing reply from the leader doesn't make this follower unhappy. */
+  private leaderTimesOutAtMs = -Infinity;
   private pollRound = 0;
   private roundStartedMs: number | undefined;
   private readonly roundLength: RoundLength;
@@ -147,6 +152,7 @@ export class Election {
     if (order === 0 || (order < 0 && this.happyNow)) return;
     this.followedBallot = ballot;
     this.happyNow = true;
+    this.leaderTimesOutAtMs = -Infinity;
     this.followedSinceRound = this.pollRound;
     this.unhappyRounds = 0;
   }
@@ -214,7 +220,10 @@ export class Election {
     if (reply.pollRound !== this.pollRound) return 'stay';
     this.disconnected.delete(from);
     this.replies.set(from, reply);
-    if (standing.ownBallot === undefined && this.isHappyLeader(from, reply)) this.happyNow = true;
+    if (standing.ownBallot === undefined && this.isHappyLeader(from, reply)) {
+      this.happyNow = true;
+      this.leaderTimesOutAtMs = this.env.nowMs + LEADER_TIMEOUT_ROUNDS * this.env.options.electionRoundMs;
+    }
     return this.judgeEarly(standing);
   }
 
@@ -291,6 +300,7 @@ export class Election {
     if (this.happyNow && this.followedSinceRound === this.pollRound) return 'stay';
     const leader = ballotOwner(this.followedBallot);
     const reply = leader === undefined ? undefined : this.replies.get(leader);
+    if (reply === undefined && this.happyNow && this.env.nowMs < this.leaderTimesOutAtMs) return 'stay';
     this.happyNow = leader !== undefined && reply !== undefined && this.isHappyLeader(leader, reply);
     return this.askedAll && this.mayTakeOver(standing) ? 'takeOver' : 'stay';
   }

@@ -61,7 +61,7 @@ const MIB = 1024 * KIB;
  *   rounds grow automatically, up to 16 times this value (`RoundLength`). A leader that hangs is replaced after two to
  *   three rounds. A leader whose connections break is replaced after about one round trip. Shorter rounds cause more
  *   polling: at 200 ms, three members send 28 small messages per second. They also make it likelier that a brief
- *   process pause deposes the leader: at 100 ms, three members on two busy cores change leader every few seconds.
+ *   process pause deposes the leader.
  * - `resendAfterMs` 200 (10 to 60,000): should cover one disk flush plus one round trip, to avoid needless resends. The
  *   leader also stops sending entries to a follower that acknowledges nothing for this long.
  * - `maxOpenSlots` 256 (1 to 65,536): the leader writes one entry per flush, so only a follower that is 256 flushes
@@ -134,6 +134,12 @@ export const ROUNDS_BETWEEN_FULL_ONES = 5;
  * the next one is taken.
  */
 export const CLOCK_SAMPLE_LASTS_ROUNDS = 2 * ROUNDS_BETWEEN_FULL_ONES;
+
+/**
+ * How long a follower goes without a reply before it gives up on its leader, as a multiple of `electionRoundMs`.
+ * A garbage collection on a busy host must fit.
+ */
+export const LEADER_TIMEOUT_ROUNDS = 3;
 
 /**
  * A leader or candidate steps down after this many consecutive election rounds without the support of a quorum, so that
