@@ -20,10 +20,9 @@ export function endOthers(state: JobsState, entry: EntryContext, scheduleId: str
 function endActive(state: JobsState, entry: EntryContext, task: SweepTask): void {
   const range = rangeOf(state.schedules.active(task.name), state.jobs.store.handles);
   if (range === undefined) return;
-  const sweep = state.sweeps.get(sweepKey(task));
-  if (sweep === undefined) return endActiveSlice(state, entry, task, range);
+  if (state.sweeps.get(sweepKey(task)) === undefined) return endActiveSlice(state, entry, task, range);
   // One command may fire a schedule many times, so further firings only extend the range of jobs left to cancel.
-  saveProgress(state, sweep.action === 'terminate' ? sweep : task, range);
+  saveProgress(state, task, range);
 }
 
 export function endActiveSlice(state: JobsState, entry: EntryContext, task: SweepTask, range: JobRange): void {

@@ -22,7 +22,7 @@ export type Sweep = ValueOf<typeof sweepRecord>;
 
 export type SweepTask = Pick<Sweep, 'action' | 'name'>;
 
-/** Each queue and each schedule has at most one sweep. */
+/** Each queue and each schedule has at most one sweep for each action. */
 export function sweepKey({ action, name }: SweepTask): string {
-  return `${action === 'reindex' ? 'queue' : 'schedule'} ${name}`;
+  return `${action} ${name}`;
 }

@@ -186,6 +186,19 @@ describe('a schedule with many jobs', () => {
     expect(driver.offered()).toEqual([newest]);
   });
 
+  it('gives a grace period to a job that only a later `cancelOther` replaces', () => {
+    const driver = new RestartingDriver();
+    driver.open(aWorker('w1'));
+    backfilled(driver, 10);
+    trigger(driver, 'terminateOther');
+    const later = trigger(driver, 'allowAll') as JobId;
+    driver.assign(later, 'w1');
+    trigger(driver, 'cancelOther');
+    driver.sweep();
+    expect(driver.job(later).cancelRequested).toBe(true);
+    expect(driver.job(later).terminated).toBeFalsy();
+  });
+
   it('lists the oldest thousand, and counts the others', () => {
     const driver = new Driver();
     driver.raiseLevel();
