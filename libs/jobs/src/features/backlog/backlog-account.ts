@@ -1,8 +1,8 @@
 import { KeyedRow, keyedRowKind } from '../../checkpoints/keyed-rows.js';
 import type { RowTable } from '../../checkpoints/rows.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
-import { jobCharge, limitKeysCharge, resultsCharge } from './charges.js';
-import { LimitKeyCounter } from './limit-key-counter.js';
+import { jobCharge, resultsCharge } from './charges.js';
+import { SharedCharges } from './shared-charges.js';
 import { backlogSettings } from './records.js';
 import type { BacklogSettings } from './records.js';
 
@@ -17,14 +17,14 @@ export const BACKLOG_ROWS = keyedRowKind('e', backlogSettings);
  */
 export class BacklogAccount {
   private chargedBytes = 0;
-  readonly limitKeys = new LimitKeyCounter();
+  readonly shared = new SharedCharges();
   private settings: KeyedRow<BacklogSettings> | undefined = undefined;
   private readonly resultsResized = (units: number): void => this.adjust(resultsCharge(units));
 
   constructor(private readonly rows: RowTable<KeyedRow<BacklogSettings>>) {}
 
   get usedBytes(): number {
-    return this.chargedBytes + limitKeysCharge(this.limitKeys.keyCount);
+    return this.chargedBytes + this.shared.bytes;
   }
 
   get budgetBytes(): number {
@@ -34,14 +34,14 @@ export class BacklogAccount {
   /** Charges a job that has been created, reopened, replaced or restored. */
   add(job: JobEntry): void {
     this.chargedBytes += jobCharge(job);
-    this.limitKeys.count(job, 1);
+    this.shared.count(job, 1);
     if (job.parts !== undefined) job.parts.onResize = this.resultsResized;
   }
 
   /** Takes back the charge of a job that finishes or is about to be replaced. */
   remove(job: JobEntry): void {
     this.chargedBytes -= jobCharge(job);
-    this.limitKeys.count(job, -1);
+    this.shared.count(job, -1);
     if (job.parts !== undefined) job.parts.onResize = undefined;
   }
 

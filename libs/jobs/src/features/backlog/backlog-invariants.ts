@@ -2,21 +2,21 @@ import { assert } from '@synod/base';
 import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
-import { jobCharge, limitKeysCharge, specsCharge } from './charges.js';
-import { LimitKeyCounter } from './limit-key-counter.js';
+import { jobCharge, specsCharge } from './charges.js';
+import { SharedCharges } from './shared-charges.js';
 import { maxUnfinishedJobs } from './limits.js';
 
 export function checkBacklog(state: JobsState): void {
   let bytes = 0;
   let children = 0;
-  const limitKeys = new LimitKeyCounter();
+  const shared = new SharedCharges();
   for (const job of state.jobs.values()) {
     if (FINAL_JOB_STATES.has(job.state)) continue;
     bytes += jobCharge(job);
-    limitKeys.count(job, 1);
+    shared.count(job, 1);
     if (job.part !== undefined) children += 1;
   }
-  bytes += limitKeysCharge(limitKeys.keyCount);
+  bytes += shared.bytes;
   for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) bytes += specsCharge(specs);
   const { usedBytes } = state.backlog;
   assert(usedBytes === bytes, 'J15 the backlog is the sum of its charges', () => `${usedBytes}, not ${bytes}`);

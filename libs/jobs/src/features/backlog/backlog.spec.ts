@@ -2,7 +2,7 @@ import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, refused } from '../../testing/machine.spec-support.js';
 import type { JobId, JobSpec } from '../jobs/job.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
-import { specCharge } from './charges.js';
+import { specCharge, specsCharge } from './charges.js';
 
 const OVER_BUDGET = { refusal: { code: 'backlogOverBudget' } };
 const ACCEPTED = { type: 'jobsSubmitted' };
@@ -69,6 +69,20 @@ describe('the backlog', () => {
     const before = usedBytes();
     driver.command({ type: 'changeJob', jobId, ifRevision: undefined, priority: undefined, queue: 'other' });
     expect(usedBytes() - before).toBe(4_200);
+  });
+
+  it.each([
+    ['queue', (name: string) => aSpec({ queue: name })],
+    ['requirement for a worker', (name: string) => aSpec({ workerLabels: { host: name } })],
+  ])('charges each different %s beyond the first thousand', (_, specOf) => {
+    const specs = Array.from({ length: 1_000 }, (_, number) => specOf(`n${number}`));
+    driver.submit(...specs);
+    expect(usedBytes()).toBe(specsCharge(specs));
+    const extra = specOf('extra');
+    const jobIds = driver.submit(extra, extra);
+    expect(usedBytes()).toBe(specsCharge([...specs, extra, extra]) + 5_100);
+    for (const jobId of jobIds) driver.command({ type: 'cancelJob', jobId, reason: '' });
+    expect(usedBytes()).toBe(specsCharge(specs));
   });
 
   it('refuses a submission whole, answers a repeated one, and has room again when a job ends', () => {

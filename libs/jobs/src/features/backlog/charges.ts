@@ -1,7 +1,7 @@
 // What an unfinished job takes from the backlog's budget. A charge estimates a coordinator's memory, but is computed
 // from the job alone, so that all replicas agree. Changing any figure in this file needs a new feature level.
 //
-// A job's queue, priority and times are never charged. Changing them therefore needs no room.
+// A job's queue, priority and times are not part of its own charge. Changing them therefore needs no room.
 import { unreachable } from '@synod/base';
 import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
@@ -28,7 +28,12 @@ const HEAP_BYTES = {
   arrayTask: 500,
   /** A key's place in its queue's turns and limits. */
   limitKey: 1_400,
+  /** The indexes of the jobs that have the same queue and the same requirements for a worker. */
+  jobClass: 1_700,
 };
+
+/** An ordinary cluster has fewer classes of jobs than this, so its backlog is simply the sum of its jobs. */
+const FREE_JOB_CLASSES = 1_000;
 
 const chargesOfSteps = new WeakMap<readonly Step[], number>();
 
@@ -76,6 +81,11 @@ export function resultsCharge(units: number): number {
 /** Returns the charge of this many different limit keys. All jobs with one key share its charge. */
 export function limitKeysCharge(keyCount: number): number {
   return HEAP_WEIGHT * HEAP_BYTES.limitKey * keyCount;
+}
+
+/** Returns the charge of this many different combinations of a queue and requirements for a worker. */
+export function jobClassesCharge(classCount: number): number {
+  return HEAP_WEIGHT * HEAP_BYTES.jobClass * Math.max(0, classCount - FREE_JOB_CLASSES);
 }
 
 function parentCharge(spec: JobSpec): number {

@@ -2,9 +2,9 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { JobEntry } from './state/job-entry.js';
 import type { SharedSpec } from './state/shared-specs.js';
 
-/** Changes the queue, priority or start time of an unfinished job. Its limit key then counts in the new queue. */
+/** Changes the queue, priority or start time of an unfinished job. Its class and limit key then count in the new queue. */
 export function respecifyJob({ jobs, backlog }: JobsState, job: JobEntry, shared: SharedSpec): void {
-  backlog.limitKeys.count(job, -1);
+  backlog.shared.count(job, -1);
   jobs.respecify(job, shared);
-  backlog.limitKeys.count(job, 1);
+  backlog.shared.count(job, 1);
 }
