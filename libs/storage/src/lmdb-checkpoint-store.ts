@@ -1,5 +1,6 @@
 import { statSync } from 'node:fs';
 import { join } from 'node:path';
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { performance } from 'node:perf_hooks';
 import { assert } from '@synod/base';
 import type { Slot } from '@synod/consensus';
@@ -25,7 +26,6 @@ import { CHECKPOINT_MANIFEST_KEY, openCheckpointEnvironment, treeOf } from './lm
 import type { CheckpointEnvironment } from './lmdb-checkpoint-open.js';
 import { LmdbCheckpointReading } from './lmdb-checkpoint-reading.js';
 import { peekUint32 } from './lmdb-environment.js';
-import type { Tree } from './lmdb-environment.js';
 import { imageDamaged, storeClosed } from './storage-error.js';
 
 export interface OpenCheckpointStoreOptions {
@@ -50,6 +50,9 @@ export interface OpenCheckpointStoreOptions {
  */
 const RECORDS_PER_COMMIT = 2_000;
 const BYTES_PER_COMMIT = 4 * 2 ** 20;
+
+/** How long a commit reads the records that it replaces before it yields to the event loop. */
+const READ_SLICE_MS = 10;
 
 const NOTHING: Totals = { records: 0, recordSum: 0 };
 
@@ -136,6 +139,7 @@ class LmdbCheckpointStore implements CheckpointStore {
   readonly #guard: CrashGuard;
   readonly #environment: CheckpointEnvironment;
   readonly #commits: GroupCommit<Step>;
+  readonly #monotonicMs: () => number;
   readonly #readings = new Set<LmdbCheckpointReading>();
   /**
    * The manifest (the record that describes the checkpoint) as it is on disk. Undefined if there is no complete
@@ -165,11 +169,12 @@ class LmdbCheckpointStore implements CheckpointStore {
     this.#lastSlot = modules.manifest?.slot ?? 0;
     const totals = { records: modules.manifest?.records ?? 0, recordSum: modules.manifest?.recordSum ?? 0 };
     this.#totals = [totals, totals];
+    this.#monotonicMs = options.monotonicMs ?? (() => performance.now());
     this.#commits = new GroupCommit({
       directory: modules.path,
       commit: (steps) => this.#commit(steps),
       onFatal: options.onFatal ?? killOwnProcess,
-      monotonicMs: options.monotonicMs ?? (() => performance.now()),
+      monotonicMs: this.#monotonicMs,
       maxQueued: MAX_QUEUED_BATCHES,
     });
   }
@@ -289,7 +294,7 @@ class LmdbCheckpointStore implements CheckpointStore {
     const clear = steps.some((step) => step.clear);
     const changes = merge(steps);
     const records = treeOf(this.#environment, side);
-    const totals = totalsAfter(records, clear ? NOTHING : this.#totals[side], clear, changes);
+    const totals = await this.#totalsAfter(side, clear, changes);
     const manifest = outcome === undefined ? undefined : { ...outcome, ...totals, side, owner: this.#owner };
     const { head } = this.#environment.trees;
     await this.#environment.commit((sink) => {
@@ -307,27 +312,33 @@ class LmdbCheckpointStore implements CheckpointStore {
     this.#manifest = manifest.phase === 'whole' ? manifest : undefined;
     this.#absence = manifest.phase === 'whole' ? undefined : 'discarded';
   }
-}
 
-/**
- * Returns the tree's record count and sum of checksums after `changes`. It reads only the changed records, not the
- * whole tree.
- */
-function totalsAfter(tree: Tree, before: Totals, clear: boolean, changes: readonly EncodedChange[]): Totals {
-  let { records, recordSum } = before;
-  for (const { keyBytes, record, isHighest } of changes) {
-    const isNew = clear || isHighest;
-    const replaced = isNew ? undefined : peekUint32(tree, keyBytes);
-    if (replaced !== undefined) {
-      records -= 1;
-      recordSum = (recordSum - replaced) >>> 0;
+  /**
+   * Returns a tree's record count and sum of checksums after `changes`. It reads the records that they replace. The
+   * records of jobs that have waited long may have left the page cache, and then each read blocks on the disk.
+   */
+  async #totalsAfter(side: CheckpointSide, clear: boolean, changes: readonly EncodedChange[]): Promise<Totals> {
+    const tree = treeOf(this.#environment, side);
+    let { records, recordSum } = clear ? NOTHING : this.#totals[side];
+    let sliceStartMs = this.#monotonicMs();
+    for (const { keyBytes, record, isHighest } of changes) {
+      if (this.#monotonicMs() - sliceStartMs >= READ_SLICE_MS) {
+        await yieldToEventLoop();
+        sliceStartMs = this.#monotonicMs();
+      }
+      const isNew = clear || isHighest;
+      const replaced = isNew ? undefined : peekUint32(tree, keyBytes);
+      if (replaced !== undefined) {
+        records -= 1;
+        recordSum = (recordSum - replaced) >>> 0;
+      }
+      if (record !== undefined) {
+        records += 1;
+        recordSum = (recordSum + record.readUInt32BE(0)) >>> 0;
+      }
     }
-    if (record !== undefined) {
-      records += 1;
-      recordSum = (recordSum + record.readUInt32BE(0)) >>> 0;
-    }
+    return { records, recordSum };
   }
-  return { records, recordSum };
 }
 
 /**
