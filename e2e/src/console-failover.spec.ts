@@ -2,12 +2,12 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import type { Browser, Page } from 'playwright-core';
-import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { describeWithChromium } from './harness/describe-with-chromium.spec-support.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import { until, type LocalCluster } from './index.js';
 
 const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] }, lostAfterMs: HANG_LIMIT_MS });
-const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
 describeWithChromium('console in Chromium (3 coordinators, tokens), after the leader that served it was killed', () => {
   let cluster: LocalCluster;

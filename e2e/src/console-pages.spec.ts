@@ -2,7 +2,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { JobSpec } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
-import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { describeWithChromium } from './harness/describe-with-chromium.spec-support.js';
 import { layoutFlaws, pageFlaws } from './harness/page-flaws.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import { until, type LocalCluster } from './index.js';
@@ -44,8 +45,6 @@ const ELABORATE: JobSpec = {
     },
   },
 };
-
-const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
 describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
   let cluster: LocalCluster;

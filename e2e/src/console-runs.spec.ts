@@ -1,14 +1,13 @@
 import type { JobSpec } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
-import { chromiumMissing, follow, launchChromium, see, Visitor } from './harness/browser.js';
+import { follow, launchChromium, see, Visitor } from './harness/browser.js';
+import { describeWithChromium } from './harness/describe-with-chromium.spec-support.js';
 import { pageFlaws } from './harness/page-flaws.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import { until, type LocalCluster } from './index.js';
 
 const MARKUP = '<img src=x onerror=alert(1)><b>bold</b>';
 const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
-
-const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
 describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
   let cluster: LocalCluster;

@@ -1,6 +1,7 @@
 import { SynodWorker, type JobSpec } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
-import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { describeWithChromium } from './harness/describe-with-chromium.spec-support.js';
 import { layoutFlaws, pageFlaws } from './harness/page-flaws.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import type { LocalCluster } from './index.js';
@@ -31,8 +32,6 @@ function release(name: string): JobSpec {
   const steps = [{ name: 'approve', job: { wait: { prompt: `Deploy ${MARKUP}?`, timeoutMs: 86_400_000 } } }];
   return { labels: { name }, workflow: { steps } };
 }
-
-const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
 describeWithChromium('starting work in the console (1 coordinator, tokens)', () => {
   let cluster: LocalCluster;

@@ -1,12 +1,11 @@
 import { SynodWorker } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
-import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { describeWithChromium } from './harness/describe-with-chromium.spec-support.js';
 import { LocalCluster, until } from './index.js';
 
 const MARKUP = '<b>bold</b>';
 const FOREVER = { exec: { command: 'sleep', args: ['3600'] } };
-
-const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
 describeWithChromium('names, counts and alerts in the console (1 coordinator)', () => {
   let cluster: LocalCluster;

@@ -1,5 +1,6 @@
 import type { Browser, Page } from 'playwright-core';
-import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { describeWithChromium } from './harness/describe-with-chromium.spec-support.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import type { LocalCluster } from './index.js';
 
@@ -16,8 +17,6 @@ function chain(lines: readonly string[]) {
   }));
   return { workflow: { steps } };
 }
-
-const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
 describeWithChromium('workflows and arrays in the console (1 coordinator, tokens)', () => {
   let cluster: LocalCluster;

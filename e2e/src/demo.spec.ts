@@ -3,7 +3,8 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SynodClient, type Job, type JobFilter } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
-import { chromiumMissing, launchChromium, see, Visitor } from './harness/browser.js';
+import { launchChromium, see, Visitor } from './harness/browser.js';
+import { describeWithChromium } from './harness/describe-with-chromium.spec-support.js';
 import { pageFlaws } from './harness/page-flaws.js';
 import { freeBasePort } from './harness/ports.js';
 import { createWorkDirectory } from './harness/work-directory.js';
@@ -14,8 +15,6 @@ const TRANSFERRED_BYTES = `performance.getEntries()
   .filter((entry, index, all) => all.findIndex(({ name }) => name === entry.name) === index)
   .reduce((sum, entry) => sum + (entry.transferSize ?? 0), 0)`;
 const HEADER_LINKS = `[...document.querySelectorAll('header a[href^="/"]')].map((link) => link.pathname)`;
-
-const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
 describe('synod dev --demo (from the package, 1 coordinator, tokens)', () => {
   let directory: string;

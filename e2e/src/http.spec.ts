@@ -45,10 +45,19 @@ describe('cluster (3 coordinators, 1 agent) over HTTP', () => {
       handler: { handler: 'nobody' },
       labels: { at: String(at) },
     }));
-    const send = (id: string) => post(cluster.httpOf(id), '/v1/jobs', { jobs }, { 'idempotency-key': 'large' });
+    let wasRepeated = false;
+    // A busy cluster may answer 503, which tells the client to repeat the request with its key.
+    const send = (id: string) =>
+      until('an answer other than 503', async () => {
+        const response = await post(cluster.httpOf(id), '/v1/jobs', { jobs }, { 'idempotency-key': 'large' });
+        if (response.status !== 503) return response;
+        wasRepeated = true;
+        return undefined;
+      });
     const first = await send('c1');
     const { jobIds } = (await first.json()) as { jobIds: string[] };
-    expect([first.status, new Set(jobIds).size]).toEqual([201, 10_000]);
+    expect(wasRepeated ? [200, 201] : [201]).toContain(first.status);
+    expect(new Set(jobIds).size).toBe(10_000);
     for (const at of [0, 4_999, 9_999])
       expect((await cluster.client.get(jobIds[at] ?? '')).spec.labels).toEqual({ at: String(at) });
     expect(await (await send('c2')).json()).toEqual({ jobIds, replayed: true });

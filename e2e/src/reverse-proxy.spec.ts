@@ -1,7 +1,8 @@
 import { text } from 'node:stream/consumers';
 import type { Browser, Page } from 'playwright-core';
 import { Authority } from './harness/authority.js';
-import { chromiumMissing, confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { confirm, fill, follow, launchChromium, press, see, Visitor } from './harness/browser.js';
+import { describeWithChromium } from './harness/describe-with-chromium.spec-support.js';
 import { findNginx, Nginx, nginxExample, PROXY_ADDRESS, PROXY_LOGIN, PUBLIC_HOST } from './harness/nginx.js';
 import { tokenCluster } from './harness/token-cluster.js';
 import { freePorts, LocalCluster, until } from './index.js';
@@ -29,7 +30,6 @@ const SET_UPS = [
 const found = findNginx();
 const program = 'path' in found ? found.path : '';
 const describeWithNginx = program === '' ? describe.skip : describe;
-const describeWithChromium = chromiumMissing() === undefined ? describe : describe.skip;
 
 /** Gives the proxy's password only once, as a person would. If the browser forgets it, later requests fail. */
 async function givePassword(visitor: Visitor, publicUrl: string): Promise<void> {
