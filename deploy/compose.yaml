@@ -25,7 +25,8 @@ x-coordinator: &coordinator
         const tls = { cert: read(os.hostname() + '.pem'), key: read(os.hostname() + '.key'), ca: read('ca.pem') };
         https.get('https://127.0.0.1:7501/readyz', tls, ({ statusCode }) => process.exit(statusCode === 200 ? 0 : 1));
     interval: 5s
-    start_period: 1m
+    # Loading millions of jobs takes minutes.
+    start_period: 30m
   environment:
     SYNOD_LISTEN: 0.0.0.0:7401
     SYNOD_INITIAL_MEMBERS: c1=c1:7401,c2=c2:7401,c3=c3:7401

@@ -21,7 +21,6 @@ The cluster stays until Ctrl-C.
   …                 every other option goes to \`synod dev\`: see \`npx --no-install synod dev --help\`
 `;
 
-const READY_TIMEOUT_MS = 120_000;
 /** How long the cluster may take to stop before it is killed. */
 const STOP_TIMEOUT_MS = 20_000;
 const JOB_TIMEOUT_MS = 60_000;
@@ -101,11 +100,6 @@ function startCluster() {
       print(line);
       if (line.trim() === 'ready') resolve({ ok: true });
     });
-    const timer = setTimeout(
-      () => resolve({ ok: false, why: `not ready after ${READY_TIMEOUT_MS / 1000} s` }),
-      READY_TIMEOUT_MS,
-    );
-    timer.unref();
     void exited.then(({ code, signal, error }) =>
       setImmediate(resolve, {
         ok: false,

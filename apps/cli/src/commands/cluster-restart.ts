@@ -9,7 +9,8 @@ import type { CliSession } from '../session/session.js';
 import { shellWord } from '../text/shell-word.js';
 
 const timeoutOption = option.durationMs({ summary: '', minMs: 1_000, maxMs: 86_400_000 });
-const DEFAULT_TIMEOUT_MS = 300_000;
+/** With a full backlog, a coordinator takes minutes to load its checkpoint, and may then need a snapshot too. */
+const DEFAULT_TIMEOUT_MS = 30 * 60_000;
 const POLL_INTERVAL_MS = 200;
 
 export function addRestartCommand(cluster: UsageCommand, session: CliSession): void {
@@ -27,7 +28,7 @@ export function addRestartCommand(cluster: UsageCommand, session: CliSession): v
     )
     .option(
       '--timeout <duration>',
-      'how long to wait for each coordinator (default 5m)',
+      'how long to wait for each coordinator (default 30m)',
       checked('--timeout', timeoutOption),
     )
     .option('--dry-run', 'print the commands without running them');

@@ -6,7 +6,9 @@ import { DevFiles } from './files.js';
 import { planCluster, type DevOptions, type DevRole, type PlannedProcess } from './plan.js';
 import type { ClusterProbe } from './probe.js';
 
-/** How long to wait for the local cluster to start. It usually takes a second or two, but longer on a slow machine. */
+/** After this long, the user is told that the coordinators are still starting. */
+const SLOW_START_MS = 30_000;
+/** How long to wait for a leader and the other processes, once the coordinators have loaded their state. */
 const START_TIMEOUT_MS = 60_000;
 /**
  * The shutdown order, with a deadline per role. Agents stop first, so that they can still report to the coordinators.
@@ -137,11 +139,16 @@ export class DevCluster {
 
   private async awaitReady(): Promise<void> {
     const timeout = new AbortController();
-    const timer = setTimeout(() => timeout.abort(), START_TIMEOUT_MS);
+    let timer = setTimeout(() => this.noteSlowStart(), SLOW_START_MS);
     const signal = AbortSignal.any([timeout.signal, this.ending.signal]);
     const aborted = new Promise<void>((resolve) => signal.addEventListener('abort', () => resolve(), { once: true }));
     const failed = Promise.race(this.members.map(({ child }) => child.ready.then(() => aborted)));
     try {
+      // Loading millions of jobs takes minutes, so that has no time limit.
+      const coordinators = this.members.filter(({ plan }) => plan.role === 'coordinator');
+      await Promise.race([Promise.all(coordinators.map(({ child }) => child.ready)), failed, aborted]);
+      clearTimeout(timer);
+      timer = setTimeout(() => timeout.abort(), START_TIMEOUT_MS);
       await Promise.race([this.usable(signal), failed, aborted]);
       if (!timeout.signal.aborted) return;
       const silent = await this.notReadyYet();
@@ -155,6 +162,12 @@ export class DevCluster {
       // Stop the probe if it is still polling.
       timeout.abort();
     }
+  }
+
+  private noteSlowStart(): void {
+    this.modules.note(
+      `the coordinators are still starting, which takes minutes with millions of jobs; their logs are in ${this.options.data}/logs`,
+    );
   }
 
   private async usable(signal: AbortSignal): Promise<void> {

@@ -184,6 +184,23 @@ describe('synod dev', () => {
     expect(listed()).toEqual([]);
   });
 
+  it('waits for a coordinator that takes an hour to load its jobs, and says so', async () => {
+    jest.useFakeTimers({ doNotFake: ['nextTick', 'queueMicrotask', 'setImmediate'] });
+    apps.let('c1', 'load');
+    const ended = dev('--coordinators', '1', '--agents', '0');
+    try {
+      while (apps.lines('started').length === 0) await new Promise(setImmediate);
+      await jest.advanceTimersByTimeAsync(3_600_000);
+    } finally {
+      jest.useRealTimers();
+    }
+    expect(io.stderr.text).toContain('the coordinators are still starting');
+    apps.finishLoading('c1');
+    await io.stdout.until('ready\n');
+    io.pressCtrlC();
+    await expect(ended).resolves.toBe(0);
+  });
+
   it('a second Ctrl-C kills what does not stop', async () => {
     apps.let('w1', 'ignore');
     const ended = dev('--coordinators', '1', '--agents', '1');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 /**
  * A stand-in for the real apps. It prints the ready line, and appends its id to the file `stopped` on SIGTERM. If the
  * file `<id>.does` contains `fail`, it exits with an error at startup. If that file contains `ignore`, it ignores
- * SIGTERM.
+ * SIGTERM. If it contains `load`, it is ready only once the file `<id>.loaded` exists.
  */
 const PROGRAM = `
 const fs = require('node:fs'), path = require('node:path');
@@ -22,7 +22,10 @@ process.on('SIGTERM', () => {
   process.exit(0);
 });
 process.on('disconnect', () => process.exit(1));
-process.stdout.write(JSON.stringify({ ready: true, id }) + '\\n');
+const ready = () => process.stdout.write(JSON.stringify({ ready: true, id }) + '\\n');
+const readyOnceLoaded = () => (fs.existsSync(path.join(root, id + '.loaded')) ? ready() : setTimeout(readyOnceLoaded, 10));
+if (does === 'load') readyOnceLoaded();
+else ready();
 setInterval(() => undefined, 1000);
 `;
 
@@ -34,8 +37,12 @@ export class FakeApps {
     }
   }
 
-  let(id: string, does: 'fail' | 'ignore'): void {
+  let(id: string, does: 'fail' | 'ignore' | 'load'): void {
     writeFileSync(join(this.directory, `${id}.does`), does);
+  }
+
+  finishLoading(id: string): void {
+    writeFileSync(join(this.directory, `${id}.loaded`), '');
   }
 
   /**

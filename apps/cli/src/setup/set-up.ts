@@ -105,7 +105,10 @@ async function untilReady(service: HostService, { name }: Subject): Promise<void
     if (!(await service.isActive())) throw new CliError('childFailed', `${service.unit} has ended: ${advice}`);
     await pause(POLL_INTERVAL_MS);
   }
-  throw new CliError('notReady', `${service.unit} runs, and is not ready yet: ${advice}`);
+  throw new CliError(
+    'notReady',
+    `${service.unit} runs, and is not ready yet: ${advice}. If the cluster has millions of jobs, it may still be fetching them: synod cluster status shows its progress`,
+  );
 }
 
 function invalidOption(option: string, message: string): UsageError {

@@ -34,6 +34,7 @@ export async function loadState(
     }
     return { machine: undefined, imageSlot: 0 };
   }
+  logger.info({ slot: state.slot, records: state.records }, 'loading the checkpoint of the state');
   const startedMs = clock.monotonicMs();
   try {
     const isReleased = await isReleasedCheckpoint(checkpoint);
