@@ -36,11 +36,13 @@ class SourceVariant {
   }
 
   /** Runs these spec files of a project, or returns the cached results. */
-  tests(project, specs) {
+  tests({ project, specs, oneFailureSuffices }) {
     const key = [project, ...specs].join(' ');
     if (!this.#results.has(key)) {
       const folder = join(this.#folder, String(this.#results.size));
-      this.#results.set(key, runTests(this.#files, { project, specs }, { folder, cache: this.#cache }));
+      // The results of the original source serve all mutants, so they must be complete.
+      const bail = oneFailureSuffices && Object.keys(this.#files).length > 0;
+      this.#results.set(key, runTests(this.#files, { project, specs, bail }, { folder, cache: this.#cache }));
     }
     return this.#results.get(key);
   }
@@ -91,7 +93,7 @@ export class MutantRunner {
       if (place.kind === 'simulator') seeds += count;
       if (failures.length === 0) continue;
       const killers = await this.#confirmed(mutant, place, failures);
-      const killer = { place: placeName(place, killers[0]), ...killers[0], others: killers.length - 1 };
+      const killer = { place: placeName(place, killers[0]), ...killers[0] };
       return { outcome: 'killed', seeds, killer };
     }
     return { outcome: 'survived', seeds };
@@ -123,7 +125,8 @@ async function run(place, { mutant, variant, first, last }) {
   }
   const sameProject = [...mutant.quiet, ...mutant.dies].filter(({ project }) => project === place.project);
   const specs = [...new Set(sameProject.flatMap(({ files }) => files))].sort();
-  const tests = testsAt(await variant.tests(place.project, specs), place);
+  const oneFailureSuffices = sameProject.length === 1 && place.names === undefined;
+  const tests = testsAt(await variant.tests({ project: place.project, specs, oneFailureSuffices }), place);
   if (tests.length === 0) throw new Error(`${mutant.id}: no test matches ${JSON.stringify(place)}`);
   const failures = tests.filter(({ passed }) => !passed).map(({ file, name, detail }) => ({ file, name, detail }));
   return { count: tests.length, failures };

@@ -10,20 +10,22 @@ const TEST_TIMEOUT_MS = 60_000;
 /**
  * Runs spec files of one project. `files` maps absolute paths to text that replaces the file on disk, and `specs` are
  * patterns for paths under the project's src/. Returns `{ file, name, passed, detail }` for every test that ran. A file
- * that fails to load is reported as a failed test named "the file loads".
+ * that fails to load is reported as a failed test named "the file loads". With `bail`, the run ends after the first
+ * file in which a test fails.
  */
-export async function runTests(files, { project, specs }, { folder, cache }) {
+export async function runTests(files, { project, specs, bail = false }, { folder, cache }) {
   mkdirSync(folder, { recursive: true });
   const texts = join(folder, 'files.json');
   const results = join(folder, 'results.json');
   rmSync(results, { force: true });
   writeFileSync(texts, JSON.stringify(files));
   const args = ['--config', join(ROOT, 'tools/mutants/jest/config.cjs'), '--runInBand', '--silent'];
-  args.push(`--testTimeout=${TEST_TIMEOUT_MS}`, '--json', '--outputFile', results);
+  args.push(`--testTimeout=${TEST_TIMEOUT_MS}`, `--bail=${Number(bail)}`);
   args.push(...specs.map((spec) => `${project}/src/.*${spec}`));
   const output = await jest(args, {
     SYNOD_MUTANT_PROJECT: join(ROOT, project),
     SYNOD_MUTANT_FILES: texts,
+    SYNOD_MUTANT_RESULTS: results,
     SYNOD_MUTANT_CACHE: cache,
   });
   if (!existsSync(results)) throw new Error(`jest gave no results: ${output}`);
@@ -52,17 +54,17 @@ function jest(args, env) {
   });
 }
 
-function testsOf({ testResults }) {
-  return testResults
-    .flatMap(({ name, status, message, assertionResults }) => {
-      const file = relative(ROOT, name);
-      const ran = assertionResults.filter((test) => test.status === 'passed' || test.status === 'failed');
+function testsOf(specFiles) {
+  return specFiles
+    .flatMap(({ path, failureMessage, tests: declared }) => {
+      const file = relative(ROOT, path);
+      const ran = declared.filter((test) => test.status === 'passed' || test.status === 'failed');
       const tests = ran.map(({ fullName, status: outcome, failureMessages }) => {
         const passed = outcome === 'passed';
         return { file, name: fullName, passed, detail: passed ? '' : headline(failureMessages[0]) };
       });
-      if (status === 'passed' || tests.some(({ passed }) => !passed)) return tests;
-      return [{ file, name: 'the file loads', passed: false, detail: headline(message) }];
+      if (!failureMessage || tests.some(({ passed }) => !passed)) return tests;
+      return [{ file, name: 'the file loads', passed: false, detail: headline(failureMessage) }];
     })
     .sort((left, right) => (left.file < right.file ? -1 : left.file > right.file ? 1 : 0));
 }

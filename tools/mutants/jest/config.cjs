@@ -1,5 +1,5 @@
 // Wraps a project's jest.config.cjs with the transformer that applies a mutant. It is configured by the variables
-// SYNOD_MUTANT_PROJECT (the project's folder), SYNOD_MUTANT_FILES and SYNOD_MUTANT_CACHE.
+// SYNOD_MUTANT_PROJECT (the project's folder), SYNOD_MUTANT_FILES, SYNOD_MUTANT_RESULTS and SYNOD_MUTANT_CACHE.
 const { join } = require('node:path');
 
 const project = require(join(process.env.SYNOD_MUTANT_PROJECT, 'jest.config.cjs'));
@@ -7,6 +7,8 @@ const project = require(join(process.env.SYNOD_MUTANT_PROJECT, 'jest.config.cjs'
 module.exports = {
   ...project,
   cacheDirectory: process.env.SYNOD_MUTANT_CACHE,
+  reporters: [join(__dirname, 'reporter.cjs')],
+  testSequencer: join(__dirname, 'sequencer.cjs'),
   transform: Object.fromEntries(
     Object.entries(project.transform).map(([pattern, [, options]]) => [
       pattern,
