@@ -259,7 +259,9 @@ export class Outage {
     const triedAll = this.failedTries % this.channels.addresses.length === 0;
     if (!triedAll && atLeastMs === 0) return;
     await this.backoff.pause({ atLeastMs, atMostMs: leftMs, signal });
-    if (this.leftMs() < SHORTEST_TRY_MS) throw this.unavailableError(this.lastServerError ?? fault);
+    // A refusal says that nothing has happened. A last try that runs out of time would leave the outcome unknown.
+    const neededMs = fault.code === 'resourceExhausted' ? Math.min(FIRST_TRY_MS, this.deadlineMs / 4) : SHORTEST_TRY_MS;
+    if (this.leftMs() < neededMs) throw this.unavailableError(this.lastServerError ?? fault);
   }
 
   /** Waits for the next retry delay. Unlike `handleFailure`, it doesn't record a failed try. */

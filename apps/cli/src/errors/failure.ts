@@ -111,7 +111,7 @@ function isNotCoordinator({ code, facts, message }: SynodClientError): boolean {
 
 /** Returns the first line of the last error that the client received before it gave up. */
 function causeLine(error: SynodClientError): string {
-  return error.cause instanceof SynodClientError ? firstLine(error.cause) : firstLine(error);
+  return firstLine(error.cause instanceof SynodClientError ? error.cause : error).replace(/\.$/, '');
 }
 
 function firstLine(error: Error): string {
