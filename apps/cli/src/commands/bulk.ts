@@ -4,13 +4,14 @@ import { PRIORITY_MAX } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
 import { readText } from '../io/text-file.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-filter-flags.js';
+import { addSearchTimeoutFlag, type SearchTimeoutFlag } from '../job-options/search-timeout-flag.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 
 const priority = option.integer({ summary: '', min: -PRIORITY_MAX, max: PRIORITY_MAX, unit: 'higher is sooner' });
 const MOST_NAMED = 10;
 
-interface BulkFlags extends FilterFlags {
+interface BulkFlags extends FilterFlags, SearchTimeoutFlag {
   readonly idsFrom?: string;
   readonly dryRun?: boolean;
   readonly reason?: string;
@@ -26,7 +27,7 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
     done: string,
     act: (selection: JobSelection, flags: BulkFlags) => Promise<BulkResult>,
   ) =>
-    addFilterFlags(bulk.command(name))
+    addSearchTimeoutFlag(addFilterFlags(bulk.command(name)))
       .summary(summary)
       .description(
         `Prints the ids of the jobs that were ${done}, at most 10,000 per call. If you give both ids and a filter, a job must match both.`,
@@ -41,8 +42,8 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
         await show(session, await act(selectionOf(ids, flags), flags), flags.dryRun ? `would be ${done}` : done);
       });
 
-  const cancel = add('cancel', 'cancel the jobs that match a filter', 'cancelled', (selection, { reason }) =>
-    session.client.bulk.cancel({ ...selection, reason }),
+  const cancel = add('cancel', 'cancel the jobs that match a filter', 'cancelled', (selection, { reason, timeout }) =>
+    session.client.bulk.cancel({ ...selection, reason }, { deadlineMs: timeout }),
   );
   withExamples(cancel.option('--reason <text>', 'reason to record'), [
     ['synod bulk cancel --queue mail --state ready --dry-run > ids', 'save the ids for review'],
@@ -53,14 +54,17 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
     'retry',
     'retry jobs that match a filter (default states: failed and expired)',
     'retried',
-    (selection) => session.client.bulk.retry(selection),
+    (selection, { timeout }) => session.client.bulk.retry(selection, { deadlineMs: timeout }),
   );
   withExamples(retry, [['synod bulk retry --worker w3 --since 12h', 'retry the jobs that failed on a bad host']]);
 
   const change = add('change', 'change the priority or queue of pending jobs', 'changed', (selection, flags) => {
     if (flags.priority === undefined && flags.toQueue === undefined)
       throw new UsageError({ code: 'missingValue' }, 'say what to change: --priority, --to-queue or both');
-    return session.client.bulk.change({ ...selection, priority: flags.priority, queue: flags.toQueue });
+    return session.client.bulk.change(
+      { ...selection, priority: flags.priority, queue: flags.toQueue },
+      { deadlineMs: flags.timeout },
+    );
   });
   change
     .option('--priority <number>', 'new priority, -1000 to 1000; higher starts first', checked('--priority', priority))
@@ -88,6 +92,6 @@ async function show(session: CliSession, result: BulkResult, done: string): Prom
   for (const { jobId, reason } of skipped.slice(0, MOST_NAMED)) session.note(`job ${jobId} is skipped: ${reason}`);
   const others = skipped.length === 0 ? '' : `, ${skipped.length} skipped`;
   session.note(
-    `${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${more ? '; there are more: repeat the command, with --until to exclude these' : ''}`,
+    `${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${more ? '; there are more: repeat the command, and add --until if it finds the same jobs again' : ''}`,
   );
 }

@@ -3,6 +3,7 @@ import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
 import { pastTimeFlag } from '../flags/time-flags.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-filter-flags.js';
+import { addSearchTimeoutFlag, type SearchTimeoutFlag } from '../job-options/search-timeout-flag.js';
 import { renderTable, type Column } from '../output/table.js';
 import { duration, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
@@ -47,7 +48,7 @@ export function addStatsCommands(root: UsageCommand, session: CliSession): void 
   const table = <Row>(columns: readonly Column<Row>[], rows: readonly Row[]): string =>
     renderTable(columns, rows, session.io.stdout, session.paint);
 
-  const count = addFilterFlags(root.command('count'))
+  const count = addSearchTimeoutFlag(addFilterFlags(root.command('count')))
     .summary('count jobs, including finished ones')
     .option(
       '--group-by <field>',
@@ -60,15 +61,18 @@ export function addStatsCommands(root: UsageCommand, session: CliSession): void 
       'see whether failures come from one host',
     ],
   ]);
-  count.action(async ({ groupBy, ...flags }: FilterFlags & { readonly groupBy?: JobGrouping }) => {
-    const counts = await session.client.bulk.count(filterOf(flags), { groupBy });
-    const columns: readonly Column<JobCounts['groups'][number]>[] = [
-      { title: groupBy ?? '', value: ({ key }) => key || '-' },
-      { title: 'jobs', value: (group) => String(group.count), align: 'right' },
-    ];
-    await session.show(counts, ({ total, groups }) => (groups.length === 0 ? `${total}\n` : table(columns, groups)));
-    if (counts.partial) session.note('the time ran out, and there may be more: narrow it down with --since');
-  });
+  count.action(
+    async ({ groupBy, timeout, ...flags }: FilterFlags & SearchTimeoutFlag & { readonly groupBy?: JobGrouping }) => {
+      const counts = await session.client.bulk.count(filterOf(flags), { groupBy, deadlineMs: timeout });
+      const columns: readonly Column<JobCounts['groups'][number]>[] = [
+        { title: groupBy ?? '', value: ({ key }) => key || '-' },
+        { title: 'jobs', value: (group) => String(group.count), align: 'right' },
+      ];
+      await session.show(counts, ({ total, groups }) => (groups.length === 0 ? `${total}\n` : table(columns, groups)));
+      if (counts.partial)
+        session.note('the time ran out, and there may be more: narrow it down with --since, or raise --timeout');
+    },
+  );
 
   const stats = root
     .command('stats')

@@ -8,7 +8,7 @@ import {
 import type { Selection } from '@synod/contracts';
 import { lacksSecrets, matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
-import { RpcError, unary } from '@synod/rpc';
+import { failedPrecondition, RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { BULK_MAX_JOBS } from '@synod/wire';
 import type { StatusDescription, WireBulkResultInput, WireSkippedJobInput } from '@synod/wire';
@@ -56,6 +56,8 @@ interface Action {
  * is faster.
  */
 const BATCH_SIZE = 200;
+/** The search gives up when only this share of its time is left, so that the caller learns that nothing has changed. */
+const RESERVED_SHARE = 0.05;
 /**
  * The error statuses that concern only one job, so the bulk action skips that job and continues. Any other error would
  * probably affect the remaining jobs too, so it fails the whole call.
@@ -243,6 +245,7 @@ async function find(
   skipped: WireSkippedJobInput[],
 ): Promise<readonly string[]> {
   const jobIds: string[] = [];
+  const reservedMs = call.remainingMs * RESERVED_SHARE;
   for await (const jobs of matchingJobs(modules, filter, call)) {
     for (const job of jobs) {
       if (denialOf(job, action) !== undefined) continue;
@@ -252,8 +255,16 @@ async function find(
     }
     if (jobIds.length > BULK_MAX_JOBS) break;
     throwIfAborted(call);
+    if (call.remainingMs < reservedMs) throw searchTimedOut();
   }
   return jobIds;
+}
+
+function searchTimedOut(): Error {
+  return failedPrecondition(
+    'SEARCH_TIMED_OUT',
+    'There are too many jobs to search before the deadline, so none was changed. Narrow the filter by queue or time, or allow more time (--timeout on the command line).',
+  );
 }
 
 /** Applies the action to one job, unless this is a dry run. Returns the reason if the job was skipped. */

@@ -1,0 +1,31 @@
+import type { CallContext, UnaryHandler } from '@synod/rpc';
+import { TestState } from '../../testing/basics.spec-support.js';
+import { bulkRpcs } from './bulk-actions.js';
+import type { BulkModules } from './bulk-actions.js';
+
+const JOBS = 10;
+const MS_PER_JOB = 1_000;
+
+/** Previews a bulk cancellation on a coordinator that takes a second to search each job. */
+function previewWithin(deadlineMs: number) {
+  const state = new TestState();
+  state.submit(JOBS);
+  const call = { remainingMs: deadlineMs, signal: new AbortController().signal };
+  const findJobs: BulkModules['view']['findJobs'] = (filter, before, limit) => {
+    call.remainingMs -= MS_PER_JOB;
+    return state.machine.findJobs(filter, before, limit, 1);
+  };
+  const modules = { view: { findJobs }, reads: { pass: () => Promise.resolve() } } as unknown as BulkModules;
+  const { handle } = bulkRpcs(modules).cancelJobs.handler as UnaryHandler<unknown, unknown>;
+  return handle({ jobIds: [], reason: '', dryRun: true }, call as CallContext);
+}
+
+describe('the search of a bulk action', () => {
+  it.each([30_000, Infinity])('finds every job within a deadline of %d ms', async (deadlineMs) => {
+    expect(await previewWithin(deadlineMs)).toHaveProperty('result.jobIds.length', JOBS);
+  });
+
+  it('says that nothing was changed when its time runs out', async () => {
+    await expect(previewWithin(5_100)).rejects.toMatchObject({ reason: 'SEARCH_TIMED_OUT' });
+  });
+});
