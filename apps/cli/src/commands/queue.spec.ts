@@ -29,6 +29,12 @@ describe('queue', () => {
     expect(io.stdout.text).toMatch(/tokens: +0, next at 2023-11-1/);
   });
 
+  it('show says that a queue starts nothing while it is reindexing', async () => {
+    cluster.queue = { ...cluster.queue, paused: false, jobsToReindex: 5_000 };
+    await run('queue', 'show', 'mail');
+    expect(io.stdout.text).toMatch(/state: +reindexing\n.*to reindex: +5000; no job starts/s);
+  });
+
   it('set changes only the given settings, conditional on the revision that it read', async () => {
     await expect(run('queue', 'set', 'mail', '--max-running', '0', '--max-running-per-key', '2')).resolves.toBe(0);
     expect(cluster.changes).toMatchObject([

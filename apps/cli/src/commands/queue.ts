@@ -31,7 +31,7 @@ function addList(queue: UsageCommand, session: CliSession): void {
   addWatchFlag(command).action(async (flags: WatchFlags) => {
     const columns = [
       { title: 'queue', value: (it: Queue) => it.queue, shrinks: true },
-      { title: 'state', value: (it: Queue) => (it.paused ? 'paused' : 'active') },
+      { title: 'state', value: stateOf },
       { title: 'waiting', value: (it: Queue) => String(it.waiting), align: 'right' as const, dispensable: 2 },
       { title: 'ready', value: (it: Queue) => String(it.ready), align: 'right' as const },
       { title: 'running', value: (it: Queue) => runningText(it), align: 'right' as const },
@@ -82,11 +82,16 @@ function addShow(queue: UsageCommand, session: CliSession): void {
   );
 }
 
+function stateOf({ paused, jobsToReindex }: Queue): string {
+  if (paused) return 'paused';
+  return jobsToReindex === undefined ? 'active' : 'reindexing';
+}
+
 function queueText(queue: Queue): string {
   const why = queue.pauseReason === '' ? '' : ` (${queue.pauseReason})`;
   const lines: [string, string][] = [
     ['queue', queue.queue],
-    ['state', queue.paused ? `paused${why}` : 'active'],
+    ['state', queue.paused ? `paused${why}` : stateOf(queue)],
     ['running', runningText(queue)],
     [
       'ready',
@@ -97,6 +102,7 @@ function queueText(queue: Queue): string {
     ['dead letters', String(queue.deadLetters)],
     ['limits', limitsText(queue.settings)],
   ];
+  if (queue.jobsToReindex !== undefined) lines.push(['to reindex', `${queue.jobsToReindex}; no job starts until then`]);
   if (queue.unfinished !== undefined) lines.push(['unfinished', `${queue.unfinished}/${queue.settings.maxUnfinished}`]);
   if (queue.share !== undefined) lines.push(['share', shareText(queue)]);
   if (queue.tokens !== undefined) {

@@ -1885,6 +1885,11 @@ export interface Queue {
    * 1. Set only if some queue has a weight.
    */
   readonly fairShare: number | undefined;
+  /**
+   * How many jobs the queue has yet to index after a change of its settings. While this is set, it starts no
+   * jobs.
+   */
+  readonly jobsToReindex: number | undefined;
   /** The set that the queue was applied under (see DefinitionService). Unset if it is in no set. */
   readonly set: string | undefined;
 }

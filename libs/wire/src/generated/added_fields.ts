@@ -186,6 +186,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "PullPolicy.PULL_POLICY_NEVER",
   "PullPolicy.PULL_POLICY_UNSPECIFIED",
   "Queue.fairShare",
+  "Queue.jobsToReindex",
   "Queue.set",
   "Queue.share",
   "Queue.unfinished",

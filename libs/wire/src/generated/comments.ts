@@ -93,6 +93,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Queue.unfinished": "The number of jobs that count against max_unfinished, including running workflows and arrays. Set only if the queue has that setting.",
   "Queue.share": "The fraction of the cluster that the queue's running jobs use, from 0 to 1. Set only if some queue has a weight.",
   "Queue.fairShare": "The fraction of the cluster that the queue's weight entitles it to among the queues that have work, from 0 to 1. Set only if some queue has a weight.",
+  "Queue.jobsToReindex": "How many jobs the queue has yet to index after a change of its settings. While this is set, it starts no jobs.",
   "Queue.set": "The set that the queue was applied under (see DefinitionService). Unset if it is in no set.",
   "ExplainQueueResponse": "What holds a queue back, and which keys fill it.",
   "ExplainQueueResponse.reasons": "Why the first few ready jobs don't start. Each code appears once.",

@@ -1291,6 +1291,7 @@ export interface ReadQueue {
   readonly unfinished: number | undefined;
   readonly share: number | undefined;
   readonly fairShare: number | undefined;
+  readonly jobsToReindex: number | undefined;
   readonly set: string | undefined;
 }
 
@@ -1312,6 +1313,7 @@ export function readQueue(wire: WireQueue): ReadQueue {
     unfinished: wire.unfinished,
     share: wire.share,
     fairShare: wire.fairShare,
+    jobsToReindex: wire.jobsToReindex,
     set: wire.set,
   };
 }
@@ -3323,6 +3325,7 @@ export interface GivenQueue {
   readonly unfinished?: number | undefined;
   readonly share?: number | undefined;
   readonly fairShare?: number | undefined;
+  readonly jobsToReindex?: number | undefined;
   readonly set?: string | undefined;
 }
 
@@ -3344,6 +3347,7 @@ export function writeQueue(given: GivenQueue): WireQueueInput {
     unfinished: given.unfinished,
     share: given.share,
     fairShare: given.fairShare,
+    jobsToReindex: given.jobsToReindex,
     set: given.set,
   };
 }

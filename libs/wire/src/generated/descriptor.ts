@@ -852,6 +852,11 @@ const schema: unknown = {
                     "fairShare"
                   ]
                 },
+                "_jobsToReindex": {
+                  "oneof": [
+                    "jobsToReindex"
+                  ]
+                },
                 "_set": {
                   "oneof": [
                     "set"
@@ -937,6 +942,13 @@ const schema: unknown = {
                 "fairShare": {
                   "type": "double",
                   "id": 16,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "jobsToReindex": {
+                  "type": "uint32",
+                  "id": 17,
                   "options": {
                     "proto3_optional": true
                   }

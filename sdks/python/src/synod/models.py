@@ -1714,6 +1714,9 @@ class Queue:
     fair_share: float | None = None
     """The fraction of the cluster that the queue's weight entitles it to among the queues that have work,
     from 0 to 1. Set only if some queue has a weight."""
+    jobs_to_reindex: int | None = None
+    """How many jobs the queue has yet to index after a change of its settings. While this is set, it starts
+    no jobs."""
     set: str | None = None
     """The set that the queue was applied under (see DefinitionService). Unset if it is in no set."""
 

@@ -645,6 +645,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "unfinished": Field("unfinished", "int32", has_presence=True),
         "share": Field("share", "float", has_presence=True),
         "fair_share": Field("fairShare", "float", has_presence=True),
+        "jobs_to_reindex": Field("jobsToReindex", "int32", has_presence=True),
         "set": Field("set", "string", has_presence=True),
     },
     "RedriveResult": {

@@ -20,6 +20,7 @@ export interface Queue {
   'unfinished'?: (number) | undefined;
   'share'?: (number | string) | undefined;
   'fairShare'?: (number | string) | undefined;
+  'jobsToReindex'?: (number) | undefined;
   'set'?: (string) | undefined;
   '_tokens'?: "tokens" | undefined;
   '_nextTokenMs'?: "nextTokenMs" | undefined;
@@ -27,6 +28,7 @@ export interface Queue {
   '_unfinished'?: "unfinished" | undefined;
   '_share'?: "share" | undefined;
   '_fairShare'?: "fairShare" | undefined;
+  '_jobsToReindex'?: "jobsToReindex" | undefined;
   '_set'?: "set" | undefined;
 }
 
@@ -47,6 +49,7 @@ export interface Queue__Output {
   'unfinished'?: (number);
   'share'?: (number);
   'fairShare'?: (number);
+  'jobsToReindex'?: (number);
   'set'?: (string);
   '_tokens'?: "tokens";
   '_nextTokenMs'?: "nextTokenMs";
@@ -54,5 +57,6 @@ export interface Queue__Output {
   '_unfinished'?: "unfinished";
   '_share'?: "share";
   '_fairShare'?: "fairShare";
+  '_jobsToReindex'?: "jobsToReindex";
   '_set'?: "set";
 }
