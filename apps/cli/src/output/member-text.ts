@@ -30,12 +30,14 @@ export function adviceFor(member: ClusterMember): string[] {
   const advice = ADVICE[problem];
   if (advice !== undefined) lines.push(advice);
   if (problem.startsWith('certificate')) lines.push(`end of the certificate: ${localTime(certificateExpiresAtMs)}`);
-  if (snapshot !== undefined) {
-    const { fromId, receivedRecords, totalRecords, slot } = snapshot;
-    const total = totalRecords === 0 ? '' : ` of ${String(totalRecords)}`;
-    lines.push(`state at slot ${String(slot)} from ${fromId}: ${String(receivedRecords)}${total} records are here`);
-  }
+  if (snapshot !== undefined) lines.push(snapshotText(snapshot));
   return lines;
+}
+
+function snapshotText({ fromId, receivedRecords, totalRecords, slot }: NonNullable<ClusterMember['snapshot']>): string {
+  if (totalRecords === 0) return `waiting for ${fromId} to prepare a snapshot`;
+  const next = receivedRecords === totalRecords ? ', and are being loaded' : '';
+  return `state at slot ${slot} from ${fromId}: ${receivedRecords} of ${totalRecords} records are here${next}`;
 }
 
 export function diskText({ diskState, diskFreeBytes }: ClusterMember): string {

@@ -82,6 +82,8 @@ interface Ready {
 export class SnapshotFetcher implements SnapshotPort {
   private fetching: { readonly from: NodeId; readonly abort: AbortController } | undefined;
   private download: Download | undefined;
+  /** The snapshot that has arrived whole, while its state is being built. */
+  private restoring: SnapshotOffer | undefined;
   private ready: Ready | undefined;
   private installing = false;
   private cleared: Promise<void> = Promise.resolve();
@@ -94,11 +96,12 @@ export class SnapshotFetcher implements SnapshotPort {
   get progress(): SnapshotProgress | undefined {
     const from = this.fetching?.from ?? this.ready?.from;
     if (from === undefined) return undefined;
-    const offer = this.ready?.offer ?? this.download?.offer;
+    const whole = this.ready?.offer ?? this.restoring;
+    const offer = whole ?? this.download?.offer;
     return {
       fromId: from,
       slot: offer?.slot ?? 0,
-      receivedRecords: this.ready?.offer.records ?? receivedRecords(this.download),
+      receivedRecords: whole?.records ?? receivedRecords(this.download),
       totalRecords: offer?.records ?? 0,
       installing: this.installing,
     };
@@ -141,6 +144,7 @@ export class SnapshotFetcher implements SnapshotPort {
       logger.info({ peer, slot: offer.slot, records: offer.records }, 'a snapshot was received and is being restored');
       // Whether the snapshot turns out intact or damaged, there is nothing left to resume.
       this.download = undefined;
+      this.restoring = offer;
       const snapshot = await incoming.complete();
       const machine = await restore(offer, snapshot.records());
       if (this.stopped) return;
@@ -154,6 +158,8 @@ export class SnapshotFetcher implements SnapshotPort {
         this.clear();
       } else logger.warn({ error, peer, kept: this.download?.incoming.nextChunk ?? 0 }, 'a snapshot transfer failed');
       this.pauseAndFail(peer);
+    } finally {
+      this.restoring = undefined;
     }
   }
 
