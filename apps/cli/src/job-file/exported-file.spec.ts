@@ -24,6 +24,7 @@ const queueOf = (settings: QueueSettings, more: Partial<Queue> = {}): Queue => (
   unfinished: undefined,
   share: undefined,
   fairShare: undefined,
+  jobsToReindex: undefined,
   ...more,
 });
 
