@@ -40,7 +40,7 @@ class SourceVariant {
     const key = [project, ...specs].join(' ');
     if (!this.#results.has(key)) {
       const folder = join(this.#folder, String(this.#results.size));
-      // The results of the original source serve all mutants, so they must be complete.
+      // Never stop early on the unmutated source, because every mutant's failures are compared with its results.
       const bail = oneFailureSuffices && Object.keys(this.#files).length > 0;
       this.#results.set(key, runTests(this.#files, { project, specs, bail }, { folder, cache: this.#cache }));
     }

@@ -259,7 +259,8 @@ export class Outage {
     const triedAll = this.failedTries % this.channels.addresses.length === 0;
     if (!triedAll && atLeastMs === 0) return;
     await this.backoff.pause({ atLeastMs, atMostMs: leftMs, signal });
-    // A refusal says that nothing has happened. A last try that runs out of time would leave the outcome unknown.
+    // RESOURCE_EXHAUSTED tells the caller that the request had no effect. Don't retry it close to the deadline, because
+    // a timeout would replace that answer with an unknown outcome.
     const neededMs = fault.code === 'resourceExhausted' ? Math.min(FIRST_TRY_MS, this.deadlineMs / 4) : SHORTEST_TRY_MS;
     if (this.leftMs() < neededMs) throw this.unavailableError(this.lastServerError ?? fault);
   }

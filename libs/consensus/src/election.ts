@@ -55,7 +55,7 @@ export class Election {
   /** The ballot of the leader or candidate that this node follows. `ZERO_BALLOT` if this node follows nobody. */
   private followedBallot: Ballot;
   private happyNow = false;
-  /** Until this time, a missing reply from the leader doesn't make this follower unhappy. */
+  /** Until this time, this follower assumes that its leader works, even if the leader doesn't reply. */
   private leaderTimesOutAtMs = -Infinity;
   private pollRound = 0;
   private roundStartedMs: number | undefined;

@@ -51,7 +51,7 @@ export interface OpenCheckpointStoreOptions {
 const RECORDS_PER_COMMIT = 2_000;
 const BYTES_PER_COMMIT = 4 * 2 ** 20;
 
-/** How long a commit reads the records that it replaces before it yields to the event loop. */
+/** While a commit reads the checksums of old records, it yields to the event loop at this interval. */
 const READ_SLICE_MS = 10;
 
 const NOTHING: Totals = { records: 0, recordSum: 0 };

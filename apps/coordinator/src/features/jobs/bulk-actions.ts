@@ -56,7 +56,7 @@ interface Action {
  * is faster.
  */
 const BATCH_SIZE = 200;
-/** The search gives up when only this share of its time is left, so that the caller learns that nothing has changed. */
+/** The fraction of a call's time that is kept for sending SEARCH_TIMED_OUT, so that it arrives before the deadline. */
 const RESERVED_SHARE = 0.05;
 /**
  * The error statuses that concern only one job, so the bulk action skips that job and continues. Any other error would

@@ -32,7 +32,7 @@ const HEAP_BYTES = {
   jobClass: 1_700,
 };
 
-/** An ordinary cluster has fewer classes of jobs than this, so its backlog is simply the sum of its jobs. */
+/** This many combinations of a queue and requirements for a worker are not charged. Few clusters have more. */
 const FREE_JOB_CLASSES = 1_000;
 
 const chargesOfSteps = new WeakMap<readonly Step[], number>();

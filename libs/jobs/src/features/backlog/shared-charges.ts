@@ -6,7 +6,10 @@ import { jobClassesCharge, limitKeysCharge } from './charges.js';
 /** Changing the number of buckets, the hash or the text of a class key needs a new feature level. */
 const BUCKETS = 2 ** 22;
 
-/** The charges that unfinished jobs share: one for each limit key, and one for each class of jobs. */
+/**
+ * The part of the backlog's memory budget that jobs use together. Each limit key is charged once, and so is each class:
+ * the jobs with the same queue and the same requirements for a worker.
+ */
 export class SharedCharges {
   private readonly limitKeys = new DistinctCounter();
   private readonly classes = new DistinctCounter();

@@ -2,7 +2,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { JobEntry } from './state/job-entry.js';
 import type { SharedSpec } from './state/shared-specs.js';
 
-/** Changes the queue, priority or start time of an unfinished job. Its class and limit key then count in the new queue. */
+/** Changes the queue, priority or start time of an unfinished job, and updates the backlog's charges. */
 export function respecifyJob({ jobs, backlog }: JobsState, job: JobEntry, shared: SharedSpec): void {
   backlog.shared.count(job, -1);
   jobs.respecify(job, shared);

@@ -61,6 +61,8 @@ export class SharedSpecs {
    * Builds a key that is equal for jobs with the same queue and the same requirements for a worker. Each string in the
    * key is prefixed with its length, so different jobs can't produce the same key by accident. Equal keys share one
    * string object, to save memory.
+   *
+   * The backlog's budget counts these keys by their hashes, so changing their text needs a new feature level.
    */
   private classKeyOf({ task, queue, workerLabels, resources, constraints }: JobSpec): string {
     let key: string = task.kind === 'handler' ? `handler ${task.handler.length}:${task.handler}` : task.kind;
