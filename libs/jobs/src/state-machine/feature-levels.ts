@@ -52,6 +52,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'prefetching of handler jobs, fair share, rates per key, caps on queues, holding workers, unique jobs and snoozing',
   },
   { level: 12, starts: 'ten million unfinished jobs, within a budget in bytes' },
+  { level: 13, starts: 'the work of one command is bounded in bytes' },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -123,6 +124,9 @@ export const SHARING_LEVEL = 11;
  * them in small slices.
  */
 export const LARGE_BACKLOG_LEVEL = 12;
+
+/** The feature level from which the work of one command is bounded in bytes, and not only in the number of jobs. */
+export const SIZE_BOUNDS_LEVEL = 13;
 
 function needsLargeBacklogLevel(command: Command): boolean {
   if (command.type === 'reviewIncidents') return command.backlog !== undefined;
@@ -254,4 +258,4 @@ export function neededFeatureLevel(command: Command): number {
 }
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 12;
+export const MAX_FEATURE_LEVEL = 13;
