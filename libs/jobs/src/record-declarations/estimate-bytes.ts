@@ -1,0 +1,38 @@
+/** What a number, a flag, or the quotes and the comma around a text take. */
+const VALUE_BYTES = 4;
+/** The estimate of an object is remembered from this size on. Smaller objects are quicker to measure again. */
+const REMEMBERED_BYTES = 4_096;
+
+const remembered = new WeakMap<object, number>();
+
+/**
+ * Estimates the size of an immutable value as JSON, without encoding it. Use it to split work before encoding. A value
+ * that occurs twice counts twice, even if it is one object in memory.
+ *
+ * Text counts one byte for each UTF-16 code unit, while UTF-8 may take three and a JSON escape six. The names of fields
+ * count too, and may change between versions, so the estimate must not decide what a command does.
+ */
+export function estimateBytes(value: unknown): number {
+  if (typeof value === 'string') return VALUE_BYTES + value.length;
+  if (typeof value !== 'object' || value === null) return VALUE_BYTES;
+  const known = remembered.get(value);
+  if (known !== undefined) return known;
+  const bytes = Array.isArray(value) ? estimateItems(value) : estimateFields(value as Record<string, unknown>);
+  if (bytes >= REMEMBERED_BYTES) remembered.set(value, bytes);
+  return bytes;
+}
+
+function estimateItems(items: readonly unknown[]): number {
+  let bytes = VALUE_BYTES;
+  for (const item of items) bytes += estimateBytes(item);
+  return bytes;
+}
+
+function estimateFields(fields: Readonly<Record<string, unknown>>): number {
+  let bytes = VALUE_BYTES;
+  for (const name in fields) {
+    const value = fields[name];
+    if (value !== undefined) bytes += VALUE_BYTES + name.length + estimateBytes(value);
+  }
+  return bytes;
+}
