@@ -120,8 +120,8 @@ export async function bootstrap(
     signingPlan: signing,
     autoJoin,
     featureLevel,
-    die: (reason, cause) => {
-      endProcess(nodeId, reason, cause);
+    die: (reason, cause, slot) => {
+      endProcess({ nodeId, directory, reason, cause, slot });
     },
   });
   try {

@@ -18,7 +18,7 @@ import type { FeatureOptions } from './features.js';
 import { CoordinatorKernel, logFailures } from './kernel/coordinator-kernel.js';
 import type { ProcessStatus } from './kernel/coordinator-kernel.js';
 import { DiskWatch } from './kernel/replica/disk-watch.js';
-import type { DeathCause } from './kernel/replica/replica-host.js';
+import type { Die } from './kernel/replica/replica-host.js';
 import type { TrimOptions } from './kernel/replica/trim-policy.js';
 import type { Durable } from './kernel/storage/data-directory.js';
 import { buildTransport } from './kernel/transport/transport.js';
@@ -35,8 +35,7 @@ export interface CoordinatorOptions extends FeatureOptions {
   readonly featureLevel: number;
   /** How much of the replicated log is kept so that lagging members can catch up. */
   readonly trim?: TrimOptions | undefined;
-  /** Ends the process at once. */
-  readonly die: (reason: string, cause: DeathCause) => void;
+  readonly die: Die;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;

@@ -158,6 +158,7 @@ export type {
   ActiveAttempt,
   AppliedEntry,
   FoundJobs,
+  Interruption,
   JobFilter,
   JobsStateMachine,
   JobsView,

@@ -14,13 +14,14 @@ import { NO_LEADERSHIP } from './member-status.js';
 import type { OwnStatus } from './member-status.js';
 import type { Roster } from './members/roster.js';
 import type { Pacing } from './pacing.js';
-import type { DeathCause } from './replica/replica-host.js';
+import type { Die } from './replica/replica-host.js';
 import { buildReplication } from './replica/replication.js';
 import type { Replication } from './replica/replication.js';
 import type { TrimOptions } from './replica/trim-policy.js';
 import { buildCatchUp, restoreModules } from './snapshots/catch-up.js';
 import type { CatchUp } from './snapshots/catch-up.js';
 import type { SnapshotInbox, SnapshotSource } from './snapshots/snapshot-source.js';
+import { EntryFailure } from './state/entry-failure.js';
 import { JobChanges } from './state/job-changes.js';
 import type { FindJob } from './state/job-lookup.js';
 import { recoverState } from './state/load-state.js';
@@ -41,8 +42,7 @@ export interface KernelOptions {
   readonly diskLevel: () => DiskLevel;
   /** Status fields that exist only in a real process, not in the simulator. */
   readonly processStatus?: () => ProcessStatus;
-  /** Ends the process at once. */
-  readonly die: (reason: string, cause: DeathCause) => void;
+  readonly die: Die;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -218,7 +218,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     for (const feature of this.features) feature.metrics?.(metrics);
   }
 
-  /** Loads the checkpoint and replays the chosen entries after it. */
+  /** Loads the checkpoint and replays the chosen entries after it. An entry that throws ends the process. */
   load(): Promise<RecoveredLog> {
     const { log, checkpoint, checkpointed, history } = this.options.storage;
     const { state, checkpointWriter } = this.replication;
@@ -233,6 +233,9 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       written: async () => {
         await Promise.all([history.written(), checkpointWriter.written()]);
       },
+    }).catch((error: unknown) => {
+      if (error instanceof EntryFailure) this.replication.host.fail(error);
+      throw error;
     });
   }
 

@@ -1,4 +1,5 @@
 import { writeSync } from 'node:fs';
+import type { Slot } from '@synod/consensus';
 import { killSelf } from '@synod/observability';
 import type { DeathCause } from './replica/replica-host.js';
 
@@ -11,19 +12,31 @@ import type { DeathCause } from './replica/replica-host.js';
  */
 export const EXIT_STATUS = { removed: 0, storageIdRefused: 3, oldCopy: 3, superseded: 3, stateDiffers: 4 } as const;
 
+/** Why a coordinator stops, and what its operator needs to know to act on it. */
+export interface Death {
+  readonly nodeId: string;
+  /** The data directory, as given with `--data`. */
+  readonly directory: string;
+  readonly reason: string;
+  readonly cause: DeathCause;
+  /** The slot of the entry that threw, for the cause `entryFailed`. */
+  readonly slot?: Slot | undefined;
+}
+
 /**
  * Ends this process at once. For a cause listed in `EXIT_STATUS`, the process exits normally with that status. Any
  * other cause means that its data may be corrupt, so it kills itself with SIGKILL, which skips the exit hooks. A hook
  * could repeat a failed disk flush, and the repeat could report success although the data was lost (pitfall P16).
  */
-export function endProcess(nodeId: string, reason: string, cause: DeathCause): void {
-  writeToStderr(`coordinator: ${advice(nodeId, reason, cause)}\n`);
+export function endProcess(death: Death): void {
+  const { cause } = death;
+  writeToStderr(`coordinator: ${advice(death)}\n`);
   if (cause in EXIT_STATUS) process.exit(EXIT_STATUS[cause as keyof typeof EXIT_STATUS]);
   killSelf();
 }
 
 /** Returns one line for the operator: what happened and what to do. */
-export function advice(nodeId: string, reason: string, cause: DeathCause): string {
+export function advice({ nodeId, directory, reason, cause, slot }: Death): string {
   switch (cause) {
     case 'storageIdRefused':
       return (
@@ -48,6 +61,12 @@ export function advice(nodeId: string, reason: string, cause: DeathCause): strin
       return `a write to the disk failed (${reason}): look at the disk and the kernel log, then start it again`;
     case 'programOutdated':
       return `${reason} Its data directory is intact`;
+    case 'entryFailed':
+      return (
+        `${reason}. Keep this log output and report it. If this slot stops the whole cluster, run ` +
+        `\`synod cluster inspect --data ${directory} --slot ${slot}\`, and then \`synod cluster recover --before-slot ${slot}\` ` +
+        `with the usual options of ${nodeId}: see "An entry stops every coordinator" in docs/operating/disaster.md`
+      );
     case 'invariantBroken':
       return `an invariant does not hold (${reason}): this coordinator stops; keep its log output and report it`;
   }

@@ -16,6 +16,11 @@ export interface EntryContext {
   readUnits?: number;
   /** How many workflow steps got their jobs in this log entry. Used to limit the work done per entry. Absent means 0. */
   createdSteps?: number;
+  /**
+   * What the current command has last worked on: a job, or a text such as `schedule nightly`. It is only reported if the
+   * command throws, because a command such as `advanceTime` doesn't name what it acts on.
+   */
+  subject?: { readonly jobId: string } | string | undefined;
 }
 
 /**

@@ -54,6 +54,7 @@ function fireNeighbours(state: JobsState, entry: EntryContext, job: JobEntry, li
 }
 
 function fireJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  entry.subject = job;
   fireJobTimer(state, entry, job);
   assert(job.dueMs === undefined || job.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
 }
@@ -61,9 +62,11 @@ function fireJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
 function fireQueueTimer(state: JobsState, entry: EntryContext, timed: Timed): void {
   switch (timed.timerKind) {
     case 'queue':
+      entry.subject = `queue ${(timed as QueueSetup).queue}`;
       state.queues.fireTimer(timed as QueueSetup, entry.timeMs);
       break;
     case 'keyBucket':
+      entry.subject = `queue ${(timed as KeyBucket).queue}`;
       state.queues.fireKeyTimer(timed as KeyBucket, entry.timeMs);
       break;
     case 'schedule':

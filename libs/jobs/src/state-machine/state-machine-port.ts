@@ -302,6 +302,14 @@ export interface JobFilter {
   readonly untilMs?: number;
 }
 
+/** How far the state machine got with a log entry that threw. */
+export interface Interruption {
+  /** The index of the command that threw, or undefined if the entry threw after its last command. */
+  readonly commandIndex: number | undefined;
+  /** What that command had last worked on, such as `job ID` or `schedule nightly`. Undefined if that isn't known. */
+  readonly subject: string | undefined;
+}
+
 /**
  * The replicated state machine. It is deterministic: applying the same log entries gives the same state and the same
  * state hash on every machine.
@@ -313,6 +321,8 @@ export interface JobsStateMachine extends JobsView {
    * nothing.
    */
   apply(slot: number, commands: readonly CommandEnvelope[]): AppliedEntry;
+  /** Says where `apply` was when it threw. The state may then be half changed, and must not be stored. */
+  readonly interruption: Interruption;
   /** Applies a log entry that changes the group's members. */
   applyMembers(slot: number, set: GroupMembers): AppliedEntry;
   /**

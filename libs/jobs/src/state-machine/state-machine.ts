@@ -37,6 +37,7 @@ import type {
   ActiveAttempt,
   AppliedEntry,
   FoundJobs,
+  Interruption,
   JobFilter,
   JobsStateMachine,
   ReadyClass,
@@ -122,6 +123,9 @@ class StateMachine implements CheckedJobsStateMachine {
     incidents: () => this.state.incidents.all(),
     outbox: () => this.state.outbox.all(),
   };
+  /** The entry and the command that are being applied. Both are undefined between entries, unless an entry threw. */
+  private currentEntry: EntryContext | undefined;
+  private commandIndex: number | undefined;
 
   constructor(
     private readonly options: JobsOptions,
@@ -178,13 +182,28 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.workers.revision;
   }
 
+  get interruption(): Interruption {
+    const subject = this.currentEntry?.subject;
+    return { commandIndex: this.commandIndex, subject: typeof subject === 'object' ? `job ${subject.jobId}` : subject };
+  }
+
   apply(slot: number, commands: readonly CommandEnvelope[]): AppliedEntry {
     const { state } = this;
     assert(slot === state.appliedSlot + 1, 'I5 slots are applied once, in order', () => `${slot}`);
     // Check all commands before applying any: a replica that can't apply an entry must stop with its state unchanged.
-    for (const envelope of commands) assertApplicable(envelope, this.options);
-    const entry: EntryContext = { slot, timeMs: state.timeMs, events: [], nextJobIndex: 0 };
-    const replies = commands.map((envelope) => this.applyOnce(entry, envelope));
+    for (const [index, envelope] of commands.entries()) {
+      this.commandIndex = index;
+      assertApplicable(envelope, this.options);
+    }
+    const entry: EntryContext = { slot, timeMs: state.timeMs, events: [], nextJobIndex: 0, subject: undefined };
+    this.currentEntry = entry;
+    const replies = commands.map((envelope, index) => {
+      this.commandIndex = index;
+      entry.subject = undefined;
+      return this.applyOnce(entry, envelope);
+    });
+    this.currentEntry = undefined;
+    this.commandIndex = undefined;
     const retired = state.jobs.retire(this.options);
     state.jobRows.repackLoaded();
     state.appliedSlot = slot;

@@ -1,4 +1,4 @@
-import { TypedError, unreachable } from '@synod/base';
+import { unreachable } from '@synod/base';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type {
   Effect,
@@ -19,6 +19,7 @@ import { equalMembers } from '@synod/consensus';
 import type { Ballot, Replica, ReplicaStatus, Slot } from '@synod/consensus';
 import { StorageError } from '@synod/storage';
 import type { LogStore } from '@synod/storage';
+import { EntryFailure, needsNewerVersion } from '../state/entry-failure.js';
 import { logLeadership } from './leadership-log.js';
 
 /** Receives the replica's events. All methods are called synchronously, in order. */
@@ -58,6 +59,8 @@ export interface SnapshotPort {
 /** The reasons for which a coordinator process exits immediately. */
 export type DeathCause =
   | 'invariantBroken'
+  /** A log entry threw when it was decoded or applied. */
+  | 'entryFailed'
   /** The log contains an entry that only a newer version can apply. */
   | 'programOutdated'
   | 'persistFailed'
@@ -75,6 +78,9 @@ export type DeathCause =
   /** A majority of the members has a different state than this node at the same slot, which breaks invariant I11. */
   | 'stateDiffers';
 
+/** Ends the process at once, with no chance to send anything. `slot` is given with the cause `entryFailed`. */
+export type Die = (reason: string, cause: DeathCause, slot?: Slot) => void;
+
 export interface ReplicaHostModules {
   readonly log: LogStore;
   readonly clock: Clock;
@@ -85,8 +91,7 @@ export interface ReplicaHostModules {
   readonly health: () => HostHealth;
   readonly send: (message: Message) => void;
   readonly snapshots: SnapshotPort;
-  /** Ends the process at once, with no chance to send anything. */
-  readonly die: (reason: string, cause: DeathCause) => void;
+  readonly die: Die;
 }
 
 /**
@@ -142,6 +147,20 @@ export class ReplicaHost {
     for (const ended of this.transfers.values()) ended('notLeader');
     this.transfers.clear();
     this.endMemberChanges('lost');
+  }
+
+  /** Ends the process because of an error that leaves the replica or its state unusable. */
+  fail(error: unknown): void {
+    const { logger, die } = this.modules;
+    this.stopped = true;
+    if (error instanceof EntryFailure) {
+      const { code: cause, slot } = error.facts;
+      logger.error({ error: error.cause, cause, slot }, 'this coordinator cannot continue and stops');
+      return die(error.message, cause, slot);
+    }
+    const cause = needsNewerVersion(error) ? 'programOutdated' : 'invariantBroken';
+    logger.error({ error, cause }, 'this coordinator cannot continue and stops');
+    die(error instanceof Error ? error.message : 'unknown failure', cause);
   }
 
   /**
@@ -298,10 +317,7 @@ export class ReplicaHost {
         for (const effect of replica.step(next)) this.execute(effect);
       }
     } catch (error) {
-      this.stopped = true;
-      const cause = needsNewerVersion(error) ? 'programOutdated' : 'invariantBroken';
-      this.modules.logger.error({ error, cause }, 'this coordinator cannot continue and stops');
-      this.modules.die(error instanceof Error ? error.message : 'unknown failure', cause);
+      this.fail(error);
     } finally {
       this.stepping = false;
     }
@@ -435,9 +451,4 @@ export class NotLeading extends Error {
   constructor(readonly leader: NodeId | undefined) {
     super(leader === undefined ? 'no leader is known' : `${leader} leads`);
   }
-}
-
-/** Whether the error means that the log is intact but holds an entry that only a newer version can apply. */
-function needsNewerVersion(error: unknown): boolean {
-  return error instanceof TypedError && (error.code === 'featureLevelUnsupported' || error.code === 'unknownCommand');
 }

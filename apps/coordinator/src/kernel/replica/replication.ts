@@ -24,7 +24,7 @@ import type { Pacer } from '../pacing.js';
 import { LogTrimmer } from './log-trimmer.js';
 import { NodeHealth } from './node-health.js';
 import { ReplicaHost } from './replica-host.js';
-import type { DeathCause, Leadership, SnapshotPort } from './replica-host.js';
+import type { Die, Leadership, SnapshotPort } from './replica-host.js';
 import { StateComparison } from './state-comparison.js';
 import type { StateAt } from './state-comparison.js';
 import { DEFAULT_TRIM_OPTIONS } from './trim-policy.js';
@@ -51,7 +51,7 @@ export interface ReplicationModules {
   readonly servedSlots: () => readonly Slot[];
   /** How much of the log to keep after a checkpoint has made it redundant. Default: {@link DEFAULT_TRIM_OPTIONS}. */
   readonly trim?: TrimOptions | undefined;
-  readonly die: (reason: string, cause: DeathCause) => void;
+  readonly die: Die;
 }
 
 export interface Replication {
@@ -293,7 +293,7 @@ function buildBackground(
       await Promise.all([modules.historyWritten(), persistChosen(modules.log, host, slot)]);
     },
     source: () => state.machine,
-    mayWrite: () => modules.diskLevel() !== 'full',
+    mayWrite: () => modules.diskLevel() !== 'full' && !state.hasFailed,
     newPacer: () => checkpointPacer(pacing, state),
     flushed: (slot) => {
       host.checkpointFlushed(slot);

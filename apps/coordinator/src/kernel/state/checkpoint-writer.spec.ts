@@ -212,6 +212,15 @@ describe('checkpoint writer', () => {
     expect(harness.written).toHaveLength(1);
   });
 
+  it('a write that has begun stores nothing if an entry throws while its changes are hashed', async () => {
+    const harness = new Harness();
+    harness.apply(...Array.from({ length: 25 }, (_, at) => `r${at}`));
+    await new Promise((resolve) => setImmediate(resolve));
+    harness.mayWrite = false;
+    await harness.writer.written();
+    expect(harness.written).toEqual([]);
+  });
+
   it.each([
     ['small records are encoded a slice at a time', 1, 2],
     ['large records are encoded one at a time', ENCODE_SLICE_BYTES, 1],

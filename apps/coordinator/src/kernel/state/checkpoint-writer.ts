@@ -58,7 +58,7 @@ export interface CheckpointWriterModules {
   readonly prepared: (slot: Slot) => Promise<void>;
   /**
    * False while the disk is full. Checkpoints are then postponed, because a failed write would stop the process
-   * (pitfall P15).
+   * (pitfall P15). Also false once an entry has thrown, because the state may be half changed.
    */
   readonly mayWrite: () => boolean;
   /** Called when the checkpoint at `slot` is durable. */
@@ -215,6 +215,8 @@ export class CheckpointWriter {
     const { clock, source, store, flushed, failed, prepared } = this.modules;
     const pacer = this.modules.newPacer();
     await this.prepare(pacer);
+    // Entries were applied during the pauses of `prepare`, so ask again.
+    if (!this.modules.mayWrite()) return;
     const startedMs = clock.monotonicMs();
     const state = source();
     const slot = state.appliedSlot;

@@ -38,6 +38,29 @@ describe('replicated state', () => {
     }).toThrow('I5');
   });
 
+  it('an entry that throws names its slot, the command that threw and its caller, and marks the state as failed', () => {
+    const state = setUp();
+    const caller = { address: '10.0.0.7', tokenId: 't1', trusted: true };
+    const broken = JSON.parse(Buffer.from(command('c2', 1, 1)).toString()) as CommandEnvelope;
+    const body = { type: 'cancelJob', jobId: null };
+    const commands = [
+      command('c1', 1, 1),
+      Buffer.from(JSON.stringify({ ...broken, principal: 'anna\n', caller, body })),
+      command('c1', 1, 2),
+    ];
+    expect(() => state.apply(1, { kind: 'commands', commands })).toThrow(
+      "slot 1 can't be applied: command 2 of 3, cancelJob from anna  at 10.0.0.7 with token t1, through c2, failed (",
+    );
+    expect(state.hasFailed).toBe(true);
+  });
+
+  it('a command that cannot be decoded fails its entry in the same way', () => {
+    const commands = [command('c1', 1, 1), Buffer.from('no command')];
+    expect(() => setUp().apply(1, { kind: 'commands', commands })).toThrow(
+      "slot 1 can't be applied: decoding command 2 of 2 failed (",
+    );
+  });
+
   it('replies go to the incarnation of the node that asked, and to no other', () => {
     const state = setUp();
     const seen: object[] = [];

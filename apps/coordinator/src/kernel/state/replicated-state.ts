@@ -2,6 +2,7 @@ import { assert } from '@synod/base';
 import { commandsOf } from '@synod/consensus';
 import type { Entry, Slot } from '@synod/consensus';
 import type { AppliedEntry, CommandEnvelope, CommandReply, JobsStateMachine, JobsView } from '@synod/jobs';
+import { entryFailure, needsNewerVersion } from './entry-failure.js';
 
 /** Called synchronously after each entry is applied, so the listener sees the state as of exactly that entry. */
 export type AppliedListener = (applied: AppliedEntry, envelopes: readonly CommandEnvelope[]) => void;
@@ -22,6 +23,7 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
   private readonly listeners: AppliedListener[] = [];
   private readonly replacedListeners: ReplacedListener[] = [];
   private waiters: { slot: Slot; resolve: () => void }[] = [];
+  private failed = false;
 
   constructor(
     readonly machine: Machine,
@@ -32,6 +34,11 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
 
   get appliedSlot(): Slot {
     return this.machine.appliedSlot;
+  }
+
+  /** True once an entry has thrown. The state may then be half changed, so it must never be stored. */
+  get hasFailed(): boolean {
+    return this.failed;
   }
 
   stateHash(): string {
@@ -53,11 +60,10 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
     this.wake(machine.appliedSlot);
   }
 
+  /** Applies the next entry. Throws `EntryFailure` if the entry can't be decoded or the state machine throws. */
   apply(slot: Slot, entry: Entry): void {
     assert(slot === this.machine.appliedSlot + 1, 'I5 each slot applied once, in order');
-    const envelopes = commandsOf(entry).map((command) => this.decode(command));
-    const applied =
-      entry.kind === 'members' ? this.machine.applyMembers(slot, entry.set) : this.machine.apply(slot, envelopes);
+    const { applied, envelopes } = this.applyToMachine(slot, entry);
     for (const listener of this.listeners) listener(applied, envelopes);
     this.wake(slot);
   }
@@ -68,6 +74,23 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
     return new Promise((resolve) => {
       this.waiters.push({ slot, resolve });
     });
+  }
+
+  private applyToMachine(slot: Slot, entry: Entry): { applied: AppliedEntry; envelopes: readonly CommandEnvelope[] } {
+    const { machine } = this;
+    const commands = commandsOf(entry);
+    const envelopes: CommandEnvelope[] = [];
+    try {
+      for (const command of commands) envelopes.push(this.decode(command));
+      const applied = entry.kind === 'members' ? machine.applyMembers(slot, entry.set) : machine.apply(slot, envelopes);
+      return { applied, envelopes };
+    } catch (error) {
+      if (needsNewerVersion(error)) throw error;
+      this.failed = true;
+      const isDecoded = envelopes.length === commands.length;
+      const place = isDecoded ? machine.interruption : { commandIndex: envelopes.length, subject: undefined };
+      throw entryFailure({ slot, commandCount: commands.length, envelopes, ...place }, error);
+    }
   }
 
   private wake(slot: Slot): void {

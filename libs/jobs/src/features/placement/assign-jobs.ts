@@ -17,6 +17,7 @@ export function assignJobs(state: JobsState, entry: EntryContext, command: Assig
 function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignment): AssignmentRefusal | undefined {
   const job = state.jobs.find(proposed.jobId);
   if (job === undefined) return 'jobUnknown';
+  entry.subject = job;
   if (job.state !== 'ready' || (job.revision !== proposed.jobRevision && !acceptsEarlierPlan(job))) return 'jobChanged';
   const expiryMs = job.expiryMs;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';

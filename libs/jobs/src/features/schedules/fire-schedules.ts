@@ -19,6 +19,7 @@ export function fireSchedules(state: JobsState, entry: EntryContext, command: Fi
 }
 
 function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRefusal | undefined {
+  entry.subject = `schedule ${due.scheduleId}`;
   const schedule = state.schedules.get(due.scheduleId);
   if (schedule === undefined) return 'scheduleUnknown';
   const isCurrent = schedule.revision === due.revision && schedule.decidedThroughMs === due.afterMs;

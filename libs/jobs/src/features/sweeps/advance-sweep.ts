@@ -7,6 +7,7 @@ import { endActiveSlice } from '../schedules/end-others.js';
 export function advanceSweep(state: JobsState, entry: EntryContext): void {
   const sweep = state.sweeps.oldest;
   if (sweep === undefined) return;
+  entry.subject = `${sweep.action === 'reindex' ? 'queue' : 'schedule'} ${sweep.name}`;
   if (sweep.action === 'reindex') reindexSlice(state, state.queues.ensure(sweep.name));
   else endActiveSlice(state, entry, sweep, sweep.remaining);
 }

@@ -17,6 +17,7 @@ export function advanceParents(state: JobsState, entry: EntryContext): void {
   const { changed } = state.parents;
   for (const parent of changed) {
     changed.delete(parent);
+    entry.subject = parent;
     if (parent.state === 'running') advance(state, entry, parent);
   }
 }

@@ -28,6 +28,7 @@ export function reportAttempts(state: JobsState, entry: EntryContext, command: R
 }
 
 function applyReport(state: JobsState, entry: EntryContext, workerId: string, report: AttemptReport): ReportOutcome {
+  entry.subject = report;
   const job = state.jobs.find(report.jobId);
   const attempt = job?.attempts.find((candidate) => candidate.workerId === workerId && refersTo(report, candidate));
   if (job === undefined && hasLeft(state, report)) return 'duplicate';
