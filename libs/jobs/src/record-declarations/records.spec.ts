@@ -86,10 +86,31 @@ describe('the hash', () => {
   });
 });
 
+describe('the limit of a list', () => {
+  const numbers = list(count);
+  const sequence = (length: number, first: number) => Array.from({ length }, (_, at) => first + at);
+
+  it('applies to each list, however many are written together', () => {
+    const lists = [sequence(600_000, 0), sequence(600_000, 1)];
+    expect(readAll(numbers, numbers.write(lists), 2).map((it) => it.at(-1))).toEqual([599_999, 600_000]);
+  });
+
+  it('lets many long lists of one item share their memory', () => {
+    const lists = readAll(numbers, [Array<number>(1_000).fill(2 ** 20), [7]], 1_000);
+    expect(new Set(lists).size).toBe(1);
+    expect(lists[0]?.length).toBe(2 ** 20);
+  });
+
+  it('stops the writer too', () => {
+    expect(() => writeOne(numbers, sequence(2 ** 20 + 1, 0))).toThrow('a list can be read back');
+  });
+});
+
 describe('a damaged column', () => {
   it.each<[string, Shape<unknown>, unknown, number]>([
     ['a length that would take all memory', list(text), [[2 ** 50], ['a']], 1],
-    ['lengths that would together', list(text), [Array<number>(1_000).fill(2 ** 20), ['a']], 1_000],
+    ['lengths that its items do not fill', list(text), [Array<number>(1_000).fill(2 ** 20), ['a', 'b']], 1_000],
+    ['a length with a fraction', list(text), [[0.5, 0.5], ['a']], 2],
     ['a negative length', list(text), [[-1, 2], ['a']], 2],
     ['a length that is no number', list(text), [['1'], ['a']], 1],
     ['fewer cells than rows', text, ['a', 'b'], 3],

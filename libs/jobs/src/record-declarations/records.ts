@@ -1,3 +1,4 @@
+import { assert } from '@synod/base';
 import { ABSENT, areEqual, damaged, spread } from './shape.js';
 import type { OptionalShape, Shape, ValueOf } from './shape.js';
 import { HashLanes } from './hash-lanes.js';
@@ -195,10 +196,10 @@ export function choice<Tag extends string, const Kinds extends Readonly<Record<s
 
 const EMPTY: readonly never[] = Object.freeze([]);
 /**
- * The longest list that is decoded. Valid lists are shorter, and the limit keeps a corrupt length from exhausting
- * memory.
+ * The longest list that is written or read. The limit keeps a corrupt length from exhausting memory. It applies to each
+ * list by itself, so it doesn't depend on which records are encoded together.
  */
-const MAX_ITEMS = 2 ** 20;
+const MAX_LIST_ITEMS = 2 ** 20;
 
 /**
  * Declares a field whose value is a list of items. The values of this field in several records are encoded together:
@@ -207,25 +208,27 @@ const MAX_ITEMS = 2 ** 20;
 export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
   const equal = (left: readonly Item[], right: readonly Item[]): boolean =>
     left === right || (left.length === right.length && left.every((it, at) => item.equal(it, right[at] as Item)));
-  const itemsOf = (column: unknown, size: number): readonly Item[] =>
-    size === 0 ? EMPTY : spread(item.read(column, size), size);
   return {
     write(values) {
       const different = areEqual(values, equal) ? values.slice(0, 1) : values;
       const items: Item[] = [];
-      for (const value of different) for (const it of value) items.push(it);
+      for (const value of different) {
+        assert(value.length <= MAX_LIST_ITEMS, 'a list can be read back');
+        for (const it of value) items.push(it);
+      }
       return [different.map(({ length }) => length), items.length === 0 ? ABSENT : item.write(items)];
     },
     read(column, count) {
-      const [given, items] = listOf(column, 'has no list');
+      const [given, itemColumn] = listOf(column, 'has no list');
       const lengths = listOf(given, 'has a list without its length') as readonly number[];
       if (lengths.length !== count && lengths.length !== 1) throw damaged('does not say the lengths of all lists');
-      const size = lengths.reduce((sum, it) => (Number.isSafeInteger(it) && it >= 0 ? sum + it : NaN), 0);
-      if (!(size <= MAX_ITEMS)) throw damaged('has a list without its length');
-      const all = itemsOf(items, size);
-      if (lengths.length === 1) return [all];
+      if (!lengths.every(isListLength)) throw damaged('has a list without its length');
+      const size = lengths.reduce((sum, length) => sum + length, 0);
+      const items = size === 0 ? EMPTY : item.read(itemColumn, size);
+      if (items.length !== size) return listsOfOneItem(items[0] as Item, lengths);
+      if (lengths.length === 1) return [items];
       let next = 0;
-      return lengths.map((length) => (length === 0 ? EMPTY : all.slice(next, (next += length))));
+      return lengths.map((length) => (length === 0 ? EMPTY : items.slice(next, (next += length))));
     },
     mix(lanes, value) {
       lanes.word(value.length);
@@ -233,6 +236,20 @@ export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
     },
     equal,
   };
+}
+
+function isListLength(length: number): boolean {
+  return Number.isInteger(length) && length >= 0 && length <= MAX_LIST_ITEMS;
+}
+
+/** Builds lists whose items are all equal, and were therefore stored once. Lists of the same length share one array. */
+function listsOfOneItem<Item>(item: Item, lengths: readonly number[]): (readonly Item[])[] {
+  const byLength = new Map<number, readonly Item[]>([[0, EMPTY]]);
+  return lengths.map((length) => {
+    const items = byLength.get(length) ?? new Array<Item>(length).fill(item);
+    byLength.set(length, items);
+    return items;
+  });
 }
 
 function listOf(value: unknown, problem: string): readonly unknown[] {
