@@ -6,6 +6,15 @@ import type { StateRecord } from './state-record.js';
 /** The most rows in one page. Released versions refuse a checkpoint with larger pages. */
 export const MAX_ROWS_PER_PAGE = 256;
 
+/**
+ * A page with several rows is split when its estimated size exceeds this. A change to one row rewrites its whole page,
+ * and a page is encoded and decoded in one piece.
+ */
+export const MAX_PAGE_BYTES = 2 ** 20;
+
+/** Hashing and encoding this many bytes takes about as long as preparing one ordinary row for a checkpoint. */
+export const BYTES_PER_ROW = 1_024;
+
 type PageKind<Value> = Pick<RowKind<never, Value>, 'letter' | 'shape'>;
 
 /** Encodes rows as the value of a checkpoint record. */

@@ -1,9 +1,10 @@
 import { assert } from '@synod/base';
 import type { StateChange, StateRecord } from './state-record.js';
+import { estimateBytes } from '../record-declarations/estimate-bytes.js';
 import type { Shape } from '../record-declarations/shape.js';
 import type { HashSum, Summed } from '../state-machine/hash-sum.js';
 import { checkpointKey } from './checkpoint-keys.js';
-import { MAX_ROWS_PER_PAGE, pageRecord, readPage, writePage } from './page-records.js';
+import { BYTES_PER_ROW, MAX_PAGE_BYTES, MAX_ROWS_PER_PAGE, pageRecord, readPage, writePage } from './page-records.js';
 
 /** A unit of replicated data. Each row contributes to the state hash and is stored in checkpoints. */
 export abstract class Row implements Summed {
@@ -29,7 +30,7 @@ export interface RowKind<Entry, Value> {
   readonly valueOf: (entry: Entry) => Value;
   /**
    * How many rows one checkpoint record (a page) holds, from 1 to 256. Larger pages make checkpoints smaller and
-   * faster, but a change to one row rewrites its whole page.
+   * faster, but a change to one row rewrites its whole page. A large row gets a page of its own.
    */
   readonly rowsPerPage: number;
 }
@@ -182,23 +183,42 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
 
   /**
    * Hashes and encodes changed pages in advance, so that the next checkpoint has less to do. Stops once at least
-   * `wanted` rows are processed, and returns the number processed.
+   * `wanted` rows are processed, and returns the number processed. A large row counts as several.
    */
   prepare(wanted: number): number {
     let done = 0;
     while (done < wanted && this.preparedPages < this.changed.length) {
       const page = this.changed[this.preparedPages++] as Page;
-      const values = page.rows.map((row) => {
-        const value = this.kind.valueOf(row as Entry);
-        if (row.isChanged) this.hash(row, value);
-        return value;
+      const { values, bytes } = this.moveLargeRowsOut(page);
+      page.rows.forEach((row, place) => {
+        if (row.isChanged) this.hash(row, values[place] as Value);
       });
       // Encode the page now, as one array of values per field. Keeping one object per row until the checkpoint would
       // leave thousands of objects for every garbage collection to scan.
       if (values.length > 0) page.prepared = writePage(this.kind, values);
-      done += page.rows.length;
+      done += Math.max(page.rows.length, Math.floor(bytes / BYTES_PER_ROW));
     }
     return done;
+  }
+
+  /** Moves each large row of a shared page to a page of its own. Returns the remaining rows' values and their size. */
+  private moveLargeRowsOut(page: Page): { readonly values: readonly Value[]; readonly bytes: number } {
+    const values: Value[] = [];
+    let bytes = 0;
+    // Removing a row puts the page's last row in its place.
+    while (values.length < page.rows.length) {
+      const row = page.rows[values.length] as Entry;
+      const value = this.kind.valueOf(row);
+      const rowBytes = estimateBytes(value);
+      if (page.rows.length > 1 && rowBytes > MAX_PAGE_BYTES / this.kind.rowsPerPage) {
+        this.remove(row);
+        this.addAlone(row);
+      } else {
+        values.push(value);
+        bytes += rowBytes;
+      }
+    }
+    return { values, bytes };
   }
 
   private hash(row: Row, value: Value): void {
@@ -212,10 +232,10 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
    */
   take(changes: StateChange[]): void {
     for (const page of this.changed) {
-      page.isChanged = false;
-      if (page.rows.length > 0) changes.push(this.recordOf(page));
+      if (page.rows.length > 0) changes.push(this.changeOf(page));
       else if (page.isCheckpointed)
         changes.push({ key: checkpointKey(this.kind.letter, page.number), value: undefined });
+      page.isChanged = false;
       page.isCheckpointed = page.rows.length > 0;
       page.prepared = undefined;
     }
@@ -233,6 +253,12 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   /** Hashes all rows from scratch into `sum`, for invariant checks. */
   addAllTo(sum: HashSum): void {
     for (const { rows } of this.pages.values()) for (const row of rows) sum.mix(this.kind, row as Entry);
+  }
+
+  private changeOf(page: Page): StateChange {
+    if (page.prepared !== undefined) return this.recordOf(page);
+    const { values } = this.moveLargeRowsOut(page);
+    return pageRecord(this.kind, page.number, () => values);
   }
 
   private recordOf({ number, rows, prepared }: Page): StateRecord {

@@ -1,4 +1,6 @@
 import type { StateRecord } from '../../../checkpoints/state-record.js';
+import { attemptsCharge } from '../../backlog/charges.js';
+import { estimateSpecsBytes } from '../specs-bytes.js';
 import { isPackable } from '../state/job-entry.js';
 import type { JobEntry } from '../state/job-entry.js';
 import type { JobHandle } from './job-handles.js';
@@ -25,6 +27,18 @@ export class JobPage {
   /** True if the page has no empty place, and no object for a job that could be packed. */
   get isCompact(): boolean {
     return this.jobs.every((job) => typeof job === 'number' || (job !== undefined && !isPackable(job)));
+  }
+
+  /** The page's jobs that are not packed. */
+  get objects(): JobEntry[] {
+    return this.jobs.filter((job) => typeof job === 'object');
+  }
+
+  /** Estimates the size of the page's checkpoint record. */
+  get estimatedBytes(): number {
+    const { objects } = this;
+    const attemptsBytes = objects.reduce((sum, job) => sum + attemptsCharge(job), 0);
+    return (this.pack?.length ?? 0) + estimateSpecsBytes(objects.map(({ spec }) => spec)) + attemptsBytes;
   }
 
   /** A workflow or array has a large row that changes often, so it gets a page of its own. */

@@ -1,16 +1,17 @@
 import { assert } from '@synod/base';
 import { checkpointKey } from '../../../checkpoints/checkpoint-keys.js';
-import { pageRecord, readPage } from '../../../checkpoints/page-records.js';
+import { BYTES_PER_ROW, MAX_PAGE_BYTES, pageRecord, readPage } from '../../../checkpoints/page-records.js';
 import type { CheckpointedRows } from '../../../checkpoints/rows.js';
 import type { StateChange, StateRecord } from '../../../checkpoints/state-record.js';
+import { estimateBytes } from '../../../record-declarations/estimate-bytes.js';
 import type { HashSum } from '../../../state-machine/hash-sum.js';
 import { JOB_ROWS } from '../state/job-entry.js';
 import type { JobEntry, JobRow } from '../state/job-entry.js';
 import { JobPage } from './job-page.js';
 import type { JobStore } from './job-store.js';
 
-/** Hashing and packing this many bytes takes about as long as preparing one ordinary job. */
-const BYTES_PER_JOB = 1_024;
+/** A changed job counts once more for each this many bytes of its spec, so that large jobs are written sooner. */
+const BYTES_PER_CHANGE = 4_096;
 /** These bound the time that one log entry spends on packing. The next checkpoint packs the rest. */
 const MAX_REPACKED_PAGES = 40;
 const MAX_REPACKED_BYTES = 2 * 2 ** 20;
@@ -26,6 +27,8 @@ export class JobRows implements CheckpointedRows {
   private lastNumber = 0;
   private changed: JobPage[] = [];
   private changedJobs = 0;
+  /** What large jobs add to `changedCount`. */
+  private changedBySize = 0;
   private unsettled: JobPage[] = [];
   /** The pages that `prepare` visits. A page joins when it first changes, so a busy page can't keep `prepare` busy. */
   private toPrepare: JobPage[] = [];
@@ -37,7 +40,7 @@ export class JobRows implements CheckpointedRows {
   ) {}
 
   get changedCount(): number {
-    return this.changedJobs + this.changed.length;
+    return this.changedJobs + this.changedBySize + this.changed.length;
   }
 
   add(job: JobEntry): void {
@@ -50,12 +53,11 @@ export class JobRows implements CheckpointedRows {
   /** Records that the job's replicated data has changed. */
   change(job: JobEntry): void {
     assert(this.store.holds(job), 'J16 a job is loaded before it is changed', () => job.jobId);
+    if (!job.isChanged) this.changedBySize += Math.floor(estimateBytes(job.terms) / BYTES_PER_CHANGE);
     job.markChanged();
     const page = this.store.pageOf(job.handle);
     this.changePage(page);
-    if (page.isUnsettled) return;
-    page.isUnsettled = true;
-    this.unsettled.push(page);
+    this.unsettle(page);
   }
 
   remove(job: JobEntry): void {
@@ -94,6 +96,7 @@ export class JobRows implements CheckpointedRows {
       if (page.isCompact) continue;
       bytes += page.pack?.length ?? 0;
       if (bytes > MAX_REPACKED_BYTES) return;
+      this.splitIfLarge(page);
       this.hashChanged(page);
       this.store.pack(page);
     }
@@ -114,17 +117,21 @@ export class JobRows implements CheckpointedRows {
       const page = this.toPrepare[this.nextToPrepare] as JobPage;
       this.nextToPrepare += 1;
       if (page.size === 0 || page.prepared !== undefined) continue;
+      if (page.isChanged) this.splitIfLarge(page);
       const absorbed = this.takePagesThatFit(page);
       for (const source of [page, ...absorbed]) this.hashChanged(source);
       this.store.pack(page, absorbed);
       for (const source of absorbed) this.dropIfEmpty(source);
       if (page.isChanged) page.prepared = this.recordOf(page);
-      done += Math.max(page.size, Math.floor((page.pack?.length ?? 0) / BYTES_PER_JOB));
+      // Each job is hashed in full, even if it shares its task with its neighbours.
+      const bytes = page.objects.reduce((sum, { terms }) => sum + estimateBytes(terms), page.pack?.length ?? 0);
+      done += Math.max(page.size, Math.floor(bytes / BYTES_PER_ROW));
     }
     return done;
   }
 
   take(changes: StateChange[]): void {
+    for (const page of this.changed) if (page.prepared === undefined) this.splitIfLarge(page);
     // A page that was not prepared, or that changed again afterwards, is packed during the next checkpoint.
     const unpacked = new Set(this.toPrepare.slice(this.nextToPrepare));
     for (const page of this.changed) {
@@ -137,6 +144,7 @@ export class JobRows implements CheckpointedRows {
     }
     this.changed = [];
     this.changedJobs = 0;
+    this.changedBySize = 0;
     this.toPrepare = [...unpacked].filter(({ size }) => size > 0);
     this.nextToPrepare = 0;
   }
@@ -155,16 +163,34 @@ export class JobRows implements CheckpointedRows {
   }
 
   /**
+   * Moves jobs from a changed page to new pages until it is small enough. The new pages count as changed, so they are
+   * split in their turn. Packed jobs stay, because they have not grown since their page was last checked.
+   */
+  private splitIfLarge(page: JobPage): void {
+    while (page.size > 1 && (page.holdsParent || page.estimatedBytes > MAX_PAGE_BYTES)) {
+      const moved = page.objects.slice(-Math.floor(page.size / 2));
+      if (moved.length === 0) return;
+      const target = this.createPage(this.lastNumber + 1);
+      this.changePage(target);
+      this.unsettle(target);
+      for (const job of moved) this.store.move(job, target);
+    }
+  }
+
+  /**
    * Takes the next pages to prepare for as long as their jobs fit into `page`. Without merging, a delayed job that was
    * submitted among short ones would keep a page to itself. Only changed pages are merged, which adds no writes.
    */
   private takePagesThatFit(page: JobPage): JobPage[] {
     const taken = new Set<JobPage>();
     let room = this.isMergeable(page) ? JOB_ROWS.rowsPerPage - page.size : 0;
+    let bytes = room > 0 ? page.estimatedBytes : 0;
     for (; room > 0 && this.nextToPrepare < this.toPrepare.length; this.nextToPrepare += 1) {
       const next = this.toPrepare[this.nextToPrepare] as JobPage;
       if (next.size === 0 || next === page || taken.has(next)) continue;
       if (next.size > room || !this.isMergeable(next)) break;
+      bytes += next.estimatedBytes;
+      if (bytes > MAX_PAGE_BYTES) break;
       taken.add(next);
       room -= next.size;
     }
@@ -205,6 +231,12 @@ export class JobRows implements CheckpointedRows {
 
   private dropIfEmpty(page: JobPage): void {
     if (page.size === 0 && page !== this.open) this.store.pages.delete(page.number);
+  }
+
+  private unsettle(page: JobPage): void {
+    if (page.isUnsettled) return;
+    page.isUnsettled = true;
+    this.unsettled.push(page);
   }
 
   private changePage(page: JobPage): void {

@@ -105,9 +105,15 @@ export class JobStore {
   /** Gives a job its handle, and puts it at the end of the page. */
   add(job: JobEntry, page: JobPage): void {
     job.handle = this.handles.issue(job);
-    this.setPlace(job.handle, page, page.jobs.length);
-    page.jobs.push(job);
-    page.size += 1;
+    this.append(job, page);
+  }
+
+  /** Moves a job that is not packed to the end of another page. */
+  move(job: JobEntry, page: JobPage): void {
+    const source = this.pageOf(job.handle);
+    source.jobs[this.places.get(job.handle)] = undefined;
+    source.size -= 1;
+    this.append(job, page);
   }
 
   remove({ handle }: JobEntry): void {
@@ -154,6 +160,12 @@ export class JobStore {
         .map((job, place) => (typeof job === 'number' ? joinRow(packed[place] as PackedJob, this.groupId) : job))
         .filter((row) => row !== undefined);
     };
+  }
+
+  private append(job: JobEntry, page: JobPage): void {
+    this.setPlace(job.handle, page, page.jobs.length);
+    page.jobs.push(job);
+    page.size += 1;
   }
 
   private splitIfPackable(job: JobEntry): JobToPack | undefined {
