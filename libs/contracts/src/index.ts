@@ -131,7 +131,7 @@ export {
   TIMEOUT_MAX_MS,
 } from '@synod/wire';
 export { LOG_ENTRY_MAX_BYTES, SPEC_MAX_BYTES, SUBMIT_MAX_BYTES } from './limits.js';
-export { decodeJobRecords, encodeJobRecords } from './job-blocks.js';
+export { decodeJobRecords, encodeJobRecords, encodeJobRecordsWithin } from './job-blocks.js';
 export { decodeJobJson, encodeJobJson } from './job-json.js';
 export { decodeCommand, encodeCommand, stampCommand } from './log-codec.js';
 export { decodeJobRecord } from './job-record-codec.js';

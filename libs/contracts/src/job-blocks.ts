@@ -1,6 +1,7 @@
-import { jobRecord, readAll } from '@synod/jobs';
+import { estimateBytes, estimateSpecsBytes, jobRecord, readAll } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { ContractError } from './errors.js';
+import { leastBytes } from './least-bytes.js';
 import { parseJsonFrom } from './log-damage.js';
 
 // Finished jobs are archived in blocks. A block starts with one byte for the format version, followed by JSON. The JSON
@@ -9,8 +10,37 @@ import { parseJsonFrom } from './log-damage.js';
 const FORMAT_VERSION = 1;
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
 
+/**
+ * Workflows and arrays above this estimated size are not even arranged in columns together. The columns have an
+ * element for each field of each step, and could exhaust the heap.
+ */
+const MAX_PARENTS_BYTES = 32 * 2 ** 20;
+
+/** Encodes one job, or the jobs of a block that already exists. Use {@link encodeJobRecordsWithin} for other jobs. */
 export function encodeJobRecords(records: readonly JobRecord[]): Uint8Array {
-  const block = records.length === 0 ? [0] : [records.length, jobRecord.write(records)];
+  return encodeBlock(blockOf(records));
+}
+
+/** Returns undefined if the jobs take more than `maxBytes`. Jobs that take far more are never encoded. */
+export function encodeJobRecordsWithin(records: readonly JobRecord[], maxBytes: number): Uint8Array | undefined {
+  if (estimateParentsBytes(records) > MAX_PARENTS_BYTES) return undefined;
+  const block = blockOf(records);
+  if (leastBytes(block) > maxBytes) return undefined;
+  const bytes = encodeBlock(block);
+  return bytes.length <= maxBytes ? bytes : undefined;
+}
+
+function estimateParentsBytes(records: readonly JobRecord[]): number {
+  const parents = records.filter(({ parts }) => parts !== undefined);
+  const progressBytes = parents.reduce((sum, { parts }) => sum + estimateBytes(parts), 0);
+  return progressBytes + estimateSpecsBytes(parents.map(({ spec }) => spec));
+}
+
+function blockOf(records: readonly JobRecord[]): readonly unknown[] {
+  return records.length === 0 ? [0] : [records.length, jobRecord.write(records)];
+}
+
+function encodeBlock(block: readonly unknown[]): Uint8Array {
   return Buffer.from(FORMAT_PREFIX + JSON.stringify(block), 'utf8');
 }
 

@@ -1,7 +1,8 @@
 import { assert } from '@synod/base';
 import { COMMAND_VERSION, isCommandType, readOne, unstampedEnvelope, writeOne } from '@synod/jobs';
-import type { CommandEnvelope } from '@synod/jobs';
+import type { Command, CommandEnvelope } from '@synod/jobs';
 import { ContractError } from './errors.js';
+import { leastBytes } from './least-bytes.js';
 import { LOG_ENTRY_MAX_BYTES } from './limits.js';
 import { damagedCommand, parseJsonFrom, unknownCommand } from './log-damage.js';
 import { decodeReleasedCommand, RELEASED_FORMAT_VERSION } from './released/log-codec.js';
@@ -25,14 +26,21 @@ const ZERO_CODE = '0'.charCodeAt(0);
 /** Throws `commandTooLarge` if the encoded command doesn't fit in a log entry. */
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   const columns = writeOne(unstampedEnvelope, envelope);
+  checkFits(envelope.body, leastBytes(columns));
   const bytes = Buffer.from(FORMAT_PREFIX + stampText(envelope.stampMs) + JSON.stringify(columns), 'utf8');
-  if (bytes.length > LOG_ENTRY_MAX_BYTES) {
-    throw new ContractError(
-      { code: 'commandTooLarge', sizeBytes: bytes.length, limitBytes: LOG_ENTRY_MAX_BYTES },
-      `A ${envelope.body.type} command of ${bytes.length} bytes exceeds a log entry (${LOG_ENTRY_MAX_BYTES}): send less at a time.`,
-    );
-  }
+  checkFits(envelope.body, bytes.length);
   return bytes;
+}
+
+function checkFits(command: Command, sizeBytes: number): void {
+  if (sizeBytes <= LOG_ENTRY_MAX_BYTES) return;
+  const size = `at least ${sizeBytes} bytes in the log, where an entry holds ${LOG_ENTRY_MAX_BYTES}`;
+  throw new ContractError(
+    { code: 'commandTooLarge', sizeBytes, limitBytes: LOG_ENTRY_MAX_BYTES },
+    command.type === 'retryJob' && command.ended !== undefined
+      ? `Job ${command.jobId} has moved to the history, and bringing it back with its results takes ${size}: submit it again as a new job.`
+      : `The request (${command.type}) takes ${size}: send less at a time.`,
+  );
 }
 
 /**

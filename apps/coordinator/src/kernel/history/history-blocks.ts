@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { encodeJobRecords } from '@synod/contracts';
+import { encodeJobRecords, encodeJobRecordsWithin } from '@synod/contracts';
 import { parseJobId } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { BlockRecords, HistoryBlock } from '@synod/storage';
@@ -13,12 +13,14 @@ const MAX_BYTES = 512 * 1024;
  * Splits finished jobs into blocks of limited size for the on-disk job history. The jobs are those that the log entry
  * at `slot` removed from the replicated state. The blocks are numbered from `firstPart`. A job that exceeds the size
  * limit gets its own block.
+ *
+ * All members must split alike, also those of earlier versions: a transfer of the history resumes at a block's number.
  */
 export function toBlocks(slot: number, records: readonly JobRecord[], firstPart = 0): readonly HistoryBlock[] {
   const blocks: HistoryBlock[] = [];
   const add = (batch: readonly JobRecord[]): void => {
-    const bytes = batch.length > MAX_JOBS ? undefined : encodeJobRecords(batch);
-    if (bytes !== undefined && (bytes.length <= MAX_BYTES || batch.length === 1)) {
+    const bytes = encodeIfOneBlock(batch);
+    if (bytes !== undefined) {
       blocks.push(describeBlock({ slot, part: firstPart + blocks.length, records: bytes }, batch));
       return;
     }
@@ -28,6 +30,11 @@ export function toBlocks(slot: number, records: readonly JobRecord[], firstPart 
   };
   if (records.length > 0) add(records);
   return blocks;
+}
+
+function encodeIfOneBlock(records: readonly JobRecord[]): Uint8Array | undefined {
+  if (records.length === 1) return encodeJobRecords(records);
+  return records.length > MAX_JOBS ? undefined : encodeJobRecordsWithin(records, MAX_BYTES);
 }
 
 /**
