@@ -93,6 +93,13 @@ groups:
         annotations:
           summary: 'Unfinished jobs take half of the memory of {{ $labels.instance }}.'
           description: 'Begin with: synod cluster backlog'
+      - alert: SynodComponentDegraded
+        expr: synod_component_degraded_since_timestamp_seconds > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The component {{ $labels.component }} of {{ $labels.instance }} is degraded.'
+          description: 'Begin with: synod cluster status'
       - alert: SynodBackupFailed
         expr: max by (job) (synod_backup_failed) == 1
         for: 15m

@@ -15,7 +15,6 @@ import { notifySettings } from './features/notifications/notify-options.js';
 import { checkStores } from './features/task-store/store-options.js';
 import { webhookSettings } from './features/webhooks/webhook-options.js';
 import { endProcess } from './kernel/death.js';
-import { closeDurable } from './kernel/storage/data-directory.js';
 import { openMember } from './open-member.js';
 import {
   checkAddresses,
@@ -34,7 +33,9 @@ import {
 export async function bootstrap(
   argv: readonly string[],
   env: NodeJS.ProcessEnv,
-  { signal }: Pick<AppContext, 'signal'> = { signal: new AbortController().signal },
+  { signal, onEscapedError }: Pick<AppContext, 'signal'> & Partial<AppContext> = {
+    signal: new AbortController().signal,
+  },
 ): Promise<RunningApp> {
   const options = COORDINATOR_OPTIONS.parse([...argv], env);
   const members = initialMembers(options.initialMembers, options.id);
@@ -87,6 +88,7 @@ export async function bootstrap(
     recovery: recovering(options),
   });
   const { nodeId } = durable.log.identity;
+  let archiveFailure: { readonly error: unknown } | undefined;
   const logArchive = await openLogArchive({
     directory,
     clusterId: durable.log.identity.clusterId,
@@ -95,9 +97,9 @@ export async function bootstrap(
     clock,
     timers,
     logger,
-  }).catch(async (error: unknown) => {
-    await closeDurable(durable);
-    throw error;
+  }).catch((error: unknown) => {
+    archiveFailure = { error };
+    return undefined;
   });
   const coordinator = new Coordinator({
     clock,
@@ -124,6 +126,11 @@ export async function bootstrap(
       endProcess({ nodeId, directory, reason, cause, slot });
     },
   });
+  const { components } = coordinator;
+  if (archiveFailure) components.get('logs').failUntilRestart(archiveFailure.error, 'could not open the log archive');
+  // The log and the state machine catch their own errors and end the process, so an error that escapes is not theirs.
+  // Nobody knows which work it has cut short, so only a restart clears it.
+  onEscapedError?.((error) => components.get('background').failUntilRestart(error));
   try {
     checkAdvertised(durable.roster.others, address);
     const bound = await coordinator.start(options.listen);

@@ -15,6 +15,8 @@ import { createWebhookServer } from './api/http/webhook-server.js';
 import type { Rpcs } from './api/rpc.js';
 import { createFeatures } from './features.js';
 import type { FeatureOptions } from './features.js';
+import type { Components } from './kernel/components/components.js';
+import { guardedMetrics } from './kernel/components/guarded-metrics.js';
 import { CoordinatorKernel, logFailures } from './kernel/coordinator-kernel.js';
 import type { ProcessStatus } from './kernel/coordinator-kernel.js';
 import { DiskWatch } from './kernel/replica/disk-watch.js';
@@ -82,7 +84,7 @@ export class Coordinator {
       processStatus: () => this.processStatus(),
     });
 
-    const metrics = createMetrics();
+    const metrics = guardedMetrics(createMetrics(), kernel.components.get('metrics'));
     const accessCheck = createAccessCheck(kernel, { directory, security });
     const propose = proposeForCallers(timedProposals(kernel.propose, metrics, clock), kernel.view);
     const ownUrl = () => this.ownUrl;
@@ -118,6 +120,11 @@ export class Coordinator {
     this.disk = disk;
     this.kernel = kernel;
     this.accessCheck = accessCheck;
+  }
+
+  /** The parts of this coordinator that may fail without stopping it. */
+  get components(): Components {
+    return this.kernel.components;
   }
 
   /** The bound address of the HTTP server, once it listens. */

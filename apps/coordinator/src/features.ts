@@ -38,7 +38,7 @@ import { webhooksFeature } from './features/webhooks/index.js';
 import type { WebhookSettings } from './features/webhooks/webhook-options.js';
 import { workersFeature } from './features/workers/index.js';
 import { workflowsFeature } from './features/workflows/index.js';
-import type { Kernel, KernelInternals } from './kernel/kernel.js';
+import type { CoordinatorKernel } from './kernel/coordinator-kernel.js';
 import type { Transport } from './kernel/transport/transport.js';
 
 /** The settings of all coordinator features. `createFeatures` passes each feature only the settings that it needs. */
@@ -81,27 +81,27 @@ export interface FeatureHost {
  * of earlier features. The features are started in this order and stopped in reverse order.
  */
 export function createFeatures(
-  kernel: Kernel & KernelInternals,
+  kernel: Pick<CoordinatorKernel, 'createFeature'>,
   { propose, accessCheck, transport, ownUrl }: FeatureHost,
   options: FeatureOptions,
 ): { readonly features: readonly Feature[]; readonly rpcs: Rpcs; readonly webhooks: WebhookReceiver } {
   const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
   const { gate } = accessCheck;
 
-  const taskStore = taskStoreFeature(kernel, options.taskStore);
-  const workflows = workflowsFeature(kernel, { findJob: taskStore.exports.findJob });
+  const taskStore = kernel.createFeature('taskStore', taskStoreFeature, options.taskStore);
+  const workflows = kernel.createFeature('workflows', workflowsFeature, { findJob: taskStore.exports.findJob });
   const { findJob, readChildren } = workflows.exports;
-  const events = eventsFeature(kernel, { findJob });
-  const workers = workersFeature(kernel, { propose });
-  const logs = logsFeature(kernel, {
+  const events = kernel.createFeature('events', eventsFeature, { findJob });
+  const workers = kernel.createFeature('workers', workersFeature, { propose });
+  const logs = kernel.createFeature('logs', logsFeature, {
     findJob,
     readChildren,
     workers: workers.exports,
     transport,
     archive: options.logArchive,
   });
-  const placement = placementFeature(kernel, { workers: workers.exports });
-  const jobs = jobsFeature(kernel, {
+  const placement = kernel.createFeature('placement', placementFeature, { workers: workers.exports });
+  const jobs = kernel.createFeature('jobs', jobsFeature, {
     propose,
     findJob,
     finishedJobs: taskStore.exports.history,
@@ -109,25 +109,36 @@ export function createFeatures(
     transport,
     failed: (call, status) => gate.failed(call, status),
   });
-  const schedules = schedulesFeature(kernel, { propose, findJob, finishedJobs: taskStore.exports.history });
-  const webhooks = webhooksFeature(kernel, options.webhooks?.ratePerSecond);
-  const queues = queuesFeature(kernel, { propose, workers: workers.exports });
-  const bundles = bundlesFeature(kernel, { propose, settings: options.bundles });
-  const backlog = backlogFeature(kernel, { propose });
-  const stats = statsFeature(kernel);
-  const telemetry = telemetryFeature(kernel, { stats: stats.exports, otlpEndpoint: notify?.otlpEndpoint });
-  const notifications = notificationsFeature(kernel, {
+  const schedules = kernel.createFeature('schedules', schedulesFeature, {
+    propose,
+    findJob,
+    finishedJobs: taskStore.exports.history,
+  });
+  const webhooks = kernel.createFeature('webhooks', webhooksFeature, options.webhooks?.ratePerSecond);
+  const queues = kernel.createFeature('queues', queuesFeature, { propose, workers: workers.exports });
+  const bundles = kernel.createFeature('bundles', bundlesFeature, { propose, settings: options.bundles });
+  const backlog = kernel.createFeature('backlog', backlogFeature, { propose });
+  const stats = kernel.createFeature('stats', statsFeature);
+  const telemetry = kernel.createFeature('telemetry', telemetryFeature, {
+    stats: stats.exports,
+    otlpEndpoint: notify?.otlpEndpoint,
+  });
+  const notifications = kernel.createFeature('notifications', notificationsFeature, {
     propose,
     findJob,
     readChildren,
     memoryBytes: backlog.exports.memoryBytes,
+    transport,
     smtp: notify?.smtp,
     consoleUrl: () => notify?.consoleUrl ?? ownUrl(),
     makesPlainBackups: backupPlan?.passphrase === '',
   });
-  const definitions = definitionsFeature(kernel, { propose, notificationWarnings: notifications.exports.warnings });
-  const jobFiles = jobFilesFeature();
-  const access = accessFeature(kernel, {
+  const definitions = kernel.createFeature('definitions', definitionsFeature, {
+    propose,
+    notificationWarnings: notifications.exports.warnings,
+  });
+  const jobFiles = kernel.createFeature('jobFiles', jobFilesFeature);
+  const access = kernel.createFeature('access', accessFeature, {
     propose,
     findJob,
     accessCheck,
@@ -136,14 +147,18 @@ export function createFeatures(
     directory,
     security,
   });
-  const discovery = discoveryFeature(kernel, { settings: options.discovery, address, version });
-  const peers = peersFeature(kernel, {
+  const discovery = kernel.createFeature('discovery', discoveryFeature, {
+    settings: options.discovery,
+    address,
+    version,
+  });
+  const peers = kernel.createFeature('peers', peersFeature, {
     workers: workers.exports,
     nodesRenewed: discovery.exports.nodesRenewed,
     transport,
     needsTokens: () => gate.mode === 'tokens',
   });
-  const backup = backupFeature(kernel, {
+  const backup = kernel.createFeature('backup', backupFeature, {
     propose,
     plan: backupPlan,
     peers: peers.exports,
@@ -151,8 +166,8 @@ export function createFeatures(
     security,
     version,
   });
-  const cluster = clusterFeature(kernel, { propose, transport, address, version });
-  const join = joinFeature(kernel, {
+  const cluster = kernel.createFeature('cluster', clusterFeature, { propose, transport, address, version });
+  const join = kernel.createFeature('join', joinFeature, {
     propose,
     signingPlan,
     autoJoin: options.autoJoin ?? false,

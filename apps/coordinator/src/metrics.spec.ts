@@ -17,7 +17,16 @@ class Scraped {
   readonly clock = new VirtualClock();
   readonly metrics = createMetrics({ processMetrics: false });
   backups: LocalBackupStatus | undefined;
-  own: Partial<OwnStatus> = { role: 'follower', leader: 'c2', disk: 'ok', appliedSlot: 3, stores: [], nowMs: 10_000 };
+  own: Partial<OwnStatus> = {
+    role: 'follower',
+    leader: 'c2',
+    disk: 'ok',
+    appliedSlot: 3,
+    stores: [],
+    degraded: [],
+    lostJobRecords: 0,
+    nowMs: 10_000,
+  };
 
   constructor() {
     const { metrics, clock } = this;

@@ -30,6 +30,7 @@ export type {
   DiskState,
   DstRule,
   DuplicatePolicy,
+  DegradedComponent,
   Durations,
   ExecLimits,
   ExecTaskSpec,

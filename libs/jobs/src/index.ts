@@ -46,6 +46,7 @@ export type { JobEvent } from './state-machine/events.js';
 export {
   FEATURE_LEVELS,
   ACCESS_LEVEL,
+  COMPONENT_ALERTS_LEVEL,
   FIRST_FEATURE_LEVEL,
   LARGE_BACKLOG_LEVEL,
   MAX_FEATURE_LEVEL,

@@ -14,7 +14,7 @@ import { TypedError } from '@synod/base';
 import { runApp } from './index.ts';
 const mode = process.argv[2];
 const hang = new Promise(() => setInterval(() => {}, 1000));
-const start = async ({ signal, fail }) => {
+const start = async ({ signal, fail, onEscapedError }) => {
   if (mode === 'usage') throw Object.assign(new Error('unknown flag --x'), { exitStatus: 2 });
   if (mode === 'help') throw Object.assign(new Error('help'), { exitStatus: 0, output: 'the help' });
   if (mode === 'portInUse') throw new TypedError({ code: 'addressInUse' }, 'port 1 is in use; choose another');
@@ -22,6 +22,12 @@ const start = async ({ signal, fail }) => {
   if (mode === 'slowStart') { process.stderr.write('begun\\n'); await new Promise((_, reject) => signal.onabort = reject); }
   if (mode === 'rejects') setTimeout(() => Promise.reject(new Error('nobody caught this')), 1);
   if (mode === 'throws') setTimeout(() => { throw new Error('nobody caught this') }, 1);
+  if (mode === 'survives') {
+    let errors = 0;
+    onEscapedError(() => { if (++errors === 2) fail(new TypedError({ code: 'done' }, 'survived both errors')); });
+    setTimeout(() => Promise.reject(new Error('nobody caught this')), 1);
+    setTimeout(() => { throw new Error('nobody caught this') }, 1);
+  }
   if (mode === 'fails') setTimeout(() => fail(new TypedError({ code: 'outdated' }, 'a newer one is here')), 1);
   const timer = setInterval(() => {}, 1000);
   return { id: 'x1', address: '127.0.0.1:1', stop: async () => {
@@ -163,4 +169,10 @@ describe('an app as a process', () => {
       expect(ended.stderr).toContain('nobody caught this');
     },
   );
+
+  it('an app that handles escaped errors survives them', async () => {
+    const ended = await run('survives');
+    expect(ended.signal).toBeNull();
+    expect(ended.stderr).toContain('survived both errors');
+  });
 });

@@ -30,6 +30,11 @@ export interface AppContext {
    * that error.
    */
   fail(error: unknown): void;
+  /**
+   * From now on, passes uncaught exceptions and unhandled rejections to `handler`, instead of killing the process. An
+   * app that calls this must itself end the process after the failures that it can't survive.
+   */
+  readonly onEscapedError: (handler: (error: unknown) => void) => void;
 }
 
 export interface AppSettings {
@@ -54,13 +59,13 @@ const ABANDON_DEADLINE_MS = 5_000;
 export async function runApp(settings: AppSettings): Promise<void> {
   const { name } = settings;
   const logger = createLogger({ name });
-  dieOnEscapedErrors(logger);
+  const onEscapedError = dieOnEscapedErrors(logger);
   // Ignore errors on stdout. A parent process may close the pipe once it has read the line that says the app is ready,
   // and that must not end this process.
   process.stdout.on('error', () => undefined);
   const starting = new AbortController();
   const fail = (error: unknown): void => stopper.stop(() => reportFailure(name, error, logger));
-  const app = Promise.resolve().then(() => settings.start({ signal: starting.signal, fail }));
+  const app = Promise.resolve().then(() => settings.start({ signal: starting.signal, fail, onEscapedError }));
   const stopper = onSignals({
     deadlineMs: settings.stopDeadlineMs ?? DEFAULT_STOP_DEADLINE_MS,
     logger,
@@ -116,13 +121,18 @@ function writeAll(fd: number, text: string): void {
 /**
  * Makes the process kill itself on an uncaught error. After such an error the process's state is unknown: for example,
  * a write to disk may have failed. SIGKILL is used because it skips exit hooks, which could mark the lost data as
- * safely stored.
+ * safely stored. Returns a function that sets a handler to call instead.
  */
-export function dieOnEscapedErrors(logger: Logger): void {
+export function dieOnEscapedErrors(logger: Logger): AppContext['onEscapedError'] {
+  let handle: ((error: unknown) => void) | undefined;
   const die = (kind: string) => (error: unknown) => {
+    if (handle !== undefined) return handle(error);
     logger.error({ error, kind }, 'error escaped: the process kills itself');
     killSelf();
   };
   process.on('uncaughtException', die('uncaughtException'));
   process.on('unhandledRejection', die('unhandledRejection'));
+  return (handler) => {
+    handle = handler;
+  };
 }

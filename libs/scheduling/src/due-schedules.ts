@@ -37,8 +37,17 @@ export class DueSchedules {
   private heap = new Heap<Upcoming>(isBefore);
   private readonly unsettled = new Set<string>();
 
-  /** `timesOf` parses a schedule's cron expression or interval, and returns undefined if the text is invalid. */
-  constructor(private readonly timesOf: (timing: string) => NominalTimes | undefined) {}
+  /**
+   * `timesOf` parses a schedule's cron expression or interval, and returns undefined if the text is invalid. `failed`
+   * receives the error of a schedule whose runs could not be computed, and by default throws it. That schedule is not
+   * tracked until {@link answered} or {@link changed} is called for it.
+   */
+  constructor(
+    private readonly timesOf: (timing: string) => NominalTimes | undefined,
+    private readonly failed: (error: unknown, scheduleId: string) => void = (error) => {
+      throw error;
+    },
+  ) {}
 
   /** Forgets all schedules. */
   reset(): void {
@@ -69,7 +78,11 @@ export class DueSchedules {
       count += 1;
       this.unsettled.delete(scheduleId);
       const record = view.schedule(scheduleId);
-      if (record !== undefined && !record.paused) this.plan(record);
+      try {
+        if (record !== undefined && !record.paused) this.plan(record);
+      } catch (error) {
+        this.failed(error, scheduleId);
+      }
     }
     return false;
   }
@@ -98,9 +111,13 @@ export class DueSchedules {
       const record = view.schedule(upcoming.scheduleId);
       // Skip a stale entry: the schedule was deleted, or it changed and its next run has yet to be recomputed.
       if (record === undefined || record.paused || !isCurrent(record, upcoming)) continue;
-      const one = this.expand(record, upcoming, nowMs, Math.min(room, MAX_PER_SCHEDULE));
-      room -= one.nominalMs.length;
-      due.push(one);
+      try {
+        const one = this.expand(record, upcoming, nowMs, Math.min(room, MAX_PER_SCHEDULE));
+        room -= one.nominalMs.length;
+        due.push(one);
+      } catch (error) {
+        this.failed(error, upcoming.scheduleId);
+      }
     }
     return due;
   }

@@ -40,6 +40,8 @@ export interface PlannerOptions {
   readonly prefetch: PrefetchView;
   /** Learns which jobs found no worker, and tells the time. By default, no timeout is short enough for a held worker. */
   readonly holds: Pick<HoldPlanner, 'recordRound' | 'nowMs'>;
+  /** Receives the error of a job that could not be placed. The plan continues without that job. By default, it throws. */
+  readonly failed: (error: unknown, jobId: string) => void;
 }
 
 const NO_HOLD_PLANNER: PlannerOptions['holds'] = { recordRound: () => undefined, nowMs: () => Infinity };
@@ -49,6 +51,8 @@ const NO_HOLD_PLANNER: PlannerOptions['holds'] = { recordRound: () => undefined,
  * even with the slowest placement policy and 2,000 workers.
  */
 const ASSIGNMENTS_PER_CHECK = 16;
+/** After this many failed jobs in one plan, a failed job's whole group is skipped, so that the plan stays short. */
+const MAX_FAILED_JOBS = 16;
 
 /**
  * Proposes which ready job should run on which worker. The state machine may still refuse any proposed assignment.
@@ -85,6 +89,9 @@ export class Planner {
       speeds: { slowWorkers: () => [] },
       prefetch: NO_PREFETCH,
       holds: NO_HOLD_PLANNER,
+      failed: (error) => {
+        throw error;
+      },
       ...options,
     };
     this.ring = new WorkerRing(this.options.ring);
@@ -118,6 +125,7 @@ export class Planner {
     const holds = new HoldRound(round, view.workerHolds, this.options.holds.nowMs);
     const prefetching = new PrefetchRound(round, this.options.prefetch, holds);
     const unplaced: UnplacedJob[] = [];
+    let failedJobs = 0;
     while (plan.length < limit) {
       const { readyClass, job } = merge;
       if (readyClass === undefined || job === undefined) break;
@@ -129,16 +137,26 @@ export class Planner {
         merge.dropClass();
         continue;
       }
-      const closed = holds.closedTo(readyClass, job.jobId);
-      const workerIndex =
-        this.chooseWorker(round, readyClass, job, closed) ?? prefetching.choose(readyClass, job.jobId);
-      if (workerIndex === undefined) {
+      let proposed: ProposedAssignment | undefined;
+      try {
+        const closed = holds.closedTo(readyClass, job.jobId);
+        const workerIndex =
+          this.chooseWorker(round, readyClass, job, closed) ?? prefetching.choose(readyClass, job.jobId);
+        if (workerIndex !== undefined) proposed = this.reserve(round, readyClass, job, workerIndex, closed);
+      } catch (error) {
+        this.options.failed(error, job.jobId);
+        failedJobs += 1;
+        if (failedJobs < MAX_FAILED_JOBS) merge.advance();
+        else merge.dropClass();
+        continue;
+      }
+      if (proposed === undefined) {
         unplaced.push({ readyClass, jobId: job.jobId });
         if (holds.trySkip(readyClass)) merge.advance();
         else merge.dropClass();
         continue;
       }
-      plan.push(this.reserve(round, readyClass, job, workerIndex, closed));
+      plan.push(proposed);
       if (plan.length % ASSIGNMENTS_PER_CHECK === 0 && !shouldContinue()) break;
       merge.advance();
     }

@@ -58,6 +58,29 @@ export interface MissingBlocks {
    * instead of applying the log entries, which is why the blocks are missing here.
    */
   readonly preferredId: string;
+  /**
+   * About how many jobs in the range this coordinator had, but could not write or can no longer read. Absent if the
+   * blocks are missing only because of a snapshot.
+   */
+  readonly droppedJobs?: number | undefined;
+}
+
+/** A range of log slots. Both ends are inclusive. */
+export interface SlotRange {
+  readonly fromSlot: number;
+  readonly throughSlot: number;
+}
+
+/** The finished jobs whose records are gone for good. The range covers the slots of all of them. */
+export interface HistoryLosses extends SlotRange {
+  /** About how many jobs were lost. A damaged block counts as one. */
+  readonly jobs: number;
+  /** When the last loss was noticed, in Unix milliseconds. */
+  readonly lastAtMs: number;
+  /** The ids of the latest lost jobs, as far as they are known. */
+  readonly jobIds: readonly string[];
+  /** The latest ranges that no other member could supply. */
+  readonly abandoned: readonly SlotRange[];
 }
 
 /**
@@ -67,6 +90,7 @@ export interface MissingBlocks {
 export interface HistoryExtent {
   readonly throughSlot: number;
   readonly missing: MissingBlocks | undefined;
+  readonly losses?: HistoryLosses | undefined;
 }
 
 export interface HistoryBounds {
@@ -125,13 +149,22 @@ export interface HistoryStore {
    * minutes. It yields to other work meanwhile, and stops when the store is closed.
    */
   index(describe: (block: BlockRecords) => HistoryBlock): Promise<void>;
+  /** Whether the store has this block, even if it is damaged. */
+  has(key: BlockKey): boolean;
+  /** Replaces the records of a damaged block, and keeps its index entries. Does nothing if the block was deleted. */
+  repair(block: BlockRecords): Promise<void>;
   /** Returns a block's records, or undefined if the block is missing or damaged. */
   records(key: BlockKey): Uint8Array | undefined;
   /**
    * Returns the blocks from `from` up to `throughSlot`, in key order. Stops at a total size of `maxBytes`, but returns
-   * at least one block if any exists. Damaged blocks are skipped.
+   * at least one block if any exists. Damaged blocks are skipped, and passed to `onDamaged`.
    */
-  blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[];
+  blocksFrom(
+    from: BlockKey,
+    throughSlot: number,
+    maxBytes: number,
+    onDamaged?: (key: BlockKey) => void,
+  ): readonly BlockRecords[];
   /**
    * Deletes the oldest blocks, in transactions of bounded size. Blocks that were written together are deleted together.
    * Resolves with the number of jobs deleted.

@@ -12,10 +12,12 @@ export type {
   HistoryBlock,
   HistoryBounds,
   HistoryExtent,
+  HistoryLosses,
   HistoryStore,
   JobTerms,
   ListedJob,
   MissingBlocks,
+  SlotRange,
 } from './history-store.js';
 export { killOwnProcess } from './group-commit.js';
 export type {

@@ -13,6 +13,7 @@ import type {
   HistoryBlock,
   HistoryBounds,
   HistoryExtent,
+  HistoryLosses,
   HistoryStore,
   JobTerms,
   ListedJob,
@@ -39,6 +40,7 @@ interface Head {
   readonly jobCount: number;
   readonly throughSlot: number;
   readonly missing?: MissingBlocks | undefined;
+  readonly losses?: HistoryLosses | undefined;
   /**
    * The search index covers all jobs that were stored up to this log slot. An older Synod version stores jobs without
    * indexing them, and doesn't advance this field. So indexing resumes here after an upgrade.
@@ -85,7 +87,8 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   get extent(): HistoryExtent {
-    return { throughSlot: this.head.throughSlot, missing: this.head.missing };
+    const { throughSlot, missing, losses } = this.head;
+    return { throughSlot, missing, ...(losses && { losses }) };
   }
 
   get jobCount(): number {
@@ -179,12 +182,29 @@ class LmdbHistoryStore implements HistoryStore {
     }
   }
 
+  has(key: BlockKey): boolean {
+    this.#assertOpen();
+    return this.environment.trees.blocks.doesExist(blockKey(key));
+  }
+
+  repair(block: BlockRecords): Promise<void> {
+    const { blocks } = this.environment.trees;
+    const key = blockKey(block);
+    const change = (sink: WriteSink): void => sink.put(blocks, key, sealed(block.records));
+    return this.#step(() => (blocks.doesExist(key) ? { head: this.head, change } : undefined));
+  }
+
   records(key: BlockKey): Uint8Array | undefined {
     this.#assertOpen();
     return unseal(this.environment.trees.blocks.getBinary(blockKey(key)));
   }
 
-  blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[] {
+  blocksFrom(
+    from: BlockKey,
+    throughSlot: number,
+    maxBytes: number,
+    onDamaged?: (key: BlockKey) => void,
+  ): readonly BlockRecords[] {
     this.#assertOpen();
     const blocks: BlockRecords[] = [];
     let bytes = 0;
@@ -193,7 +213,8 @@ class LmdbHistoryStore implements HistoryStore {
       const records = unseal(value);
       bytes += records?.length ?? 0;
       if (blocks.length > 0 && bytes > maxBytes) break;
-      if (records !== undefined) blocks.push({ ...readBlockKey(key, 0), records: Buffer.from(records) });
+      if (records === undefined) onDamaged?.(readBlockKey(key, 0));
+      else blocks.push({ ...readBlockKey(key, 0), records: Buffer.from(records) });
     }
     return blocks;
   }

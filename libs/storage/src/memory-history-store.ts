@@ -64,6 +64,16 @@ export class MemoryHistoryStore implements HistoryStore {
     return Promise.resolve();
   }
 
+  has(key: BlockKey): boolean {
+    return this.byKey.has(textOfKey(key));
+  }
+
+  async repair({ slot, part, records }: BlockRecords): Promise<void> {
+    await this.flush();
+    const block = this.byKey.get(textOfKey({ slot, part }));
+    if (block !== undefined) Object.assign(block, { records });
+  }
+
   records(key: BlockKey): Uint8Array | undefined {
     return this.byKey.get(textOfKey(key))?.records;
   }

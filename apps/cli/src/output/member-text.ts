@@ -1,5 +1,5 @@
 import { formatBytes } from '@synod/base';
-import type { ClusterMember } from '@synod/client';
+import type { ClusterMember, DegradedComponent } from '@synod/client';
 import { localTime } from './times.js';
 
 const RENEW = 'put a new one in its place (synod tls issue), it is used within seconds';
@@ -31,7 +31,17 @@ export function adviceFor(member: ClusterMember): string[] {
   if (advice !== undefined) lines.push(advice);
   if (problem.startsWith('certificate')) lines.push(`end of the certificate: ${localTime(certificateExpiresAtMs)}`);
   if (snapshot !== undefined) lines.push(snapshotText(snapshot));
+  lines.push(...(member.degraded ?? []).map(degradedText));
+  if (member.lostJobRecords)
+    lines.push(`its history has lost the records of finished jobs: about ${member.lostJobRecords}`);
   return lines;
+}
+
+function degradedText({ component, sinceMs, reason, needsRestart }: DegradedComponent): string {
+  const outlook = needsRestart
+    ? 'restart the coordinator when the cause is gone'
+    : 'it recovers when the failures stop';
+  return `${component} is degraded since ${localTime(sinceMs)} (${reason}): see its log; ${outlook}`;
 }
 
 function snapshotText({ fromId, receivedRecords, totalRecords, slot }: NonNullable<ClusterMember['snapshot']>): string {

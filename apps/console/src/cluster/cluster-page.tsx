@@ -63,12 +63,20 @@ function MemberCard({ member, base }: { member: Member; base: number }) {
   return (
     <Card title={id} actions={actions}>
       {problem && <p class="note warn">Problem: {spaced(problem)}</p>}
+      {member.degraded?.map(({ component, sinceMs, reason, needsRestart }) => (
+        <p class="note warn" key={component}>
+          The component {component} failed <Ago timeMs={sinceMs} />: {reason}.{' '}
+          {needsRestart ? 'Restart the coordinator when the cause is gone.' : 'It recovers when the failures stop.'}
+        </p>
+      ))}
       <Facts
         of={{
           'Catching up': snapshot && `${number(snapshot.receivedRecords)} records from ${snapshot.fromId} so far`,
           Disk: `${member.diskState ?? 'unknown'}, ${size(member.diskFreeBytes)} free`,
           'Clock offset': member.clockOffsetMs && `${member.clockOffsetMs} ms`,
           'TLS expires': member.certificateExpiresAtMs && <Ago timeMs={member.certificateExpiresAtMs} />,
+          'Lost job records':
+            Number(member.lostJobRecords ?? 0) > 0 && `about ${number(Number(member.lostJobRecords))}`,
           Address: member.address,
           Version: member.version,
           Stores: member.stores.map((store) => `${store.place}: ${store.problem || 'healthy'}`).join('; '),

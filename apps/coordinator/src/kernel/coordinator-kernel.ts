@@ -1,13 +1,16 @@
+import { TypedError } from '@synod/base';
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { ReplicaStatus } from '@synod/consensus';
 import type { JobsView } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
 import type { DiskLevel, LogIdentity, RecoveredLog } from '@synod/storage';
-import type { FeatureHooks } from './feature-hooks.js';
+import type { Component } from './components/component.js';
+import { Components } from './components/components.js';
+import { guardedCallbacks } from './components/guarded-callbacks.js';
+import type { FeatureHooks, FeatureStatus } from './feature-hooks.js';
 import type { History } from './history/history.js';
 import { addKernelMetrics } from './kernel-metrics.js';
 import type { Kernel, KernelInternals, KernelLeadership } from './kernel.js';
-import { kernelLeadership } from './leadership/kernel-leadership.js';
 import { LeaderTasks } from './leadership/leader-tasks.js';
 import type { ReadGate } from './leadership/read-gate.js';
 import { NO_LEADERSHIP } from './member-status.js';
@@ -25,7 +28,6 @@ import { EntryFailure } from './state/entry-failure.js';
 import { JobChanges } from './state/job-changes.js';
 import type { FindJob } from './state/job-lookup.js';
 import { recoverState } from './state/load-state.js';
-import type { AppliedListener, ReplacedListener } from './state/replicated-state.js';
 import type { Durable } from './storage/data-directory.js';
 import type { Transport } from './transport/transport.js';
 
@@ -63,6 +65,11 @@ const HAND_OVER_MS = 2_000;
 export class CoordinatorKernel implements Kernel, KernelInternals {
   readonly identity: LogIdentity;
   readonly incarnation: number;
+  readonly components: Components;
+  /** The component for the listeners and timers of code that belongs to no feature, such as the access check. */
+  readonly component: Component;
+  readonly onApplied: Kernel['onApplied'];
+  readonly onReplaced: Kernel['onReplaced'];
   readonly view: JobsView;
   readonly reads: ReadGate;
   readonly history: History;
@@ -86,7 +93,10 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   constructor(private readonly options: KernelOptions) {
     const { storage, transport, featureLevel, diskLevel, die, clock, timers, logger } = options;
     const { log, checkpoint, history, roster } = storage;
+    const components = new Components({ clock, logger });
+    components.add(history.component);
     const replication = buildReplication({
+      components,
       log,
       checkpoint,
       roster,
@@ -97,7 +107,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       clock,
       timers,
       logger,
-      historyWritten: () => history.written(),
+      historySecured: () => history.secured(),
       send: (message) => transport.send(message),
       openForward: (leader) => transport.openForward(leader),
       snapshots: {
@@ -122,6 +132,11 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.replication = replication;
     this.snapshots = storage.snapshots;
 
+    const callbacks = guardedCallbacks(components.get('api'), replication, timers);
+    this.components = components;
+    this.component = callbacks.component;
+    this.onApplied = callbacks.onApplied;
+    this.onReplaced = callbacks.onReplaced;
     this.identity = log.identity;
     this.incarnation = log.incarnation;
     this.view = replication.state.view;
@@ -132,30 +147,38 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.proposeAsLeader = (command) => replication.propose(command, { sheddable: false, once: true });
     this.jobChanges = new JobChanges(timers);
     this.members = roster;
-    this.leadership = kernelLeadership(replication, timers);
+    this.leadership = callbacks.leadership;
     this.clock = clock;
     this.stampClock = replication.stampClock;
-    this.timers = timers;
+    this.timers = callbacks.timers;
     this.pacing = replication.pacing;
     this.logger = logger;
-    this.leaderTasks = new LeaderTasks({
-      isServing: () => replication.host.serving,
-      isHeld: () => this.view.hold !== undefined,
-    });
+    this.leaderTasks = new LeaderTasks(
+      {
+        isServing: () => replication.host.serving,
+        isHeld: () => this.view.hold !== undefined,
+      },
+      timers,
+    );
 
-    this.onApplied((applied) => {
-      history.retired(applied.slot, applied.retired);
-      this.jobChanges.applied(applied);
-    });
+    replication.state.onApplied(history.component.guard(({ slot, retired }) => history.retired(slot, retired)));
+    this.onApplied((applied) => this.jobChanges.applied(applied));
     this.onReplaced(() => this.jobChanges.replaced());
   }
 
-  onApplied(listener: AppliedListener): void {
-    this.replication.state.onApplied(listener);
-  }
-
-  onReplaced(listener: ReplacedListener): void {
-    this.replication.state.onReplaced(listener);
+  /**
+   * Creates a feature as the component `name`. The feature gets this kernel with listeners and timers of its own, so
+   * that its errors degrade only that component.
+   */
+  createFeature<Options extends readonly unknown[], Feature extends object>(
+    name: string,
+    create: (kernel: Kernel & KernelInternals, ...options: Options) => Feature,
+    ...options: Options
+  ): Feature {
+    const component = this.components.get(name);
+    const callbacks = guardedCallbacks(component, this.replication, this.options.timers);
+    const kernel = Object.assign(Object.create(this) as Kernel & KernelInternals, callbacks);
+    return { ...create(kernel, ...options), component };
   }
 
   hasHistoryGap(): boolean {
@@ -171,7 +194,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     const { role, leader, ballot } = board.current ?? NO_LEADERSHIP;
     const diskLevel = this.options.diskLevel();
     const { httpAddress, certificate, diskFreeBytes = 0 } = this.options.processStatus?.() ?? {};
-    const reports = this.features.map((feature) => feature.status?.() ?? {});
+    const reports = this.features.map((feature) => this.statusOf(feature));
     return {
       role,
       leader,
@@ -190,6 +213,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       diskFreeBytes,
       snapshot: this.catchUp.fetcher.progress,
       historyGap: this.catchUp.gap.isOpen,
+      lostJobRecords: this.history.losses?.jobs ?? 0,
+      degraded: this.components.degraded(),
       replica: host.status(),
       outdated: reports.find(({ outdated }) => outdated)?.outdated,
       memoryBytes: reports.find(({ memoryBytes }) => memoryBytes)?.memoryBytes,
@@ -202,8 +227,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   /** Registers the features that this kernel starts and stops. Call it once, before `load`. */
   install(features: readonly FeatureHooks[]): void {
     this.features = features;
-    this.leaderTasks.add([this.replication.featureLevels]);
-    for (const { leaderTasks = [] } of features) this.leaderTasks.add(leaderTasks);
+    this.leaderTasks.add([this.replication.featureLevels], this.components.get('cluster'));
+    for (const feature of features) this.leaderTasks.add(feature.leaderTasks ?? [], this.componentOf(feature));
     this.leadership.onChange(() => this.leaderTasks.update());
     // A cluster that was restored from a backup starts paused, and some of the leader's background tasks don't run
     // until an operator runs `synod cluster release`. That command arrives as a log entry, so check after each entry
@@ -215,7 +240,13 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   registerMetrics(metrics: ExposedMetrics): void {
     const { log } = this.options.storage;
     addKernelMetrics({ metrics, log, own: () => this.status(), gateway: () => this.replication.gateway.depth });
-    for (const feature of this.features) feature.metrics?.(metrics);
+    for (const feature of this.features) {
+      try {
+        feature.metrics?.(metrics);
+      } catch (error) {
+        this.components.get('metrics').failUntilRestart(error);
+      }
+    }
   }
 
   /** Loads the checkpoint and replays the chosen entries after it. An entry that throws ends the process. */
@@ -240,13 +271,26 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   }
 
   async prepareFeatures(): Promise<void> {
-    for (const feature of this.features) await feature.prepare?.();
+    for (const feature of this.features) {
+      try {
+        await feature.prepare?.();
+      } catch (error) {
+        if (error instanceof TypedError) throw error;
+        this.componentOf(feature).failUntilRestart(error, 'could not start');
+      }
+    }
   }
 
   /** Starts the replica and then the features. `recovered` is the result of `load`. */
   start(recovered: RecoveredLog): void {
     this.replication.start(recovered);
-    for (const feature of this.features) feature.start?.();
+    for (const feature of this.features) {
+      try {
+        feature.start?.();
+      } catch (error) {
+        this.componentOf(feature).failUntilRestart(error, 'could not start');
+      }
+    }
     this.members.onChange(() => {
       if (this.members.get(this.members.selfId) === undefined) this.refuseRequests();
     });
@@ -269,7 +313,10 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
    */
   async drain(): Promise<void> {
     this.stopLeaderTasks();
-    await Promise.all(this.features.toReversed().map(async (feature) => feature.drain?.()));
+    await logFailures(
+      this.features.toReversed().map(async (feature) => feature.drain?.()),
+      this.logger,
+    );
   }
 
   stopLeaderTasks(): void {
@@ -297,13 +344,26 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     await logFailures([this.replication.checkpointWriter.stop()], this.logger);
   }
 
+  private componentOf(feature: FeatureHooks): Component {
+    return feature.component ?? this.component;
+  }
+
+  private statusOf(feature: FeatureHooks): FeatureStatus {
+    try {
+      return feature.status?.() ?? {};
+    } catch (error) {
+      this.componentOf(feature).fail(error, 'status');
+      return {};
+    }
+  }
+
   /**
    * Refuses all further requests, because this member was removed from the cluster. A removed member applies no new
    * commands, so callers must use another member. The process keeps running only until the other members no longer need
    * its log.
    */
   private refuseRequests(): void {
-    for (const feature of this.features) feature.removed?.();
+    for (const feature of this.features) this.componentOf(feature).run(() => feature.removed?.());
     this.replication.reads.stop();
     this.replication.gateway.stop();
   }

@@ -1,4 +1,5 @@
 import type { ExposedMetrics } from '@synod/observability';
+import type { Component } from './components/component.js';
 import type { LeaderTask } from './leadership/leader-tasks.js';
 import type { OwnStatus } from './member-status.js';
 
@@ -7,9 +8,12 @@ export type FeatureStatus = Partial<Pick<OwnStatus, 'outdated' | 'stores' | 'bac
 
 /**
  * The callbacks through which the coordinator's core (the kernel) runs one feature. Features start in the order in
- * which they are listed, and stop in reverse order.
+ * which they are listed, and stop in reverse order. An error in a callback degrades the feature, and never stops the
+ * replica.
  */
 export interface FeatureHooks {
+  /** The component that the feature's errors degrade. Set by `CoordinatorKernel.createFeature`. */
+  readonly component?: Component;
   /** Background tasks that run only while this coordinator is the leader. */
   readonly leaderTasks?: readonly LeaderTask[];
   /** Registers the feature's metrics. Called once, before the coordinator starts. */
@@ -17,8 +21,8 @@ export interface FeatureHooks {
   readonly status?: () => FeatureStatus;
 
   /**
-   * Runs after the replicated state is loaded and before the gRPC server listens. If it rejects, the coordinator fails
-   * to start.
+   * Runs after the replicated state is loaded and before the gRPC server listens. If it rejects with a `TypedError`,
+   * such as a port that is in use, the coordinator fails to start. Any other error is a bug, and degrades the feature.
    */
   readonly prepare?: () => Promise<void>;
   /** Runs right after the replica has started. There may be no leader yet. */

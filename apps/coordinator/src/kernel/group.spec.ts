@@ -1,7 +1,7 @@
 import type { Command, CommandReply } from '@synod/jobs';
 import type { WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
 import { AgentSession } from '../features/workers/agent-session.js';
-import { aSpec, aWorker, quiet, settled, watched } from '../testing/basics.spec-support.js';
+import { aComponent, aSpec, aWorker, quiet, settled, watched } from '../testing/basics.spec-support.js';
 import { TestGroup } from '../testing/group.spec-support.js';
 import type { TestNode } from '../testing/group.spec-support.js';
 
@@ -182,6 +182,7 @@ describe('group (N=3)', () => {
           base: 0,
           view: replication.state.view,
           logger: quiet,
+          component: aComponent(),
           propose: (command, timeoutMs) => replication.propose(command, { sheddable: false, timeoutMs }),
           readPoint: () => Promise.resolve(),
           foundOutdated: () => undefined,

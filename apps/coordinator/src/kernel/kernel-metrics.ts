@@ -28,6 +28,18 @@ export function addKernelMetrics(modules: KernelMetricsModules): void {
     ['use', 'place'],
     () => own().stores.map(({ use, place, problem }) => ({ value: problem === '' ? 0 : 1, labels: { use, place } })),
   );
+  metrics.observed(
+    'synod_component_degraded_since_timestamp_seconds',
+    'When a component of this coordinator began to fail; absent while it is healthy',
+    ['component'],
+    () => own().degraded.map(({ component, sinceMs }) => ({ value: sinceMs / 1_000, labels: { component } })),
+  );
+  addGauge(
+    metrics,
+    'synod_history_lost_jobs',
+    'Finished jobs whose records this coordinator lacks for good',
+    () => own().lostJobRecords,
+  );
   addGauge(metrics, 'synod_gateway_pending_commands', 'Commands that are not settled', () => gateway().pending);
   addGauge(
     metrics,

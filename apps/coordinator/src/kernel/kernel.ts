@@ -3,6 +3,7 @@ import type { Ballot, NodeId, ReplicaStatus } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import type { LogIdentity } from '@synod/storage';
 import type { ProposeOptions } from './commands/gateway-options.js';
+import type { Component } from './components/component.js';
 import type { History } from './history/history.js';
 import type { LeaderLink } from './leadership/leader-link.js';
 import type { ReadGate } from './leadership/read-gate.js';
@@ -45,6 +46,11 @@ export interface Kernel {
   readonly identity: LogIdentity;
   /** A number that increases each time this coordinator starts. */
   readonly incarnation: number;
+  /**
+   * The feature that this kernel was given to. An error in one of its listeners, timers, leader tasks or hooks degrades
+   * this component, and the replica continues. The feature reports here the errors that it catches itself.
+   */
+  readonly component: Component;
 
   /** The applied state. It may lag behind the leader: await `reads.pass()` first for a linearizable read. */
   readonly view: JobsView;
@@ -70,8 +76,12 @@ export interface Kernel {
   /**
    * Registers a listener for applied log entries. Listeners run synchronously, in the order in which they were added.
    */
-  onApplied(listener: AppliedListener): void;
-  onReplaced(listener: ReplacedListener): void;
+  readonly onApplied: (listener: AppliedListener) => void;
+  /**
+   * Registers a listener that is called when the feature has missed entries: after the state was replaced, or after the
+   * feature's `onApplied` listener has thrown. The feature must then discard what it has derived from earlier entries.
+   */
+  readonly onReplaced: (listener: ReplacedListener) => void;
   /** Lets a caller wait for the next change of one job. */
   readonly jobChanges: JobChanges;
 

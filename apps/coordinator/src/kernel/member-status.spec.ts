@@ -17,6 +17,7 @@ function withPeerOffsets(...wallOffsetsMs: readonly number[]): OwnStatus {
     ...NO_LEADERSHIP,
     nowMs: 1_000,
     stores: [],
+    degraded: [],
     replica: { peers, unfitReason: '' } as unknown as ReplicaStatus,
   } as unknown as OwnStatus;
 }

@@ -2,6 +2,7 @@ import { DEFAULT_REPLICA_OPTIONS, ZERO_BALLOT } from '@synod/consensus';
 import type { Ballot, NodeId, ReplicaStatus, Role } from '@synod/consensus';
 import { ballotToWire } from '@synod/contracts';
 import type { WireBackupStatusInput, WireMemberInput } from '@synod/wire';
+import type { Degradation } from './components/component.js';
 import { isReachable } from './replica/fitness.js';
 import { storeToWire } from './store-status.js';
 import type { StoreStatus } from './store-status.js';
@@ -45,6 +46,10 @@ export interface OwnStatus {
    * the jobs that moved to the history while it was behind.
    */
   readonly historyGap: boolean;
+  /** About how many finished jobs are missing from this coordinator's history for good. */
+  readonly lostJobRecords: number;
+  /** The components that have failed. The coordinator continues without them. */
+  readonly degraded: readonly Degradation[];
   readonly outdated: OutdatedCluster | undefined;
   /** The external stores that this coordinator uses. */
   readonly stores: readonly StoreStatus[];
@@ -95,8 +100,11 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     stateHash: brief ? '' : own.stateHash,
     ballot: ballotToWire(own.ballot),
     happy: problem === '',
-    // Report a certificate problem, but don't count the member as unhealthy for it: existing connections keep working.
-    problem: problem || (own.certificate?.problem ?? ''),
+    // Report a certificate problem or a degraded component, but don't count the member as unhealthy for them: it still
+    // serves requests.
+    problem: problem || own.certificate?.problem || (own.degraded.length > 0 ? 'degraded' : ''),
+    degraded: own.degraded.map((degradation) => ({ ...degradation })),
+    lostJobRecords: own.lostJobRecords,
     incarnation: String(identity.incarnation),
     version: identity.version,
     unfitReason: replica?.unfitReason ?? '',

@@ -3,7 +3,8 @@ import type { Ballot } from '@synod/consensus';
 import type { Command, CommandEnvelope, JobSpec, JobsStateMachine, WorkerDescription } from '@synod/jobs';
 import type { AppliedEntry, AttemptEnd, AttemptRef, CommandReply, JobId, JobRecord } from '@synod/jobs';
 import { createJobsStateMachine, mintJobId } from '@synod/jobs';
-import type { VirtualClock } from '@synod/testkit';
+import { VirtualClock } from '@synod/testkit';
+import { Component } from '../kernel/components/component.js';
 
 export const quiet: Logger = {
   debug: () => undefined,
@@ -57,6 +58,10 @@ export function codeOf(error: unknown): string {
 }
 
 export const ballot = (round: number, nodeId = 'c1'): Ballot => ({ round, priority: 0, nodeId });
+
+export function aComponent(clock = new VirtualClock(), name = 'test'): Component {
+  return new Component(name, { clock, logger: quiet });
+}
 
 export function aSpec(changes: Partial<JobSpec> = {}): JobSpec {
   return {

@@ -38,6 +38,7 @@ import { schedulesFeature } from '../features/schedules/index.js';
 import { workersFeature } from '../features/workers/index.js';
 import type { Workers } from '../features/workers/index.js';
 import { CoordinatorKernel } from '../kernel/coordinator-kernel.js';
+import type { FeatureHooks } from '../kernel/feature-hooks.js';
 import { History } from '../kernel/history/history.js';
 import type { ForwardCall } from '../kernel/leadership/leader-link.js';
 import { membersOf, Roster } from '../kernel/members/roster.js';
@@ -111,8 +112,8 @@ export class TestNode {
     kernel.onApplied((entry) => this.applied.push(entry));
     const { findJob } = kernel;
     const propose = proposeForCallers(kernel.propose, kernel.view);
-    const workers = workersFeature(kernel, { propose });
-    const events = eventsFeature(kernel, { findJob });
+    const workers = kernel.createFeature('workers', workersFeature, { propose });
+    const events = kernel.createFeature('events', eventsFeature, { findJob });
     const placement = placementFeature(kernel, { workers: workers.exports });
     const jobs = jobsFeature(kernel, {
       propose,
@@ -123,6 +124,7 @@ export class TestNode {
       failed: () => undefined,
     });
     kernel.install([
+      ...group.moreFeatures(kernel),
       events,
       workers,
       placement,
@@ -230,6 +232,8 @@ class MemoryForward extends EventEmitter {
 /** Coordinators over in-memory links and logs, under one virtual clock. */
 export class TestGroup {
   readonly clock = new VirtualClock();
+  /** Creates additional features for each node that is started from now on. */
+  moreFeatures: (kernel: CoordinatorKernel) => readonly FeatureHooks[] = () => [];
   readonly ids: readonly NodeId[];
   private readonly disks = new Map<NodeId, NodeDisk>();
   /** The highest feature level that all members support. */

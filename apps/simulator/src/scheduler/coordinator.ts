@@ -43,6 +43,7 @@ import { administer } from './administration.js';
 import { expectNotRefused, statusOf, unary } from './answers.js';
 import { ClientCall, serverStreamCall } from './calls.js';
 import type { MethodCodec } from './calls.js';
+import { failingOnDegradation } from './failing-logger.js';
 import type { CoordinatorDisk } from './memory-log.js';
 import { METHODS } from './methods.js';
 import { answerSignal } from './signals.js';
@@ -212,7 +213,8 @@ export class SimulatedCoordinator {
   ): CoordinatorComponents {
     const { disk, modules, nodeId } = this;
     const { log, checkpoint, roster, die } = given;
-    const { logger, streams } = modules;
+    const { streams } = modules;
+    const logger = failingOnDegradation(modules.logger, (reason) => this.die(process, reason, false));
     const { clock } = process;
     const limits = { maxRecords: 1_000_000, keptForMs: 1e12 };
     const history = new History(disk.history, { clock, timers: process, logger, groupId: 0, limits });
@@ -381,7 +383,7 @@ export class SimulatedCoordinator {
   }
 
   /** Serves an agent session one message at a time, as the coordinator's real handler does. */
-  private session({ replication, workers }: CoordinatorComponents, end: CallEnd): void {
+  private session({ kernel, replication, workers }: CoordinatorComponents, end: CallEnd): void {
     const session = new AgentSession(
       {
         unsent: 0,
@@ -398,6 +400,7 @@ export class SimulatedCoordinator {
         base: 0,
         view: replication.state.view,
         logger: this.modules.logger,
+        component: kernel.component,
         propose: (command, timeoutMs) => replication.propose(command, { sheddable: false, timeoutMs }),
         readPoint: () => replication.reads.pass(PATIENCE_MS),
         foundOutdated: (workerId, found) => {

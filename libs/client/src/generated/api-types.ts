@@ -1236,6 +1236,10 @@ export interface ClusterMember {
   readonly httpAddress: string;
   /** The memory of the member's machine, or its container's limit if that is lower. Unset if unknown. */
   readonly memoryBytes?: number | undefined;
+  /** The member's components that have failed. The member still serves requests, and may lead. */
+  readonly degraded?: readonly DegradedComponent[];
+  /** About how many finished jobs are missing from the member's history for good. */
+  readonly lostJobRecords?: number | undefined;
 }
 
 /** The effects of letting a cluster start jobs again after it was restored from a backup. */
@@ -1292,6 +1296,20 @@ export interface ClusterStatus {
   readonly alerts?: readonly HealthAlert[];
   /** The unfinished jobs and their limits. Unset if the coordinator is too old to report them. */
   readonly backlog?: Backlog | undefined;
+}
+
+/** A part of a coordinator that has failed, and that the coordinator continues without. */
+export interface DegradedComponent {
+  /** The name of the part, such as `history`, `events`, `metrics` or `notifications`. */
+  readonly component: string;
+  /** When the part began to fail, in Unix milliseconds. */
+  readonly sinceMs: number;
+  /** How often the part has failed since then. */
+  readonly failures: number;
+  /** The error's message. The member's log has the details. */
+  readonly reason: string;
+  /** True if the part recovers only when the member is restarted. Other parts recover when they stop failing. */
+  readonly needsRestart: boolean;
 }
 
 /** A summary of durations, in milliseconds. Percentiles are accurate to within 10%. */

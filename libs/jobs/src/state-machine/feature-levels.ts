@@ -52,7 +52,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'prefetching of handler jobs, fair share, rates per key, caps on queues, holding workers, unique jobs and snoozing',
   },
   { level: 12, starts: 'ten million unfinished jobs, within a budget in bytes' },
-  { level: 13, starts: 'the work of one command is bounded in bytes' },
+  { level: 13, starts: 'the work of one command is bounded in bytes; alerts about degraded components' },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -127,6 +127,9 @@ export const LARGE_BACKLOG_LEVEL = 12;
 
 /** The feature level from which the work of one command is bounded in bytes, and not only in the number of jobs. */
 export const SIZE_BOUNDS_LEVEL = 13;
+
+/** The feature level from which a degraded component of a coordinator raises an alert. */
+export const COMPONENT_ALERTS_LEVEL = 13;
 
 function needsLargeBacklogLevel(command: Command): boolean {
   if (command.type === 'reviewIncidents') return command.backlog !== undefined;
@@ -222,6 +225,7 @@ function usesInputs(command: Command): boolean {
  * proposed, because an older member cannot decode it.
  */
 export function neededFeatureLevel(command: Command): number {
+  if (command.type === 'reviewIncidents' && command.components !== undefined) return COMPONENT_ALERTS_LEVEL;
   if (needsLargeBacklogLevel(command)) return LARGE_BACKLOG_LEVEL;
   if (needsSharingLevel(command)) return SHARING_LEVEL;
   if ('apply' in command && command.apply !== undefined) return WORKFLOW_CORRECTIONS_LEVEL;

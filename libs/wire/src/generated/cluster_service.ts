@@ -31,6 +31,7 @@ import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResp
 import type { ClusterServiceClient as _synod_v1_ClusterServiceClient, ClusterServiceDefinition as _synod_v1_ClusterServiceDefinition } from './synod/v1/ClusterService.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from './synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from './synod/v1/CountJobsResponse.js';
+import type { DegradedComponent as _synod_v1_DegradedComponent, DegradedComponent__Output as _synod_v1_DegradedComponent__Output } from './synod/v1/DegradedComponent.js';
 import type { Draining as _synod_v1_Draining, Draining__Output as _synod_v1_Draining__Output } from './synod/v1/Draining.js';
 import type { Durations as _synod_v1_Durations, Durations__Output as _synod_v1_Durations__Output } from './synod/v1/Durations.js';
 import type { Event as _synod_v1_Event, Event__Output as _synod_v1_Event__Output } from './synod/v1/Event.js';
@@ -206,6 +207,7 @@ export interface ProtoGrpcType {
       ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
+      DegradedComponent: MessageTypeDefinition<_synod_v1_DegradedComponent, _synod_v1_DegradedComponent__Output>
       DiskState: EnumTypeDefinition
       Draining: MessageTypeDefinition<_synod_v1_Draining, _synod_v1_Draining__Output>
       DuplicatePolicy: EnumTypeDefinition

@@ -25,6 +25,7 @@ import type {
   WireCronTimingInput,
   WireDefinition,
   WireDefinitionChange,
+  WireDegradedComponent,
   WireDurations,
   WireEvent,
   WireExecLimits,
@@ -1665,6 +1666,8 @@ export interface ReadMember {
   readonly stores: readonly (ReadStoreStatus)[];
   readonly httpAddress: string;
   readonly memoryBytes: number | undefined;
+  readonly degraded: readonly (ReadDegradedComponent)[];
+  readonly lostJobRecords: number | undefined;
 }
 
 export function readMember(wire: WireMember): ReadMember {
@@ -1697,6 +1700,8 @@ export function readMember(wire: WireMember): ReadMember {
     stores: wire.stores.map(readStoreStatus),
     httpAddress: wire.httpAddress,
     memoryBytes: wire.memoryBytes === undefined ? undefined : Number(wire.memoryBytes),
+    degraded: wire.degraded.map(readDegradedComponent),
+    lostJobRecords: wire.lostJobRecords === undefined ? undefined : Number(wire.lostJobRecords),
   };
 }
 
@@ -1745,6 +1750,24 @@ export function readStoreStatus(wire: WireStoreStatus): ReadStoreStatus {
     place: wire.place,
     problem: wire.problem,
     sinceMs: wire.sinceMs === undefined ? undefined : Number(wire.sinceMs),
+  };
+}
+
+export interface ReadDegradedComponent {
+  readonly component: string;
+  readonly sinceMs: number;
+  readonly failures: number;
+  readonly reason: string;
+  readonly needsRestart: boolean;
+}
+
+export function readDegradedComponent(wire: WireDegradedComponent): ReadDegradedComponent {
+  return {
+    component: wire.component,
+    sinceMs: Number(wire.sinceMs),
+    failures: Number(wire.failures),
+    reason: wire.reason,
+    needsRestart: wire.needsRestart,
   };
 }
 

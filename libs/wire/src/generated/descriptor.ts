@@ -6736,6 +6736,11 @@ const schema: unknown = {
                   "oneof": [
                     "memoryBytes"
                   ]
+                },
+                "_lostJobRecords": {
+                  "oneof": [
+                    "lostJobRecords"
+                  ]
                 }
               },
               "fields": {
@@ -6860,6 +6865,42 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "degraded": {
+                  "rule": "repeated",
+                  "type": "DegradedComponent",
+                  "id": 31
+                },
+                "lostJobRecords": {
+                  "type": "uint64",
+                  "id": 32,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "DegradedComponent": {
+              "fields": {
+                "component": {
+                  "type": "string",
+                  "id": 1
+                },
+                "sinceMs": {
+                  "type": "int64",
+                  "id": 2
+                },
+                "failures": {
+                  "type": "uint64",
+                  "id": 3
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 4
+                },
+                "needsRestart": {
+                  "type": "bool",
+                  "id": 5
                 }
               }
             },
@@ -8773,11 +8814,25 @@ const schema: unknown = {
               ]
             },
             "FetchHistoryResponse": {
+              "oneofs": {
+                "_lostJobs": {
+                  "oneof": [
+                    "lostJobs"
+                  ]
+                }
+              },
               "fields": {
                 "blocks": {
                   "rule": "repeated",
                   "type": "HistoryBlock",
                   "id": 3
+                },
+                "lostJobs": {
+                  "type": "uint64",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               },
               "reserved": [

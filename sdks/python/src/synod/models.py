@@ -2003,6 +2003,10 @@ class Member:
     unreachable."""
     memory_bytes: int | None = None
     """The memory of the member's machine, or its container's limit if that is lower. Unset if unknown."""
+    degraded: Sequence[DegradedComponent] = dataclasses.field(default_factory=list)
+    """The member's components that have failed. The member still serves requests, and may lead."""
+    lost_job_records: int | None = None
+    """About how many finished jobs are missing from the member's history for good."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2044,6 +2048,23 @@ class StoreStatus:
     """A human-readable description of the store's failure or lag. Empty if the store is healthy."""
     since: dt.datetime | None = None
     """When the store became unreachable. Unset if the store is reachable."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class DegradedComponent:
+    """A part of a coordinator that has failed, and that the coordinator continues without."""
+
+    component: str = ""
+    """The name of the part, such as `history`, `events`, `metrics` or `notifications`."""
+    since: dt.datetime = EPOCH
+    """When the part began to fail."""
+    failures: int = 0
+    """How often the part has failed since then."""
+    reason: str = ""
+    """The error's message. The member's log has the details."""
+    needs_restart: bool = False
+    """True if the part recovers only when the member is restarted. Other parts recover when they stop
+    failing."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

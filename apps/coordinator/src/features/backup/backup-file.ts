@@ -19,6 +19,8 @@ export interface BackupHeader {
   readonly stateHash: string;
   readonly records: number;
   readonly madeAtMs: number;
+  /** About how many finished jobs the backup lacks, because the cluster had lost their records. Absent if none. */
+  readonly lostJobRecords?: number | undefined;
   /** The version of Synod that created the backup. */
   readonly version: string;
 }

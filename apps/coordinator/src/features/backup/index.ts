@@ -81,6 +81,7 @@ function backupSource(kernel: Kernel & KernelInternals, version: string): Backup
     },
     waitForCheckpoint: () => kernel.replication.checkpointWriter.flush(),
     history: kernel.catchUp.serveHistory,
+    lostJobRecords: () => kernel.history.losses?.jobs,
   };
   return (passphrase) => makeBackup(source, passphrase);
 }

@@ -20,6 +20,8 @@ export interface BackupModules {
   readonly waitForCheckpoint: (slot: Slot) => Promise<void>;
   readonly snapshots: Pick<SnapshotSource, 'latest'>;
   readonly history: (query: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
+  /** Returns how many finished jobs the history has lost, or undefined if it has lost none. */
+  readonly lostJobRecords?: () => number | undefined;
 }
 
 /** The pause between two chunks of a backup. It leaves CPU time for requests, since this process may be the leader. */
@@ -53,6 +55,7 @@ export async function* makeBackup(modules: BackupModules, passphrase: string): A
       slot: info.slot,
       stateHash,
       records,
+      lostJobRecords: modules.lostJobRecords?.(),
     };
     yield await encode({ kind: 'header', header });
     for (let index = 0; index < chunks; index += 1) {

@@ -77,6 +77,14 @@ export class BackupReader {
     const machine = await restoreState(header, records(), modules).catch((error: unknown) => {
       throw asUsageError(this.path, error);
     });
+    const { lostJobRecords } = header;
+    if (lostJobRecords !== undefined) {
+      modules.logger.warn(
+        { lostJobRecords },
+        'the backup lacks some finished jobs: the cluster had lost their records',
+      );
+      await history.inheritLosses({ fromSlot: 0, throughSlot: header.slot }, lostJobRecords);
+    }
     await seedGroup({ checkpoint, log }, machine, modules.clock.wallMs());
     modules.logger.info(
       { clusterId: header.clusterId, madeAtMs: header.madeAtMs, slot: header.slot },

@@ -35,6 +35,7 @@ describe('the status of a cluster of three, two of which do not answer', () => {
           ballot: ballot(1),
           disk: 'ok',
           stores: [],
+          degraded: [],
           backup: null,
           nowMs: NOW_MS,
           replica,

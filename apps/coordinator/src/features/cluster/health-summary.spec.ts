@@ -41,6 +41,17 @@ function summaryOf(changes: Partial<ClusterCondition>): string {
 }
 
 describe('the health summary', () => {
+  it('names each degraded component with its members, even if they have another problem', () => {
+    const degraded = [['history'], ['events', 'history'], []];
+    const withDegraded = members('vvv', '', 'clock').map((member, index) => ({
+      ...member,
+      degraded: (degraded[index] ?? []).map((component) => ({ component })),
+    }));
+    expect(summaryOf({ members: withDegraded })).toBe(
+      'clock of c2 is off; component events of c2 is degraded; component history of c1, c2 is degraded',
+    );
+  });
+
   it('names the source of each alert', () => {
     const alerts = healthAlerts({
       members: members('vxv'),

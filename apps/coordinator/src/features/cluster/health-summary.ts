@@ -51,6 +51,7 @@ export function healthAlerts(condition: ClusterCondition): HealthAlert[] {
   const alerts: HealthAlert[] = [];
   const problems = memberProblems(votes);
   if (problems.length > 0) alerts.push({ source: 'coordinators', message: problems.join('; ') });
+  for (const message of degradedTexts(members)) alerts.push({ source: 'coordinators', message });
   for (const message of condition.backlogProblems) alerts.push({ source: 'backlog', message });
   if (isHeld) {
     alerts.push({
@@ -140,6 +141,15 @@ function problemTexts(members: readonly WireMemberInput[]): string[] {
   return Object.entries(PROBLEMS).flatMap(([name, [singular, plural]]) => {
     const ids = idsOf(members.filter((member) => problemOf(member) === name));
     return ids.length === 0 ? [] : [(ids.length === 1 ? singular : plural).replace('%', ids.join(', '))];
+  });
+}
+
+/** Returns one text for each component that is degraded on any member, which names those members. */
+function degradedTexts(members: readonly WireMemberInput[]): string[] {
+  const namesOf = ({ degraded }: WireMemberInput) => (degraded ?? []).map(({ component = '' }) => component);
+  return [...new Set(members.flatMap(namesOf))].sort().map((name) => {
+    const ids = idsOf(members.filter((member) => namesOf(member).includes(name)));
+    return `component ${name} of ${ids.join(', ')} is degraded`;
   });
 }
 

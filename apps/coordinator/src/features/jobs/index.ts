@@ -9,6 +9,7 @@ import type { Workers } from '../workers/index.js';
 import { addJobMetrics } from './job-metrics.js';
 import { jobRpcs } from './job-rpcs.js';
 import type { JobRpcModules } from './job-rpcs.js';
+import { reportingLosses } from './lost-records.js';
 import { Submissions } from './submissions.js';
 import { TimeAdvancer } from './time-advancer.js';
 
@@ -50,7 +51,7 @@ export function jobsFeature(
       view,
       reads,
       propose,
-      findJob,
+      findJob: reportingLosses(findJob, kernel.history),
       jobChanges,
       pacing,
       failed,

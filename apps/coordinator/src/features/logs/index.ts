@@ -47,11 +47,12 @@ export function logsFeature(kernel: Kernel, { findJob, readChildren, workers, tr
     },
     jobChanged: (jobId, signal, orAfterMs) => kernel.jobChanges.next(jobId, signal, orAfterMs),
   });
-  const collector = archive && new LogCollector({ archive, tails, session, timers, logger });
+  const collector =
+    archive && new LogCollector({ archive, tails, session, timers, logger, component: kernel.component });
   if (collector !== undefined) kernel.onApplied((applied) => collector.applied(applied));
   return {
     rpcs: logRpcs({ jobLogs, tails, reads, findJob, readChildren, clock, timers }),
-    start: () => archive?.start(),
+    start: () => archive?.start(kernel.component),
     drain: () => collector?.stop(),
     stop: () => archive?.stop(),
   } satisfies Feature;

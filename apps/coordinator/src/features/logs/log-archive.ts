@@ -2,6 +2,7 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type { TaskStore } from '@synod/task-store';
 import { LOG_END_BYTES, services } from '@synod/wire';
 import type { WireGetJobLogsResponse } from '@synod/wire';
+import type { Component } from '../../kernel/components/component.js';
 
 export interface LogArchiveLimits {
   /** The size limit for all logs together. The oldest jobs' logs are deleted first. */
@@ -56,8 +57,11 @@ export class LogArchive {
     private readonly modules: LogArchiveModules,
   ) {}
 
-  start(): void {
-    this.cancelPrune ??= this.modules.timers.every(PRUNE_INTERVAL_MS, () => void this.prune());
+  /** Starts pruning periodically. A failure to prune degrades `component`. */
+  start(component: Component): void {
+    this.cancelPrune ??= this.modules.timers.every(PRUNE_INTERVAL_MS, () => {
+      this.prune().catch((error: unknown) => component.fail(error, 'could not prune old logs'));
+    });
   }
 
   async stop(): Promise<void> {
@@ -66,13 +70,11 @@ export class LogArchive {
     await this.store.close();
   }
 
-  /** Deletes logs beyond the age and size limits. Never rejects. */
+  /** Deletes logs beyond the age and size limits. */
   async prune(): Promise<void> {
     const { maxBytes, keptForMs } = this.modules.limits;
     const finishedBeforeMs = Math.max(0, this.modules.clock.wallMs() - keptForMs);
-    await this.store.prune({ finishedBeforeMs, maxBlobBytes: maxBytes }).catch((error: unknown) => {
-      this.modules.logger.warn({ error }, 'old logs could not be pruned');
-    });
+    await this.store.prune({ finishedBeforeMs, maxBlobBytes: maxBytes });
   }
 
   /** Starts a new copy of an attempt's log, which replaces any earlier copy. */

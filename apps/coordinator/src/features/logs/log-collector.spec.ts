@@ -1,6 +1,6 @@
 import { VirtualClock } from '@synod/testkit';
 import type { WireGetJobLogsResponse } from '@synod/wire';
-import { aWorker, quiet, settled, TestState } from '../../testing/basics.spec-support.js';
+import { aComponent, aWorker, quiet, settled, TestState } from '../../testing/basics.spec-support.js';
 import { LogCollector } from './log-collector.js';
 import type { TailRequest } from './log-tails.js';
 
@@ -31,6 +31,7 @@ class Bench {
     session: () => (this.connected ? { tail: () => undefined } : undefined),
     timers: this.clock,
     logger: quiet,
+    component: aComponent(),
   });
 
   constructor() {

@@ -1,5 +1,7 @@
 import type { Logger, Timers } from '@synod/base';
 import type { AppliedEntry, JobEvent } from '@synod/jobs';
+import { RpcError } from '@synod/rpc';
+import type { Component } from '../../kernel/components/component.js';
 import type { AgentSession } from '../workers/index.js';
 import type { LogArchive } from './log-archive.js';
 import type { LogTails } from './log-tails.js';
@@ -10,6 +12,7 @@ export interface LogCollectorModules {
   readonly session: (workerId: string) => Pick<AgentSession, 'tail'> | undefined;
   readonly timers: Timers;
   readonly logger: Logger;
+  readonly component: Component;
 }
 
 interface Copy {
@@ -97,14 +100,16 @@ export class LogCollector {
 
   /** Copies one attempt's log from its worker to the archive. Never rejects. */
   private async copy(copy: Copy, follow: boolean): Promise<void> {
-    const { archive, tails, timers, logger } = this.modules;
+    const { archive, tails, timers, logger, component } = this.modules;
     const session = this.modules.session(copy.workerId);
     if (session === undefined) return;
     const { jobId, attempt } = copy;
     this.inProgress.add(keyOf(copy));
     const writer = archive.writer(jobId, attempt);
     const failed = (error: unknown): void => {
-      logger.warn({ error, jobId, attempt }, 'a log could not be archived completely');
+      // A worker that goes away is no fault of the archive.
+      if (error instanceof RpcError) logger.warn({ error, jobId, attempt }, 'a log could not be archived completely');
+      else component.fail(error, `could not archive the output of ${jobId}`);
     };
     const cancelFlush = timers.every(FLUSH_INTERVAL_MS, () => void writer.flush().catch(failed));
     const cancel = new AbortController();

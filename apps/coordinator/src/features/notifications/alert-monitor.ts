@@ -1,7 +1,8 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { PeerStatus } from '@synod/consensus';
 import { incidentDueMs, isRecovering } from '@synod/jobs';
-import type { AppliedEntry, Command, IncidentRecord, JobsView, ReviewIncidents } from '@synod/jobs';
+import type { AppliedEntry, Command, IncidentRecord, JobsView, ReviewIncidents, ScheduleRecord } from '@synod/jobs';
+import type { Component } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { isReachable } from '../../kernel/replica/fitness.js';
@@ -20,6 +21,7 @@ export interface AlertMonitorModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
+  readonly component: Component;
 }
 
 const CHECK_INTERVAL_MS = 1_000;
@@ -74,7 +76,8 @@ export class AlertMonitor implements LeaderTask {
     }
   }
 
-  private reset(): void {
+  /** Forgets what was derived from earlier entries, and which alerts were already raised. */
+  reset(): void {
     this.changed = undefined;
     this.deadlines.clear();
     this.backlog.reset();
@@ -104,11 +107,21 @@ export class AlertMonitor implements LeaderTask {
       if ((taken += 1) > SCHEDULES_PER_PASS) return false;
       this.changed.delete(scheduleId);
       const record = view.schedule(scheduleId);
-      const owed = record && this.times.owed(record);
+      const owed = record && this.owed(record);
       if (record && owed) this.deadlines.set(scheduleId, { ...owed, revision: record.revision });
       else this.deadlines.delete(scheduleId);
     }
     return true;
+  }
+
+  /** A schedule whose deadline can't be computed has none, so that the other alerts are still raised. */
+  private owed(record: ScheduleRecord): OwedSuccess | undefined {
+    try {
+      return this.times.owed(record);
+    } catch (error) {
+      this.modules.component.fail(error, `can't tell when the schedule ${record.scheduleId} is late`);
+      return undefined;
+    }
   }
 
   private takeLate(nowMs: number): ReviewIncidents['late'] {
@@ -121,7 +134,9 @@ export class AlertMonitor implements LeaderTask {
     return late;
   }
 
-  private memberChanges(incidents: readonly IncidentRecord[]): Omit<ReviewIncidents, 'type' | 'late' | 'backlog'> {
+  private memberChanges(
+    incidents: readonly IncidentRecord[],
+  ): Pick<ReviewIncidents, 'membersAway' | 'membersBack' | 'membersRemoved'> {
     const { clock, coordinatorId } = this.modules;
     const nowMs = clock.monotonicMs();
     const peers = this.modules.peers();

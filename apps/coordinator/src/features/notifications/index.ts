@@ -1,10 +1,13 @@
 import type { NotificationSpec } from '@synod/jobs';
+import { callUnary } from '@synod/rpc';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
+import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
 import type { ReadChildren } from '../workflows/index.js';
 import { AlertMonitor } from './alert-monitor.js';
+import { ComponentAlerts } from './component-alerts.js';
 import { failedChildOf } from './failed-child.js';
 import { NotificationDispatcher } from './notification-dispatcher.js';
 import { addNotificationMetrics } from './notification-metrics.js';
@@ -24,6 +27,7 @@ export interface NotificationsOptions {
   readonly readChildren: ReadChildren;
   /** The memory of this coordinator's machine or container. */
   readonly memoryBytes: number;
+  readonly transport: Pick<Transport, 'clusterClient'>;
   /** The mail server, or undefined if mail can't be sent. */
   readonly smtp: NotifySettings['smtp'];
   /** Returns the URL of the web console, for links in notifications. Returns undefined if no console is served. */
@@ -34,12 +38,15 @@ export interface NotificationsOptions {
   readonly makesPlainBackups: boolean;
 }
 
+/** How long another member may take to report its degraded components. */
+const STATUS_DEADLINE_MS = 1_000;
+
 /** Raises alerts, and sends them by mail, chat or webhook. */
 export function notificationsFeature(
   kernel: Kernel,
-  { propose, findJob, readChildren, memoryBytes, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,
+  { propose, findJob, readChildren, memoryBytes, transport, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,
 ) {
-  const { view, reads, clock, stampClock, timers, logger } = kernel;
+  const { view, reads, clock, stampClock, timers, logger, component } = kernel;
   const { clusterId, nodeId: coordinatorId } = kernel.identity;
   const wallMs = () => clock.wallMs();
   const send = sender(smtp, wallMs);
@@ -53,6 +60,7 @@ export function notificationsFeature(
     clock: stampClock,
     timers,
     logger,
+    component,
   });
   const monitor = new AlertMonitor({
     coordinatorId,
@@ -63,6 +71,29 @@ export function notificationsFeature(
     clock: stampClock,
     timers,
     logger,
+    component,
+  });
+  const componentAlerts = new ComponentAlerts({
+    clusterId,
+    coordinatorId,
+    view,
+    memberIds: () => kernel.members.members.map(({ id }) => id),
+    degradedAt: async (id) => {
+      if (id === coordinatorId) return kernel.status().degraded;
+      const options = { deadlineMs: STATUS_DEADLINE_MS };
+      const { member } = await callUnary(transport.clusterClient(id), 'getMemberStatus', { brief: true }, options);
+      return member?.degraded ?? [];
+    },
+    propose: kernel.proposeAsLeader,
+    send,
+    component,
+    clock,
+    timers,
+    logger,
+  });
+  kernel.onReplaced(() => {
+    dispatcher.wake();
+    monitor.reset();
   });
   kernel.onApplied((applied) => {
     if (!kernel.leadership.serving) return;
@@ -74,7 +105,7 @@ export function notificationsFeature(
   return {
     exports: { warnings },
     rpcs: notificationRpcs({ clusterId, consoleUrl, view, reads, propose, send, canMail, makesPlainBackups, wallMs }),
-    leaderTasks: [dispatcher, monitor],
+    leaderTasks: [dispatcher, monitor, componentAlerts],
     metrics: (registry) => addNotificationMetrics(registry, view),
   } satisfies Feature;
 }

@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Alert } from '@synod/jobs';
+import { splitComponentId } from './component-ids.js';
 import type { FailedChild } from './failed-child.js';
 
 /** The message that a receiver gets. A webhook gets exactly this object as JSON. */
@@ -83,7 +84,7 @@ export function messageOf(
     count,
     link: base && `${base}${job ? `/jobs/${job.jobId}` : pathOf(subject)}`,
     scheduleId: subject.kind === 'schedule' ? subject.id : undefined,
-    memberId: subject.kind === 'member' ? subject.id : undefined,
+    memberId: memberIdOf(subject),
     nominalMs: facts.nominalMs,
     workers: facts.workers,
     job,
@@ -123,6 +124,8 @@ export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] 
       return `Step ${id} waits for a signal`;
     case 'backlog':
       return 'The cluster is running out of room for jobs';
+    case 'component':
+      return `${componentText(id)} is degraded`;
     case 'others':
       return `Too many "${trouble}" alerts to report separately`;
   }
@@ -137,8 +140,19 @@ function titleOfEnd(incident: IncidentRecord): string {
   if (kind === 'schedule') return `Over: Schedule ${id} has succeeded`;
   if (kind === 'step') return `Over: Step ${id} no longer waits for a signal`;
   if (kind === 'backlog') return 'Over: The cluster has room for jobs again';
+  if (kind === 'component') return `Over: ${componentText(id)} works again`;
   if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed again`;
   return kind === 'member' ? `Over: Coordinator ${id} is back` : 'Over: The lost workers are back';
+}
+
+function memberIdOf({ kind, id }: Subject): string | undefined {
+  if (kind === 'component') return splitComponentId(id).memberId;
+  return kind === 'member' ? id : undefined;
+}
+
+function componentText(id: string): string {
+  const { memberId, component } = splitComponentId(id);
+  return `The component ${component} of the coordinator ${memberId}`;
 }
 
 function jobDetails({
@@ -210,6 +224,7 @@ function pathOf({ kind, id }: Subject): string {
     workers: '/workers',
     member: '/cluster',
     backlog: '/cluster',
+    component: '/cluster',
     step: `/jobs/${name.replace(/\..*/, '')}`,
     others: '/',
   }[kind];

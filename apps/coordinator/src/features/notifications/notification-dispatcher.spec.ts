@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { VirtualClock } from '@synod/testkit';
-import { quiet } from '../../testing/basics.spec-support.js';
+import { aComponent, quiet } from '../../testing/basics.spec-support.js';
 import { TestParent } from '../../testing/workflows.spec-support.js';
 import { NotificationDispatcher } from './notification-dispatcher.js';
 import { DELIVERED } from './outcome.js';
@@ -50,6 +50,7 @@ describe.each([9, 10])('a receiver that answers with Retry-After (feature level 
       clock,
       timers: clock,
       logger: quiet,
+      component: aComponent(),
     });
     for (const loop of dispatcher.loops) loop.lead();
     await pass(2);

@@ -2,11 +2,13 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import { shownReceiver } from '@synod/contracts';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '@synod/jobs';
 import type { Command, IncidentRecord, JobsView, OutboxMessage } from '@synod/jobs';
+import type { Component } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { FailedChild } from './failed-child.js';
 import { messageOf } from './message.js';
 import type { MessageSource } from './message.js';
+import type { Outcome } from './outcome.js';
 import type { Send } from './send.js';
 
 export interface NotificationDispatcherModules extends MessageSource {
@@ -19,6 +21,7 @@ export interface NotificationDispatcherModules extends MessageSource {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
+  readonly component: Component;
 }
 
 /**
@@ -95,7 +98,7 @@ export class NotificationDispatcher implements LeaderTask {
   }
 
   private async deliver(message: OutboxMessage): Promise<void> {
-    const { view, send, propose, logger } = this.modules;
+    const { view, propose, logger } = this.modules;
     const {
       order,
       to,
@@ -103,11 +106,7 @@ export class NotificationDispatcher implements LeaderTask {
     } = message;
     this.inFlight.set(order, to);
     try {
-      const { retryAfterMs, ...outcome } = await send(
-        messageOf(message, this.modules, await this.failedChild(message)),
-        to,
-        view.notifications.get(notification)?.spec.signingKey,
-      );
+      const { retryAfterMs, ...outcome } = await this.send(message);
       if (outcome.error !== '')
         logger.warn({ notification, to: shownReceiver(to), why: outcome.error }, 'a notification did not arrive');
       if (retryAfterMs !== undefined) this.pauses.set(order, { to, untilMs: this.nowMs() + retryAfterMs });
@@ -117,6 +116,19 @@ export class NotificationDispatcher implements LeaderTask {
       logger.info({ error, notification }, 'the outcome of a notification was not recorded: it may be sent again');
     } finally {
       this.inFlight.delete(order);
+    }
+  }
+
+  /** A message that can't be composed counts as a failed delivery, so that it is retried with a back-off. */
+  private async send(message: OutboxMessage): Promise<Outcome> {
+    const { view, send, component } = this.modules;
+    const { notification } = message.incident;
+    try {
+      const composed = messageOf(message, this.modules, await this.failedChild(message));
+      return await send(composed, message.to, view.notifications.get(notification)?.spec.signingKey);
+    } catch (error) {
+      component.fail(error, `could not compose a message of the notification ${notification}`);
+      return { error: 'the coordinator could not compose the message: see synod cluster status', isRefused: false };
     }
   }
 

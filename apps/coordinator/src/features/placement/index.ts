@@ -19,7 +19,12 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
   const holds = new HoldPlanner(view, () => kernel.stampClock.wallMs());
   let recordPass: ReturnType<typeof plannerMetrics> | undefined;
   const plannerLoop = new PlannerLoop({
-    planner: new Planner({ speeds, prefetch, holds }),
+    planner: new Planner({
+      speeds,
+      prefetch,
+      holds,
+      failed: (error, jobId) => kernel.component.fail(error, `could not place the job ${jobId}`),
+    }),
     liveness: workers.liveness,
     declarer: workers.declarer,
     evictor: workers.evictor,

@@ -31,6 +31,7 @@ class TestLoop {
     wallMs: () => this.clock.wallMs(),
   });
   readonly proposed: Proposed[] = [];
+  readonly failedJobs = new Set<string>();
   readonly confirms: { resolve: () => void; reject: (error: Error) => void }[] = [];
   private readonly propose = (command: Command): Promise<CommandReply> =>
     new Promise((resolve, reject) => this.proposed.push({ command, resolve, reject }));
@@ -42,7 +43,7 @@ class TestLoop {
     propose: this.propose,
   });
   readonly loop = new PlannerLoop({
-    planner: new Planner(),
+    planner: new Planner({ failed: (_error, jobId) => this.failedJobs.add(jobId) }),
     liveness: this.liveness,
     declarer: this.declarer,
     evictor: new WorkerEvictor({ view: this.state.machine, clock: this.clock, logger: quiet, propose: this.propose }),
@@ -89,6 +90,21 @@ describe('planner loop', () => {
     for (let count = 0; count < 10; count += 1) test.loop.wake();
     await settled();
     expect(test.assigned).toEqual([3]);
+  });
+
+  it('a job that cannot be placed is reported, and the jobs behind it are assigned', async () => {
+    const test = new TestLoop();
+    startLeaderTask(test.loop);
+    test.open('w1');
+    const [bad] = test.state.submit(1, { queue: 'bad' });
+    test.state.submit(3);
+    test.state.machine.queuePlacement = (queue) => {
+      if (queue === 'bad') throw new Error('bug');
+      return undefined;
+    };
+    test.loop.wake();
+    await settled();
+    expect([test.assigned, [...test.failedJobs]]).toEqual([[3], [bad]]);
   });
 
   it('neither a follower nor a former leader plans', async () => {

@@ -48,7 +48,7 @@ export class PlannerLoop implements LeaderTask {
   private inFlight = 0;
 
   constructor(private readonly modules: PlannerLoopModules) {
-    this.planning = new LeaderLoop(() => this.plan(), modules);
+    this.planning = new LeaderLoop(() => this.planOrReset(), modules);
     this.monitoring = new LeaderLoop(() => this.checkWorkers(), modules);
     this.loops = [this.planning, this.monitoring];
   }
@@ -73,6 +73,16 @@ export class PlannerLoop implements LeaderTask {
     if (this.planning.leading && this.modules.view.readyCount() > 0) this.planning.wake();
   }
 
+  private planOrReset(): number {
+    try {
+      return this.plan();
+    } catch (error) {
+      // A plan that was cut short has reserved capacity for assignments that will never be proposed.
+      this.modules.planner.reset();
+      throw error;
+    }
+  }
+
   private plan(): number {
     const { planner, view, liveness, clock } = this.modules;
     if (this.inFlight >= MAX_PASSES_IN_FLIGHT || view.readyCount() === 0) return Infinity;
@@ -87,7 +97,6 @@ export class PlannerLoop implements LeaderTask {
     this.modules.planned?.(assignments.length, clock.monotonicMs() - startedMs);
     if (assignments.length === 0) return Infinity;
     const stillLeading = this.planning.stillLeading();
-    this.inFlight += 1;
     const settle = (): void => {
       if (!stillLeading()) return;
       this.inFlight -= 1;
@@ -95,6 +104,7 @@ export class PlannerLoop implements LeaderTask {
       this.wake();
     };
     this.modules.propose({ type: 'assignJobs', assignments }).then(settle, settle);
+    this.inFlight += 1;
     return isOutOfTime || assignments.length === MAX_ASSIGNMENTS_PER_PASS ? 0 : Infinity;
   }
 

@@ -26,9 +26,17 @@ export interface SchedulesOptions {
 
 /** Cron and interval schedules. The leader fires them when they are due. */
 export function schedulesFeature(kernel: Kernel, { propose, findJob, finishedJobs }: SchedulesOptions) {
-  const { view, reads, clock, timers, logger } = kernel;
-  const loop = new ScheduleLoop({ view, clock: kernel.stampClock, timers, logger, propose: kernel.proposeAsLeader });
+  const { view, reads, clock, timers, logger, component } = kernel;
+  const loop = new ScheduleLoop({
+    view,
+    clock: kernel.stampClock,
+    timers,
+    logger,
+    component,
+    propose: kernel.proposeAsLeader,
+  });
   kernel.onApplied((applied) => loop.applied(applied));
+  kernel.onReplaced(() => loop.recomputeAll());
   return {
     rpcs: defineRpcs({
       ...scheduleRpcs({ view, reads, propose, findJob, wallMs: () => clock.wallMs() }),

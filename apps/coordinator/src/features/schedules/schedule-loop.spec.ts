@@ -2,7 +2,7 @@ import { formatTiming } from '@synod/cron';
 import type { Command, CommandReply, ScheduleSpec } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
-import { advance, aSpec, quiet, TestState } from '../../testing/basics.spec-support.js';
+import { aComponent, advance, aSpec, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { ScheduleLoop } from './schedule-loop.js';
 
 const EVERY_SECOND = formatTiming({ kind: 'every', everyMs: 1_000, offsetMs: 0 });
@@ -15,6 +15,7 @@ function setUp() {
   const clock = new VirtualClock();
   const state = new TestState();
   state.apply({ type: 'setFeatureLevel', level: 3 });
+  const component = aComponent(clock);
   const log = { loses: false };
   const loops: ScheduleLoop[] = [];
   const apply = (...commands: readonly Command[]) => {
@@ -29,6 +30,7 @@ function setUp() {
       clock,
       timers: clock,
       logger: quiet,
+      component,
       propose: (command) => {
         if (log.loses) return Promise.reject(new Error('no longer leading'));
         return Promise.resolve(apply(command).replies[0] as CommandReply);
@@ -44,10 +46,28 @@ function setUp() {
     return apply({ type: 'setSchedule', scheduleId, spec, paused: false });
   };
   const record = (scheduleId: string) => state.machine.schedule(scheduleId);
-  return { clock, state, log, newLeader, set, record, apply };
+  return { clock, component, state, log, newLeader, set, record, apply };
 }
 
 describe('the schedule loop of a leader', () => {
+  it('a schedule whose runs cannot be computed is reported and retried, and the others fire on time', async () => {
+    const { clock, component, state, newLeader, set, record } = setUp();
+    set('bad');
+    set('good');
+    const schedule = state.machine.schedule.bind(state.machine);
+    state.machine.schedule = (id) => {
+      const found = schedule(id);
+      return id === 'bad' && found ? { ...found, spec: undefined as never } : found;
+    };
+    newLeader();
+    await advance(clock, 3_500, 50);
+    expect([record('good')?.ledger.length, record('bad')?.ledger.length]).toEqual([3, 0]);
+    expect(component.degradation?.reason).toContain('schedule bad');
+    state.machine.schedule = schedule;
+    await advance(clock, 8_000, 100);
+    expect(record('bad')?.decidedThroughMs).toBe(record('good')?.decidedThroughMs);
+  });
+
   it('fires each second within a few milliseconds of its nominal time', async () => {
     const { clock, newLeader, set, record } = setUp();
     newLeader();

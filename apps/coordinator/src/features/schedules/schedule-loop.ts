@@ -3,6 +3,7 @@ import { CronError, KeptTimes } from '@synod/cron';
 import { MAX_FIRINGS_PER_COMMAND, ON_REQUEST_TIMING } from '@synod/jobs';
 import type { AppliedEntry, Command, CommandReply, JobsView } from '@synod/jobs';
 import { DueSchedules } from '@synod/scheduling';
+import type { Component } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { datesField } from './run-dates.js';
@@ -17,6 +18,7 @@ export interface ScheduleLoopModules {
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
+  readonly component: Component;
   /**
    * Proposes a command for the replicated log. If this coordinator has lost leadership, the command fails instead of
    * being forwarded to the new leader.
@@ -28,6 +30,8 @@ export interface ScheduleLoopModules {
 const MAX_SLEEP_MS = 1_000;
 /** The retry delay after a proposal that was refused or whose outcome is unknown. */
 const RETRY_AFTER_MS = 100;
+/** The retry delay for a schedule whose runs could not be computed. */
+const RETRY_FAILED_MS = 10_000;
 /**
  * How many schedules get their next run time computed before yielding to the event loop. One schedule takes about 60
  * µs, or 120 µs if its cron expression must be parsed first.
@@ -52,17 +56,24 @@ export class ScheduleLoop implements LeaderTask {
    */
   private readonly settling: LeaderLoop;
   private readonly deciding: LeaderLoop;
+  private readonly retrying: LeaderLoop;
+  /** The ids of the schedules whose runs could not be computed. They are set aside, so that the others still fire. */
+  private readonly failedIds = new Set<string>();
 
   constructor(private readonly modules: ScheduleLoopModules) {
     this.scheduleTimes = new ScheduleTimes(modules.view);
-    this.due = new DueSchedules((timing) => this.timesOf(timing));
+    this.due = new DueSchedules(
+      (timing) => this.timesOf(timing),
+      (error, scheduleId) => this.failed(error, scheduleId),
+    );
     this.settling = new LeaderLoop(() => {
       const isMore = this.due.settle(modules.view, SETTLE_BATCH_SIZE);
       this.deciding.wake();
       return isMore ? 0 : Infinity;
     }, modules);
     this.deciding = new LeaderLoop(() => this.decide(), modules);
-    this.loops = [this.deciding, this.settling];
+    this.retrying = new LeaderLoop(() => this.retryFailed(), modules);
+    this.loops = [this.deciding, this.settling, this.retrying];
   }
 
   onLeadershipGained(): void {
@@ -73,6 +84,14 @@ export class ScheduleLoop implements LeaderTask {
   onLeadershipLost(): void {
     this.due.reset();
     this.times.clear();
+    this.failedIds.clear();
+  }
+
+  /** Recomputes the next times of all schedules. Call it when an entry may have been missed. */
+  recomputeAll(): void {
+    if (!this.settling.leading) return;
+    this.onLeadershipGained();
+    this.settling.wake();
   }
 
   /** Call after each applied entry, to recompute the next times of the schedules that it changed. */
@@ -92,12 +111,30 @@ export class ScheduleLoop implements LeaderTask {
     const nowMs = Math.max(clock.wallMs(), view.timeMs);
     const waitMs = (this.due.nextFireMs ?? Infinity) - nowMs;
     if (waitMs > 0) return waitMs === Infinity ? waitMs : Math.min(waitMs, MAX_SLEEP_MS);
-    const due = this.due.take(view, nowMs, MAX_FIRINGS_PER_COMMAND).map((runs) => {
+    const due = this.due.take(view, nowMs, MAX_FIRINGS_PER_COMMAND).flatMap((runs) => {
       const record = view.schedule(runs.scheduleId);
       if (record === undefined) return runs;
-      return { ...this.scheduleTimes.markDaysOff(record, runs, nowMs), ...datesField(view, record, runs.nominalMs) };
+      try {
+        return { ...this.scheduleTimes.markDaysOff(record, runs, nowMs), ...datesField(view, record, runs.nominalMs) };
+      } catch (error) {
+        this.failed(error, runs.scheduleId);
+        return [];
+      }
     });
     return due.length > 0 ? this.propose({ type: 'fireSchedules', due }) : 0;
+  }
+
+  private failed(error: unknown, scheduleId: string): void {
+    this.modules.component.fail(error, `the schedule ${scheduleId} does not fire`);
+    this.failedIds.add(scheduleId);
+    this.retrying.wake(RETRY_FAILED_MS);
+  }
+
+  private retryFailed(): number {
+    for (const scheduleId of this.failedIds) this.due.answered(scheduleId);
+    if (this.failedIds.size > 0) this.settling.wake();
+    this.failedIds.clear();
+    return Infinity;
   }
 
   private async propose(command: Extract<Command, { type: 'fireSchedules' }>): Promise<number> {

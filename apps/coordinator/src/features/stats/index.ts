@@ -18,8 +18,8 @@ export interface Stats {
 
 /** Collects the outcomes, wait times and durations of jobs over the last 24 hours. */
 export function statsFeature(kernel: Kernel) {
-  const { view, reads, history, clock, logger } = kernel;
-  const stats = new JobStats({ view, history, clock, logger });
+  const { view, reads, history, clock, component } = kernel;
+  const stats = new JobStats({ view, history, clock, component });
   const listeners: JobsEndedListener[] = [];
   kernel.onReplaced(() => stats.replaced());
   kernel.onApplied((applied) => {

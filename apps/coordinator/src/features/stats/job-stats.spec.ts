@@ -1,5 +1,5 @@
 import type { JobRecord } from '@synod/jobs';
-import { quiet } from '../../testing/basics.spec-support.js';
+import { aComponent } from '../../testing/basics.spec-support.js';
 import { JobStats } from './job-stats.js';
 
 const MINUTE_MS = 60_000;
@@ -29,7 +29,7 @@ function statsOf(history: readonly JobRecord[] = [], active: readonly JobRecord[
     view: { appliedSlot: 9, timeMs: START_MS + MINUTE_MS, listJobs: () => active },
     history: { missing: undefined, endedThrough },
     clock: { wallMs: () => START_MS + 2 * MINUTE_MS },
-    logger: quiet,
+    component: aComponent(),
   });
 }
 

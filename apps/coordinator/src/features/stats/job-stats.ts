@@ -1,7 +1,8 @@
-import type { Clock, Logger } from '@synod/base';
+import type { Clock } from '@synod/base';
 import type { StatsQuery } from '@synod/contracts';
 import type { JobRecord, JobsView } from '@synod/jobs';
 import type { WireGetStatsResponseInput, WireStatsPointInput } from '@synod/wire';
+import type { Component } from '../../kernel/components/component.js';
 import type { History } from '../../kernel/history/history.js';
 import { kindOf } from './job-kind.js';
 import type { JobKind } from './job-kind.js';
@@ -11,7 +12,7 @@ export interface JobStatsModules {
   readonly view: Pick<JobsView, 'listJobs' | 'appliedSlot' | 'timeMs'>;
   readonly history: Pick<History, 'endedThrough' | 'missing'>;
   readonly clock: Pick<Clock, 'wallMs'>;
-  readonly logger: Logger;
+  readonly component: Component;
 }
 
 const MINUTE_MS = 60_000;
@@ -63,7 +64,7 @@ export class JobStats {
     for (const job of jobs) if (!this.isEarlier(job)) this.add(job);
   }
 
-  /** Resets the statistics after the state was replaced by a checkpoint or snapshot. */
+  /** Resets the statistics after the state was replaced by a checkpoint or snapshot, or after an error. */
   replaced(): void {
     this.minutes = new Map();
     this.queueTallies = 0;
@@ -78,26 +79,25 @@ export class JobStats {
    */
   async readEarlier(): Promise<void> {
     const { earlier } = this;
-    const { view, history, logger } = this.modules;
+    const { view, history, component } = this.modules;
     if (earlier === undefined || earlier.isStarted || history.missing !== undefined) return;
     earlier.isStarted = true;
     const take = (jobs: readonly JobRecord[]): void => {
       for (const job of jobs) if (this.isEarlier(job)) this.add(job);
     };
-    take(view.listJobs({ states: OUTCOMES, queue: '' }, undefined, Infinity));
-    const withChildJobs = view.listJobs({ states: OUTCOMES, queue: '', childJobs: true }, undefined, Infinity);
-    take(withChildJobs.filter(({ part }) => part !== undefined));
     try {
+      take(view.listJobs({ states: OUTCOMES, queue: '' }, undefined, Infinity));
+      const withChildJobs = view.listJobs({ states: OUTCOMES, queue: '', childJobs: true }, undefined, Infinity);
+      take(withChildJobs.filter(({ part }) => part !== undefined));
       for await (const jobs of history.endedThrough(view.appliedSlot)) {
         if (this.earlier !== earlier) return;
         take(jobs);
       }
       if (this.earlier === earlier) this.earlier = undefined;
     } catch (error) {
-      logger.warn(
-        { error },
-        'could not read the history: statistics omit jobs that ended before this coordinator loaded its state',
-      );
+      component.fail(error, 'could not count the jobs that ended earlier');
+      // Some jobs are counted and others aren't, so the next request starts over.
+      if (this.earlier === earlier) this.replaced();
     }
   }
 

@@ -55,6 +55,7 @@ export function taskStoreFeature(
     retained,
     keptForMs,
     appliedSlot: () => view.appliedSlot,
+    component: kernel.component,
     clock,
     timers,
     logger,
@@ -63,6 +64,10 @@ export function taskStoreFeature(
   kernel.onApplied((applied) => {
     retained.applied(applied);
     if (applied.retired.length > 0 || !retained.isEmpty) feed.wake();
+  });
+  kernel.onReplaced(() => {
+    retained.reset();
+    feed.wake();
   });
 
   const shared = new SharedHistory({ own: history, store, logger });

@@ -6,7 +6,7 @@ import type { FedTaskStore, TaskRecord } from '@synod/task-store';
 import { VirtualClock } from '@synod/testkit';
 import { History } from '../../kernel/history/history.js';
 import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
-import { advance, aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
+import { aComponent, advance, aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
 import { RetainedJobs } from './retained-jobs.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
@@ -41,7 +41,7 @@ class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'e
 
 function setUp(maxRecords = 1e9) {
   const clock = new VirtualClock();
-  const time = { clock, timers: clock, logger: quiet };
+  const time = { clock, timers: clock, logger: quiet, component: aComponent(clock) };
   const store = new FakeStore();
   const history = new History(new MemoryHistoryStore(), {
     ...time,

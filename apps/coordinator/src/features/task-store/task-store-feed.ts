@@ -4,6 +4,7 @@ import type { JobRecord } from '@synod/jobs';
 import type { BlockKey, BlockRecords } from '@synod/storage';
 import { TaskStoreError } from '@synod/task-store';
 import type { FedTaskStore, TaskRecord } from '@synod/task-store';
+import type { Component } from '../../kernel/components/component.js';
 import type { History, HistoryReader } from '../../kernel/history/history.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -18,6 +19,7 @@ export interface TaskStoreFeedModules {
   readonly retained: Pick<RetainedJobs, 'isEmpty' | 'take' | 'reset'>;
   readonly appliedSlot: () => number;
   readonly keptForMs: number;
+  readonly component: Component;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -150,14 +152,14 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
 
   /** Sends one batch of finished jobs to the task store. Returns true if more jobs may be waiting to be sent. */
   private async sendBatch(): Promise<boolean> {
-    const { store, retained, logger, clock } = this.modules;
+    const { store, retained, component, clock } = this.modules;
     const from = this.position ?? (await store.position());
     this.contactedAtMs = clock.monotonicMs();
     if (from !== this.fedThrough) retained.reset();
     this.position = this.fedThrough = from;
     await this.maintain();
     const blocks = this.blocksAfter(from);
-    const { records, last } = await recordsIn(blocks, this.isCatchingUp ? Infinity : BATCH_JOBS, logger);
+    const { records, last } = await recordsIn(blocks, this.isCatchingUp ? Infinity : BATCH_JOBS, component);
     if (last === undefined) return this.sendRetained();
     this.fedThrough = `${String(last.slot)}.${String(last.part)}`;
     this.position = await store.feed(records, from, this.fedThrough);
@@ -178,8 +180,8 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
    * one.
    */
   private async sendRetained(): Promise<boolean> {
-    const { store, retained } = this.modules;
-    const records = retained.take().map(recordOf);
+    const { store, retained, component } = this.modules;
+    const records = retained.take().flatMap((job) => recordOf(job, component));
     if (records.length > 0) await store.putRecords(records);
     return !retained.isEmpty;
   }
@@ -219,6 +221,8 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
       this.failingSinceMs = clock.wallMs();
     }
     const facts = error instanceof TaskStoreError ? error.facts : undefined;
+    // An outage of the store shows in its own status. Any other error is a fault of this coordinator.
+    if (facts === undefined) this.modules.component.fail(error);
     this.failure = (facts?.code === 'unavailable' ? facts.reason : undefined) ?? error.message;
   }
 }
@@ -232,8 +236,14 @@ function keyAfter(position: string): BlockKey {
   return { slot, part: part + 1 };
 }
 
-function recordOf(job: JobRecord): TaskRecord {
-  return { jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) };
+/** Returns no record for a job that can't be encoded, so that the job doesn't hold up all later jobs. */
+function recordOf(job: JobRecord, component: Component): TaskRecord[] {
+  try {
+    return [{ jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) }];
+  } catch (error) {
+    component.fail(error, `the job ${job.jobId} is left out`);
+    return [];
+  }
 }
 
 /**
@@ -242,15 +252,15 @@ function recordOf(job: JobRecord): TaskRecord {
 async function recordsIn(
   blocks: readonly BlockRecords[],
   wanted: number,
-  logger: Logger,
+  component: Component,
 ): Promise<{ readonly records: readonly TaskRecord[]; readonly last: BlockKey | undefined }> {
   const records: TaskRecord[] = [];
   let yieldAt = BATCH_JOBS;
   for (const block of blocks) {
     try {
-      for (const job of decodeJobRecords(block.records)) records.push(recordOf(job));
+      for (const job of decodeJobRecords(block.records)) records.push(...recordOf(job, component));
     } catch (error) {
-      logger.warn({ error, slot: block.slot }, 'records of finished jobs are damaged, and do not reach the task store');
+      component.fail(error, `the finished jobs of slot ${block.slot} are left out`);
     }
     if (records.length >= wanted) return { records, last: block };
     if (records.length < yieldAt) continue;

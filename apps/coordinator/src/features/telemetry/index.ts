@@ -18,11 +18,13 @@ export function telemetryFeature(kernel: Kernel, { stats, otlpEndpoint }: Teleme
       ? undefined
       : new TraceExport(otlpEndpoint, { clusterId: identity.clusterId, view, clock: stampClock, timers, logger });
   let measure: ReturnType<typeof endedJobMetrics> | undefined;
-  stats.onJobsEnded((jobs) => {
-    if (!kernel.leadership.serving) return;
-    measure?.(jobs);
-    traces?.ended(jobs);
-  });
+  stats.onJobsEnded(
+    kernel.component.guard((jobs) => {
+      if (!kernel.leadership.serving) return;
+      measure?.(jobs);
+      traces?.ended(jobs);
+    }),
+  );
   return {
     rpcs: {},
     leaderTasks: traces === undefined ? [] : [traces],

@@ -5,7 +5,7 @@ import { ClientPool, createRpcServer } from '@synod/rpc';
 import type { RpcServer } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import { services } from '@synod/wire';
-import { aWorker, ballot, codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
+import { aComponent, aWorker, ballot, codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { handlersFor } from '../../testing/calls.spec-support.js';
 import { logRpcs } from '../logs/log-rpcs.js';
 import type { LogRpcModules } from '../logs/log-rpcs.js';
@@ -56,6 +56,7 @@ describe('services over gRPC', () => {
             base: 0,
             view: state.machine,
             logger: quiet,
+            component: aComponent(),
             propose,
             readPoint: () => Promise.resolve(),
             foundOutdated: () => undefined,

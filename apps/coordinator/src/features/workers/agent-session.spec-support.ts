@@ -1,6 +1,6 @@
 import type { Command, CommandReply, JobId } from '@synod/jobs';
 import type { WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
-import { codeOf, quiet, settled, TestState, watched } from '../../testing/basics.spec-support.js';
+import { aComponent, codeOf, quiet, settled, TestState, watched } from '../../testing/basics.spec-support.js';
 import { AgentSession } from './agent-session.js';
 import { AgentSessions } from './agent-sessions.js';
 
@@ -60,6 +60,8 @@ export class TestCoordinator {
     disconnected: (workerId, incarnation) => this.disconnected.push(`${workerId}.${String(incarnation)}`),
   });
 
+  readonly component = aComponent();
+
   /** Runs when a session waits for this replica to catch up. Tests use it to apply the missing entries. */
   catchUp: () => void = () => undefined;
 
@@ -70,6 +72,7 @@ export class TestCoordinator {
       base: 0,
       view: this.state.machine,
       logger: quiet,
+      component: this.component,
       propose: (command) => new Promise((resolve, reject) => this.proposed.push({ command, resolve, reject })),
       readPoint: async () => this.catchUp(),
       foundOutdated: (_workerId, found) => this.sessions.noteOutdated(found),

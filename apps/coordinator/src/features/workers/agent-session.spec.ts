@@ -17,6 +17,20 @@ describe('agent session', () => {
     expect(stream.assigned).toEqual([before, after]);
   });
 
+  it('an assignment that cannot be put into a message is reported, and the worker still gets the others', async () => {
+    const coordinator = new TestCoordinator();
+    const { stream, session } = await coordinator.open();
+    const [bad = '', good = ''] = coordinator.state.submit(2);
+    const attempts = [bad, good].map((jobId) => {
+      coordinator.state.assign(jobId, 'w1');
+      const attempt = coordinator.state.machine.activeAttempt(jobId) as ActiveAttempt;
+      return jobId === bad ? { ...attempt, spec: undefined as never } : attempt;
+    });
+    session.assign(attempts);
+    expect([stream.assigned, session.isOpen]).toEqual([[good], true]);
+    expect(coordinator.component.degradation?.reason).toContain(bad);
+  });
+
   it('an assignment applied between the hello and its reply is sent exactly once', async () => {
     const coordinator = new TestCoordinator();
     const stream = new TestStream();

@@ -11,6 +11,7 @@ import {
 import type { ActiveAttempt, AttemptRef, Command, CommandReply, JobsView, WorkerDescription } from '@synod/jobs';
 import { clusterOutdated, failedPrecondition, invalidArgument, resourceExhausted, rpcError } from '@synod/rpc';
 import type { WireHello, WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
+import type { Component } from '../../kernel/components/component.js';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { assignmentMessages, reportChunks } from './session-messages.js';
@@ -37,6 +38,7 @@ export interface AgentSessionModules {
   readonly base: number;
   readonly view: JobsView;
   readonly logger: Logger;
+  readonly component: Component;
   /**
    * Proposes a command to the replicated log. Gives up after `timeoutMs`, so that proposals don't pile up while there
    * is no leader.
@@ -122,8 +124,17 @@ export class AgentSession {
     throw invalidArgument([{ field: 'message', description: 'set one of hello, reports, goodbye, draining, ready' }]);
   }
 
+  /** Sends assignments. One that can't be put into a message is left out, and is tried again in the next session. */
   assign(attempts: readonly ActiveAttempt[]): void {
-    for (const message of assignmentMessages(attempts, this.modules.view)) this.write(message);
+    let messages: readonly WireSessionResponseInput[];
+    try {
+      messages = assignmentMessages(attempts, this.modules.view);
+    } catch (error) {
+      if (attempts.length > 1) for (const attempt of attempts) this.assign([attempt]);
+      else this.modules.component.fail(error, `could not send the job ${attempts[0]?.jobId} to its worker`);
+      return;
+    }
+    for (const message of messages) this.write(message);
   }
 
   /** Asks the worker to cancel attempts. Attempts marked `terminated` get no grace period. */

@@ -142,7 +142,7 @@ function createHeartbeatHub(
 }
 
 function sessionModules(
-  { identity, view, reads, propose, logger }: Kernel,
+  { identity, view, reads, propose, logger, component }: Kernel,
   sessions: AgentSessions,
 ): AgentSessionModules {
   return {
@@ -151,6 +151,7 @@ function sessionModules(
     base: identity.base ?? 0,
     view,
     logger,
+    component,
     propose: (command, timeoutMs) => propose(command, { sheddable: false, timeoutMs }),
     readPoint: () => reads.pass(READ_WAIT_MS),
     foundOutdated: (workerId, found) => {

@@ -31,6 +31,7 @@ export function sessionModulesFor(
     base: shared.base,
     view: shared.view,
     logger: shared.logger,
+    component: shared.component,
     readPoint: shared.readPoint,
     opened: shared.opened,
     propose: async (command, timeoutMs) => {

@@ -46,6 +46,7 @@ class Harness {
       history: this.history,
       timers: this.clock,
       logger: quiet,
+      knowsMembers: () => true,
       peerIds: () => ['c2', 'c3'],
       fetch: (peer, query) => this.fetch(peer, query),
     });

@@ -13,7 +13,12 @@ import type { History } from './history.js';
 export type HistoryQuery = Pick<WireFetchHistoryRequestInput, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
 
 export interface HistoryGapModules {
-  readonly history: Pick<History, 'missing' | 'skipTo' | 'fetched'>;
+  readonly history: Pick<
+    History,
+    'missing' | 'isWritable' | 'component' | 'onMissing' | 'skipTo' | 'fetched' | 'inheritLosses' | 'abandonMissing'
+  >;
+  /** False while the state is loading, when `peerIds` may lack the members that joined later. */
+  readonly knowsMembers: () => boolean;
   readonly peerIds: () => readonly NodeId[];
   readonly fetch: (peer: NodeId, query: HistoryQuery) => AsyncIterable<WireFetchHistoryResponse>;
   readonly timers: Timers;
@@ -22,6 +27,12 @@ export interface HistoryGapModules {
 
 /** The delay before retrying when no other member could supply all the missing records of finished jobs. */
 const RETRY_MS = 1_000;
+/**
+ * After this many retries in a row in which every other member has answered that it lacks the jobs too, they count as
+ * lost. That takes ten minutes, in which a member may catch up or be restarted with its history.
+ */
+export const RETRIES_BEFORE_LOSS = 600;
+const RETRIES_PER_LOG_LINE = 60;
 const RETRY_AFTER_MS = 500;
 /** How long another member may take to answer whether its history is complete. */
 const ANSWER_TIMEOUT_MS = 1_000;
@@ -30,14 +41,18 @@ const ANSWER_TIMEOUT_MS = 1_000;
  * Fetches the finished jobs that this coordinator's history lacks after a snapshot was installed. A snapshot holds no
  * history, so the jobs that left the replicated state while this coordinator lagged are missing. They are fetched from
  * other members in the background, and the fetch resumes after a restart. Meanwhile, no query is answered from
- * incomplete data.
+ * incomplete data. Jobs that this coordinator could not write, or can no longer read, are fetched in the same way.
  */
 export class HistoryGap {
   private filling = false;
   private stopped = false;
-  private cancelRetry: CancelTimer = () => undefined;
+  private cancelRetry: CancelTimer | undefined;
+  private retries = 0;
+  private hopelessRetries = 0;
 
-  constructor(private readonly modules: HistoryGapModules) {}
+  constructor(private readonly modules: HistoryGapModules) {
+    modules.history.onMissing(() => this.fillLater());
+  }
 
   /**
    * True while this coordinator's history lacks some finished jobs. A job that isn't found locally may then still
@@ -49,7 +64,7 @@ export class HistoryGap {
 
   stop(): void {
     this.stopped = true;
-    this.cancelRetry();
+    this.cancelRetry?.();
   }
 
   /**
@@ -62,7 +77,7 @@ export class HistoryGap {
 
   /** Starts fetching the missing job records in the background. Called at startup and after installing a snapshot. */
   startFilling(): void {
-    void this.fill();
+    this.modules.history.component.run(() => this.fill());
   }
 
   /**
@@ -117,52 +132,76 @@ export class HistoryGap {
     return [...peerIds.filter((id) => id === preferredId), ...peerIds.filter((id) => id !== preferredId)];
   }
 
+  private fillLater(): void {
+    if (this.stopped) return;
+    this.cancelRetry ??= this.modules.timers.after(RETRY_MS, () => {
+      this.cancelRetry = undefined;
+      this.startFilling();
+    });
+  }
+
   private async fill(): Promise<void> {
     if (this.filling) return;
     this.filling = true;
     try {
-      for (const peer of this.peersInOrder()) {
-        // Keep fetching until no finished jobs are missing. One fetch may not be enough: if a snapshot is installed
-        // meanwhile, the jobs that left the replicated state before that snapshot are missing too.
-        while (this.isOpen && !this.stopped && (await this.fillFrom(peer)));
-      }
+      if (this.modules.history.isWritable) await this.fillOrAbandon();
     } finally {
       this.filling = false;
+      if (this.isOpen) this.fillLater();
+      else this.retries = this.hopelessRetries = 0;
+    }
+  }
+
+  private async fillOrAbandon(): Promise<void> {
+    const { history, knowsMembers, logger } = this.modules;
+    const peers = this.peersInOrder();
+    let isHopeless = knowsMembers();
+    for (const peer of peers) {
+      // Keep fetching until no finished jobs are missing. One fetch may not be enough: if a snapshot is installed
+      // meanwhile, the jobs that left the replicated state before that snapshot are missing too.
+      let outcome = 'supplied';
+      while (this.isOpen && !this.stopped && outcome === 'supplied') outcome = await this.fillFrom(peer);
+      isHopeless &&= outcome === 'lacking';
     }
     if (!this.isOpen || this.stopped) return;
-    this.modules.logger.warn(
-      {},
-      'records of finished jobs are missing and no other member can supply them now: retrying',
-    );
-    this.cancelRetry = this.modules.timers.after(RETRY_MS, () => void this.fill());
+    // Jobs that are missing only because of a snapshot are never given up: the member that sent it has or counts them.
+    const mayAbandon = isHopeless && history.missing?.droppedJobs !== undefined;
+    this.hopelessRetries = mayAbandon ? this.hopelessRetries + 1 : 0;
+    if (mayAbandon && (peers.length === 0 || this.hopelessRetries >= RETRIES_BEFORE_LOSS))
+      return history.abandonMissing();
+    if (this.retries % RETRIES_PER_LOG_LINE === 0)
+      logger.warn({}, 'records of finished jobs are missing and no other member can supply them now: retrying');
+    this.retries += 1;
   }
 
   /**
-   * Fetches the finished jobs that this coordinator's history lacks from one member. Returns true if that member
-   * supplied all of them.
+   * Fetches the finished jobs that this coordinator's history lacks from one member. `lacking` means that the member
+   * has answered, but doesn't have all of them.
    */
-  private async fillFrom(peer: NodeId): Promise<boolean> {
+  private async fillFrom(peer: NodeId): Promise<'supplied' | 'lacking' | 'failed'> {
     const { history, logger } = this.modules;
     const { missing } = history;
-    if (missing === undefined) return true;
+    if (missing === undefined) return 'supplied';
     const { from, throughSlot } = missing;
     let count = 0;
     try {
       const query = { fromSlot: String(from.slot), fromPart: from.part, throughSlot: String(throughSlot) };
       for await (const response of this.modules.fetch(peer, query)) {
-        if (this.stopped) return false;
+        if (this.stopped) return 'failed';
         const blocks = response.blocks.map((block) => ({ ...block, slot: unsignedFromWire(block.slot, 'slot') }));
-        const last = blocks.at(-1) ?? from;
-        await history.fetched(blocks, { slot: last.slot, part: last.part + 1 });
+        const lostJobs = Number(response.lostJobs ?? 0);
+        if (lostJobs > 0) await history.inheritLosses({ fromSlot: from.slot, throughSlot }, lostJobs);
+        const last = blocks.at(-1);
+        if (last !== undefined) await history.fetched(blocks, { slot: last.slot, part: last.part + 1 });
         count += blocks.length;
       }
       await history.fetched([], { slot: throughSlot + 1, part: 0 });
       logger.info({ peer, blocks: count }, 'fetched the missing finished jobs');
-      return true;
+      return 'supplied';
     } catch (error) {
       const incomplete = error instanceof RpcError && error.reason === 'HISTORY_INCOMPLETE';
       logger.debug({ error, peer, incomplete }, 'a member did not send all of the requested history');
-      return false;
+      return incomplete ? 'lacking' : 'failed';
     }
   }
 }

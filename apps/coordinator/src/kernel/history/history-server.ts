@@ -5,7 +5,7 @@ import type { WireFetchHistoryRequest, WireFetchHistoryResponseInput } from '@sy
 import type { History } from './history.js';
 
 export interface HistoryServerModules {
-  readonly history: Pick<History, 'find' | 'missing' | 'blocksFrom'>;
+  readonly history: Pick<History, 'find' | 'missing' | 'losses' | 'blocksFrom'>;
   readonly appliedSlot: () => number;
   readonly timers: Timers;
 }
@@ -42,14 +42,18 @@ export async function* serveHistory(
     return;
   }
   let from = { slot: unsignedFromWire(request.fromSlot, 'from_slot'), part: fromPart };
-  for (;;) {
+  const { losses } = history;
+  const hasLosses = losses !== undefined && losses.fromSlot <= askedThrough && losses.throughSlot >= from.slot;
+  const lost = hasLosses ? { lostJobs: String(losses.jobs) } : {};
+  for (let isFirst = true; ; isFirst = false) {
     const { missing } = history;
     const lacksSome = missing !== undefined && missing.from.slot <= askedThrough && missing.throughSlot >= from.slot;
     if (lacksSome || appliedSlot() < askedThrough) throw incomplete();
     const blocks = history.blocksFrom(from, askedThrough, MAX_RESPONSE_BYTES);
     const last = blocks.at(-1);
+    if (last === undefined && isFirst && hasLosses) yield lost;
     if (last === undefined) return;
-    yield { blocks: blocks.map(({ slot, part, records }) => ({ slot: String(slot), part, records })) };
+    yield { blocks: blocks.map(({ slot, part, records }) => ({ slot: String(slot), part, records })), ...lost };
     from = { slot: last.slot, part: last.part + 1 };
     await new Promise<void>((resolve) => timers.after(RESPONSE_INTERVAL_MS, resolve));
   }

@@ -241,7 +241,7 @@ describe('history', () => {
     expect([ids(found), blocksRead]).toEqual([[record(3_000).jobId], 1]);
   });
 
-  it('a damaged block is skipped, and the list continues after it', async () => {
+  it('a list that meets a damaged block fails, and skips the block once it is counted as lost', async () => {
     const { store, history } = setUp();
     history.retired(10, records(3, 1));
     history.retired(11, records(3, 4));
@@ -249,7 +249,10 @@ describe('history', () => {
     const read = store.records.bind(store);
     store.records = (key) => (key.slot === 11 ? Buffer.from('garbage') : read(key));
     expect(history.find(record(5).jobId)).toBeUndefined();
+    await expect(history.list(ALL, undefined, 4)).rejects.toMatchObject({ reason: 'HISTORY_INCOMPLETE' });
+    await history.abandonMissing();
     expect(ids((await history.list(ALL, undefined, 4)).records)).toEqual(ids([record(3), record(2), record(1)]));
+    expect([history.losses?.jobs, history.missing]).toEqual([1, undefined]);
   });
 
   it('it is pruned by age and number once a minute, until it stops', async () => {

@@ -2,11 +2,26 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { decodeJobRecords } from '@synod/contracts';
 import { mintJobId, parseJobId } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
-import type { BlockKey, BlockRecords, HistoryBlock, HistoryStore, JobPlace, MissingBlocks } from '@synod/storage';
+import { unavailable } from '@synod/rpc';
+import type {
+  BlockKey,
+  BlockRecords,
+  HistoryBlock,
+  HistoryLosses,
+  HistoryStore,
+  JobPlace,
+  MissingBlocks,
+  SlotRange,
+} from '@synod/storage';
+import { Component } from '../components/component.js';
 import { DecodedBlocks } from './decoded-blocks.js';
-import { describeBlock, toBlocks } from './history-blocks.js';
+import { repairAndSelect } from './fetched-blocks.js';
+import { describeBlock } from './history-blocks.js';
+import { addLoss, droppedBlocks } from './history-losses.js';
 import { scanHistory, searchHistory } from './history-search.js';
 import type { HistoryPage, SearchedHistory } from './history-search.js';
+import { HistoryWriter, MAX_HOLD_BACK_MS } from './history-writer.js';
+import type { Unwritten } from './history-writer.js';
 
 export interface HistoryLimits {
   readonly maxRecords: number;
@@ -40,53 +55,57 @@ export interface HistoryReader {
  */
 const MAX_HELD_JOBS = 1_000_000;
 const READ_AT_ONCE_BYTES = 64 * 1024;
-/** How many bytes of job records are decoded before yielding to the event loop. That is a few milliseconds of work. */
-const DECODED_AT_ONCE_BYTES = 16 * 1024;
 const PRUNE_INTERVAL_MS = 60_000;
-/**
- * How long records of finished jobs are collected in memory before they are written in one transaction. They are
- * written sooner if they reach `MAX_GATHERED_BYTES`. Batching keeps these disk flushes rare, so they seldom delay the
- * flushes of the replicated log.
- */
-const GATHER_MS = 2_000;
-const MAX_GATHERED_BYTES = 2 ** 20;
-/**
- * The most bytes of job records that may wait in memory to be written. If a slow disk causes more to pile up, newly
- * finished jobs are left out of the history.
- */
-const MAX_WAITING_BYTES = 64 * 2 ** 20;
 
 /**
  * Stores finished jobs on this coordinator's disk after the state machine has removed them from memory. Their records
  * are grouped into blocks by log slot. If a crash loses records before they are written, replaying the replicated log
- * restores them. A failure of this store does not stop the coordinator.
+ * restores them. A failure of this store does not stop the coordinator: jobs that can't be written or read are
+ * fetched from other members, and counted as lost if no member has them (ADR 0039).
  */
 export class History {
+  readonly component: Component;
   /**
    * An external store that copies finished jobs from this history. Up to `MAX_HELD_JOBS` extra jobs are kept from
    * deletion while they wait to be copied.
    */
   reader: HistoryReader | undefined;
   private cancelPrune: CancelTimer | undefined;
-  private cancelGathering: CancelTimer | undefined;
-  /** Blocks of finished jobs' records that have not been written to disk yet, oldest first. */
-  private readonly waiting: HistoryBlock[] = [];
-  private waitingBytes = 0;
-  private lastWrite: Promise<void> = Promise.resolve();
-  private writesInProgress = 0;
-  private throughSlot: number;
-  private readonly decoded = new DecodedBlocks(decodeJobRecords);
+  private readonly writer: HistoryWriter;
+  private decoded = new DecodedBlocks(decodeJobRecords);
+  /** How often a read has met a damaged block. A read during which this rises has an incomplete result. */
+  private damagedReads = 0;
+  private readonly missingListeners: (() => void)[] = [];
 
+  /** Without `unwritten`, failing writes hold back the checkpoint for as long as they fail. */
   constructor(
     private readonly store: HistoryStore,
     private readonly modules: HistoryModules,
+    unwritten?: Unwritten,
   ) {
-    this.throughSlot = store.extent.throughSlot;
+    const { clock, timers } = modules;
+    this.component = new Component('history', modules);
+    this.writer = new HistoryWriter({ store, component: this.component, clock, timers }, unwritten);
   }
 
   /** The range of job records that must still be fetched from other members, or undefined if none are missing. */
   get missing(): MissingBlocks | undefined {
-    return this.store.extent.missing;
+    return this.writer.missing;
+  }
+
+  /** The finished jobs that this history lacks for good. They are forgotten when they would have been pruned. */
+  get losses(): HistoryLosses | undefined {
+    return this.writer.losses;
+  }
+
+  /** False while writes to the disk fail. */
+  get isWritable(): boolean {
+    return !this.writer.isFailing;
+  }
+
+  /** Adds a listener that is called when jobs go missing because they could not be written or read. */
+  onMissing(listener: () => void): void {
+    this.missingListeners.push(listener);
   }
 
   /**
@@ -94,34 +113,33 @@ export class History {
    * once, even before they are on disk. A slot that is already stored is ignored, as happens during log replay.
    */
   retired(slot: number, records: readonly JobRecord[]): void {
-    if (records.length === 0 || slot <= this.throughSlot) return;
-    this.throughSlot = slot;
-    if (this.waitingBytes > MAX_WAITING_BYTES) {
-      this.modules.logger.warn({ slot, records: records.length }, 'the disk is too slow: finished jobs are not kept');
-      return;
-    }
-    for (const block of toBlocks(slot, records)) {
-      this.waiting.push(block);
-      this.waitingBytes += block.records.length;
-    }
-    if (this.waitingBytes >= MAX_GATHERED_BYTES && this.writesInProgress === 0) void this.written();
-    else this.gather();
+    if (records.length === 0) return;
+    this.writer.add(slot, records);
+    if (this.missing?.throughSlot === slot) for (const listener of this.missingListeners) listener();
   }
 
   /** Writes all job records that are waiting in memory. Resolves when the write has ended, even if it failed. */
-  written(): Promise<void> {
-    this.writesInProgress += 1;
-    this.lastWrite = this.lastWrite.then(() => this.write());
-    return this.lastWrite;
+  async written(): Promise<void> {
+    await this.writer.write();
+  }
+
+  /**
+   * Resolves when a checkpoint may leave out the jobs that were added so far: they are on disk, or marked there as
+   * missing. Rejects during the first minutes of failing writes, so that the log keeps those jobs.
+   */
+  secured(): Promise<void> {
+    return this.writer.secure(MAX_HOLD_BACK_MS);
   }
 
   /** Returns a finished job's record. A job that was retried can have several, and the latest is returned. */
   find(jobId: JobId): JobRecord | undefined {
     const place = parseJobId(jobId);
     if (place === undefined) return undefined;
+    const { damagedReads } = this;
     for (const block of this.blocksOf(place)) {
       const record = this.recordsOf(block).get(jobId);
-      if (record !== undefined) return record;
+      // After a damaged block, an older block would give an outdated record.
+      if (record !== undefined || this.damagedReads > damagedReads) return record;
     }
     return undefined;
   }
@@ -131,14 +149,19 @@ export class History {
    * examined for each page. So a page may have fewer than `limit` jobs even though more pages follow.
    */
   async list(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
-    await this.written();
-    return searchHistory(this.searched(), filter, beforeJobId, limit);
+    await this.writeWaiting();
+    const checkDamage = this.damageCheck();
+    const page = await searchHistory(this.searched(), filter, beforeJobId, limit);
+    checkDamage();
+    return page;
   }
 
   /** Yields all jobs that match the filter, newest first, in small batches. */
   async *scan(filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
-    await this.written();
+    await this.writeWaiting();
+    const checkDamage = this.damageCheck();
     yield* scanHistory(this.searched(), filter);
+    checkDamage();
   }
 
   /**
@@ -150,7 +173,10 @@ export class History {
       const blocks = this.blocksFrom(from, slot, READ_AT_ONCE_BYTES);
       const last = blocks.at(-1);
       if (last === undefined) return;
-      yield blocks.flatMap(({ records }) => decodeJobRecords(records));
+      const checkDamage = this.damageCheck();
+      const jobs = blocks.flatMap((block) => [...this.recordsOf(block).values()]);
+      checkDamage();
+      yield jobs;
       from = { slot: last.slot, part: last.part + 1 };
       await new Promise((resolve) => setImmediate(resolve));
     }
@@ -166,15 +192,17 @@ export class History {
 
   /**
    * Returns the stored blocks of finished jobs from the key `from` up to log slot `throughSlot`, in key order. Stops at
-   * about `maxBytes`, but returns at least one block if the range has any.
+   * about `maxBytes`, but returns at least one block if the range has any. Throws if it meets a damaged block.
    */
   blocksFrom(from: BlockKey, throughSlot: number, maxBytes: number): readonly BlockRecords[] {
-    const written = this.store.blocksFrom(from, throughSlot, maxBytes);
+    const checkDamage = this.damageCheck();
+    const written = this.store.blocksFrom(from, throughSlot, maxBytes, (key) => this.foundDamage(key, wrongChecksum()));
+    checkDamage();
     if (written.length > 0) return written;
     const isWanted = ({ slot, part }: BlockKey): boolean =>
       slot <= throughSlot && (slot > from.slot || (slot === from.slot && part >= from.part));
     let bytes = 0;
-    return this.waiting
+    return this.writer.waiting
       .filter(isWanted)
       .filter(({ records }, index) => (bytes += records.length) <= maxBytes || index === 0);
   }
@@ -185,30 +213,51 @@ export class History {
    * snapshot covers, so it won't get those jobs from the log. Resolves when the mark is on disk.
    */
   async skipTo(slot: number, preferredId: string): Promise<void> {
-    await this.written();
-    await this.store.write([], ({ throughSlot, missing }) => {
-      // If the history is empty, the missing range starts at slot 0 rather than 1. Slot 0 holds the jobs that were
-      // migrated from version 0.1.
-      const from = missing?.from ?? { slot: throughSlot === 0 ? 0 : throughSlot + 1, part: 0 };
-      return { throughSlot: slot, missing: { from, throughSlot: slot, preferredId } };
-    });
-    this.throughSlot = slot;
+    // If the history is empty, the missing range starts at slot 0 rather than 1. Slot 0 holds the jobs that were
+    // migrated from version 0.1.
+    const { throughSlot } = this.writer;
+    const from = { slot: throughSlot === 0 ? 0 : throughSlot + 1, part: 0 };
+    this.writer.markMissing({ from, throughSlot: slot, preferredId });
+    await this.writer.secure(0);
   }
 
   /** Stores job records fetched from another member. `next` is the first block of records that is still missing. */
   async fetched(blocks: readonly BlockRecords[], next: BlockKey): Promise<void> {
-    const described: HistoryBlock[] = [];
-    let bytes = 0;
-    for (const block of blocks) {
-      described.push(describeBlock(block, decodeJobRecords(block.records)));
-      bytes += block.records.length;
-      if (bytes < DECODED_AT_ONCE_BYTES) continue;
-      bytes = 0;
-      await new Promise((resolve) => setImmediate(resolve));
-    }
-    await this.store.write(described, ({ throughSlot, missing }) => {
+    await this.writeWaiting();
+    const { runs, unreadable } = await repairAndSelect(this.store, blocks);
+    // The cache may hold blocks from before their repair.
+    this.decoded = new DecodedBlocks(decodeJobRecords);
+    for (const run of runs.slice(0, -1)) await this.store.write(run, (extent) => extent);
+    for (const { slot, error } of unreadable) this.component.fail(error, `lost the finished jobs of slot ${slot}`);
+    await this.store.write(runs.at(-1) ?? [], ({ throughSlot, missing, losses }) => {
       const isFilled = missing === undefined || next.slot > missing.throughSlot;
-      return { throughSlot, missing: isFilled ? undefined : { ...missing, from: next } };
+      for (const { slot } of unreadable) {
+        const loss = { fromSlot: slot, throughSlot: slot, jobs: 1, isAbandoned: true };
+        losses = addLoss(losses, loss, this.modules.clock.wallMs());
+      }
+      return { throughSlot, missing: isFilled ? undefined : { ...missing, from: next }, losses };
+    });
+  }
+
+  /** Notes that the member or the backup that supplies the blocks of `range` has itself lost `jobs` jobs. */
+  async inheritLosses(range: SlotRange, jobs: number): Promise<void> {
+    await this.store.write([], (extent) => {
+      // Members usually lose the same jobs, so the counts are not added up.
+      const more = jobs - (extent.losses?.jobs ?? 0);
+      if (more <= 0) return extent;
+      return { ...extent, losses: addLoss(extent.losses, { ...range, jobs: more }, this.modules.clock.wallMs()) };
+    });
+  }
+
+  /** Counts the missing jobs as lost, because no member has them. The history then answers queries again. */
+  async abandonMissing(): Promise<void> {
+    await this.writeWaiting();
+    await this.store.write([], (extent) => {
+      const { from, throughSlot, droppedJobs: jobs = 0 } = extent.missing ?? {};
+      if (from === undefined || throughSlot === undefined || jobs === 0) return { ...extent, missing: undefined };
+      this.component.fail(new Error(`about ${jobs} finished jobs are lost: no other member has their records`));
+      const loss = { fromSlot: from.slot, throughSlot, jobs, isAbandoned: true };
+      return { ...extent, missing: undefined, losses: addLoss(extent.losses, loss, this.modules.clock.wallMs()) };
     });
   }
 
@@ -217,24 +266,20 @@ export class History {
    * versions to the search index.
    */
   start(): void {
+    const { component } = this;
     this.index().catch((error: unknown) => {
-      this.modules.logger.warn(
-        { error },
-        'finished jobs could not be indexed: filters scan all of them until the next start',
-      );
+      component.failUntilRestart(error, 'could not index the finished jobs, so filters scan all of them');
     });
     this.cancelPrune ??= this.modules.timers.every(PRUNE_INTERVAL_MS, () => {
-      this.prune().catch((error: unknown) => {
-        this.modules.logger.warn({ error }, 'old job records could not be pruned');
-      });
+      this.prune().catch((error: unknown) => component.fail(error, 'could not prune old jobs'));
     });
   }
 
   async stop(): Promise<void> {
     this.cancelPrune?.();
     this.cancelPrune = undefined;
-    await this.written();
-    this.cancelGathering?.();
+    await this.writer.secure(0).catch((error: unknown) => this.component.fail(error));
+    this.writer.stop();
     await this.store.close();
   }
 
@@ -243,8 +288,9 @@ export class History {
    * they are searched one by one. That is fast enough, because callers mostly ask for a job that has just finished.
    */
   private *blocksOf(place: JobPlace): Generator<BlockKey & Partial<HistoryBlock>> {
-    for (let at = this.waiting.length - 1; at >= 0; at -= 1) {
-      const block = this.waiting[at] as HistoryBlock;
+    const { waiting } = this.writer;
+    for (let at = waiting.length - 1; at >= 0; at -= 1) {
+      const block = waiting[at] as HistoryBlock;
       if (holds(block.jobs, place)) yield block;
     }
     yield* this.store.blocksOf(place);
@@ -260,38 +306,43 @@ export class History {
 
   private recordsOf(block: BlockKey & Partial<BlockRecords>): ReadonlyMap<JobId, JobRecord> {
     try {
-      return this.decoded.get(block, () => block.records ?? this.store.records(block));
+      return this.decoded.get(block, () => block.records ?? this.read(block));
     } catch (error) {
-      this.modules.logger.warn({ error, slot: block.slot }, 'records of finished jobs are damaged');
+      this.foundDamage(block, error);
       return new Map();
     }
   }
 
-  private gather(): void {
-    this.cancelGathering ??= this.modules.timers.after(GATHER_MS, () => {
-      this.cancelGathering = undefined;
-      void this.written();
-    });
+  /** Returns undefined if the block has been pruned, and throws if it is damaged. */
+  private read(key: BlockKey): Uint8Array | undefined {
+    const records = this.store.records(key);
+    if (records === undefined && this.store.has(key)) throw wrongChecksum();
+    return records;
   }
 
-  private async write(): Promise<void> {
-    this.cancelGathering?.();
-    this.cancelGathering = undefined;
-    const blocks = [...this.waiting];
-    const through = blocks.at(-1)?.slot ?? 0;
-    try {
-      if (blocks.length === 0) return;
-      await this.store.write(blocks, ({ throughSlot, missing }) => {
-        return { throughSlot: Math.max(throughSlot, through), missing };
-      });
-      this.waiting.splice(0, blocks.length);
-      for (const { records } of blocks) this.waitingBytes -= records.length;
-    } catch (error) {
-      this.modules.logger.warn({ error, blocks: blocks.length }, 'finished jobs could not be written: retrying');
-      this.gather();
-    } finally {
-      this.writesInProgress -= 1;
-    }
+  /** Marks a damaged block as missing, so that it is fetched from another member. */
+  private foundDamage({ slot }: BlockKey, error: unknown): void {
+    const isCounted = this.losses?.abandoned.some((range) => range.fromSlot <= slot && slot <= range.throughSlot);
+    if (isCounted === true) return;
+    this.damagedReads += 1;
+    const { missing } = this;
+    if (missing?.droppedJobs !== undefined && missing.from.slot <= slot && slot <= missing.throughSlot) return;
+    this.component.fail(error, `the finished jobs of slot ${slot} are damaged`);
+    this.writer.markMissing(droppedBlocks({ fromSlot: slot, throughSlot: slot }, 1));
+    for (const listener of this.missingListeners) listener();
+  }
+
+  /** Returns a function that throws if a read has met a damaged block since this call. */
+  private damageCheck(): () => void {
+    const before = this.damagedReads;
+    return () => {
+      if (this.damagedReads > before) throw incomplete('has found damaged records of finished jobs');
+    };
+  }
+
+  /** Like `written`, but rejects if the write has failed. */
+  private async writeWaiting(): Promise<void> {
+    if (!(await this.writer.write())) throw incomplete("can't write its records of finished jobs");
   }
 
   private async prune(): Promise<void> {
@@ -301,11 +352,21 @@ export class History {
     // First delete the jobs that are past the age limit, even if the external store (`reader`) has not copied them yet.
     // That store would delete such old jobs too.
     await store.prune({ maxJobs: reader ? Infinity : limits.maxRecords, finishedBeforeMs });
+    if ((store.extent.losses?.lastAtMs ?? Infinity) < finishedBeforeMs)
+      await store.write([], (extent) => ({ ...extent, losses: undefined }));
     if (reader === undefined) return;
     await store.prune({ maxJobs: limits.maxRecords, finishedBeforeMs, keptFromSlot: await reader.neededFromSlot() });
     const dropped = await store.prune({ maxJobs: limits.maxRecords + MAX_HELD_JOBS, finishedBeforeMs });
     if (dropped > 0) reader.missed(dropped);
   }
+}
+
+function wrongChecksum(): Error {
+  return new Error('wrong checksum');
+}
+
+function incomplete(why: string): Error {
+  return unavailable('HISTORY_INCOMPLETE', `this coordinator ${why}: ask another coordinator, or try again`);
 }
 
 /** Whether `jobs`, a flat list of slot and index pairs, contains the given job. */

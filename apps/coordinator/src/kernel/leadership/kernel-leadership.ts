@@ -1,5 +1,6 @@
 import type { Timers } from '@synod/base';
 import { equalBallots } from '@synod/consensus';
+import type { Component } from '../components/component.js';
 import type { KernelLeadership } from '../kernel.js';
 import type { Replication } from '../replica/replication.js';
 import { LinkBroken } from './leader-link.js';
@@ -8,6 +9,7 @@ import { LinkBroken } from './leader-link.js';
 export function kernelLeadership(
   { host, board, link }: Pick<Replication, 'host' | 'board' | 'link'>,
   timers: Timers,
+  component: Component,
 ): KernelLeadership {
   return {
     get serving() {
@@ -17,7 +19,7 @@ export function kernelLeadership(
       return board.current?.leader;
     },
     link,
-    onChange: (listener) => board.onChange(listener),
+    onChange: (listener) => board.onChange(component.guard(listener)),
     nextChange: () => board.nextChange(timers),
     confirm: () => host.read(),
     confirmBallot: async () => {

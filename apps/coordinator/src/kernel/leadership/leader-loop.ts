@@ -10,10 +10,15 @@ export interface LeaderLoopModules {
  * pass.
  *
  * - A number: no work is in progress. The next pass runs after that many milliseconds, or earlier if the loop is woken.
- * - A promise, which must never reject: work is in progress. The next pass waits for the promise, and then for the
+ * - A promise, which should not reject: work is in progress. The next pass waits for the promise, and then for the
  *   milliseconds that it resolves with, even if the loop is woken.
+ *
+ * A pass that throws or rejects is reported as a failure, and the next pass runs after `RETRY_AFTER_FAILURE_MS`.
  */
 export type LoopPass = () => number | Promise<number>;
+
+/** The pause after a leader task has failed. It keeps a lasting fault from taking much of the leader's time. */
+export const RETRY_AFTER_FAILURE_MS = 1_000;
 
 /** Runs a function repeatedly while this node leads. Its calls, including their asynchronous work, never overlap. */
 export class LeaderLoop {
@@ -27,6 +32,7 @@ export class LeaderLoop {
   private restsUntilMs = 0;
   private armedForMs = Infinity;
   private cancelNext: CancelTimer = () => undefined;
+  private failed: (error: unknown) => void = rethrow;
 
   constructor(
     private readonly pass: LoopPass,
@@ -39,10 +45,11 @@ export class LeaderLoop {
 
   /**
    * Starts the loop. Call it once this node is the leader and has applied all entries from earlier leaders. Returns
-   * false if the loop is already running.
+   * false if the loop is already running. `failed` receives the errors of its passes.
    */
-  lead(): boolean {
+  lead(failed: (error: unknown) => void = rethrow): boolean {
     if (this.leading) return false;
+    this.failed = failed;
     this.current = this.leaderships += 1;
     this.busy = false;
     this.restsUntilMs = 0;
@@ -81,16 +88,29 @@ export class LeaderLoop {
 
   private next(): void {
     this.armedForMs = Infinity;
-    const result = this.pass();
+    const result = this.tryPass();
     if (typeof result === 'number') return this.wake(result);
     const stillLeading = this.stillLeading();
     this.busy = true;
-    void result.then((restMs) => {
+    const rest = (restMs: number): void => {
       if (!stillLeading()) return;
       this.busy = false;
       this.restsUntilMs = this.modules.clock.monotonicMs() + restMs;
       this.wake();
+    };
+    result.then(rest, (error: unknown) => {
+      this.failed(error);
+      rest(RETRY_AFTER_FAILURE_MS);
     });
+  }
+
+  private tryPass(): number | Promise<number> {
+    try {
+      return this.pass();
+    } catch (error) {
+      this.failed(error);
+      return Promise.resolve(RETRY_AFTER_FAILURE_MS);
+    }
   }
 
   private disarm(): void {
@@ -98,6 +118,10 @@ export class LeaderLoop {
     this.cancelNext = () => undefined;
     this.armedForMs = Infinity;
   }
+}
+
+function rethrow(error: unknown): never {
+  throw error;
 }
 
 function afterThisTurn(act: () => void): CancelTimer {

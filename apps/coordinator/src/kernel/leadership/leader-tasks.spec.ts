@@ -1,3 +1,5 @@
+import { VirtualClock } from '@synod/testkit';
+import { aComponent } from '../../testing/basics.spec-support.js';
 import { LeaderTasks } from './leader-tasks.js';
 import type { LeaderTask } from './leader-tasks.js';
 
@@ -10,8 +12,8 @@ describe('leader tasks', () => {
       onLeadershipGained: () => void calls.push(`start ${name}`),
       onLeadershipLost: () => void calls.push(`stop ${name}`),
     });
-    const tasks = new LeaderTasks({ isServing: () => replica.serving, isHeld: () => replica.held });
-    tasks.add([task('planner', false), task('backup', true)]);
+    const tasks = new LeaderTasks({ isServing: () => replica.serving, isHeld: () => replica.held }, new VirtualClock());
+    tasks.add([task('planner', false), task('backup', true)], aComponent());
     const after = (change: Partial<typeof replica>): string[] => {
       Object.assign(replica, change);
       tasks.update();

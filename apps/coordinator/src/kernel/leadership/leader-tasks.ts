@@ -1,3 +1,6 @@
+import type { Timers } from '@synod/base';
+import type { Component } from '../components/component.js';
+import { RETRY_AFTER_FAILURE_MS } from './leader-loop.js';
 import type { LeaderLoop } from './leader-loop.js';
 
 /**
@@ -21,12 +24,12 @@ export interface LeaderTask {
   onLeadershipLost?(): void;
 }
 
-/** Starts a task and its loops. Does nothing if the loops are already running. */
-export function startLeaderTask(task: LeaderTask): void {
+/** Starts a task and its loops. Does nothing if the loops are already running. `failed` receives their errors. */
+export function startLeaderTask(task: LeaderTask, failed?: (error: unknown) => void): void {
   const { loops = [] } = task;
   if (loops.some((loop) => loop.leading)) return;
   task.onLeadershipGained?.();
-  for (const loop of loops) loop.lead();
+  for (const loop of loops) loop.lead(failed);
 }
 
 export function stopLeaderTask(task: LeaderTask): void {
@@ -34,31 +37,36 @@ export function stopLeaderTask(task: LeaderTask): void {
   task.onLeadershipLost?.();
 }
 
-/** Keeps the leader tasks running exactly while this coordinator leads. */
+/** Keeps the leader tasks running exactly while this coordinator leads. A task that fails to start is tried again. */
 export class LeaderTasks {
-  private readonly tasks: LeaderTask[] = [];
+  private readonly tasks: { readonly task: LeaderTask; readonly component: Component }[] = [];
   private readonly running = new Set<LeaderTask>();
+  /** The tasks that have failed to start, and wait for their next try. */
+  private readonly resting = new Set<LeaderTask>();
   private stopped = false;
 
-  constructor(private readonly replica: { isServing(): boolean; isHeld(): boolean }) {}
+  constructor(
+    private readonly replica: { isServing(): boolean; isHeld(): boolean },
+    private readonly timers: Timers,
+  ) {}
 
-  add(tasks: readonly LeaderTask[]): void {
-    this.tasks.push(...tasks);
+  /** Adds tasks whose errors degrade `component`. */
+  add(tasks: readonly LeaderTask[], component: Component): void {
+    for (const task of tasks) this.tasks.push({ task, component });
   }
 
   /** Starts and stops tasks as needed, in the order in which they were added. Cheap when nothing has changed. */
   update(): void {
     const isServing = !this.stopped && this.replica.isServing();
     const isHeld = this.replica.isHeld();
-    for (const task of this.tasks) {
+    for (const { task, component } of this.tasks) {
       const shouldRun = isServing && (!isHeld || task.runsWhileHeld === true);
-      if (shouldRun === this.running.has(task)) continue;
+      if (shouldRun === this.running.has(task) || this.resting.has(task)) continue;
       if (shouldRun) {
-        this.running.add(task);
-        startLeaderTask(task);
+        this.start(task, component);
       } else {
         this.running.delete(task);
-        stopLeaderTask(task);
+        component.run(() => stopLeaderTask(task));
       }
     }
   }
@@ -67,5 +75,17 @@ export class LeaderTasks {
   stop(): void {
     this.stopped = true;
     this.update();
+  }
+
+  private start(task: LeaderTask, component: Component): void {
+    this.running.add(task);
+    if (component.run(() => startLeaderTask(task, (error) => component.fail(error)))) return;
+    this.running.delete(task);
+    component.run(() => stopLeaderTask(task));
+    this.resting.add(task);
+    this.timers.after(RETRY_AFTER_FAILURE_MS, () => {
+      this.resting.delete(task);
+      this.update();
+    });
   }
 }

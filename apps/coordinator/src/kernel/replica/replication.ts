@@ -10,6 +10,8 @@ import { DEFAULT_GATEWAY_LIMITS } from '../commands/gateway-options.js';
 import type { ProposeOptions } from '../commands/gateway-options.js';
 import { LeaderProposals } from '../commands/leader-proposals.js';
 import { leaderLinkRoute, ownLogRoute } from '../commands/routes.js';
+import type { Components } from '../components/components.js';
+import { guardedTimers } from '../components/guarded-timers.js';
 import { LeaderLink } from '../leadership/leader-link.js';
 import type { ForwardCall } from '../leadership/leader-link.js';
 import { FeatureLevels } from '../leadership/feature-levels.js';
@@ -43,7 +45,9 @@ export interface ReplicationModules {
   readonly timers: Timers;
   readonly logger: Logger;
   readonly diskLevel: () => DiskLevel;
-  readonly historyWritten: () => Promise<void>;
+  readonly components: Components;
+  /** Resolves when a checkpoint may leave out the jobs that have moved to the history. Rejects if it may not yet. */
+  readonly historySecured: () => Promise<void>;
   readonly send: (message: Message) => void;
   readonly openForward: (leader: NodeId) => ForwardCall | undefined;
   readonly snapshots: SnapshotPort;
@@ -134,18 +138,21 @@ export function buildReplication(modules: ReplicationModules): Replication {
   const { stampClock, proposals } = buildProposals(modules, { state, host, board });
   const reads = buildReads(timers, { state, host, link, board }, refusal);
   const background = buildBackground(modules, { state, host, link, propose });
+  const commands = modules.components.get('commands');
+  const checkpoints = modules.components.get('checkpoints');
+  const stateComparison = modules.components.get('stateComparison');
   state.onApplied((applied, envelopes) => {
     for (const { sequence, reply } of repliesTo(nodeId, log.incarnation, applied, envelopes))
-      gateway.settled(sequence, reply);
-    background.comparison.applied(applied.slot, () => state.stateHash());
-    background.checkpointWriter.applied();
+      commands.run(() => gateway.settled(sequence, reply));
+    stateComparison.run(() => background.comparison.applied(applied.slot, () => state.stateHash()));
+    checkpoints.run(() => background.checkpointWriter.applied());
     // `pacing` slows background work down while clients are active, so tell it about these commands. Leave out commands
     // that are replayed at startup, because no client is waiting for them.
-    if (host.leadership !== undefined) background.pacing.applied(envelopes);
+    if (host.leadership !== undefined) commands.run(() => background.pacing.applied(envelopes));
   });
   state.onReplaced(() => {
-    gateway.stateReplaced();
-    background.comparison.replaced();
+    commands.run(() => gateway.stateReplaced());
+    stateComparison.run(() => background.comparison.replaced());
   });
   followMembers(state, modules.roster);
   board.onChange((leadership) => {
@@ -287,10 +294,11 @@ function buildBackground(
     clock,
     timers,
     logger,
+    component: modules.components.get('checkpoints'),
     store: checkpoint,
     encode: encodeStateChange,
     prepared: async (slot) => {
-      await Promise.all([modules.historyWritten(), persistChosen(modules.log, host, slot)]);
+      await Promise.all([modules.historySecured(), persistChosen(modules.log, host, slot)]);
     },
     source: () => state.machine,
     mayWrite: () => modules.diskLevel() !== 'full' && !state.hasFailed,
@@ -306,7 +314,7 @@ function buildBackground(
   });
   const comparison = new StateComparison({
     nodeId,
-    timers,
+    timers: guardedTimers(timers, modules.components.get('stateComparison')),
     logger,
     memberIds: () => roster.voters.map(({ id }) => id),
     leading: () => host.serving,

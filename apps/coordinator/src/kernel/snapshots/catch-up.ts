@@ -74,6 +74,7 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
     history,
     timers,
     logger,
+    knowsMembers: () => host.status() !== undefined,
     peerIds: () => roster.others.map(({ id }) => id),
     fetch: (peer, query) => modules.transport.fetchHistory(peer, { ...asker, ...query }),
   });

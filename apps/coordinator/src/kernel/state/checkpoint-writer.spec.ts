@@ -1,7 +1,7 @@
 import type { StateChange } from '@synod/jobs';
 import type { CheckpointBatch } from '@synod/storage';
 import { VirtualClock } from '@synod/testkit';
-import { advance, quiet, settled } from '../../testing/basics.spec-support.js';
+import { aComponent, advance, quiet, settled } from '../../testing/basics.spec-support.js';
 import { WorkPerTurn } from '../../testing/turns.spec-support.js';
 import { CheckpointWriter, ENCODE_SLICE_BYTES } from './checkpoint-writer.js';
 
@@ -21,6 +21,8 @@ class Harness {
   holds = false;
   mayWrite = true;
   rest = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
+  readonly component = aComponent(this.clock);
+  unencodable: unknown;
   readonly writer: CheckpointWriter;
 
   constructor() {
@@ -49,6 +51,7 @@ class Harness {
         },
         encode: ({ key, value }) => {
           this.encoded.count();
+          if (value === this.unencodable) throw new Error('bug');
           return { key, bytes: Buffer.from(String(value).padEnd(this.recordBytes)) };
         },
         prepared: () => this.history,
@@ -59,6 +62,7 @@ class Harness {
         clock: this.clock,
         timers: this.clock,
         logger: quiet,
+        component: this.component,
       },
     );
   }
@@ -241,8 +245,35 @@ describe('checkpoint writer', () => {
     await settled();
     failFlush(new Error('EIO'));
     await settled();
-    expect(harness.failures).toHaveLength(1);
+    expect(harness.component.degradation?.reason).toContain('EIO');
     expect(harness.written).toEqual([]);
+  });
+
+  it('a record that cannot be encoded postpones the checkpoint, and a later one has all changes', async () => {
+    const harness = new Harness();
+    harness.unencodable = 2;
+    harness.apply('a');
+    harness.apply('bad');
+    await harness.writer.flush();
+    expect([harness.written, harness.flushed, harness.failures]).toEqual([[], [], []]);
+    expect(harness.component.degradation?.failures).toBe(1);
+    harness.apply('bad', 'b');
+    await harness.writer.flush();
+    const changes = harness.written[0]?.changes.map(({ key, bytes }) => `${key}=${String(bytes).trim()}`);
+    expect([changes, harness.flushed]).toEqual([['a=1', 'bad=3', 'b=3'], [3]]);
+    expect(harness.component.degradation).toBeUndefined();
+  });
+
+  it('a checkpoint that the history holds back is written later, even if nothing else changes', async () => {
+    const harness = new Harness();
+    harness.apply('a');
+    harness.history = Promise.reject(new Error('not written'));
+    await harness.writer.flush();
+    expect(harness.flushed).toEqual([]);
+    harness.history = Promise.resolve();
+    harness.clock.advance(1_000);
+    await harness.writer.written();
+    expect(harness.written.map(({ changes }) => changes.map(({ key }) => key))).toEqual([['a']]);
   });
 
   it('a failed write is reported as failed, and not as flushed', async () => {

@@ -2,6 +2,7 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type { Slot } from '@synod/consensus';
 import type { StateChange } from '@synod/jobs';
 import type { CheckpointChange, CheckpointStore } from '@synod/storage';
+import type { Component } from '../components/component.js';
 import type { Pacer } from '../pacing.js';
 
 export interface CheckpointWriterOptions {
@@ -54,6 +55,8 @@ export interface CheckpointWriterModules {
    * - The history records of finished jobs that the checkpoint no longer contains.
    * - The log's record that all slots up to `slot` are chosen. Without it, a restart would mistake the checkpoint for
    *   an installed snapshot, and trim the log.
+   *
+   * If it rejects, the checkpoint is postponed.
    */
   readonly prepared: (slot: Slot) => Promise<void>;
   /**
@@ -70,6 +73,8 @@ export interface CheckpointWriterModules {
   readonly newPacer: () => Pacer;
   /** Called when a write has failed, which leaves the checkpoint on disk in an unknown state. */
   readonly failed: (error: unknown) => void;
+  /** Receives the errors that happen before the disk is touched. The old checkpoint then stays, and so does the log. */
+  readonly component: Component;
   readonly clock: Clock;
   readonly timers: Timers;
   readonly logger: Logger;
@@ -87,9 +92,19 @@ export interface CheckpointWriterStats {
   readonly longestCutMs: number;
 }
 
+const POSTPONED = 'the checkpoint is postponed, so the log is not trimmed';
 const SLICE_GROWTH = 0.02;
 /** Encoding also pauses after this many bytes, because the record of one large workflow can take megabytes. */
 export const ENCODE_SLICE_BYTES = 256 * 1024;
+
+/** The changes that bring the checkpoint up to one slot. */
+interface Cut {
+  readonly slot: Slot;
+  readonly stateHash: string;
+  readonly taken: readonly StateChange[];
+  /** How long collecting the changes blocked the event loop. */
+  readonly cutMs: number;
+}
 
 type Phase = 'idle' | 'writing' | 'paused' | 'stopped';
 
@@ -107,6 +122,10 @@ export class CheckpointWriter {
   private scheduled = false;
   private cancelDelay: CancelTimer | undefined;
   private currentWrite: Promise<void> = Promise.resolve();
+  /** The changes of checkpoints that were postponed, by key. The next checkpoint includes them. */
+  private readonly postponed = new Map<string, StateChange>();
+  /** True if collecting the changes has failed halfway. Some may be lost, so no later checkpoint would be exact. */
+  private hasLostChanges = false;
   private batches = 0;
   private records = 0;
   private lastBatchRecords = 0;
@@ -128,7 +147,8 @@ export class CheckpointWriter {
    */
   applied(): void {
     if (this.phase === 'paused' || this.phase === 'stopped' || this.scheduled) return;
-    if (this.modules.source().changedCount >= this.options.maxChanges) this.due = true;
+    // After a postponed checkpoint, wait for the full delay, because the next try will probably fail too.
+    if (this.postponed.size === 0 && this.modules.source().changedCount >= this.options.maxChanges) this.due = true;
     if (!this.due) return this.arm();
     this.scheduled = true;
     setImmediate(() => {
@@ -162,8 +182,11 @@ export class CheckpointWriter {
     await currentWrite;
   }
 
+  /** Continues after the checkpoint and the state were both replaced. */
   resume(): void {
     if (this.phase !== 'paused') return;
+    this.postponed.clear();
+    this.hasLostChanges = false;
     this.phase = 'idle';
     this.applied();
   }
@@ -178,7 +201,7 @@ export class CheckpointWriter {
     this.phase = 'stopped';
     this.disarm();
     await this.currentWrite;
-    if (wasPaused || this.modules.source().changedCount === 0 || !this.modules.mayWrite()) return;
+    if (wasPaused || !this.hasChanges() || !this.modules.mayWrite()) return;
     this.currentWrite = this.write();
     await this.currentWrite;
   }
@@ -200,44 +223,78 @@ export class CheckpointWriter {
   private startBatch(): void {
     if (this.phase !== 'idle' || !this.due) return;
     this.disarm();
-    if (this.modules.source().changedCount === 0) return;
+    if (!this.hasChanges()) return;
     if (!this.modules.mayWrite()) return this.arm();
     this.phase = 'writing';
     this.currentWrite = this.write().then(() => {
       if (this.phase !== 'writing') return;
       this.phase = 'idle';
       // The state may have changed during the write. If so, schedule another checkpoint write.
-      if (this.modules.source().changedCount > 0) this.applied();
+      if (this.hasChanges()) this.applied();
     });
   }
 
+  private hasChanges(): boolean {
+    return !this.hasLostChanges && (this.postponed.size > 0 || this.modules.source().changedCount > 0);
+  }
+
   private async write(): Promise<void> {
-    const { clock, source, store, flushed, failed, prepared } = this.modules;
+    const { store, flushed, failed, prepared, component } = this.modules;
     const pacer = this.modules.newPacer();
-    await this.prepare(pacer);
-    // Entries were applied during the pauses of `prepare`, so ask again.
-    if (!this.modules.mayWrite()) return;
-    const startedMs = clock.monotonicMs();
-    const state = source();
-    const slot = state.appliedSlot;
-    const stateHash = state.stateHash();
-    const taken = state.takeChanges();
-    // Another write may have been requested while `prepare` ran. Drop that request, because this write already includes
-    // all changes so far.
-    this.due = false;
-    const cutMs = clock.monotonicMs() - startedMs;
-    this.longestCutMs = Math.max(this.longestCutMs, cutMs);
+    let cut: Cut;
     try {
-      const [, changes] = await Promise.all([prepared(slot), this.encodeAll(taken, pacer)]);
+      await this.prepare(pacer);
+      // Entries were applied during the pauses of `prepare`, so ask again.
+      if (!this.modules.mayWrite()) return;
+      cut = this.cut();
+    } catch (error) {
+      this.hasLostChanges = true;
+      return component.failUntilRestart(error, 'no checkpoint is written, so the log is not trimmed');
+    }
+    const { slot, stateHash, taken, cutMs } = cut;
+    let changes: CheckpointChange[];
+    try {
+      [, changes] = await Promise.all([prepared(slot), this.encodeAll(taken, pacer)]);
+    } catch (error) {
+      for (const change of taken) this.postponed.set(change.key, change);
+      return component.fail(error, POSTPONED);
+    }
+    try {
       await store.write({ slot, stateHash, changes });
     } catch (error) {
       return failed(error);
     }
+    component.succeed(POSTPONED);
     this.batches += 1;
     this.records += taken.length;
     this.lastBatchRecords = taken.length;
     this.modules.logger.debug({ slot, records: taken.length, cutMs }, 'checkpoint written');
     flushed(slot);
+  }
+
+  /** Collects all changes since the last checkpoint that was written. */
+  private cut(): Cut {
+    const { clock, source } = this.modules;
+    const startedMs = clock.monotonicMs();
+    const state = source();
+    const slot = state.appliedSlot;
+    const stateHash = state.stateHash();
+    const taken = this.withPostponed(state.takeChanges());
+    // Another write may have been requested while `prepare` ran. Drop that request, because this write already includes
+    // all changes so far.
+    this.due = false;
+    const cutMs = clock.monotonicMs() - startedMs;
+    this.longestCutMs = Math.max(this.longestCutMs, cutMs);
+    return { slot, stateHash, taken, cutMs };
+  }
+
+  /** Adds the changes of postponed checkpoints, unless `taken` has a newer change of the same record. */
+  private withPostponed(taken: readonly StateChange[]): readonly StateChange[] {
+    if (this.postponed.size === 0) return taken;
+    for (const change of taken) this.postponed.set(change.key, change);
+    const all = [...this.postponed.values()];
+    this.postponed.clear();
+    return all;
   }
 
   /**

@@ -7,18 +7,17 @@ import type { JobsStateMachine } from '@synod/jobs';
 import {
   isFormatted,
   openCheckpointStore,
-  openHistoryStore,
   openLogStore,
   releaseBallastIfFull,
   SnapshotDirectory,
 } from '@synod/storage';
 import type { CheckpointStore, LogIdentity, LogStore } from '@synod/storage';
-import { DEFAULT_HISTORY_LIMITS, History } from '../history/history.js';
-import type { HistoryLimits } from '../history/history.js';
+import { DEFAULT_HISTORY_LIMITS } from '../history/history.js';
+import type { History, HistoryLimits } from '../history/history.js';
+import { openHistory } from '../history/open-history.js';
 import type { Member } from '../members/member.js';
 import { membersOf, Roster } from '../members/roster.js';
 import type { SnapshotInbox, SnapshotSource } from '../snapshots/snapshot-source.js';
-import { migrateHistory } from './released/migrate-history.js';
 
 export interface DurableOptions {
   readonly directory: string;
@@ -111,11 +110,14 @@ export async function openDurable(
       reuseForMs: SNAPSHOT_REUSE_MS,
     });
     opened.push(snapshots);
-    const finished = join(options.directory, 'history');
-    await migrateHistory(finished, checkpoint.state?.slot ?? 0, logger);
-    const blocks = openHistoryStore(join(finished, 'blocks'));
     const limits = options.history ?? DEFAULT_HISTORY_LIMITS;
-    const history = new History(blocks, { clock, timers, logger, groupId: GROUP_ID, limits });
+    const history = await openHistory(options.directory, checkpoint.state?.slot ?? 0, {
+      clock,
+      timers,
+      logger,
+      groupId: GROUP_ID,
+      limits,
+    });
     opened.push({ close: () => history.stop() });
 
     const roster = new Roster(options.id, membersOf(log.identity));

@@ -31,6 +31,7 @@ const BACKLOG: Subject = { trouble: 'cluster', kind: 'backlog', id: '' };
 
 const ofSchedule = (alert: Alert, id: string): Subject => ({ trouble: alert, kind: 'schedule', id });
 const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
+const ofComponent = (id: string): Subject => ({ trouble: 'cluster', kind: 'component', id });
 const ofStep = ({ part }: JobEntry): Subject => ({
   trouble: 'signal',
   kind: 'step',
@@ -129,6 +130,11 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
   for (const id of review.membersRemoved)
     for (const incident of openIncidentsFor(state, ofMember(id))) end(state, incident, 'changed');
   if (review.backlog !== undefined) reviewBacklog(state, review.backlog.warnings);
+  for (const { id, reason } of review.components?.degraded ?? [])
+    for (const name of subscribers(state, 'cluster'))
+      recordOngoing(state, name, ofComponent(id), { warnings: [reason] });
+  for (const id of review.components?.recovered ?? [])
+    for (const incident of openIncidentsFor(state, ofComponent(id))) recovered(state, incident);
   settleDueIncidents(state);
 }
 

@@ -28,6 +28,11 @@ const reviewIncidents = record({
   membersRemoved: texts,
   /** Raises the alert about the backlog, or clears it if there are no warnings. Available since feature level 12. */
   backlog: added(record({ warnings: texts })),
+  /**
+   * Raises and clears the alerts about degraded components. An id is a member's id and a component's name, such as
+   * `c2/history`. Available since feature level 13.
+   */
+  components: added(record({ degraded: list(record({ id: text, reason: text })), recovered: texts })),
 });
 /**
  * A log command in which the leader reports late schedules and absent coordinators, which the state machine can't

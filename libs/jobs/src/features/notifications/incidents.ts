@@ -22,7 +22,7 @@ const QUEUE_CALM_MS = 10 * 60_000;
 export const QUIET_MS = 24 * 3_600_000;
 const MAX_INCIDENTS = 10_000;
 /** The kinds of incident that stay open until their problem has gone away, however quiet they are. */
-const LASTING_KINDS: ReadonlySet<Subject['kind']> = new Set(['schedule', 'member', 'step', 'backlog']);
+const LASTING_KINDS: ReadonlySet<Subject['kind']> = new Set(['schedule', 'member', 'step', 'backlog', 'component']);
 
 /** Returns the notification's open incident about `subject` (such as a schedule or a queue), if there is one. */
 export function openIncident(state: JobsState, notification: string, subject: Subject): IncidentRecord | undefined {

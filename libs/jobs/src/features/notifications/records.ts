@@ -70,8 +70,11 @@ const subject = record({
    * The kind of thing that the alert is about. When too many incidents are open, further alerts are collected under the
    * kind `others`.
    */
-  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step', 'backlog'),
-  /** The id of the schedule, queue or cluster member that the alert is about, or a step such as `ID.approve`. */
+  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step', 'backlog', 'component'),
+  /**
+   * The id of the schedule, queue or cluster member that the alert is about, a step such as `ID.approve`, or a member's
+   * component such as `c2/history`.
+   */
   id: text,
 });
 /**
@@ -97,7 +100,10 @@ const facts = record({
    * empty until the wait ends. Available since feature level 10.
    */
   wait: added(record({ prompt: text, untilMs: count, outcome: text })),
-  /** For an alert about the backlog: which limits are near, and what to do. Available since feature level 12. */
+  /**
+   * For an alert about the backlog: which limits are near, and what to do. For a degraded component: why it has failed.
+   * Available since feature level 12.
+   */
   warnings: added(texts),
 });
 export type Facts = ValueOf<typeof facts>;

@@ -788,6 +788,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "stores": Field("stores", "StoreStatus", is_list=True),
         "http_address": Field("httpAddress", "string"),
         "memory_bytes": Field("memoryBytes", "int64", has_presence=True),
+        "degraded": Field("degraded", "DegradedComponent", is_list=True),
+        "lost_job_records": Field("lostJobRecords", "int64", has_presence=True),
     },
     "Ballot": {
         "round": Field("round", "int64"),
@@ -806,6 +808,13 @@ FIELDS: dict[str, dict[str, Field]] = {
         "place": Field("place", "string"),
         "problem": Field("problem", "string"),
         "since": Field("sinceMs", "time", has_presence=True),
+    },
+    "DegradedComponent": {
+        "component": Field("component", "string"),
+        "since": Field("sinceMs", "time"),
+        "failures": Field("failures", "int64"),
+        "reason": Field("reason", "string"),
+        "needs_restart": Field("needsRestart", "bool"),
     },
     "Hold": {
         "backup": Field("backupMs", "time"),

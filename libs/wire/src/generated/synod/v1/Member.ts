@@ -5,6 +5,7 @@ import type { Ballot as _synod_v1_Ballot, Ballot__Output as _synod_v1_Ballot__Ou
 import type { DiskState as _synod_v1_DiskState, DiskState__Output as _synod_v1_DiskState__Output } from '../../synod/v1/DiskState.js';
 import type { SnapshotProgress as _synod_v1_SnapshotProgress, SnapshotProgress__Output as _synod_v1_SnapshotProgress__Output } from '../../synod/v1/SnapshotProgress.js';
 import type { StoreStatus as _synod_v1_StoreStatus, StoreStatus__Output as _synod_v1_StoreStatus__Output } from '../../synod/v1/StoreStatus.js';
+import type { DegradedComponent as _synod_v1_DegradedComponent, DegradedComponent__Output as _synod_v1_DegradedComponent__Output } from '../../synod/v1/DegradedComponent.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Member {
@@ -36,9 +37,12 @@ export interface Member {
   'stores'?: readonly (_synod_v1_StoreStatus)[] | undefined;
   'httpAddress'?: (string) | undefined;
   'memoryBytes'?: (number | string | Long) | undefined;
+  'degraded'?: readonly (_synod_v1_DegradedComponent)[] | undefined;
+  'lostJobRecords'?: (number | string | Long) | undefined;
   '_clockOffsetMs'?: "clockOffsetMs" | undefined;
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs" | undefined;
   '_memoryBytes'?: "memoryBytes" | undefined;
+  '_lostJobRecords'?: "lostJobRecords" | undefined;
 }
 
 export interface Member__Output {
@@ -70,7 +74,10 @@ export interface Member__Output {
   'stores': (_synod_v1_StoreStatus__Output)[];
   'httpAddress': (string);
   'memoryBytes'?: (string);
+  'degraded': (_synod_v1_DegradedComponent__Output)[];
+  'lostJobRecords'?: (string);
   '_clockOffsetMs'?: "clockOffsetMs";
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs";
   '_memoryBytes'?: "memoryBytes";
+  '_lostJobRecords'?: "lostJobRecords";
 }

@@ -1,0 +1,59 @@
+import { join } from 'node:path';
+import { MemoryHistoryStore, openHistoryStore } from '@synod/storage';
+import type { HistoryStore, MissingBlocks } from '@synod/storage';
+import { migrateHistory } from '../storage/released/migrate-history.js';
+import { droppedBlocks, joinMissing } from './history-losses.js';
+import { History } from './history.js';
+import type { HistoryModules } from './history.js';
+import { UnwrittenFile } from './unwritten-file.js';
+
+/**
+ * Opens the history in a data directory whose checkpoint is at `checkpointSlot`. A history that can't be opened or
+ * migrated is left as it is. The coordinator then runs without it, and asks the other members for finished jobs.
+ */
+export async function openHistory(
+  directory: string,
+  checkpointSlot: number,
+  modules: HistoryModules,
+): Promise<History> {
+  const path = join(directory, 'history');
+  const file = new UnwrittenFile(join(directory, 'history-unwritten.json'));
+  const unwritten = await file.read(checkpointSlot);
+  let store: HistoryStore;
+  try {
+    // The jobs of version 0.1 reach up to the checkpoint only if this coordinator has never run without its history.
+    await migrateHistory(path, unwritten === undefined ? checkpointSlot : 0, modules.logger);
+    store = openHistoryStore(join(path, 'blocks'));
+  } catch (error) {
+    const missing = joinMissing(unwritten, droppedBlocks({ fromSlot: 0, throughSlot: checkpointSlot }, 0));
+    const history = new History(unavailableStore(checkpointSlot, error), modules, { file, missing });
+    history.component.failUntilRestart(error, `could not open ${path}`);
+    // If the operator moves the history away, the file makes the next start fetch all of it.
+    await file.write(missing).catch((cause: unknown) => history.component.fail(cause));
+    return history;
+  }
+  if (unwritten === undefined) return new History(store, modules, { file });
+  const missing = stillMissing(unwritten, store, checkpointSlot);
+  const history = new History(store, modules, { file, missing, throughSlot: unwritten.throughSlot });
+  await history.written();
+  return history;
+}
+
+/** Leaves out the slots that the store already has, and those after the checkpoint, which are replayed from the log. */
+function stillMissing(
+  unwritten: MissingBlocks,
+  { extent }: HistoryStore,
+  checkpointSlot: number,
+): MissingBlocks | undefined {
+  const fromSlot = extent.throughSlot === 0 ? 0 : Math.max(unwritten.from.slot, extent.throughSlot + 1);
+  const throughSlot = Math.min(unwritten.throughSlot, checkpointSlot);
+  if (throughSlot < Math.max(fromSlot, unwritten.from.slot, 1)) return undefined;
+  return { ...unwritten, from: { slot: fromSlot, part: 0 }, throughSlot };
+}
+
+/** Returns an empty store that fails every write with `error`. */
+function unavailableStore(throughSlot: number, error: unknown): HistoryStore {
+  const store = new MemoryHistoryStore(() => Promise.reject(new Error('the history is not open', { cause: error })));
+  store.extent = { throughSlot, missing: undefined };
+  return store;
+}
