@@ -156,6 +156,26 @@ function writeTests(store: () => CheckpointStore, reopen: () => Promise<Checkpoi
     expect((await reopen()).state).toEqual({ slot: 2, stateHash: 'hash-2', records: 1 });
     expect(await contentOf(store().records())).toEqual([['c', '3']]);
   });
+
+  test('a discarded checkpoint can be read after a restart, until a checkpoint reaches the given slot', async () => {
+    const setAside = async (): Promise<unknown[]> => {
+      const found = [];
+      for await (const checkpoint of store().readSetAside())
+        found.push([checkpoint.state.slot, await contentOf(checkpoint.records())]);
+      return found;
+    };
+    await store().write(batch(8, { a: '1' }));
+    await store().keepSetAsideUntil(8);
+    await store().discard();
+    await store().write(batch(9, { b: '2' }));
+    expect(await setAside()).toEqual([]);
+    await reopen();
+    await store().keepSetAsideUntil(11);
+    await store().write(batch(10, { b: '3' }));
+    expect(await setAside()).toEqual([[8, [['a', '1']]]]);
+    await store().write(batch(11, { b: '4' }));
+    expect([await setAside(), store().setAsidePaths()]).toEqual([[], []]);
+  });
 }
 
 function replaceTests(store: () => CheckpointStore, reopen: () => Promise<CheckpointStore>): void {

@@ -152,6 +152,7 @@ export type { Contender, HoldInForce, WorkerHoldsView } from './features/worker-
 export type { DeleteWorkdays, SetWorkdays, WorkdaySet, WorkdaysSpec } from './features/workdays/workdays.js';
 export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';
 export { areDifferentStates } from './state-machine/state-hash.js';
+export { StateCheck } from './checkpoints/state-check.js';
 export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine/state-machine.js';
 export type { CheckedJobsStateMachine, JobsRestore } from './state-machine/state-machine.js';
 export { PLACEMENT_POLICIES, placementOf } from './features/placement/placement.js';

@@ -1,5 +1,5 @@
 import { readFileSync, statSync, truncateSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import { batchAt, contentOf, inChunks, openCheckpoint, OWNER, recordsOf } from './checkpoint.spec-support.js';
 import type { CheckpointStore } from './checkpoint-store.js';
@@ -84,7 +84,7 @@ test.each<[string, (environment: CheckpointEnvironment, sink: WriteSink) => void
 ])('a manifest that is %s: no checkpoint, and the next batch begins a new one', async (_, write) => {
   await tamper(write);
   const image = await open();
-  expect([image.state, image.absence]).toEqual([undefined, 'damaged']);
+  expect([image.state, image.absence, setAsideNames(image)]).toEqual([undefined, 'damaged', ['data.mdb.damaged']]);
   await image.write(batchAt(2, recordsOf(3, 'anew')));
   await image.close();
   const again = await open();
@@ -102,13 +102,59 @@ test('a file that LMDB itself refuses is no checkpoint and no refusal: it is set
   expect((await contentOf(again.records())).size).toBe(300);
 });
 
-test('a checkpoint of another owner counts as none, and is deleted by the first batch', async () => {
+const setAsideNames = (image: CheckpointStore): readonly string[] => image.setAsidePaths().map((it) => basename(it));
+
+/** Reads every checkpoint that is set aside, and returns the slot and the number of records of each. */
+async function readSetAside(image: CheckpointStore): Promise<readonly number[][]> {
+  const found: number[][] = [];
+  for await (const checkpoint of image.readSetAside())
+    found.push([checkpoint.state.slot, (await contentOf(checkpoint.records())).size]);
+  return found;
+}
+
+test('a checkpoint of another owner counts as none, and is kept for that owner', async () => {
   const image = await openCheckpointStore({ directory, owner: `${OWNER}2`, onFatal: () => undefined });
   expect([image.state, image.absence]).toEqual([undefined, 'foreign']);
+  await image.keepSetAsideUntil(1);
   await image.write(batchAt(1, recordsOf(1, 'mine')));
   await image.close();
   const again = await open();
   expect([again.state, again.absence]).toEqual([undefined, 'foreign']);
+  expect(await readSetAside(again)).toEqual([[9, 300]]);
+});
+
+test('a damaged checkpoint that is set aside outlives the good checkpoints of the directory’s next owner', async () => {
+  const first = await open();
+  await first.discard();
+  await first.close();
+  const next = await openCheckpointStore({ directory, owner: `${OWNER}2`, onFatal: () => undefined });
+  await next.write(batchAt(1, recordsOf(1, 'mine')));
+  await next.keepSetAsideUntil(1);
+  await next.close();
+  expect(await readSetAside(await open())).toEqual([[9, 300]]);
+});
+
+test('however many checkpoints are refused, the first and the largest other one are kept', async () => {
+  const image = await open();
+  await image.discard();
+  for (const records of [1, 2_000, 2]) {
+    await image.write(batchAt(records, recordsOf(records, 'later')));
+    await image.discard();
+  }
+  await image.close();
+  const again = await open();
+  expect(await readSetAside(again)).toEqual([
+    [9, 300],
+    [2_000, 2_000],
+  ]);
+  expect(setAsideNames(again)).toEqual(['data.mdb.damaged', 'data.mdb.damaged-2']);
+});
+
+test('a file that LMDB refused is skipped when the checkpoints that are set aside are read', async () => {
+  writeFileSync(dataFile(), Buffer.alloc(statSync(dataFile()).size, 7));
+  await (await open()).close();
+  const again = await open();
+  expect([await readSetAside(again), setAsideNames(again)]).toEqual([[], ['data.mdb.damaged']]);
 });
 
 test('an older snapshot of LMDB, opened in silence, is the checkpoint of an earlier batch as it was', async () => {

@@ -32,10 +32,21 @@ export type CheckpointAbsence =
   | 'new'
   /** The checkpoint's file, or the manifest record that describes its content, is damaged. */
   | 'damaged'
-  /** The checkpoint was dropped by `discard`. */
+  /** The checkpoint was set aside by `discard`. */
   | 'discarded'
   /** The stored checkpoint was written for another cluster, consensus group or data directory. */
   | 'foreign';
+
+/** Why a checkpoint is discarded: it can't be loaded, or its state differs from that of the other members. */
+export type DiscardReason = 'damaged' | 'differing';
+
+/** A checkpoint that an earlier process refused. */
+export interface SetAsideCheckpoint {
+  readonly path: string;
+  readonly state: CheckpointState;
+  /** Yields all records. Throws the same errors as {@link CheckpointReading.records}. May be called more than once. */
+  records(): AsyncIterable<readonly CheckpointRecord[]>;
+}
 
 /**
  * The record changes that bring the checkpoint up to date with the state after log slot `slot`. A batch is written in
@@ -110,8 +121,23 @@ export interface CheckpointStore {
    * `state.records`. The old checkpoint then stays in place.
    */
   replace(state: CheckpointState, records: AsyncIterable<readonly CheckpointRecord[]>): Promise<void>;
-  /** Drops the checkpoint, after its content turned out to be damaged. */
-  discard(): Promise<void>;
+  /**
+   * Sets the checkpoint aside, which leaves the store without one. Nothing is erased, because the fault may lie in the
+   * program that refused the checkpoint. No `write` or `replace` may run at the same time.
+   */
+  discard(reason?: DiscardReason): Promise<void>;
+  /** The paths of all checkpoints that are set aside, by `discard` or because the store could not open them. */
+  setAsidePaths(): readonly string[];
+  /**
+   * Yields the checkpoints that were set aside before this store was opened, and that may hold a correct state of its
+   * owner. Each can be read only until the iteration continues.
+   */
+  readSetAside(): AsyncIterable<SetAsideCheckpoint>;
+  /**
+   * Has the owner's set-aside checkpoints deleted as soon as the store holds a checkpoint of `slot` or a later one. If
+   * it does already, they are gone when this resolves. A later `discard` cancels the request.
+   */
+  keepSetAsideUntil(slot: Slot): Promise<void>;
   stats(): CheckpointStoreStats;
   /** Flushes queued batches and closes the store. Safe to call more than once. */
   close(): Promise<void>;

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 const READ_ALL = `
 const { open } = require(process.argv[1]);
 try {
-  const root = open({ path: process.argv[2], mapSize: Number(process.argv[3]), noSubdir: false, encoding: 'binary', keyEncoding: 'binary' });
+  const root = open({ path: process.argv[2], mapSize: Number(process.argv[3]), noSubdir: process.argv[4] === 'true', encoding: 'binary', keyEncoding: 'binary' });
   for (const name of [...root.getKeys()].map(String)) {
     const tree = root.openDB({ name: name.replace(/\\0$/, ''), encoding: 'binary', keyEncoding: 'binary' });
     // Limit the number of entries read, because a damaged B-tree can contain a cycle.
@@ -31,6 +31,21 @@ const CRASHES: ReadonlySet<NodeJS.Signals | null> = new Set(['SIGBUS', 'SIGSEGV'
  * file can make LMDB loop forever. It is far longer than even a slow disk needs.
  */
 const READ_LIMIT_MS = { least: 30_000, perMib: 3_000 };
+
+/** Reads a whole LMDB database in a child process. Returns false if that child crashes or hangs. */
+export function isSafeToRead(database: {
+  readonly path: string;
+  readonly isFile: boolean;
+  readonly mapSizeBytes: number;
+}): boolean {
+  const { path, isFile, mapSizeBytes } = database;
+  const lmdb = createRequire(__filename).resolve('lmdb');
+  const bytes = statSync(isFile ? path : join(path, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0;
+  const timeout = Math.ceil(READ_LIMIT_MS.least + (READ_LIMIT_MS.perMib * bytes) / 2 ** 20);
+  const args = ['-e', READ_ALL, lmdb, path, String(mapSizeBytes), String(isFile)];
+  const { signal, error } = spawnSync(process.execPath, args, { timeout, killSignal: 'SIGKILL' });
+  return !CRASHES.has(signal) && (error as NodeJS.ErrnoException | undefined)?.code !== 'ETIMEDOUT';
+}
 
 /**
  * Detects a damaged database file that crashes LMDB. Such a file would kill the process at every start, without an
@@ -59,13 +74,8 @@ export class CrashGuard {
    * the database first. Returns false if that child crashes or hangs.
    */
   mayRead(): boolean {
-    if (!existsSync(this.mark)) return true;
-    const lmdb = createRequire(__filename).resolve('lmdb');
-    const bytes = statSync(join(this.path, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0;
-    const timeout = Math.ceil(READ_LIMIT_MS.least + (READ_LIMIT_MS.perMib * bytes) / 2 ** 20);
-    const args = ['-e', READ_ALL, lmdb, this.path, String(this.mapSizeBytes)];
-    const { signal, error } = spawnSync(process.execPath, args, { timeout, killSignal: 'SIGKILL' });
-    return !CRASHES.has(signal) && (error as NodeJS.ErrnoException | undefined)?.code !== 'ETIMEDOUT';
+    const { path, mapSizeBytes } = this;
+    return !existsSync(this.mark) || isSafeToRead({ path, isFile: false, mapSizeBytes });
   }
 
   begin(): void {

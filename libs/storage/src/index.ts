@@ -29,7 +29,9 @@ export type {
   CheckpointState,
   CheckpointStore,
   CheckpointStoreStats,
+  DiscardReason,
   ReadingOptions,
+  SetAsideCheckpoint,
 } from './checkpoint-store.js';
 export { IncomingSnapshot } from './incoming-snapshot.js';
 export { openHistoryStore } from './lmdb-history-store.js';

@@ -1,10 +1,11 @@
-import { existsSync, mkdirSync, renameSync, rmSync } from 'node:fs';
+import { existsSync, mkdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { decodeCheckpointManifest } from './checkpoint-manifest.js';
 import type { CheckpointManifest, CheckpointSide } from './checkpoint-manifest.js';
 import type { CheckpointAbsence } from './checkpoint-store.js';
 import { getBytes, openEnvironment } from './lmdb-environment.js';
 import type { Environment, Tree } from './lmdb-environment.js';
+import type { SetAsideFiles } from './set-aside-files.js';
 import { hasMetaPages } from './snapshot-check.js';
 
 /**
@@ -29,7 +30,8 @@ export interface OpenedCheckpoint {
  * Opens the checkpoint's LMDB environment in `path`, which the caller has locked.
  *
  * A damaged or incomplete checkpoint doesn't prevent the start. It is treated as absent, because it can be rebuilt from
- * peers or from a complete log. A damaged file is renamed and kept, in case rebuilding turns out to be impossible.
+ * peers or from a complete log. Its file is set aside, in case rebuilding turns out to be impossible. So is the file
+ * of another owner.
  *
  * If a bit flips in one of LMDB's meta pages, LMDB may silently open the previous transaction's data (see
  * snapshot-check.ts). That is harmless here: the result is an older checkpoint, and the later changes are replayed from
@@ -38,37 +40,57 @@ export interface OpenedCheckpoint {
 export async function openCheckpointEnvironment(
   path: string,
   options: { readonly owner: string; readonly mapSizeBytes: number; readonly mayRead: boolean },
+  setAside: SetAsideFiles,
 ): Promise<OpenedCheckpoint> {
+  const { owner, mapSizeBytes } = options;
   mkdirSync(path, { recursive: true });
-  const open = (): CheckpointEnvironment =>
-    openEnvironment({ path, treeNames: CHECKPOINT_TREES, mapSizeBytes: options.mapSizeBytes });
   const file = join(path, 'data.mdb');
+  const isReadable = !existsSync(file) || (options.mayRead && hasMetaPages(file));
+  const found = isReadable ? await openUnlessDamaged(path, mapSizeBytes) : undefined;
+  if (found === undefined) {
+    await setAside.add('damaged');
+    return { environment: openEmptyEnvironment(path, mapSizeBytes), manifest: undefined, absence: 'damaged' };
+  }
+  const { environment, manifest } = found;
+  if (manifest === undefined) return { environment, manifest, absence: 'new' };
+  if (manifest.owner !== owner) {
+    await environment.close();
+    await setAside.addForeign(manifest.owner, manifest.phase === 'whole');
+    return { environment: openEmptyEnvironment(path, mapSizeBytes), manifest: undefined, absence: 'foreign' };
+  }
+  if (manifest.phase === 'discarded') return { environment, manifest: undefined, absence: 'discarded' };
+  return { environment, manifest, absence: undefined };
+}
+
+/** Creates the checkpoint's LMDB environment again, after its data file was set aside. */
+export function openEmptyEnvironment(path: string, mapSizeBytes: number): CheckpointEnvironment {
+  rmSync(join(path, 'lock.mdb'), { force: true });
+  return openEnvironment({ path, treeNames: CHECKPOINT_TREES, mapSizeBytes });
+}
+
+/**
+ * Opens the environment and reads its manifest, which a new environment lacks. Returns undefined if LMDB refuses the
+ * file, or if the manifest is damaged or lost.
+ */
+async function openUnlessDamaged(
+  path: string,
+  mapSizeBytes: number,
+): Promise<Omit<OpenedCheckpoint, 'absence'> | undefined> {
   let environment: CheckpointEnvironment | undefined;
-  if (!existsSync(file) || (options.mayRead && hasMetaPages(file))) {
-    try {
-      environment = open();
-      return { environment, ...readManifest(environment, options.owner) };
-    } catch (error) {
+  try {
+    environment = openEnvironment({ path, treeNames: CHECKPOINT_TREES, mapSizeBytes });
+    const { head, records0 } = environment.trees;
+    const bytes = getBytes(head, CHECKPOINT_MANIFEST_KEY);
+    const manifest = decodeCheckpointManifest(bytes);
+    if (manifest !== undefined || (bytes === undefined && isEmpty(records0))) return { environment, manifest };
+  } catch (error) {
+    if (!isDamage(error)) {
       await environment?.close();
-      if (!isDamage(error)) throw error;
+      throw error;
     }
   }
-  renameSync(file, `${file}.damaged`);
-  rmSync(join(path, 'lock.mdb'), { force: true });
-  return { environment: open(), manifest: undefined, absence: 'damaged' };
-}
-
-function readManifest(environment: CheckpointEnvironment, owner: string): Omit<OpenedCheckpoint, 'environment'> {
-  const { head, records0 } = environment.trees;
-  const bytes = getBytes(head, CHECKPOINT_MANIFEST_KEY);
-  const manifest = decodeCheckpointManifest(bytes);
-  if (manifest?.phase === 'whole' && manifest.owner === owner) return { manifest, absence: undefined };
-  return { manifest: undefined, absence: absenceOf(manifest, bytes === undefined && isEmpty(records0), owner) };
-}
-
-function absenceOf(manifest: CheckpointManifest | undefined, isNew: boolean, owner: string): CheckpointAbsence {
-  if (manifest === undefined) return isNew ? 'new' : 'damaged';
-  return manifest.owner === owner ? 'discarded' : 'foreign';
+  await environment?.close();
+  return undefined;
 }
 
 /**
@@ -87,7 +109,7 @@ function isEmpty(tree: Tree): boolean {
  * True if this error from LMDB means that the checkpoint is damaged. That applies to all of LMDB's own errors, whose
  * codes are below -30,000. It doesn't apply to operating system errors, such as EIO and ENOSPC.
  */
-function isDamage(error: unknown): boolean {
+export function isDamage(error: unknown): boolean {
   const { code } = error as { code?: unknown };
   return typeof code === 'number' ? code < -30_000 : !(error instanceof Error && 'syscall' in error);
 }

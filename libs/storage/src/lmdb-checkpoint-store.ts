@@ -19,13 +19,22 @@ import type {
   CheckpointState,
   CheckpointStore,
   CheckpointStoreStats,
+  DiscardReason,
   ReadingOptions,
+  SetAsideCheckpoint,
 } from './checkpoint-store.js';
 import { encodeKeyedRecord } from './keyed-record.js';
-import { CHECKPOINT_MANIFEST_KEY, openCheckpointEnvironment, treeOf } from './lmdb-checkpoint-open.js';
+import {
+  CHECKPOINT_MANIFEST_KEY,
+  openCheckpointEnvironment,
+  openEmptyEnvironment,
+  treeOf,
+} from './lmdb-checkpoint-open.js';
 import type { CheckpointEnvironment } from './lmdb-checkpoint-open.js';
 import { LmdbCheckpointReading } from './lmdb-checkpoint-reading.js';
 import { peekUint32 } from './lmdb-environment.js';
+import { openSetAsideCheckpoint } from './lmdb-set-aside-checkpoint.js';
+import { SetAsideFiles } from './set-aside-files.js';
 import { imageDamaged, storeClosed } from './storage-error.js';
 
 export interface OpenCheckpointStoreOptions {
@@ -33,7 +42,7 @@ export interface OpenCheckpointStoreOptions {
   readonly directory: string;
   /**
    * A text of at most 512 bytes that identifies the node that owns the checkpoint (its cluster, group and storage id).
-   * A checkpoint written under another owner is treated as absent. So a node never loads another node's state from a
+   * A checkpoint written under another owner is set aside. So a node never loads another node's state from a
    * directory that was moved or reformatted.
    */
   readonly owner: string;
@@ -100,7 +109,7 @@ interface Totals {
 }
 
 /**
- * Opens the checkpoint store in `directory`, or creates an empty one. A damaged checkpoint is treated as if there were
+ * Opens the checkpoint store in `directory`, or creates an empty one. A damaged checkpoint is set aside, which leaves
  * none. Rejects with `directoryLocked` if the directory is already in use.
  */
 export async function openCheckpointStore(options: OpenCheckpointStoreOptions): Promise<CheckpointStore> {
@@ -111,12 +120,10 @@ export async function openCheckpointStore(options: OpenCheckpointStoreOptions): 
   try {
     const mayRead = guard.mayRead();
     guard.begin();
-    const { environment, manifest, absence } = await openCheckpointEnvironment(path, {
-      ...options,
-      mapSizeBytes,
-      mayRead,
-    });
-    return new LmdbCheckpointStore(options, { path, lock, guard, environment, manifest, absence });
+    const setAside = new SetAsideFiles(path, options.owner);
+    const earlierSetAside = setAside.candidates();
+    const opened = await openCheckpointEnvironment(path, { ...options, mapSizeBytes, mayRead }, setAside);
+    return new LmdbCheckpointStore(options, { ...opened, path, mapSizeBytes, lock, guard, setAside, earlierSetAside });
   } catch (error) {
     lock.release();
     throw error;
@@ -125,8 +132,12 @@ export async function openCheckpointStore(options: OpenCheckpointStoreOptions): 
 
 interface CheckpointModules {
   readonly path: string;
+  readonly mapSizeBytes: number;
   readonly lock: DirectoryLock;
   readonly guard: CrashGuard;
+  readonly setAside: SetAsideFiles;
+  /** The files that were set aside before the store was opened. */
+  readonly earlierSetAside: readonly string[];
   readonly environment: CheckpointEnvironment;
   readonly manifest: CheckpointManifest | undefined;
   readonly absence: CheckpointAbsence | undefined;
@@ -137,7 +148,10 @@ class LmdbCheckpointStore implements CheckpointStore {
   readonly #owner: string;
   readonly #lock: DirectoryLock;
   readonly #guard: CrashGuard;
-  readonly #environment: CheckpointEnvironment;
+  readonly #mapSizeBytes: number;
+  readonly #setAside: SetAsideFiles;
+  readonly #earlierSetAside: readonly string[];
+  #environment: CheckpointEnvironment;
   readonly #commits: GroupCommit<Step>;
   readonly #monotonicMs: () => number;
   readonly #readings = new Set<LmdbCheckpointReading>();
@@ -155,6 +169,8 @@ class LmdbCheckpointStore implements CheckpointStore {
   readonly #totals: [Totals, Totals];
   /** The log slot of the most recent batch of changes, whether that batch is still queued or already on disk. */
   #lastSlot: Slot;
+  /** The first checkpoint of this slot or a later one deletes the files that are set aside. */
+  #keepSetAsideUntilSlot: Slot = Infinity;
   #isReplacing = false;
   #isClosed = false;
 
@@ -163,6 +179,9 @@ class LmdbCheckpointStore implements CheckpointStore {
     this.#owner = options.owner;
     this.#lock = modules.lock;
     this.#guard = modules.guard;
+    this.#mapSizeBytes = modules.mapSizeBytes;
+    this.#setAside = modules.setAside;
+    this.#earlierSetAside = modules.earlierSetAside;
     this.#environment = modules.environment;
     this.#manifest = modules.manifest;
     this.#absence = modules.absence;
@@ -251,11 +270,35 @@ class LmdbCheckpointStore implements CheckpointStore {
     }
   }
 
-  async discard(): Promise<void> {
+  async discard(reason: DiscardReason = 'damaged'): Promise<void> {
     if (this.#isClosed) throw storeClosed();
+    assert(!this.#isReplacing && this.#commits.queued === 0, 'no image is written while it is set aside');
     this.#lastSlot = 0;
+    this.#keepSetAsideUntilSlot = Infinity;
+    if (this.#manifest !== undefined) {
+      this.#manifest = undefined;
+      for (const reading of [...this.#readings]) reading.close();
+      await this.#environment.close();
+      await this.#setAside.add(reason);
+      this.#environment = openEmptyEnvironment(this.#path, this.#mapSizeBytes);
+    }
     const outcome: Outcome = { phase: 'discarded', slot: 0, stateHash: '' };
     await this.#commits.submit({ side: this.#side, clear: true, changes: [], outcome });
+  }
+
+  setAsidePaths(): readonly string[] {
+    return this.#setAside.all();
+  }
+
+  async *readSetAside(): AsyncGenerator<SetAsideCheckpoint> {
+    for (const path of this.#setAside.candidates().filter((it) => this.#earlierSetAside.includes(it))) {
+      yield* openSetAsideCheckpoint(path, { owner: this.#owner, mapSizeBytes: this.#mapSizeBytes });
+    }
+  }
+
+  keepSetAsideUntil(slot: Slot): Promise<void> {
+    this.#keepSetAsideUntilSlot = slot;
+    return this.#deleteSetAsideIfDue();
   }
 
   stats(): CheckpointStoreStats {
@@ -268,7 +311,7 @@ class LmdbCheckpointStore implements CheckpointStore {
       // Read the file size only on demand. `statSync` blocks if the disk hangs, which shouldn't affect callers that
       // want only the other fields.
       get bytesOnDisk() {
-        return statSync(join(path, 'data.mdb')).size;
+        return statSync(join(path, 'data.mdb'), { throwIfNoEntry: false })?.size ?? 0;
       },
     };
   }
@@ -311,6 +354,13 @@ class LmdbCheckpointStore implements CheckpointStore {
     if (manifest === undefined) return;
     this.#manifest = manifest.phase === 'whole' ? manifest : undefined;
     this.#absence = manifest.phase === 'whole' ? undefined : 'discarded';
+    await this.#deleteSetAsideIfDue();
+  }
+
+  async #deleteSetAsideIfDue(): Promise<void> {
+    if (this.#manifest === undefined || this.#manifest.slot < this.#keepSetAsideUntilSlot) return;
+    this.#keepSetAsideUntilSlot = Infinity;
+    await this.#setAside.deleteOwn();
   }
 
   /**

@@ -67,6 +67,8 @@ export interface WriteSink {
 export interface EnvironmentOptions<Name extends string> {
   /** The directory for the LMDB files. Nothing else may use it. */
   readonly path: string;
+  /** True if `path` is the data file itself. LMDB then creates its lock file beside it, with the suffix `-lock`. */
+  readonly isFile?: boolean;
   readonly treeNames: readonly Name[];
   readonly mapSizeBytes: number;
 }
@@ -77,13 +79,14 @@ export interface EnvironmentOptions<Name extends string> {
  * databases) are opened now, because opening one later could commit a half-finished transaction.
  */
 export function openEnvironment<Name extends string>(options: EnvironmentOptions<Name>): Environment<Name> {
-  const file = join(options.path, 'data.mdb');
+  const { isFile = false } = options;
+  const file = isFile ? options.path : join(options.path, 'data.mdb');
   if (existsSync(file)) fillUp(file);
   const root: RootDatabase<Buffer, Buffer> = open({
     path: options.path,
     mapSize: options.mapSizeBytes,
     maxDbs: options.treeNames.length,
-    noSubdir: false,
+    noSubdir: isFile,
     overlappingSync: false,
     compression: false,
     eventTurnBatching: false,

@@ -110,8 +110,8 @@ export interface LogStore {
   readonly flushesEver: number;
   /**
    * Returns the log's contents as of the time it was opened, and how far they can be replayed on top of the caller's
-   * checkpoint. `imageSlot` is the last slot that the checkpoint includes, or 0 without a checkpoint. Call this once,
-   * before the first append.
+   * checkpoint. `imageSlot` is the last slot that the checkpoint includes, or 0 without a checkpoint. Call this before the
+   * first append. It may be called again with a higher slot.
    */
   recover(imageSlot?: Slot): RecoveredLog;
   /**

@@ -10,7 +10,9 @@ import type {
   CheckpointState,
   CheckpointStore,
   CheckpointStoreStats,
+  DiscardReason,
   ReadingOptions,
+  SetAsideCheckpoint,
 } from './checkpoint-store.js';
 import { checkKey } from './keyed-record.js';
 import { directoryLocked, imageDamaged, readingTooLong, StorageError, storeClosed } from './storage-error.js';
@@ -25,11 +27,24 @@ export interface MemoryCheckpointDisk {
   readonly records: Map<string, Uint8Array>;
   /** Keys whose record is damaged: reading them throws `imageDamaged`. Tests add to it. */
   readonly damagedKeys: Set<string>;
+  /** The first checkpoint that was discarded for each reason. */
+  readonly setAside: Map<DiscardReason, SetAsideContent>;
   holder: CheckpointStore | undefined;
 }
 
+interface SetAsideContent extends Pick<MemoryCheckpointDisk, 'records' | 'damagedKeys'> {
+  readonly state: CheckpointState;
+}
+
 export function newMemoryCheckpointDisk(): MemoryCheckpointDisk {
-  return { state: undefined, absence: 'new', records: new Map(), damagedKeys: new Set(), holder: undefined };
+  return {
+    state: undefined,
+    absence: 'new',
+    records: new Map(),
+    damagedKeys: new Set(),
+    setAside: new Map(),
+    holder: undefined,
+  };
 }
 
 export interface MemoryCheckpointStoreOptions {
@@ -60,6 +75,8 @@ export class MemoryCheckpointStore implements CheckpointStore {
   #queued = 0;
   #flushes = 0;
   #lastSlot: Slot;
+  readonly #earlierSetAside: SetAsideContent | undefined;
+  #keepSetAsideUntilSlot: Slot = Infinity;
   #isReplacing = false;
   #status: 'open' | 'closed' | 'crashed' | 'failed' = 'open';
 
@@ -69,6 +86,7 @@ export class MemoryCheckpointStore implements CheckpointStore {
     this.#onFatal = options.onFatal ?? (() => undefined);
     this.#monotonicMs = options.monotonicMs ?? (() => 0);
     this.#lastSlot = options.disk.state?.slot ?? 0;
+    this.#earlierSetAside = options.disk.setAside.get('damaged');
   }
 
   get state(): CheckpointState | undefined {
@@ -143,12 +161,33 @@ export class MemoryCheckpointStore implements CheckpointStore {
     }
   }
 
-  discard(): Promise<void> {
+  discard(reason: DiscardReason = 'damaged'): Promise<void> {
     this.#lastSlot = 0;
+    this.#keepSetAsideUntilSlot = Infinity;
     return this.#step(() => {
+      const { state, records, damagedKeys, setAside } = this.#disk;
+      if (state !== undefined && !setAside.has(reason))
+        setAside.set(reason, { state, records: new Map(records), damagedKeys: new Set(damagedKeys) });
       this.#clear();
       this.#set(undefined, 'discarded');
     });
+  }
+
+  setAsidePaths(): readonly string[] {
+    return [...this.#disk.setAside.keys()].map((reason) => `memory.${reason}`);
+  }
+
+  async *readSetAside(): AsyncGenerator<SetAsideCheckpoint> {
+    if (this.#earlierSetAside === undefined || !this.#disk.setAside.has('damaged')) return;
+    const { state, records, damagedKeys } = this.#earlierSetAside;
+    const read = () => chunksOf(sorted(records), state, damagedKeys, () => undefined);
+    yield await Promise.resolve({ path: 'memory.damaged', state, records: read });
+  }
+
+  keepSetAsideUntil(slot: Slot): Promise<void> {
+    this.#keepSetAsideUntilSlot = slot;
+    this.#deleteSetAsideIfDue();
+    return Promise.resolve();
   }
 
   stats(): CheckpointStoreStats {
@@ -217,6 +256,12 @@ export class MemoryCheckpointStore implements CheckpointStore {
   #set(state: CheckpointState | undefined, absence: CheckpointAbsence | undefined): void {
     this.#disk.state = state;
     this.#disk.absence = absence;
+    this.#deleteSetAsideIfDue();
+  }
+
+  #deleteSetAsideIfDue(): void {
+    const { state, setAside } = this.#disk;
+    if (state !== undefined && state.slot >= this.#keepSetAsideUntilSlot) setAside.clear();
   }
 }
 

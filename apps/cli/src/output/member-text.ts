@@ -12,6 +12,8 @@ const ADVICE: Readonly<Record<string, string>> = {
   diskFull: 'its disk is full, so it takes no part: free or add space where its data lies; it goes on by itself',
   eventLoop: 'its process does not get to run in time: is its host overloaded, or was it paused?',
   clock: 'its clock is off, so it does not lead: look at NTP on its host',
+  stateLost:
+    'has no usable checkpoint, and reaches no member that has the state: start such a member; if there is none, see its log, and docs/operating/disaster.md',
   needsSnapshot: 'fell behind what the others have in their logs and fetches their state; it comes back by itself',
   installingSnapshot: 'puts the state that it fetched in place; it comes back by itself',
   damagedRecords: 'found damaged records in its log and fetches them from the others: look at its disk',

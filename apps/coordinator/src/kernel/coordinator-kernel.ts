@@ -1,5 +1,5 @@
 import { TypedError } from '@synod/base';
-import type { Clock, Logger, Timers } from '@synod/base';
+import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type { ReplicaStatus } from '@synod/consensus';
 import type { JobsView } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
@@ -28,6 +28,7 @@ import { EntryFailure } from './state/entry-failure.js';
 import { JobChanges } from './state/job-changes.js';
 import type { FindJob } from './state/job-lookup.js';
 import { recoverState } from './state/load-state.js';
+import { reportLostState } from './state/lost-state.js';
 import type { Durable } from './storage/data-directory.js';
 import type { Transport } from './transport/transport.js';
 
@@ -89,6 +90,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   readonly snapshots: SnapshotSource;
   private readonly leaderTasks: LeaderTasks;
   private features: readonly FeatureHooks[] = [];
+  private stopLostStateReports: CancelTimer | undefined;
 
   constructor(private readonly options: KernelOptions) {
     const { storage, transport, featureLevel, diskLevel, die, clock, timers, logger } = options;
@@ -284,6 +286,13 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   /** Starts the replica and then the features. `recovered` is the result of `load`. */
   start(recovered: RecoveredLog): void {
     this.replication.start(recovered);
+    this.stopLostStateReports = reportLostState({
+      status: () => this.replicaStatus(),
+      checkpoint: this.options.storage.checkpoint,
+      clock: this.clock,
+      timers: this.timers,
+      logger: this.logger,
+    });
     for (const feature of this.features) {
       try {
         feature.start?.();
@@ -330,6 +339,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     gateway.stop();
     comparison.stop();
     link.stop();
+    this.stopLostStateReports?.();
     this.catchUp.fetcher.stop();
     this.catchUp.gap.stop();
     host.stop();

@@ -4,6 +4,7 @@ import { ballotToWire } from '@synod/contracts';
 import type { WireBackupStatusInput, WireMemberInput } from '@synod/wire';
 import type { Degradation } from './components/component.js';
 import { isReachable } from './replica/fitness.js';
+import { isStateLost } from './state/lost-state.js';
 import { storeToWire } from './store-status.js';
 import type { StoreStatus } from './store-status.js';
 
@@ -137,11 +138,12 @@ function wireProgress(progress: SnapshotProgress): NonNullable<WireMemberInput['
 }
 
 /** Returns a code for the problem that an operator should look at first; empty if the member is healthy. */
-function problemOf({ replica, snapshot, historyGap, outdated }: OwnStatus): string {
+function problemOf({ replica, snapshot, historyGap, outdated, nowMs }: OwnStatus): string {
   if (replica === undefined) return 'starting';
   if (replica.stopped) return 'stopped';
   if (outdated !== undefined) return outdated;
   if (replica.installingSnapshot || snapshot?.installing === true) return 'installingSnapshot';
+  if (snapshot === undefined && isStateLost(replica, nowMs)) return 'stateLost';
   if (snapshot !== undefined || replica.needsSnapshot) return 'needsSnapshot';
   if (replica.unfitReason !== '') return replica.unfitReason;
   if (replica.damagedSlots > 0) return 'damagedRecords';

@@ -47,9 +47,7 @@ export class StateRestore {
       if (key === COUNTERS_KEY) this.addCounters(value);
       else this.addPage(key, value);
     } catch (error) {
-      throw error instanceof JobsError && error.facts.code === 'recordDamaged'
-        ? checkpointDamaged(key, error.facts.problem)
-        : error;
+      throw asCheckpointDamage(key, error);
     }
   }
 
@@ -310,10 +308,16 @@ function requireRestored<Entry>(entry: Entry | undefined): Entry {
   return entry;
 }
 
-function checkpointDamaged(key: string, problem: string): JobsError {
+/** Turns `recordDamaged` into `imageDamaged` with the record's key. Other errors are returned unchanged. */
+export function asCheckpointDamage(key: string, error: unknown): unknown {
+  const isDamage = error instanceof JobsError && error.facts.code === 'recordDamaged';
+  return isDamage ? checkpointDamaged(key, error.facts.problem) : error;
+}
+
+export function checkpointDamaged(key: string, problem: string): JobsError {
   return new JobsError(
     { code: 'imageDamaged', key, problem },
-    `The checkpoint of the applied state is damaged (${key === '' ? '' : `record ${key}: `}${problem}): it must be discarded, and the state restored from a snapshot or the log.`,
+    `The checkpoint of the applied state is damaged (${key === '' ? '' : `record ${key}: `}${problem}).`,
   );
 }
 

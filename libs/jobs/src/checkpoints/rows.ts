@@ -85,7 +85,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
   private preparedPages = 0;
 
   constructor(
-    private readonly kind: RowKind<Entry, Value>,
+    readonly kind: RowKind<Entry, Value>,
     private readonly sum: HashSum,
   ) {
     assert(kind.rowsPerPage <= MAX_ROWS_PER_PAGE, 'a page can be read back');

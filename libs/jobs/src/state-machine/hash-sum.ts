@@ -11,6 +11,8 @@ export interface Summed {
   summedB: number;
 }
 
+type HashedKind<Value> = Pick<RowKind<never, Value>, 'letter' | 'shape'>;
+
 /**
  * A hash of the whole state, kept as the sum of the hashes of its rows (jobs, workers and other records). The order of
  * addition doesn't matter, so equal states have equal sums however they were reached. When a row changes, its old hash
@@ -35,7 +37,12 @@ export class HashSum {
    * `add`, it doesn't update the hash that is cached in the row.
    */
   mix<Entry, Value>(kind: RowKind<Entry, Value>, row: Entry): void {
-    const { a, b } = this.hashOf(kind, kind.valueOf(row));
+    this.mixValue(kind, kind.valueOf(row));
+  }
+
+  /** Like `mix`, for a row's value as a checkpoint stores it. */
+  mixValue<Value>(kind: HashedKind<Value>, value: Value): void {
+    const { a, b } = this.hashOf(kind, value);
     this.a = (this.a + a) | 0;
     this.b = (this.b + b) | 0;
   }
@@ -54,7 +61,7 @@ export class HashSum {
     return stateHashOf(lanes.finish());
   }
 
-  private hashOf<Entry, Value>({ letter, shape }: RowKind<Entry, Value>, value: Value): HashLanes {
+  private hashOf<Value>({ letter, shape }: HashedKind<Value>, value: Value): HashLanes {
     shape.mix(this.lanes.begin(letter.charCodeAt(0)), value);
     return this.lanes.finish();
   }

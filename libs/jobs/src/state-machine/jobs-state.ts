@@ -147,11 +147,15 @@ export class JobsState {
    * registering. It also supplies the revision numbers of queues and schedules.
    */
   private orderCounter = 0;
-  /** The log slot at which the state's global counters were last written to a checkpoint. */
-  private checkpointedSlot = 0;
+  /**
+   * The log slot at which the state's global counters were last written to a checkpoint. It starts at `options.base`,
+   * because a state that has applied nothing needs no checkpoint.
+   */
+  private checkpointedSlot: number;
 
   constructor(readonly options: JobsOptions) {
     this.appliedSlot = options.base;
+    this.checkpointedSlot = options.base;
     this.tokenCounter = options.base;
     const store = new JobStore(options.groupId, this.specs);
     this.jobRows = new JobRows(store, this.hash);

@@ -1,5 +1,6 @@
 import { rejectionReason } from '../../kernel/members/turn-away.js';
 import { isReachable } from '../../kernel/replica/fitness.js';
+import { isStateLost, STATE_LOST_MESSAGE } from '../../kernel/state/lost-state.js';
 import { reachesMajority } from '../../kernel/member-status.js';
 import type { OwnStatus } from '../../kernel/member-status.js';
 
@@ -78,9 +79,13 @@ function isInContact({ replica, nowMs }: OwnStatus, leader: string): boolean {
   return replica?.peers.some((peer) => peer.nodeId === leader && isReachable(peer, nowMs)) === true;
 }
 
-function stateCheck({ coordinatorId }: HealthModules, { replica, snapshot, appliedSlot }: OwnStatus): HealthCheck {
+function stateCheck(
+  { coordinatorId }: HealthModules,
+  { replica, snapshot, appliedSlot, nowMs }: OwnStatus,
+): HealthCheck {
   const name = 'state';
   if (replica === undefined) return { name, ok: false, message: 'the state is being loaded' };
+  if (snapshot === undefined && isStateLost(replica, nowMs)) return { name, ok: false, message: STATE_LOST_MESSAGE };
   if (replica.needsSnapshot || replica.installingSnapshot || snapshot !== undefined) {
     return { name, ok: false, message: 'the state waits for a snapshot from another coordinator' };
   }

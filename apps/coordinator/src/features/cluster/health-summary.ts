@@ -130,6 +130,7 @@ const PROBLEMS: Readonly<Record<string, readonly [string, string]>> = {
   damagedRecords: ['% is repairing damaged records', '% are repairing damaged records'],
   starting: ['% is starting', '% are starting'],
   stopped: ['% has stopped', '% have stopped'],
+  stateLost: ['% has no usable checkpoint', '% have no usable checkpoint'],
   needsSnapshot: ['% is catching up', '% are catching up'],
   installingSnapshot: ['% is catching up', '% are catching up'],
   historyGap: ['% is fetching records of finished jobs', '% are fetching records of finished jobs'],

@@ -363,8 +363,8 @@ async function persistChosen(log: LogStore, host: ReplicaHost, slot: Slot): Prom
 }
 
 /**
- * Stops this member because its state differs from the majority's, which violates invariant I11. Also discards the
- * checkpoint, which holds the same wrong state, so that a restart rebuilds the state.
+ * Stops this member because its state differs from the majority's, which violates invariant I11. Also sets the
+ * checkpoint aside, which holds the same wrong state, so that a restart rebuilds the state.
  */
 async function stopDiffering(
   { checkpoint, logger, die }: ReplicationModules,
@@ -376,7 +376,8 @@ async function stopDiffering(
   logger.error({ own, agreed }, 'this member has a different state than the majority at the same slot: it stops');
   try {
     await checkpointWriter.pause();
-    await checkpoint.discard();
+    await checkpoint.discard('differing');
+    logger.warn({ setAside: checkpoint.setAsidePaths() }, 'the checkpoint of the differing state was set aside');
   } finally {
     die(`state ${own.hash} instead of ${agreed.hash} at slot ${String(own.slot)}`, 'stateDiffers');
   }

@@ -1,4 +1,5 @@
 import type { Command, CommandReply, JobId } from '@synod/jobs';
+import { isStateLost } from '../state/lost-state.js';
 import { aSpec, aWorker, anEnd, codeOf } from '../../testing/basics.spec-support.js';
 import { TestGroup } from '../../testing/group.spec-support.js';
 import type { TestNode } from '../../testing/group.spec-support.js';
@@ -143,6 +144,27 @@ describe('checkpoint and snapshots (N=3)', () => {
     await converged();
     equalHashes();
     expect(group.snapshotChunks).toBeGreaterThan(0);
+    expect(again.checkpoint.setAsidePaths()).toEqual([]);
+  });
+
+  it('members without a usable checkpoint report a lost state, until one of them can read its own again', async () => {
+    const jobIds = await submitted(40);
+    await trimAll();
+    for (const id of group.ids) {
+      group.crash(id);
+      group.diskOf(id).checkpoint.damagedKeys.add('c');
+    }
+    for (const id of group.ids) await group.startNode(id);
+    await group.pass(1_000, 5);
+    const lost = () => group.all.map((node) => isStateLost(status(node), group.clock.monotonicMs()));
+    expect(lost()).toEqual([true, true, true]);
+    group.crash('c1');
+    group.diskOf('c1').checkpoint.setAside.get('damaged')?.damagedKeys.clear();
+    await group.startNode('c1');
+    await converged();
+    equalHashes();
+    expect(lost()).toEqual([false, false, false]);
+    expect(state(group.node('c3')).view.counts().ready).toBe(jobIds.length);
   });
 
   it('a checkpoint with intact records from two different states fails its hash check and is discarded', async () => {

@@ -6,6 +6,7 @@ import { decodeCommand, decodeStateRecord } from '@synod/contracts';
 import { beginJobsRestore, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { JobsStateMachine } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
+import { newMemoryCheckpointDisk, openMemoryCheckpointStore } from '@synod/storage';
 import { quiet } from '../../../testing/basics.spec-support.js';
 import { recoverState } from '../../state/load-state.js';
 import { ReplicatedState } from '../../state/replicated-state.js';
@@ -21,7 +22,6 @@ const FILES = {
   'image/data.mdb': 'image.mdb.gz',
   'history/data.mdb': 'history.mdb.gz',
 };
-const NO_CHECKPOINT = { state: undefined, absence: 'new' } as never;
 
 describe('a data directory of version 0.1', () => {
   let directory: string;
@@ -76,7 +76,7 @@ describe('a data directory of version 0.1', () => {
     const again = await recovered(durable.checkpoint);
     await close();
     await open();
-    const fromLog = await recovered(NO_CHECKPOINT);
+    const fromLog = await recovered(openMemoryCheckpointStore({ disk: newMemoryCheckpointDisk() }));
     expect(fromCheckpoint.appliedSlot).toBeGreaterThan(50);
     expect([fromCheckpoint.stateHash(), again.stateHash()]).toEqual([fromLog.stateHash(), fromLog.stateHash()]);
   });
