@@ -35,6 +35,7 @@ export type {
 } from './checkpoint-store.js';
 export { IncomingSnapshot } from './incoming-snapshot.js';
 export { openHistoryStore } from './lmdb-history-store.js';
+export { checkLmdbFile } from './lmdb-file-check.js';
 export { openCheckpointStore } from './lmdb-checkpoint-store.js';
 export type { OpenCheckpointStoreOptions } from './lmdb-checkpoint-store.js';
 export { openLogStore } from './lmdb-log-store.js';

@@ -21,6 +21,7 @@ import type {
 } from './history-store.js';
 import { openEnvironment } from './lmdb-environment.js';
 import type { Environment, WriteSink } from './lmdb-environment.js';
+import { checkLmdbFile } from './lmdb-file-check.js';
 import { storeClosed, unsupportedFormat } from './storage-error.js';
 
 const FORMAT_VERSION = 1;
@@ -57,6 +58,7 @@ interface Step {
 /** Opens the history in `path`, or creates an empty one. The caller must ensure that only one process uses it. */
 export function openHistoryStore(path: string): HistoryStore {
   mkdirSync(path, { recursive: true });
+  checkLmdbFile(path);
   const environment = openEnvironment<TreeName>({
     path,
     treeNames: ['blocks', 'jobs', 'terms', 'writes', 'head'],

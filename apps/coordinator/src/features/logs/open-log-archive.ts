@@ -1,5 +1,6 @@
 import { join } from 'node:path';
 import type { Clock, Logger, Timers } from '@synod/base';
+import { checkLmdbFile } from '@synod/storage';
 import { openEmbeddedTaskStore, openRedisTaskStore } from '@synod/task-store';
 import { LogArchive } from './log-archive.js';
 import type { LogArchiveLimits } from './log-archive.js';
@@ -22,9 +23,11 @@ export interface LogArchiveOptions {
 export async function openLogArchive(options: LogArchiveOptions): Promise<LogArchive | undefined> {
   const { directory, clusterId, limits, redisUrl: url, clock, timers, logger } = options;
   if (limits === undefined) return undefined;
+  const path = join(directory, 'logs');
+  if (url === undefined) checkLmdbFile(path);
   const store =
     url === undefined
-      ? await openEmbeddedTaskStore({ directory: join(directory, 'logs') })
+      ? await openEmbeddedTaskStore({ directory: path })
       : openRedisTaskStore({ url, name: `${clusterId}:logs`, keptForMs: limits.keptForMs });
   return new LogArchive(store, { clock, timers, logger, limits });
 }

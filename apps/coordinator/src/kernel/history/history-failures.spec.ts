@@ -177,9 +177,25 @@ describe('a history that fails', () => {
     await history.stop();
   });
 
+  it('a history whose file is garbage does not crash the process', async () => {
+    const blocks = join(directory, 'history', 'blocks');
+    mkdirSync(blocks, { recursive: true });
+    writeFileSync(join(blocks, 'data.mdb'), Buffer.alloc(100_000, 'garbage'));
+    const history = await openHistory(directory, 10, modules());
+    expect(history.component.degradation?.reason).toContain('is damaged');
+    await history.stop();
+  });
+
+  it('a history that was deleted is missing up to the checkpoint', async () => {
+    const history = await openHistory(directory, 10, modules());
+    expect(history.missing).toMatchObject({ from: { slot: 0 }, throughSlot: 10 });
+    await history.stop();
+  });
+
   it('a history of version 0.1 that cannot be migrated is kept, and does not fail the start', async () => {
     const oldFile = join(directory, 'history', 'data.mdb');
-    mkdirSync(oldFile, { recursive: true });
+    mkdirSync(join(directory, 'history'));
+    writeFileSync(oldFile, Buffer.alloc(100_000, 'garbage'));
     const history = await openHistory(directory, 10, modules());
     expect([history.component.degradation?.needsRestart, existsSync(oldFile)]).toEqual([true, true]);
     await history.stop();

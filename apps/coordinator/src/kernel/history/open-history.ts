@@ -1,3 +1,4 @@
+import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { MemoryHistoryStore, openHistoryStore } from '@synod/storage';
 import type { HistoryStore, MissingBlocks } from '@synod/storage';
@@ -18,6 +19,10 @@ export async function openHistory(
 ): Promise<History> {
   const path = join(directory, 'history');
   const file = new UnwrittenFile(join(directory, 'history-unwritten.json'));
+  const everything = droppedBlocks({ fromSlot: 0, throughSlot: checkpointSlot }, 0);
+  // A history that was moved away or deleted is fetched again from the other members.
+  if (checkpointSlot > 0 && !existsSync(path))
+    await file.write(joinMissing(await file.read(checkpointSlot), everything));
   const unwritten = await file.read(checkpointSlot);
   let store: HistoryStore;
   try {
@@ -25,10 +30,10 @@ export async function openHistory(
     await migrateHistory(path, unwritten === undefined ? checkpointSlot : 0, modules.logger);
     store = openHistoryStore(join(path, 'blocks'));
   } catch (error) {
-    const missing = joinMissing(unwritten, droppedBlocks({ fromSlot: 0, throughSlot: checkpointSlot }, 0));
+    const missing = joinMissing(unwritten, everything);
     const history = new History(unavailableStore(checkpointSlot, error), modules, { file, missing });
     history.component.failUntilRestart(error, `could not open ${path}`);
-    // If the operator moves the history away, the file makes the next start fetch all of it.
+    // The next start must know that the checkpoint may have moved on without the history.
     await file.write(missing).catch((cause: unknown) => history.component.fail(cause));
     return history;
   }

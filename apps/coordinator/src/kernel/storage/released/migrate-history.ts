@@ -2,7 +2,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Logger } from '@synod/base';
 import { decodeJobRecord } from '@synod/contracts';
-import { deleteFinishedRecords, openHistoryStore, readFinishedRecords } from '@synod/storage';
+import { checkLmdbFile, deleteFinishedRecords, openHistoryStore, readFinishedRecords } from '@synod/storage';
 import { toBlocks } from '../../history/history-blocks.js';
 
 const JOBS_AT_ONCE = 5_000;
@@ -18,6 +18,7 @@ const JOBS_PER_LOG_LINE = 100_000;
  */
 export async function migrateHistory(directory: string, throughSlot: number, logger: Logger): Promise<void> {
   if (!existsSync(join(directory, 'data.mdb'))) return;
+  checkLmdbFile(directory);
   const path = join(directory, 'blocks');
   rmSync(path, { recursive: true, force: true });
   const store = openHistoryStore(path);
