@@ -46,10 +46,18 @@ function richState(): Driver {
   // The state stores the reply to each recent command, to answer duplicates. Run many kinds of command, so that the
   // checkpoint contains every kind of reply.
   const generator = new CommandGenerator(driver.machine, ['c8', 'c9']);
-  const kinds = ['cancel', 'assign', 'report', 'lose', 'level', 'deregister', 'close', 'open', 'register'] as const;
-  for (const [at, kind] of [...kinds, ...kinds].entries()) {
-    driver.apply(generator.envelope({ kind, a: 4 * at + 1, b: 7 * at + 1, c: 3 * at + 2, d: 10 * at + 1 }));
-  }
+  const types = [
+    'cancelJob',
+    'assignJobs',
+    'reportAttempts',
+    'loseAttempts',
+    'setFeatureLevel',
+    'deregisterNode',
+    'closeWorker',
+    'openAgentSession',
+    'registerNode',
+  ] as const;
+  for (const [seed, type] of [...types, ...types].entries()) driver.apply(generator.envelope({ type, seed }));
   driver.open(aWorker('w1', { incarnation: 50 }));
   driver.open(aWorker('w5', { runsHttp: true }));
   const exec = aSpec().task;
@@ -152,7 +160,7 @@ describe('a damaged checkpoint', () => {
   it('is whole before it is damaged', () => {
     expect(errorOf(records())).toBeUndefined();
     const kinds = new Set(records().map(({ key }) => key.slice(0, 2)));
-    expect(kinds).toEqual(new Set(['c', 'j/', 'k/', 'n/', 'q/', 's/', 't/', 'w/']));
+    expect(kinds).toEqual(new Set(['c', 'j/', 'k/', 'n/', 'q/', 's/', 't/', 'u/', 'w/']));
     const sessions = records()
       .filter(({ key }) => key.startsWith('s/'))
       .flatMap(({ value }) => readAll(SESSION_ROWS.shape, (value as unknown[])[1], (value as number[])[0] as number));

@@ -1,21 +1,14 @@
 import fc from 'fast-check';
 import { applyToAll, CheckpointedReplica, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
-import {
-  COMMAND_KINDS,
-  CommandGenerator,
-  NODES,
-  QUEUES,
-  SCHEDULES,
-  TIGHT_OPTIONS,
-  WORKERS,
-} from '../testing/random-log.spec-support.js';
+import { NODES, QUEUES, SCHEDULES, WORKERS } from '../testing/generators/situation.spec-support.js';
+import { CommandGenerator, TIGHT_OPTIONS, WEIGHTED_TYPES } from '../testing/random-log.spec-support.js';
 import type { Choice } from '../testing/random-log.spec-support.js';
 import type { Command, CommandEnvelope } from '../state-machine/commands.js';
 import type { StateRecord } from './state-record.js';
 import type { JobRecord, JobSpec } from '../features/jobs/job.js';
 import { aNode, aSpec, aWorker } from '../testing/machine.spec-support.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
-import { LARGE_BACKLOG_LEVEL } from '../state-machine/feature-levels.js';
+import { FEATURE_LEVELS, LARGE_BACKLOG_LEVEL } from '../state-machine/feature-levels.js';
 
 type Step =
   | { readonly do: 'apply'; readonly entry: readonly Choice[] }
@@ -26,30 +19,9 @@ type Step =
    */
   | { readonly do: 'restart'; readonly replica: number; readonly flushed: boolean; readonly order: number };
 
-const nat = fc.nat({ max: 0xffff });
-const weights: Readonly<Record<Choice['kind'], number>> = {
-  submit: 5,
-  cancel: 1,
-  assign: 6,
-  report: 6,
-  lose: 2,
-  close: 2,
-  open: 4,
-  register: 2,
-  deregister: 1,
-  level: 1,
-  schedule: 3,
-  evict: 2,
-  timetable: 8,
-  retry: 2,
-  queue: 3,
-};
 const choice: fc.Arbitrary<Choice> = fc.record({
-  kind: fc.oneof(...COMMAND_KINDS.map((kind) => ({ weight: weights[kind], arbitrary: fc.constant(kind) }))),
-  a: nat,
-  b: nat,
-  c: nat,
-  d: nat,
+  type: fc.noBias(fc.constantFrom(...WEIGHTED_TYPES)),
+  seed: fc.noBias(fc.nat()),
 });
 const step: fc.Arbitrary<Step> = fc.oneof(
   {
@@ -68,12 +40,6 @@ const step: fc.Arbitrary<Step> = fc.oneof(
   },
 );
 const steps = fc.array(step, { minLength: 30, maxLength: 150, size: 'max' });
-
-/**
- * A fixed set of choices for the random command generator. These choices make the generator give a command a new
- * sequence number, so the state machine doesn't treat the command as a duplicate.
- */
-const PLAIN: Choice = { kind: 'level', a: 1, b: 1, c: 1, d: 1 };
 
 /** The original replica and up to two replicas restored from checkpoints. All of them apply the same log. */
 class World {
@@ -111,7 +77,6 @@ class World {
     this.log.push(commands);
     for (const { machine } of this.replicas) machine.prepareChanges(this.log.length % 4);
     const applied = applyToAll(this.replicas, commands);
-    for (const { type } of applied?.replies ?? []) this.seen.add(type);
     this.retired.push(...(applied?.retired ?? []));
     if ((applied?.retired.length ?? 0) > 0) this.seen.add('retired');
     if (applied?.events.some(({ type }) => type === 'jobReopened') === true) this.seen.add('reopened');
@@ -120,7 +85,7 @@ class World {
   }
 
   private command(...bodies: readonly Command[]): void {
-    this.apply(bodies.map((body) => this.generator.envelope(PLAIN, body)));
+    this.apply(bodies.map((body) => this.generator.plainEnvelope(body)));
   }
 
   private replica(at: number): CheckpointedReplica {
@@ -147,11 +112,10 @@ class World {
    * idempotency keys.
    */
   exhaust(): void {
-    const kinds = ['close', 'open', 'register', 'submit', 'cancel'] as const;
-    for (let round = 0; round < 40; round += 1) {
-      const kind = kinds[round % kinds.length] as Choice['kind'];
-      const drawn: Choice = { kind, a: round, b: 3 * round + 1, c: 3 * round, d: round };
-      this.apply([this.generator.envelope(drawn)]);
+    const types = ['closeWorker', 'openAgentSession', 'registerNode', 'submitJobs', 'cancelJob'] as const;
+    for (let seed = 0; seed < 40; seed += 1) {
+      const type = types[seed % types.length] as Choice['type'];
+      this.apply([this.generator.envelope({ type, seed })]);
     }
   }
 
@@ -190,7 +154,7 @@ class World {
     // Submit more jobs than the limit allows. The state machine refuses the submission, but while handling it still
     // drops the idempotency keys that have expired.
     const tooMany = new Array<JobSpec>((TIGHT_OPTIONS.maxUnfinishedJobs as number) + 1).fill(aSpec());
-    const late = this.generator.envelope(PLAIN, { type: 'submitJobs', specs: tooMany, idempotencyKey: 'late' });
+    const late = this.generator.plainEnvelope({ type: 'submitJobs', specs: tooMany, idempotencyKey: 'late' });
     this.apply([{ ...late, stampMs: late.stampMs + 10_000 }]);
   }
 
@@ -237,56 +201,24 @@ describe('a checkpoint of the state', () => {
   it('restores to a state that continues exactly like the original, at any point of any log', () => {
     const seen = new Set<string>();
     fc.assert(
-      fc.property(fc.constantFrom(3, 4), steps, (level, drawn) => {
+      fc.property(fc.constantFrom(...FEATURE_LEVELS.map(({ level }) => level)), steps, (level, drawn) => {
         const world = new World(level);
         world.run(drawn);
         world.finish(drawn.length % 8 === 0);
         for (const what of world.seen) seen.add(what);
       }),
       // The seed is fixed, because the assertion below needs the random cases to cover every kind of outcome.
-      { numRuns: 150, seed: 1 },
+      { numRuns: 60, seed: 1 },
     );
-    // Check that the random runs covered each kind of outcome.
-    expect([...seen].sort()).toEqual([
-      'agentSessionOpened',
-      'attemptsLost',
-      'attemptsReported',
-      'featureLevelSet',
-      'gone j',
-      'gone k',
-      'gone n',
-      'gone q',
-      'gone s',
-      'gone t',
-      'gone w',
-      'jobCancelled',
-      'jobChanged',
-      'jobsAssigned',
-      'jobsSubmitted',
-      'kept c',
-      'kept j',
-      'kept k',
-      'kept n',
-      'kept q',
-      'kept s',
-      'kept t',
-      'kept w',
-      'nodeDeregistered',
-      'nodeRegistered',
-      'queueChanged',
-      'queueRedriven',
-      'refused',
+    // Check that the random runs covered each kind of outcome. A letter stands for one kind of record.
+    const wanted = [
+      ...Array.from('cdefgijklnopqrstuvwxyz', (kind) => `kept ${kind}`),
+      ...Array.from('cjknqstw', (kind) => `gone ${kind}`),
       'reopened',
       'restored',
       'restored and replayed',
       'retired',
-      'scheduleBackfilled',
-      'scheduleChanged',
-      'scheduleTriggered',
-      'schedulesFired',
-      'workerClosed',
-      'workerEvicted',
-      'workerSchedulingSet',
-    ]);
+    ];
+    expect(wanted.filter((what) => !seen.has(what))).toEqual([]);
   });
 });

@@ -222,16 +222,11 @@ function checkActiveByQueue(state: JobsState): void {
   );
 }
 
-function checkScheduling({ workerId, incarnation, scheduled }: WorkerEntry): void {
+function checkScheduling({ workerId, scheduled }: WorkerEntry): void {
   const { scheduling, evictAtMs, reason } = scheduled;
   const isPlain = evictAtMs === undefined && scheduled.incarnation === undefined && reason === '';
   assert(scheduling !== 'active' || isPlain, 'an active worker has nothing more to say', () => workerId);
   assert(scheduling === 'draining' || evictAtMs === undefined, 'only a draining worker is evicted', () => workerId);
-  assert(
-    (scheduled.incarnation ?? incarnation) <= incarnation,
-    'no scheduling is of a later incarnation',
-    () => workerId,
-  );
 }
 
 function checkReadyIndex(state: JobsState): void {

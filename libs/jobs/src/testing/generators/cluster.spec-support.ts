@@ -1,0 +1,41 @@
+import { MAX_FEATURE_LEVEL } from '../../state-machine/feature-levels.js';
+import { aNode } from '../machine.spec-support.js';
+import { NODES, someLabels } from './situation.spec-support.js';
+import type { Generators } from './situation.spec-support.js';
+
+export const CLUSTER_GENERATORS: Generators<
+  'setFeatureLevel' | 'advanceTime' | 'release' | 'setBacklogBudget' | 'registerNode' | 'deregisterNode'
+> = {
+  // An upgrade may skip levels, and a delayed command may name a level that the cluster has passed.
+  setFeatureLevel: ({ dice, view }) => ({
+    type: 'setFeatureLevel',
+    level: Math.min(MAX_FEATURE_LEVEL, view.featureLevel + dice.pick([-1, 1, 1, 1, 3])),
+  }),
+
+  advanceTime: () => ({ type: 'advanceTime' }),
+
+  release: ({ nowMs }) => ({ type: 'release', decidedAtMs: nowMs }),
+
+  setBacklogBudget: ({ dice, view }) => ({
+    type: 'setBacklogBudget',
+    budgetBytes: view.backlog().usedBytes + dice.pick([1, 5_000, 2 ** 20, 2 ** 30]),
+  }),
+
+  registerNode: (situation) => {
+    const { dice } = situation;
+    const node = aNode(dice.pick(NODES), {
+      incarnation: dice.integer(0, 3),
+      kind: dice.pick(['coordinator', 'registry', 'worker']),
+      labels: someLabels(situation),
+      capacity: dice.integer(0, 2),
+    });
+    return { type: 'registerNode', node };
+  },
+
+  deregisterNode: ({ dice }) => ({
+    type: 'deregisterNode',
+    nodeId: dice.pick(NODES),
+    incarnation: dice.integer(0, 3),
+    cause: dice.pick(['asked', 'expired']),
+  }),
+};

@@ -1,0 +1,157 @@
+import { ON_REQUEST_TIMING } from '../../features/schedules/schedule.js';
+import type { OverlapPolicy, ScheduleRecord, ScheduleSpec } from '../../features/schedules/schedule.js';
+import type { DueSchedule } from '../../state-machine/commands.js';
+import { aScheduleSpec } from '../machine.spec-support.js';
+import { PARAMETERS, someSpec } from './job-specs.spec-support.js';
+import { SCHEDULES, seenRevision, someApplyTerms, someSource, uses, WORKDAY_SETS } from './situation.spec-support.js';
+import type { Generators, Situation } from './situation.spec-support.js';
+
+const TODAY = '2023-11-14';
+
+export const SCHEDULE_GENERATORS: Generators<
+  | 'setSchedule'
+  | 'deleteSchedule'
+  | 'pauseSchedule'
+  | 'triggerSchedule'
+  | 'backfillSchedule'
+  | 'fireSchedules'
+  | 'deliverWebhook'
+  | 'setWorkdays'
+  | 'deleteWorkdays'
+> = {
+  setSchedule: (situation) => {
+    const { dice, view } = situation;
+    const scheduleId = dice.pick(SCHEDULES);
+    const known = view.schedule(scheduleId);
+    return {
+      type: 'setSchedule',
+      scheduleId,
+      spec: known !== undefined && dice.chance(0.2) ? known.spec : someScheduleSpec(situation),
+      paused: dice.chance(0.1),
+      ...(dice.chance(0.2) && { ifRevision: seenRevision(situation, known?.revision) }),
+      ...someSource(situation),
+      ...someApplyTerms(situation),
+    };
+  },
+
+  deleteSchedule: (situation) => ({
+    type: 'deleteSchedule',
+    scheduleId: situation.dice.pick(SCHEDULES),
+    ...someApplyTerms(situation),
+  }),
+
+  pauseSchedule: ({ dice }) => ({
+    type: 'pauseSchedule',
+    scheduleId: dice.pick(SCHEDULES),
+    paused: dice.chance(0.3),
+    reason: 'nöt now',
+  }),
+
+  triggerSchedule: (situation) => {
+    const { dice } = situation;
+    const { scheduleId, revision, known } = someSchedule(situation);
+    return {
+      type: 'triggerSchedule',
+      scheduleId,
+      ...(dice.chance(0.5) && { overlap: someOverlap(situation) }),
+      ...(uses(situation, 10, 0.3) && { idempotencyKey: dice.pick(['first', 'second']) }),
+      ...(uses(situation, 10, 0.8) && { revision, today: TODAY, ...someParams(situation, known) }),
+      ...(uses(situation, 10, 0.2) && { date: '2023-01-31' }),
+    };
+  },
+
+  backfillSchedule: (situation) => {
+    const { dice, nowMs } = situation;
+    const { scheduleId, revision, known } = someSchedule(situation);
+    const nominalMs = dice.list(1, 4, (index) => nowMs - 10_000 + 500 * index);
+    return {
+      type: 'backfillSchedule',
+      scheduleId,
+      revision,
+      nominalMs,
+      overlap: someOverlap(situation),
+      ...daysOf(situation, known, nominalMs),
+      ...someParams(situation, known),
+    };
+  },
+
+  fireSchedules: (situation) => ({ type: 'fireSchedules', due: situation.dice.list(1, 2, () => someDue(situation)) }),
+
+  deliverWebhook: (situation) => {
+    const { dice } = situation;
+    const { scheduleId, revision } = someSchedule(situation, ({ spec }) => spec.webhook !== undefined);
+    const deliveryId = dice.pick(['', 'first', 'second', 'third']);
+    return {
+      type: 'deliverWebhook',
+      scheduleId,
+      revision,
+      fingerprints: deliveryId === '' ? [] : [deliveryId],
+      delivery: { body: 'e30=', deliveryId, event: 'push', contentType: 'application/json' },
+      date: TODAY,
+    };
+  },
+
+  setWorkdays: (situation) => {
+    const { dice } = situation;
+    const days = { weekdays: ['mon', ...dice.subset(['tue'])], except: dice.subset(['2023-12-25']), also: [] };
+    return { type: 'setWorkdays', name: dice.pick(WORKDAY_SETS), days, ...someApplyTerms(situation) };
+  },
+
+  deleteWorkdays: (situation) => ({
+    type: 'deleteWorkdays',
+    name: situation.dice.pick(situation.view.workdaySets())?.name ?? WORKDAY_SETS[0],
+    ...someApplyTerms(situation),
+  }),
+};
+
+function someScheduleSpec(situation: Situation): ScheduleSpec {
+  const { dice, view, nowMs } = situation;
+  const catchUp = dice.pick(['none', 'latest', 'all', 'window']);
+  const workdays = dice.pick(WORKDAY_SETS);
+  return aScheduleSpec({
+    timing: uses(situation, 10, 0.1) ? ON_REQUEST_TIMING : `every ${dice.integer(1, 2)}`,
+    job: someSpec(situation),
+    overlap: someOverlap(situation),
+    catchUp,
+    catchUpWindowMs: catchUp === 'window' ? 20_000 : 0,
+    jitterMs: dice.pick([0, 0, 10]),
+    ...(dice.chance(0.2) && { startAtMs: nowMs }),
+    ...(uses(situation, 8, 0.4) && { lateMs: 100 }),
+    ...(uses(situation, 10, view.workdaySet(workdays) === undefined ? 0.05 : 0.5) && { workdays }),
+    ...(uses(situation, 10, 0.3) && { params: PARAMETERS }),
+    ...(uses(situation, 10, 0.5) && { webhook: { verify: 'token', key: dice.pick(['old', 'new']), keyGraceMs: 500 } }),
+  });
+}
+
+function someOverlap({ dice }: Situation): OverlapPolicy {
+  return dice.pick(['skip', 'bufferOne', 'bufferAll', 'cancelOther', 'terminateOther', 'allowAll']);
+}
+
+/** Picks a schedule, if possible one that exists and `suits`. */
+function someSchedule(situation: Situation, suits: (schedule: ScheduleRecord) => boolean = () => true) {
+  const { dice, view } = situation;
+  const suitable = dice.chance(0.9) ? dice.pick(view.listSchedules('', 10).filter(suits)) : undefined;
+  const scheduleId = suitable?.scheduleId ?? dice.pick(SCHEDULES);
+  const known = view.schedule(scheduleId);
+  return { scheduleId, revision: seenRevision(situation, known?.revision), known };
+}
+
+function someDue(situation: Situation): DueSchedule {
+  const { dice } = situation;
+  const { scheduleId, revision, known } = someSchedule(situation, ({ paused }) => !paused);
+  const afterMs = seenRevision(situation, known?.decidedThroughMs);
+  const nominalMs = dice.list(1, 3, (index) => afterMs + 10 * (index + 1));
+  return { scheduleId, revision, afterMs, nominalMs, more: dice.chance(0.3), ...daysOf(situation, known, nominalMs) };
+}
+
+/** Returns what the leader adds to scheduled times: their dates, and which of them fall on days off. */
+function daysOf(situation: Situation, schedule: ScheduleRecord | undefined, nominalMs: readonly number[]) {
+  return {
+    ...(schedule?.spec.workdays !== undefined && { dayOffMs: situation.dice.subset(nominalMs) }),
+    ...(uses(situation, 10, 1) && { dates: nominalMs.map(() => TODAY) }),
+  };
+}
+
+function someParams({ dice }: Situation, schedule: ScheduleRecord | undefined) {
+  return schedule?.spec.params !== undefined && dice.chance(0.5) ? { params: { region: 'us' } } : {};
+}
