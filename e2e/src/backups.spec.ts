@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { hasEnded, LocalCluster, until } from './index.js';
@@ -39,6 +39,19 @@ describe('automatic backups', () => {
     return (await cluster.client.get(jobId)).state;
   };
 
+  /** Checks that `verify-backup` accepts the backup of one job with its key, and nothing less. */
+  const expectVerified = async (file: string): Promise<void> => {
+    const verify = (path: string, key = KEY) =>
+      cluster.cli(['cluster', 'verify-backup', path, '--output', 'json'], { env: { SYNOD_BACKUP_KEY: key } });
+    const intact = await verify(file);
+    expect([intact.status, JSON.parse(intact.stdout)]).toMatchObject([0, { file, unfinishedJobs: 1 }]);
+    expect(await verify(file, '')).toMatchObject({ status: 1, stderr: expect.stringContaining('encrypted') as string });
+    const cut = join(backups, 'cut');
+    expect(await verify(cut)).toMatchObject({ status: 2, stdout: '' });
+    writeFileSync(cut, readFileSync(file).subarray(0, -1));
+    expect(await verify(cut)).toMatchObject({ status: 1, stderr: expect.stringContaining('cut short') as string });
+  };
+
   it('any host may be lost: each has last night’s backup, and the cluster can be restored from it', async () => {
     const dirOf = (id: string): string => join(backups, id);
     for (const id of ['c1', 'c2', 'c3', 'c4']) mkdirSync(dirOf(id));
@@ -53,6 +66,7 @@ describe('automatic backups', () => {
     });
     const copies = cluster.coordinatorIds().map((id) => readFileSync(join(dirOf(id), name)));
     expect(copies.every((copy) => copy.equals(copies[0] as Buffer))).toBe(true);
+    await expectVerified(join(dirOf('c2'), name));
     expect(await restoredFrom(join(dirOf('c2'), name), jobId)).toBe('waiting');
   });
 

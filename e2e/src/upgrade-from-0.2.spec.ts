@@ -215,6 +215,7 @@ const NEW_SYNTAX = [withSecondStep({ when: 'a == "x" and a != "y"' }), withSecon
     for (const id of ['w1', 'c1']) await cluster.process(id).end('SIGTERM');
 
     cluster.apps = undefined;
+    expect(await cluster.cli(['cluster', 'verify-backup', file])).toMatchObject({ status: 0 });
     await cluster.startMember('c2', ['--restore', file]);
     // The current version may say more about the same records.
     expect(await stored()).toMatchObject(withoutEmptyFields(before));

@@ -53,7 +53,7 @@ export type { MemoryDisk, MemoryLogStoreOptions } from './memory-log-store.js';
 export { deleteFinishedRecords, readFinishedRecords } from './released/finished-records.js';
 export { SnapshotDirectory } from './snapshot-directory.js';
 export type { SnapshotDirectoryOptions, WantedSnapshot } from './snapshot-directory.js';
-export { decodeChunk as decodeSnapshotChunk } from './snapshot-format.js';
+export { decodeChunk as decodeSnapshotChunk, MAX_CHUNK_BYTES as MAX_SNAPSHOT_CHUNK_BYTES } from './snapshot-format.js';
 export type { SnapshotInfo, SnapshotOffer, SnapshotState } from './snapshot-format.js';
 export { SnapshotReader } from './snapshot-reader.js';
 export type { SnapshotChunk } from './snapshot-reader.js';

@@ -52,6 +52,16 @@ describe('cluster backup', () => {
   });
 });
 
+describe('cluster verify-backup', () => {
+  it('says how to verify a backup where the coordinator is installed elsewhere', async () => {
+    const io = new FakeIo();
+    await expect(runCli(['cluster', 'verify-backup', 'b'], io, { ...REAL_MODULES, appsDir: directory })).resolves.toBe(
+      1,
+    );
+    expect(io.stderr.text).toContain('node synod-coordinator-VERSION/backup-verifier.cjs < b');
+  });
+});
+
 describe('cluster release', () => {
   it('--dry-run changes nothing', async () => {
     await expect(cli.run('cluster', 'release', '--dry-run')).resolves.toBe(0);

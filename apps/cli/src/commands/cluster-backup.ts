@@ -4,6 +4,8 @@ import type { ClusterRelease } from '@synod/client';
 import { backupPassphrase, UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
 import { runCoordinator } from '../cluster-admin/coordinator-process.js';
+import { verifyBackup } from '../cluster-admin/verify-backup.js';
+import type { BackupSummary } from '../cluster-admin/verify-backup.js';
 import { withExamples } from '../flags/flags.js';
 import { writeAtomically } from '../io/atomic-write.js';
 import { writeOut } from '../io/io.js';
@@ -15,11 +17,12 @@ import { counted } from '../text/counted.js';
 const RELEASE_DEADLINE_MS = 30 * 60_000;
 
 /**
- * Adds the disaster recovery commands: backup, restore, release and recover. `appsDir` is the directory that holds the
+ * Adds the disaster recovery commands: backup, verify-backup, restore, release and recover. `appsDir` is the directory that holds the
  * coordinator's bundle.
  */
 export function addBackupCommands(cluster: UsageCommand, session: CliSession, appsDir: string): void {
   addBackupCommand(cluster, session);
+  addVerifyBackupCommand(cluster, session, appsDir);
   addRestoreCommand(cluster, session, appsDir);
   addReleaseCommand(cluster, session);
   addRecoverCommand(cluster, session, appsDir);
@@ -31,8 +34,8 @@ function addBackupCommand(cluster: UsageCommand, session: CliSession): void {
     .summary('write a backup of the cluster to a file')
     .description(
       'Writes a consistent backup of jobs, queues, schedules and finished jobs while the cluster keeps running. ' +
-        'The file appears only when it is complete. To encrypt it, set a passphrase in SYNOD_BACKUP_KEY, or in the ' +
-        'file named by SYNOD_BACKUP_KEY_FILE, and store the passphrase apart from the backup. Job output is not ' +
+        'The file appears only when it is complete, and the coordinator has read it back. ' +
+        'To encrypt it, set a passphrase in SYNOD_BACKUP_KEY, or in the file named by SYNOD_BACKUP_KEY_FILE, and store the passphrase apart from the backup. Job output is not ' +
         'included. Coordinators can also take backups automatically: see their --backup-dir option.',
     )
     .argument('<file>', 'file to write, or - for standard output');
@@ -41,9 +44,7 @@ function addBackupCommand(cluster: UsageCommand, session: CliSession): void {
     ['synod cluster backup - | ssh backup@store "cat > synod.backup"', 'stream the backup to another host'],
   ]);
   command.action(async (file: string) => {
-    const { SYNOD_BACKUP_KEY: backupKey, SYNOD_BACKUP_KEY_FILE: keyFile = '' } = session.io.env;
-    const backupKeyFile = keyFile === '' ? undefined : keyFile;
-    const chunks = session.client.backup(backupPassphrase({ backupKey, backupKeyFile }));
+    const chunks = session.client.backup(passphraseOf(session));
     if (file === '-') {
       for await (const chunk of chunks) await writeOut(session.io.stdout, chunk);
       return;
@@ -51,6 +52,40 @@ function addBackupCommand(cluster: UsageCommand, session: CliSession): void {
     const bytes = await writeAtomically(resolve(file), chunks, 'the backup');
     await session.show({ file, bytes }, (shown) => `${shown.file} holds the cluster: ${formatBytes(bytes)}\n`);
   });
+}
+
+function passphraseOf({ io }: CliSession): string {
+  const { SYNOD_BACKUP_KEY: backupKey, SYNOD_BACKUP_KEY_FILE: keyFile = '' } = io.env;
+  return backupPassphrase({ backupKey, backupKeyFile: keyFile === '' ? undefined : keyFile });
+}
+
+function addVerifyBackupCommand(cluster: UsageCommand, session: CliSession, appsDir: string): void {
+  const command = cluster
+    .command('verify-backup')
+    .summary('check that a backup can be restored')
+    .description(
+      'Reads a backup as a restore would: decodes every record, builds the state in memory and checks its hash. ' +
+        'Needs no cluster, and writes nothing. Exits with 0 only if the backup is intact. The backup passphrase is ' +
+        'read from SYNOD_BACKUP_KEY, or from the file named by SYNOD_BACKUP_KEY_FILE.',
+    )
+    .argument('<file>', 'backup file, or - for standard input');
+  withExamples(command, [
+    ['synod cluster verify-backup synod.backup', 'check the backup and print what it holds'],
+    ['ssh backup@store "cat synod.backup" | synod cluster verify-backup -', 'check a backup on another host'],
+  ]);
+  command.action(async (file: string) => {
+    const summary = await verifyBackup(session.io, appsDir, { file, passphrase: passphraseOf(session) });
+    await session.show({ file, ...summary }, summaryText);
+  });
+}
+
+function summaryText(summary: BackupSummary & { readonly file: string }): string {
+  const { file, clusterId, madeAtMs, version, slot, stateHash, unfinishedJobs, historyRecords } = summary;
+  return [
+    `${file === '-' ? 'the backup' : file} is intact: cluster ${clusterId} at ${localTime(madeAtMs)}, made by ${version}`,
+    `  ${counted(unfinishedJobs, 'unfinished job', 'unfinished jobs')}, and ${historyRecords} in the history`,
+    `  state hash ${stateHash} at slot ${slot}\n`,
+  ].join('\n');
 }
 
 function addRestoreCommand(cluster: UsageCommand, session: CliSession, appsDir: string): void {

@@ -1,5 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { CommandEnvelope } from '../state-machine/commands.js';
+import { StateCheck } from '../checkpoints/state-check.js';
 import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
 import type { JobsOptions } from '../state-machine/options.js';
 import type { AppliedEntry } from '../state-machine/state-machine-port.js';
@@ -73,6 +74,10 @@ export class CheckpointedReplica {
   /** Restores a replica from the checkpoint, as a restart would before it replays the log. */
   restored(options: Partial<JobsOptions>, order: (records: StateRecord[]) => StateRecord[]): CheckpointedReplica {
     const records = order(recordsOf(this.checkpoint));
+    // A backup's check must accept every checkpoint that can be restored.
+    const check = new StateCheck(this.checkpointSlot);
+    for (const record of records) check.add(record);
+    check.finish(this.checkpointHash);
     const machine = restoreJobsStateMachine(options, this.checkpointSlot, records, this.checkpointHash);
     machine.checkInvariants();
     expect(machine.changedCount).toBe(0);

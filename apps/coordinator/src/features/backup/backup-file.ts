@@ -3,6 +3,7 @@ import type { Hash } from 'node:crypto';
 import { promisify } from 'node:util';
 import { gunzip, gzip } from 'node:zlib';
 import { TypedError } from '@synod/base';
+import { MAX_SNAPSHOT_CHUNK_BYTES } from '@synod/storage';
 
 // A backup file consists of an 8-byte magic number, a 16-byte salt, and frames. A frame is a 4-byte length followed by
 // one separately compressed chunk. With a passphrase, each frame is also encrypted, and its index in the file is
@@ -42,15 +43,20 @@ export const BACKUP_START_BYTES = PLAIN.length;
 const SALT_BYTES = 16;
 const TAG_BYTES = 16;
 const KEY_BYTES = 32;
+/** A history chunk starts with the slot (8 bytes) and the part (4) of its block. */
+const BLOCK_KEY_BYTES = 12;
 /**
- * The largest accepted frame (length-prefixed block) in a backup file. Real frames are far smaller, so a greater length
- * means that the file is damaged.
+ * The most content in one frame: a byte for the kind, and the largest chunk of a snapshot or a block of the same size.
+ * The writer refuses more, and the reader takes more for damage. Earlier versions didn't bound the size of a record,
+ * so their backups may have chunks of hundreds of MiB.
  */
-const MAX_FRAME_BYTES = 2 ** 30;
+const MAX_CONTENT_BYTES = 1 + BLOCK_KEY_BYTES + MAX_SNAPSHOT_CHUNK_BYTES;
+/** The largest frame in a file. Compression and encryption add far less than a hundredth to content of that size. */
+const MAX_FRAME_BYTES = Math.ceil(MAX_CONTENT_BYTES * 1.01);
 const KINDS = ['header', 'state', 'history', 'end'] as const;
 
 const compress = promisify<Uint8Array, { level: number }, Buffer>(gzip);
-const decompress = promisify<Uint8Array, Buffer>(gunzip);
+const decompress = promisify<Uint8Array, { maxOutputLength: number }, Buffer>(gunzip);
 const deriveKey = promisify<string, Buffer, number, Buffer>(scrypt);
 
 export function beginsAsBackup(start: Buffer): boolean {
@@ -59,12 +65,13 @@ export function beginsAsBackup(start: Buffer): boolean {
 
 export type BackupFacts =
   | { readonly code: 'backupDamaged'; readonly what: string }
+  | { readonly code: 'backupChunkTooLarge'; readonly bytes: number }
   | { readonly code: 'backupKeyWrong' }
   | { readonly code: 'backupFormatUnsupported'; readonly formatVersion: number };
 
 export class BackupError extends TypedError<BackupFacts> {}
 
-function damaged(what: string): BackupError {
+export function damaged(what: string): BackupError {
   return new BackupError(
     { code: 'backupDamaged', what },
     `the backup is damaged or cut short (${what}): use another copy of it, or an older backup`,
@@ -98,7 +105,7 @@ export class BackupEncoder {
   chunk(chunk: BackupChunk): Promise<Buffer> {
     if (chunk.kind === 'header') return this.frame('header', Buffer.from(JSON.stringify(chunk.header)));
     if (chunk.kind === 'state') return this.frame('state', chunk.data);
-    const blockKey = Buffer.alloc(12);
+    const blockKey = Buffer.alloc(BLOCK_KEY_BYTES);
     blockKey.writeBigUInt64BE(BigInt(chunk.slot));
     blockKey.writeUInt32BE(chunk.part, 8);
     return this.frame('history', Buffer.concat([blockKey, chunk.data]));
@@ -112,6 +119,10 @@ export class BackupEncoder {
   }
 
   private async frame(kind: (typeof KINDS)[number], data: Uint8Array): Promise<Buffer> {
+    if (1 + data.length > MAX_CONTENT_BYTES) {
+      const message = `a ${kind} chunk has ${data.length} bytes, which is more than a backup can hold: report this`;
+      throw new BackupError({ code: 'backupChunkTooLarge', bytes: data.length }, message);
+    }
     const content = Buffer.concat([Buffer.from([KINDS.indexOf(kind)]), data]);
     this.digest.update(content);
     const index = this.index++;
@@ -156,7 +167,7 @@ async function open(sealed: Buffer, key: Buffer | undefined, index: number): Pro
   const packed = key === undefined ? sealed : decrypt(key, index, sealed);
   if (packed === undefined) throw index === 0 ? keyWrong() : damaged(`chunk ${index}`);
   try {
-    return await decompress(packed);
+    return await decompress(packed, { maxOutputLength: MAX_CONTENT_BYTES });
   } catch {
     throw damaged(`chunk ${index}`);
   }
@@ -165,9 +176,11 @@ async function open(sealed: Buffer, key: Buffer | undefined, index: number): Pro
 function parseChunk(kind: 'header' | 'state' | 'history', data: Buffer): BackupChunk {
   if (kind === 'state') return { kind, data };
   if (kind === 'history') {
-    return { kind, slot: Number(data.readBigUInt64BE()), part: data.readUInt32BE(8), data: data.subarray(12) };
+    if (data.length < BLOCK_KEY_BYTES) throw damaged('a block of finished jobs has no key');
+    const slot = Number(data.readBigUInt64BE());
+    return { kind, slot, part: data.readUInt32BE(8), data: data.subarray(BLOCK_KEY_BYTES) };
   }
-  const header = JSON.parse(data.toString('utf8')) as BackupHeader;
+  const header = parseObject(data, 'its header') as BackupHeader;
   const { formatVersion } = header;
   if (formatVersion === BACKUP_FORMAT_VERSION) return { kind, header };
   const message = `the backup has format version ${formatVersion}, and this program reads ${BACKUP_FORMAT_VERSION}: use the version of synod that made it, or a later one`;
@@ -175,8 +188,16 @@ function parseChunk(kind: 'header' | 'state' | 'history', data: Buffer): BackupC
 }
 
 function checkEnd(data: Buffer, chunks: number, digest: string): void {
-  const end = JSON.parse(data.toString('utf8')) as { readonly parts: number; readonly digest: string };
+  const end = parseObject(data, 'its digest') as { readonly parts: number; readonly digest: string };
   if (end.parts !== chunks || end.digest !== digest) throw damaged('its digest');
+}
+
+function parseObject(data: Buffer, what: string): object {
+  try {
+    return { ...(JSON.parse(data.toString('utf8')) as object) };
+  } catch {
+    throw damaged(what);
+  }
 }
 
 function keyWrong(): BackupError {

@@ -19,6 +19,7 @@ import { backupRpcs } from './backup-rpcs.js';
 import { backupFromWire, backupToWire } from './backup-status.js';
 import type { BackupStore } from './backup-store.js';
 import { makeBackup } from './make-backup.js';
+import { readBack } from './verify/read-back.js';
 
 export { mergeBackupStatuses } from './backup-status.js';
 export { wireHold } from './release-cluster.js';
@@ -111,6 +112,13 @@ function scheduledBackups(
       return [];
     }
   };
+  async function* fetchBackup(from: string, name: string, signal: AbortSignal): AsyncGenerator<Buffer> {
+    const request = { clusterId, groupId: GROUP_ID, nodeId, storageId, name };
+    const address = members.get(from)?.address ?? '';
+    const call = callOnOwnConnection(services.PaxosService, address, security, (client) => client.fetchBackup(request));
+    signal.addEventListener('abort', () => call.cancel(), { once: true });
+    for await (const { data } of messagesOf(call)) yield data;
+  }
   const manager = new BackupManager({
     clusterId,
     store,
@@ -121,15 +129,7 @@ function scheduledBackups(
     logger,
     create: () => backup(passphrase),
     queryPeers: async () => (await Promise.all(members.otherIds.map(queryPeer))).flat(),
-    fetch: async function* (from, name, signal) {
-      const request = { clusterId, groupId: GROUP_ID, nodeId, storageId, name };
-      const address = members.get(from)?.address ?? '';
-      const call = callOnOwnConnection(services.PaxosService, address, security, (client) =>
-        client.fetchBackup(request),
-      );
-      signal.addEventListener('abort', () => call.cancel(), { once: true });
-      for await (const { data } of messagesOf(call)) yield data;
-    },
+    fetch: (from, name, signal) => readBack(fetchBackup(from, name, signal), passphrase),
     isHeld: () => view.hold !== undefined,
   });
   // This callback also runs on a follower. There, `onLeadershipLost` aborts any download of a backup that is in

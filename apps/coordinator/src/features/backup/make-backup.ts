@@ -7,6 +7,7 @@ import type { HistoryQuery } from '../../kernel/history/history-server.js';
 import { BACKUP_FORMAT_VERSION, BackupEncoder } from './backup-file.js';
 import type { BackupChunk } from './backup-file.js';
 import { plainChunk } from './plain-chunks.js';
+import { readBack } from './verify/read-back.js';
 
 export interface BackupModules {
   readonly clusterId: string;
@@ -26,13 +27,25 @@ export interface BackupModules {
 
 /** The pause between two chunks of a backup. It leaves CPU time for requests, since this process may be the leader. */
 const PAUSE_MS = 5;
+/** The most bytes that are yielded at once. A chunk with one large record may be far larger than a gRPC message. */
+const MAX_PIECE_BYTES = 2 ** 20;
 
 /**
  * Streams a backup of the running cluster, including every write acknowledged before the call. The backup is consistent
  * as of one log position: it holds the state at that position, and the finished jobs that had been moved to the history
- * by then.
+ * by then. The stream ends without an error only if the backup has been read back.
  */
-export async function* makeBackup(modules: BackupModules, passphrase: string): AsyncGenerator<Buffer> {
+export function makeBackup(modules: BackupModules, passphrase: string): AsyncGenerator<Buffer> {
+  return readBack(inPieces(encodeBackup(modules, passphrase)), passphrase);
+}
+
+async function* inPieces(frames: AsyncIterable<Buffer>): AsyncGenerator<Buffer> {
+  for await (const frame of frames) {
+    for (let at = 0; at < frame.length; at += MAX_PIECE_BYTES) yield frame.subarray(at, at + MAX_PIECE_BYTES);
+  }
+}
+
+async function* encodeBackup(modules: BackupModules, passphrase: string): AsyncGenerator<Buffer> {
   const { clusterId, formerClusterIds, groupId, version, clock } = modules;
   const slot = await modules.readPoint();
   await modules.waitForCheckpoint(slot);

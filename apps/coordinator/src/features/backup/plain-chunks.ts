@@ -1,7 +1,7 @@
 import { decodeJobRecords, encodeJobRecords } from '@synod/contracts';
 import { isAuditPage, jobWithoutSecrets, SECRET_COLUMN } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
-import { decodeSnapshotChunk } from '@synod/storage';
+import { stateRecordsOf } from './backup-content.js';
 import type { BackupChunk } from './backup-file.js';
 
 /**
@@ -17,8 +17,7 @@ export function plainChunk(chunk: BackupChunk): BackupChunk {
     return { ...chunk, data: encodeJobRecords(decodeJobRecords(data).map(jobWithoutSecrets)) };
   // Accept the chunk if its only records with secret fields belong to the audit log. Those records hold old versions of
   // schedules, whose secret values are already masked.
-  if (decodeSnapshotChunk(Buffer.from(data))?.every(({ key, bytes }) => isAuditPage(key) || !hasMarks(bytes)))
-    return chunk;
+  if (stateRecordsOf(data).every(({ key, bytes }) => isAuditPage(key) || !hasMarks(bytes))) return chunk;
   throw failedPrecondition(
     'BACKUP_KEY_NEEDED',
     'Jobs, schedules, webhooks or notifications have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',

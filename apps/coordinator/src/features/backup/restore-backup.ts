@@ -2,14 +2,15 @@ import { createReadStream } from 'node:fs';
 import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import type { JobsStateMachine } from '@synod/jobs';
-import { decodeSnapshotChunk } from '@synod/storage';
 import type { CheckpointRecord } from '@synod/storage';
 import type { Durable } from '../../kernel/storage/data-directory.js';
 import { replaceCheckpoint } from '../../kernel/state/replace-checkpoint.js';
 import { restoreState } from '../../kernel/state/restore-state.js';
 import type { RestoreModules } from '../../kernel/state/restore-state.js';
-import { BackupError, decodeBackup } from './backup-file.js';
-import type { BackupHeader, BackupChunk } from './backup-file.js';
+import { asBackupDamage, openBackup } from './backup-content.js';
+import type { BackupContent, HistoryChunk } from './backup-content.js';
+import { BackupError } from './backup-file.js';
+import type { BackupHeader } from './backup-file.js';
 
 /** How many bytes of finished jobs are buffered before they are written. */
 const WRITE_BATCH_BYTES = 4 * 2 ** 20;
@@ -21,7 +22,7 @@ class HistoryWriter {
 
   constructor(private readonly history: Durable['history']) {}
 
-  async add({ slot, part, data }: Extract<BackupChunk, { kind: 'history' }>): Promise<void> {
+  async add({ slot, part, data }: HistoryChunk): Promise<void> {
     this.blocks.push({ slot, part, records: data });
     this.bytes += data.length;
     if (this.bytes >= WRITE_BATCH_BYTES) await this.write();
@@ -39,18 +40,18 @@ class HistoryWriter {
 export class BackupReader {
   private constructor(
     private readonly path: string,
-    readonly header: BackupHeader,
-    private readonly chunks: AsyncGenerator<BackupChunk>,
+    private readonly content: BackupContent,
   ) {}
+
+  get header(): BackupHeader {
+    return this.content.header;
+  }
 
   /** A `path` of `-` means standard input. Throws UsageError if the file is not a backup or the passphrase is wrong. */
   static async open(path: string, passphrase: string): Promise<BackupReader> {
     const source = path === '-' ? process.stdin : createReadStream(path, { highWaterMark: 2 ** 20 });
     try {
-      const chunks = decodeBackup(source as AsyncIterable<Buffer>, passphrase);
-      const first = await chunks.next();
-      if (first.done === true || first.value.kind !== 'header') throw new Error('a backup has a header');
-      return new BackupReader(path, first.value.header, chunks);
+      return new BackupReader(path, await openBackup(source, passphrase));
     } catch (error) {
       throw asUsageError(path, error);
     }
@@ -65,17 +66,14 @@ export class BackupReader {
     { checkpoint, history, log }: Pick<Durable, 'checkpoint' | 'history' | 'log'>,
     modules: RestoreModules & { readonly clock: Clock; readonly logger: Logger },
   ): Promise<JobsStateMachine> {
-    const { header, chunks } = this;
+    const { header, content } = this;
     const finished = new HistoryWriter(history);
     async function* records(): AsyncGenerator<readonly CheckpointRecord[]> {
-      for await (const chunk of chunks) {
-        if (chunk.kind === 'state') yield decodeSnapshotChunk(Buffer.from(chunk.data)) ?? [];
-        else if (chunk.kind === 'history') await finished.add(chunk);
-      }
+      yield* content.records((chunk) => finished.add(chunk));
       await finished.write();
     }
     const machine = await restoreState(header, records(), modules).catch((error: unknown) => {
-      throw asUsageError(this.path, error);
+      throw asUsageError(this.path, asBackupDamage(error));
     });
     const { lostJobRecords } = header;
     if (lostJobRecords !== undefined) {

@@ -1,0 +1,57 @@
+import type { Clock } from '@synod/base';
+import { decodeJobRecords, decodeStateRecord } from '@synod/contracts';
+import { beginJobsRestore, MAX_FEATURE_LEVEL, StateCheck } from '@synod/jobs';
+import { restoreState } from '../../../kernel/state/restore-state.js';
+import { asBackupDamage } from '../backup-content.js';
+import type { BackupContent } from '../backup-content.js';
+
+/** What an intact backup holds. `synod cluster verify-backup` prints it. */
+export interface BackupSummary {
+  readonly clusterId: string;
+  readonly madeAtMs: number;
+  /** The version of Synod that made the backup. */
+  readonly version: string;
+  readonly slot: number;
+  readonly stateHash: string;
+  readonly unfinishedJobs: number;
+  /** The records of finished jobs in the history. A job that was retried and finished again counts twice. */
+  readonly historyRecords: number;
+}
+
+/**
+ * Decodes every record and checks the state hash, by building the state in memory as a restore does. Throws
+ * `BackupError` if the backup is damaged.
+ */
+export async function verifyByRestoring(backup: BackupContent, clock: Clock): Promise<BackupSummary> {
+  const { clusterId, groupId, madeAtMs, version, slot, stateHash } = backup.header;
+  let historyRecords = 0;
+  const records = backup.records(({ data }) => {
+    historyRecords += decodeJobRecords(data).length;
+  });
+  const machine = await restoreState({ slot, stateHash }, records, {
+    clock,
+    begin: () => beginJobsRestore({ groupId, maxFeatureLevel: MAX_FEATURE_LEVEL }, slot),
+    decode: decodeStateRecord,
+  }).catch((error: unknown) => {
+    throw asBackupDamage(error);
+  });
+  const { waiting, ready, assigned, running } = machine.counts();
+  const unfinishedJobs = waiting + ready + assigned + running;
+  return { clusterId, madeAtMs, version, slot, stateHash, unfinishedJobs, historyRecords };
+}
+
+/**
+ * Decodes every record and checks the state hash, with only one chunk in memory at a time. Throws `BackupError` if the
+ * backup is damaged.
+ */
+export async function verifyAsStream(backup: BackupContent): Promise<void> {
+  const check = new StateCheck(backup.header.slot);
+  try {
+    for await (const records of backup.records(({ data }) => void decodeJobRecords(data))) {
+      for (const record of records) check.add(decodeStateRecord(record));
+    }
+    check.finish(backup.header.stateHash);
+  } catch (error) {
+    throw asBackupDamage(error);
+  }
+}
