@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { Readable } from 'node:stream';
 import { encodeJobRecords } from '@synod/contracts';
 import { systemClock } from '@synod/observability';
-import { MAX_MESSAGE_BYTES } from '@synod/rpc';
 import { aFinishedJob, aSpec, quiet } from '../../testing/basics.spec-support.js';
 import { openBackup } from './backup-content.js';
 import { BackupDirectory } from './backup-directory.js';
@@ -20,6 +19,8 @@ jest.mock('./verify/verifier-program.js', () => ({
   VERIFIER_PROGRAM: `${__dirname}/../../../../../dist/apps/coordinator/backup-verifier.cjs`,
 }));
 
+/** The size of message that every gRPC client accepts by default. */
+const MAX_MESSAGE_BYTES = 4 * 2 ** 20;
 const UNREADABLE = { reason: 'BACKUP_UNREADABLE' };
 
 /** Makes a backup of a coordinator whose snapshot and history hold these parts. */
@@ -53,7 +54,7 @@ async function collect(backup: AsyncIterable<Buffer>, pieces: Buffer[] = []): Pr
 describe('making a backup', () => {
   it('a block that is larger than a gRPC message goes out in pieces, under a passphrase of any characters', async () => {
     const passphrase = 'from\0a binary\nfile';
-    const payload = randomBytes(2 * MAX_MESSAGE_BYTES).toString('base64');
+    const payload = randomBytes(3 * MAX_MESSAGE_BYTES).toString('base64');
     const job = aFinishedJob(1, { spec: aSpec({ task: { kind: 'handler', handler: 'h', payload } }) });
     const pieces = await collect(backupOf({ ...backupParts(), historyBlocks: [encodeJobRecords([job])] }, passphrase));
     expect(Math.max(...pieces.map(({ length }) => length))).toBeLessThan(MAX_MESSAGE_BYTES);
