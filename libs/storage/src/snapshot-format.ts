@@ -34,7 +34,7 @@ export interface SnapshotInfo extends SnapshotOffer {
 export const SNAPSHOT_FORMAT_VERSION = 1;
 /**
  * The default target size of a snapshot chunk. A chunk ends after the record that takes it to this size, so it can be
- * larger by up to one record. Even with a large last record, 1 MiB keeps a chunk within gRPC's 4 MiB message limit.
+ * larger by up to one record.
  */
 export const DEFAULT_CHUNK_BYTES = 2 ** 20;
 /** A chunk whose stored length exceeds this is treated as damaged. */

@@ -50,6 +50,8 @@ import type { MemorySnapshotDisk } from './memory-snapshots.spec-support.js';
 
 const { Forward, Exchange, FetchHistory, FetchSnapshot } = services.PaxosService.service;
 const LATENCY_MS = 1;
+/** The largest message that gRPC carries between members. */
+const MAX_MESSAGE_BYTES = 8 * 2 ** 20;
 
 /** The data of a node that survives a crash. */
 interface NodeDisk {
@@ -381,7 +383,7 @@ export class TestGroup {
         throw new Error('broken');
       }
       this.snapshotChunks += 1;
-      yield FetchSnapshot.responseDeserialize(FetchSnapshot.responseSerialize(response));
+      yield FetchSnapshot.responseDeserialize(withinMessageLimit(FetchSnapshot.responseSerialize(response)));
     }
   }
 
@@ -395,7 +397,7 @@ export class TestGroup {
     const asked = FetchHistory.requestDeserialize(FetchHistory.requestSerialize(request));
     for await (const response of server.catchUp.serveHistory(asked)) {
       await new Promise<void>((resolve) => this.clock.after(LATENCY_MS, resolve));
-      yield FetchHistory.responseDeserialize(FetchHistory.responseSerialize(response));
+      yield FetchHistory.responseDeserialize(withinMessageLimit(FetchHistory.responseSerialize(response)));
     }
   }
 
@@ -449,4 +451,9 @@ export class TestGroup {
   stop(): void {
     for (const id of [...this.nodes.keys()]) this.crash(id);
   }
+}
+
+function withinMessageLimit(message: Buffer): Buffer {
+  if (message.length > MAX_MESSAGE_BYTES) throw new Error(`gRPC refuses a message of ${message.length} bytes`);
+  return message;
 }

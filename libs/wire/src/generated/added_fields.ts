@@ -92,6 +92,8 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "ExplainQueueResponse.partial",
   "ExplainQueueResponse.reasons",
   "FetchHistoryResponse.lostJobs",
+  "FetchSnapshotRequest.acceptsFragments",
+  "FetchSnapshotResponse.fragment",
   "FiringDecision.workdays",
   "FiringOrigin.FIRING_ORIGIN_WEBHOOK",
   "GetClusterStatusResponse.alerts",

@@ -8656,6 +8656,10 @@ const schema: unknown = {
                 "storageId": {
                   "type": "string",
                   "id": 7
+                },
+                "acceptsFragments": {
+                  "type": "bool",
+                  "id": 8
                 }
               }
             },
@@ -8696,6 +8700,10 @@ const schema: unknown = {
                 "preparing": {
                   "type": "bool",
                   "id": 9
+                },
+                "fragment": {
+                  "type": "bytes",
+                  "id": 10
                 }
               }
             },

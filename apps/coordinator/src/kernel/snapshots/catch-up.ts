@@ -86,7 +86,7 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
     inbox: durable.snapshots,
     hasRoom: modules.diskHasRoom,
     fetch: (peer, { aboveSlot, resumeSnapshotId, fromChunk }, signal) => {
-      const request = { ...asker, aboveSlot: String(aboveSlot), resumeSnapshotId, fromChunk };
+      const request = { ...asker, aboveSlot: String(aboveSlot), resumeSnapshotId, fromChunk, acceptsFragments: true };
       return modules.transport.fetchSnapshot(peer, request, signal);
     },
     restore: (of, records) => restoreState(of, records, restoring),

@@ -11,7 +11,7 @@ test('a snapshot counts as wholly received while its state is being built', asyn
       hasRoom: () => true,
       inbox: { receive: async () => incoming },
       async *fetch() {
-        yield { snapshotId: 's', slot: '15', recordCount: '100', chunkCount: 1 };
+        yield { fragment: Buffer.alloc(0), snapshotId: 's', slot: '15', recordCount: '100', chunkCount: 1 };
       },
       restore: async () => resolve(fetcher.progress),
       received: () => undefined,

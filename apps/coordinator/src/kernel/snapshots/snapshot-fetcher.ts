@@ -200,11 +200,13 @@ export class SnapshotFetcher implements SnapshotPort {
       });
     const resumeSnapshotId = this.download?.offer.snapshotId ?? '';
     const request = { aboveSlot, resumeSnapshotId, fromChunk: this.download?.incoming.nextChunk ?? 0 };
+    const fragments: Uint8Array[] = [];
     let cancelWatch = watch();
     try {
       for await (const response of this.modules.fetch(peer, request, abort.signal)) {
         cancelWatch();
-        if (!(await this.take(response, aboveSlot))) return;
+        if (response.fragment.length > 0) fragments.push(response.fragment);
+        else if (!(await this.take(withFragments(response, fragments.splice(0)), aboveSlot))) return;
         cancelWatch = watch();
       }
     } finally {
@@ -250,6 +252,13 @@ export class SnapshotFetcher implements SnapshotPort {
         this.modules.logger.warn({ error }, 'the files of a snapshot could not be removed');
       });
   }
+}
+
+function withFragments(
+  response: WireFetchSnapshotResponse,
+  fragments: readonly Uint8Array[],
+): WireFetchSnapshotResponse {
+  return fragments.length === 0 ? response : { ...response, data: Buffer.concat([...fragments, response.data]) };
 }
 
 function offerOf({

@@ -28,6 +28,11 @@ const RETRY_AFTER_MS = 2_000;
  */
 const CHUNK_INTERVAL_MS = 25;
 /**
+ * A larger chunk is sent in fragments. A chunk holds whole records, and one workflow with its results can exceed the
+ * limit of a message.
+ */
+const FRAGMENT_BYTES = 2 * 2 ** 20;
+/**
  * How often a keepalive is sent to a member that is waiting for a snapshot to be created. This interval must stay well
  * below that member's timeout.
  */
@@ -127,7 +132,7 @@ export class SnapshotServer {
   private async *chunks(
     peer: NodeId,
     snapshot: OutgoingSnapshot,
-    { resumeSnapshotId, fromChunk }: WireFetchSnapshotRequest,
+    { resumeSnapshotId, fromChunk, acceptsFragments }: WireFetchSnapshotRequest,
   ): AsyncGenerator<WireFetchSnapshotResponseInput> {
     const { source, timers, logger } = this.modules;
     const { snapshotId, chunks } = snapshot.info;
@@ -136,7 +141,12 @@ export class SnapshotServer {
     try {
       for (let index = from; index < chunks; index += 1) {
         if (index > from) await new Promise<void>((resolve) => timers.after(CHUNK_INTERVAL_MS, resolve));
-        yield toWire(snapshot.info, await snapshot.chunk(index));
+        const chunk = await snapshot.chunk(index);
+        let { data } = chunk;
+        for (; acceptsFragments && data.length > FRAGMENT_BYTES; data = data.subarray(FRAGMENT_BYTES)) {
+          yield { fragment: data.subarray(0, FRAGMENT_BYTES) };
+        }
+        yield toWire(snapshot.info, { ...chunk, data });
       }
     } catch (error) {
       if (!(error instanceof StorageError)) throw error;

@@ -1,4 +1,5 @@
-import type { Command, CommandReply, JobId } from '@synod/jobs';
+import { MAX_FEATURE_LEVEL } from '@synod/jobs';
+import type { Command, CommandReply, JobId, Step } from '@synod/jobs';
 import { isStateLost } from '../state/lost-state.js';
 import { aSpec, aWorker, anEnd, codeOf } from '../../testing/basics.spec-support.js';
 import { TestGroup } from '../../testing/group.spec-support.js';
@@ -97,6 +98,26 @@ describe('checkpoint and snapshots (N=3)', () => {
     await submitted();
     await converged();
     equalHashes();
+  });
+
+  it('a member installs a snapshot with a record that is larger than any message', async () => {
+    const [behind] = group.followers() as [TestNode];
+    const propose = (command: Command) => group.outcome('a reply', group.theLeader().propose(command));
+    const steps = ['first', 'second', 'third', 'last'].map((name) => ({
+      name,
+      needs: {},
+      job: aSpec() as Step['job'],
+    }));
+    await leaveBehind(behind, async () => {
+      await propose({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
+      const specs = [aSpec({ task: { kind: 'workflow', steps }, delayMs: 3_600_000 })];
+      const [jobId = ''] = jobIdsOf(await propose({ type: 'submitJobs', specs, idempotencyKey: '' }));
+      // The workflow's record keeps the reason of each cancelled step.
+      for (const part of [0, 1, 2]) await propose({ type: 'cancelJob', jobId, part, reason: `${part}`.repeat(3e6) });
+    });
+    await converged();
+    equalHashes();
+    expect(group.snapshotChunks).toBeGreaterThan(0);
   });
 
   it('a member that fell behind a trimmed log installs a snapshot, and continues from the log', async () => {

@@ -10,6 +10,7 @@ export interface FetchSnapshotRequest {
   'fromChunk'?: (number) | undefined;
   'nodeId'?: (string) | undefined;
   'storageId'?: (string) | undefined;
+  'acceptsFragments'?: (boolean) | undefined;
 }
 
 export interface FetchSnapshotRequest__Output {
@@ -20,4 +21,5 @@ export interface FetchSnapshotRequest__Output {
   'fromChunk': (number);
   'nodeId': (string);
   'storageId': (string);
+  'acceptsFragments': (boolean);
 }

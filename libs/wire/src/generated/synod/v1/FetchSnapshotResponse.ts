@@ -12,6 +12,7 @@ export interface FetchSnapshotResponse {
   'data'?: (Buffer | Uint8Array | string) | undefined;
   'checksum'?: (number) | undefined;
   'preparing'?: (boolean) | undefined;
+  'fragment'?: (Buffer | Uint8Array | string) | undefined;
 }
 
 export interface FetchSnapshotResponse__Output {
@@ -24,4 +25,5 @@ export interface FetchSnapshotResponse__Output {
   'data': (Buffer);
   'checksum': (number);
   'preparing': (boolean);
+  'fragment': (Buffer);
 }
