@@ -153,6 +153,17 @@ describe('a command in the log', () => {
     );
   });
 
+  it('whose text would exceed the longest string is refused like any other that is too large', () => {
+    const reason = 'x'.repeat(1e6);
+    const attempts = Array.from({ length: 1_000 }, (_, at) => ({
+      jobId: at === 0 ? '' : reason,
+      attempt: 1,
+      fencingToken: { generation: 0, counter: 1 },
+    }));
+    const envelope: CommandEnvelope = { ...first.envelope, body: { type: 'loseAttempts', attempts, reason: '' } };
+    expect(contractError(() => encodeCommand(envelope)).code).toBe('commandTooLarge');
+  });
+
   it('larger than a log entry is refused', () => {
     const reason = 'x'.repeat(4 * 1024 * 1024);
     const envelope: CommandEnvelope = { ...first.envelope, body: { type: 'cancelJob', jobId: 'j', reason } };
