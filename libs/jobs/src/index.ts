@@ -65,6 +65,7 @@ export type { StateChange, StateRecord } from './checkpoints/state-record.js';
 export { JOB_ID_LENGTH, MAX_GROUP_ID, mintJobId, parseJobId } from './features/jobs/job-id.js';
 export type { JobIdComponents } from './features/jobs/job-id.js';
 export { FINAL_JOB_STATES, jobRecord } from './features/jobs/job.js';
+export { firingWeight } from './features/schedules/firing-weight.js';
 export { estimateSpecsBytes } from './features/jobs/specs-bytes.js';
 export { estimateBytes } from './record-declarations/estimate-bytes.js';
 export { readAll, readOne, writeOne } from './record-declarations/shape.js';

@@ -1,5 +1,6 @@
 import type { ScheduleRecord, ScheduleSpec } from '@synod/jobs';
 import { DueSchedules } from './due-schedules.js';
+import { aSpec } from './planner.spec-support.js';
 
 const SECOND = 1_000;
 const DAY = 86_400_000;
@@ -7,7 +8,7 @@ const EVERY_SECOND = { next: (afterMs: number) => (Math.floor(afterMs / SECOND) 
 
 function record(scheduleId: string, changes: Partial<ScheduleRecord> = {}, spec: Partial<ScheduleSpec> = {}) {
   const base = { scheduleId, revision: 1, paused: false, decidedThroughMs: 0 };
-  return { ...base, ...changes, spec: { timing: 'second', jitterMs: 0, ...spec } } as ScheduleRecord;
+  return { ...base, ...changes, spec: { timing: 'second', jitterMs: 0, job: aSpec(), ...spec } } as ScheduleRecord;
 }
 
 function setUp(...records: readonly ScheduleRecord[]) {
@@ -42,6 +43,14 @@ describe('what is due', () => {
       ['a', 5, false],
       ['b', 2, true],
     ]);
+  });
+
+  it('is cut sooner if the runs are large, but has at least one run', () => {
+    const job = aSpec({ task: { kind: 'handler', handler: 'resize', payload: 'A'.repeat(200_000) } });
+    const { due, view } = setUp(record('a', {}, { job }), record('b', {}, { job }));
+    due.settle(view, 10);
+    expect(due.take(view, 100_000, 90).map(({ nominalMs }) => nominalMs.length)).toEqual([10]);
+    expect(due.take(view, 100_000, 1).map(({ nominalMs }) => nominalMs.length)).toEqual([1]);
   });
 
   it('leaves room for others beside a schedule with a long past', () => {

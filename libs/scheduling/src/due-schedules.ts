@@ -1,4 +1,4 @@
-import { firingTimeMs } from '@synod/jobs';
+import { firingTimeMs, firingWeight } from '@synod/jobs';
 import type { DueSchedule, JobsView, ScheduleRecord } from '@synod/jobs';
 import { Heap, type NominalTimes } from '@synod/base';
 
@@ -97,8 +97,9 @@ export class DueSchedules {
   }
 
   /**
-   * Removes and returns the runs that are due at `nowMs`, at most `limit` in total. A returned schedule is not tracked
-   * again until {@link answered} is called for it, so the caller must call that even if proposing the runs fails.
+   * Removes and returns the runs that are due at `nowMs`, at most `limit` in total. A large run counts as several. A
+   * returned schedule is not tracked again until {@link answered} is called for it, so the caller must call that even
+   * if proposing the runs fails.
    */
   take(view: ScheduleView, nowMs: number, limit: number): DueSchedule[] {
     const due: DueSchedule[] = [];
@@ -112,8 +113,9 @@ export class DueSchedules {
       // Skip a stale entry: the schedule was deleted, or it changed and its next run has yet to be recomputed.
       if (record === undefined || record.paused || !isCurrent(record, upcoming)) continue;
       try {
-        const one = this.expand(record, upcoming, nowMs, Math.min(room, MAX_PER_SCHEDULE));
-        room -= one.nominalMs.length;
+        const weight = firingWeight(record.spec.job);
+        const one = this.expand(record, upcoming, nowMs, Math.min(room / weight, MAX_PER_SCHEDULE));
+        room -= one.nominalMs.length * weight;
         due.push(one);
       } catch (error) {
         this.failed(error, upcoming.scheduleId);

@@ -66,8 +66,8 @@ export const SCHEDULE_MUTANTS = [
     edits: [
       edit(
         'libs/jobs/src/features/schedules/end-others.ts',
-        "for (const job of state.schedules.waiting(scheduleId)) cancelUnfinished(state, entry, job, REASON, withoutGrace); endActive(state, entry, { action: withoutGrace ? 'terminate' : 'cancel', name: scheduleId });",
-        "endActive(state, entry, { action: withoutGrace ? 'terminate' : 'cancel', name: scheduleId }); for (const job of state.schedules.waiting(scheduleId)) cancelUnfinished(state, entry, job, REASON, withoutGrace);",
+        'cancelWaiting(state, entry, task, waiting.last, budget);',
+        'const active = rangeOf(state.schedules.active(scheduleId), state.jobs.store.handles); if (active !== undefined) cancelActive(state, entry, task, active, budget); cancelWaiting(state, entry, task, waiting.last, budget);',
       ),
     ],
     ...IN_JOBS,

@@ -291,7 +291,7 @@ export class StateRestore {
       if (!entry.limitsKeys && !entry.isFair && leftToSweep === undefined) continue;
       entry.clearIndexes();
       while (entry.unindexed !== undefined) {
-        entry.indexSlice(this.options.maxJobsPerSlice, leftToSweep);
+        entry.indexSlice(this.options.maxJobsPerSlice, { skipped: leftToSweep });
         yield;
       }
       entry.unindexed = leftToSweep;

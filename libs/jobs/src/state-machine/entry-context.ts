@@ -1,5 +1,6 @@
 import type { JobEvent } from './events.js';
 import type { ChildPlace } from '../features/workflows/records.js';
+import type { WorkBudget } from './work-budget.js';
 
 /** Temporary state that exists while one log entry is applied. It collects the entry's events and other results. */
 export interface EntryContext {
@@ -16,6 +17,8 @@ export interface EntryContext {
   readUnits?: number;
   /** How many workflow steps got their jobs in this log entry. Used to limit the work done per entry. Absent means 0. */
   createdSteps?: number;
+  /** Bounds the child jobs that this log entry creates and cancels. Absent until the first of them. */
+  childBudget?: WorkBudget;
   /**
    * What the current command has last worked on: a job, or a text such as `schedule nightly`. It is only reported if the
    * command throws, because a command such as `advanceTime` doesn't name what it acts on.

@@ -7,6 +7,7 @@ import type { QueueSetup } from '../features/queues/queue-setup.js';
 import type { EntryContext } from './entry-context.js';
 import { LARGE_BACKLOG_LEVEL } from './feature-levels.js';
 import type { JobsState } from './jobs-state.js';
+import { WorkBudget } from './work-budget.js';
 
 // Changing any of these figures needs a new feature level.
 
@@ -19,8 +20,8 @@ const FLOOD_JOBS = 100;
 const NEIGHBOURS = 100;
 
 /**
- * Fires a bounded number of due timers, earliest first, and returns that number. Of timers that are due at the same
- * time, those of jobs fire first.
+ * Fires due timers, earliest first, and returns their number. That number is bounded, and so is the size of their jobs.
+ * Of timers that are due at the same time, those of jobs fire first.
  *
  * In a flood, each job takes its due neighbours along. Jobs are stored in pages in the order of submission, so following
  * the due times strictly would rewrite a whole page for every job.
@@ -30,31 +31,39 @@ export function fireTimers(state: JobsState, entry: EntryContext): number {
   const isLargeBacklogLevel = state.featureLevel >= LARGE_BACKLOG_LEVEL;
   const limit = isLargeBacklogLevel ? MAX_TIMERS : MAX_TIMERS_BELOW_LEVEL_12;
   const isFlood = isLargeBacklogLevel && jobs.timers.countDue(entry.timeMs) > FLOOD_JOBS;
+  const budget = new WorkBudget(state);
   let fired = 0;
-  while (fired < limit && state.nextTimerMs <= entry.timeMs) {
+  while (fired < limit && !budget.isSpent && state.nextTimerMs <= entry.timeMs) {
     const job = jobs.timers.firstDue(state.nextTimerMs);
     if (job === undefined) fireQueueTimer(state, entry, state.timers.firstDue(entry.timeMs) as Timed);
-    else fireJob(state, entry, job);
+    else fireJob(state, entry, job, budget);
     fired += 1;
-    if (job !== undefined && isFlood) fired += fireNeighbours(state, entry, job, limit - fired);
+    if (job !== undefined && isFlood) fired += fireNeighbours(state, entry, job, limit - fired, budget);
   }
   return fired;
 }
 
-function fireNeighbours(state: JobsState, entry: EntryContext, job: JobEntry, limit: number): number {
+function fireNeighbours(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  limit: number,
+  budget: WorkBudget,
+): number {
   const { jobs } = state;
   let fired = 0;
   for (const handle of jobs.neighboursOf(job, NEIGHBOURS)) {
-    if (fired === limit) break;
+    if (fired === limit || budget.isSpent) break;
     if (!jobs.timers.isDue(handle, entry.timeMs)) continue;
-    fireJob(state, entry, jobs.store.load(handle));
+    fireJob(state, entry, jobs.store.load(handle), budget);
     fired += 1;
   }
   return fired;
 }
 
-function fireJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
+function fireJob(state: JobsState, entry: EntryContext, job: JobEntry, budget: WorkBudget): void {
   entry.subject = job;
+  budget.spendOn(job);
   fireJobTimer(state, entry, job);
   assert(job.dueMs === undefined || job.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
 }

@@ -39,6 +39,11 @@ export interface JobsOptions {
    */
   readonly maxJobsPerSlice: number;
   /**
+   * The size of the jobs after which such a slice ends early. It also bounds the timers that one command fires, and the
+   * child jobs that one entry creates or cancels. Default 16 MiB. Applies from feature level 13.
+   */
+  readonly maxBytesPerSlice: number;
+  /**
    * The maximum number of unfinished jobs. Default 10,000,000, and at most 2,000,000 below feature level 12. At the
    * limit, new work is refused, but all other commands still work.
    */
@@ -103,6 +108,7 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
   maxJobsPerEntry: 500_000,
   maxStagedJobs: 200_000,
   maxJobsPerSlice: 1_000,
+  maxBytesPerSlice: 16 * 2 ** 20,
   maxUnfinishedJobs: 10_000_000,
   maxFinishedJobs: 50_000,
   maxFinishedTextUnits: 64 * 2 ** 20,
@@ -141,6 +147,7 @@ const RANGES: Readonly<Record<keyof JobsOptions, readonly [minimum: number, maxi
   maxJobsPerEntry: [1, 500_000],
   maxStagedJobs: [1, 10_000_000],
   maxJobsPerSlice: [1, 100_000],
+  maxBytesPerSlice: [1, 2 ** 40],
   maxUnfinishedJobs: [1, 100_000_000],
   maxFinishedJobs: [0, 10_000_000],
   maxFinishedTextUnits: [0, 2 ** 40],

@@ -2,7 +2,7 @@ import { checkScheduleValues, ContractError } from '@synod/contracts';
 import type { BackfillQuery } from '@synod/contracts';
 import { readPeriod, TimeError } from '@synod/cron';
 import type { Period } from '@synod/cron';
-import { MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
+import { firingWeight, MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { Command, CommandReply, JobsView, ScheduleRecord } from '@synod/jobs';
 import { expectReply } from '../../api/rpc-context.js';
 import { datesField } from './run-dates.js';
@@ -39,10 +39,11 @@ export async function backfill(
   const dueTimes = times.withDaysOff(record);
   const { firstMs, lastMs } = periodOf(query, zoneOf(timingOfRecord(spec.timing)), nowMs);
   const result: BackfillResult = { fired: 0, skipped: 0 };
+  const perCommand = Math.ceil(MAX_FIRINGS_PER_COMMAND / firingWeight(spec.job));
   let next = dueTimes.next(firstMs - 1);
   while (next !== undefined && next <= lastMs) {
     const nominalMs: number[] = [];
-    while (next !== undefined && next <= lastMs && nominalMs.length < MAX_FIRINGS_PER_COMMAND) {
+    while (next !== undefined && next <= lastMs && nominalMs.length < perCommand) {
       nominalMs.push(next);
       next = dueTimes.next(next);
     }

@@ -6,6 +6,7 @@ import { hasChildren } from '../workflows/parents.js';
 import type { ParentEntry } from '../workflows/parents.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
+import { WorkBudget } from '../../state-machine/work-budget.js';
 import { finishJob } from '../jobs/transitions.js';
 import { passOver } from '../schedules/handlers.js';
 import { endSlice } from '../jobs/handlers/staged-jobs.js';
@@ -109,10 +110,12 @@ function loadAffectedJobs(
   progress: ReleaseProgress,
 ): { readonly affected: readonly JobEntry[]; readonly next: JobOrder | undefined } {
   const affected: JobEntry[] = [];
+  const budget = new WorkBudget(state);
   let visited = 0;
   for (const job of state.jobs.values(progress.next)) {
-    if (visited === sliceSize(state)) return { affected, next: { slot: job.slot, index: job.index } };
+    if (visited === sliceSize(state) || budget.isSpent) return { affected, next: { slot: job.slot, index: job.index } };
     visited += 1;
+    budget.spendOn(job);
     // A new on-failure job can't have run before, nor can its children. A new child of a job in the backup can.
     if (!isOlder(outermostJob(state, job), progress.firstNew)) continue;
     if (job.terms.mode === 'atMostOnce' || job.parts !== undefined) affected.push(state.jobs.store.load(job.handle));

@@ -7,6 +7,7 @@ import { backOffMs, lossBackOffMs, notBeforeMs } from './job-times.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../notifications/alerts.js';
 import { onFailureSpec } from './on-failure.js';
+import { isReplaced } from '../schedules/replaced-jobs.js';
 import { timeoutText } from '../signals/timeout-text.js';
 import { hasChildren } from '../workflows/parents.js';
 import type { ParentEntry } from '../workflows/parents.js';
@@ -353,7 +354,7 @@ export function failJob(state: JobsState, entry: EntryContext, job: JobEntry, re
 function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobEntry): void {
   if (firing === undefined || state.schedules.activeCount(firing.scheduleId) > 0) return;
   const next = state.schedules.firstWaiting(firing.scheduleId);
-  if (next === undefined) return;
+  if (next === undefined || isReplaced(state, firing.scheduleId, next)) return;
   const startMs = notBeforeMs(next.spec, next.submittedAtMs);
   if (startMs > entry.timeMs) waitUntil(state, entry, next, 'delay', startMs);
   else endWait(state, entry, next);

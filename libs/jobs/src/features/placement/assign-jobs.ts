@@ -1,6 +1,7 @@
 import type { AssignJobs, ProposedAssignment } from '../../state-machine/commands.js';
 import type { AssignmentRefusal, StoredReply } from '../../state-machine/replies.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
+import { SIZE_BOUNDS_LEVEL } from '../../state-machine/feature-levels.js';
 import { mayPrefetch, prefetchLimit } from './prefetch.js';
 import { hasResources } from './resources.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
@@ -19,6 +20,7 @@ function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignm
   if (job === undefined) return 'jobUnknown';
   entry.subject = job;
   if (job.state !== 'ready' || (job.revision !== proposed.jobRevision && !acceptsEarlierPlan(job))) return 'jobChanged';
+  if (state.featureLevel >= SIZE_BOUNDS_LEVEL && state.parents.willCancel(job)) return 'jobChanged';
   const expiryMs = job.expiryMs;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';
   if (state.queues.isParked(job)) return 'keyFull';

@@ -1,3 +1,4 @@
+import type { WorkBudget } from '../../state-machine/work-budget.js';
 import { NO_QUEUE_SETTINGS } from './queue.js';
 import type { QueueBlock, QueueRecord } from './queue.js';
 import type { JobState } from '../jobs/job.js';
@@ -13,7 +14,7 @@ import type { QueueSetup } from './queue-setup.js';
 import type { ReadyIndex } from './ready-index.js';
 import type { QueueUsage } from './sharing.js';
 import { JobList } from '../jobs/storage/job-list.js';
-import { countInRange, isInRange, rangeOf, sliceOf } from '../sweeps/job-range.js';
+import { countInRange, isInRange, rangeOf, visitSlice } from '../sweeps/job-range.js';
 import type { JobRange } from '../sweeps/records.js';
 
 const MAX_SCANNED_FOR_READY = 2_000;
@@ -162,17 +163,20 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     this.unindexed = rangeOf(this.readyOrActive, lists.store.handles);
   }
 
-  /** Indexes the oldest `limit` jobs that are not indexed yet, except for those in the range `skipped`. */
-  indexSlice(limit: number, skipped?: JobRange): void {
+  /**
+   * Indexes the oldest `limit` jobs that are not indexed yet, except for those in the range `skipped`. Stops early once
+   * `budget` is spent.
+   */
+  indexSlice(limit: number, { skipped, budget }: { skipped?: JobRange | undefined; budget?: WorkBudget }): void {
     if (this.unindexed === undefined) return;
     const { store } = this.ready.lists;
-    const { taken, remaining } = sliceOf(this.readyOrActive, store.handles, this.unindexed, limit);
-    for (const handle of taken) {
-      if (skipped !== undefined && isInRange(store.handles.orderOf(handle), skipped)) continue;
+    this.unindexed = visitSlice(this.readyOrActive, store.handles, this.unindexed, limit, (handle) => {
+      if (skipped !== undefined && isInRange(store.handles.orderOf(handle), skipped)) return true;
       const job = store.peek(handle);
       this.updateIndexes(job, undefined, job.state);
-    }
-    this.unindexed = remaining;
+      budget?.spendOn(job);
+      return budget?.isSpent !== true;
+    });
   }
 
   /**

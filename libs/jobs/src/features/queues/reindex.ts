@@ -3,6 +3,7 @@
 // a replica that loads a checkpoint meanwhile indexes the same jobs as the others. Until the range is empty, the queue
 // starts nothing: it knows neither its first job, nor how many jobs of each key are running.
 import type { JobsState } from '../../state-machine/jobs-state.js';
+import { WorkBudget } from '../../state-machine/work-budget.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
 import type { QueueEntry } from './queue-entry.js';
 import type { QueueSettings } from './queue.js';
@@ -16,7 +17,7 @@ export function reindexIfNeeded(state: JobsState, queue: QueueEntry, before: Que
 }
 
 export function reindexSlice(state: JobsState, queue: QueueEntry): void {
-  queue.indexSlice(sliceSize(state));
+  queue.indexSlice(sliceSize(state), { budget: new WorkBudget(state) });
   saveProgress(state, { action: 'reindex', name: queue.queue }, queue.unindexed);
   state.queues.dropIfEmpty(queue);
 }

@@ -1,7 +1,12 @@
 import type { EntryContext } from '../../state-machine/entry-context.js';
+import { SIZE_BOUNDS_LEVEL } from '../../state-machine/feature-levels.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
+import { WorkBudget } from '../../state-machine/work-budget.js';
+import type { JobEntry } from '../jobs/state/job-entry.js';
+import { isOlder } from '../jobs/state/ordered-jobs.js';
+import type { JobOrder } from '../jobs/state/ordered-jobs.js';
 import { cancelUnfinished } from '../jobs/transitions.js';
-import { rangeOf, sliceOf } from '../sweeps/job-range.js';
+import { joinRanges, rangeOf, visitSlice } from '../sweeps/job-range.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
 import { sweepKey } from '../sweeps/records.js';
 import type { JobRange, SweepTask } from '../sweeps/records.js';
@@ -10,24 +15,68 @@ const REASON = 'a newer firing of its schedule takes its place';
 
 /**
  * Cancels a schedule's unfinished jobs. It cancels the waiting jobs first. In the opposite order, the end of an active
- * job would start the next waiting job. The active jobs that don't fit into one slice are left to a sweep.
+ * job would start the next waiting job. The jobs that don't fit into one slice are left to a sweep.
  */
 export function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, withoutGrace: boolean): void {
-  for (const job of state.schedules.waiting(scheduleId)) cancelUnfinished(state, entry, job, REASON, withoutGrace);
-  endActive(state, entry, { action: withoutGrace ? 'terminate' : 'cancel', name: scheduleId });
-}
-
-function endActive(state: JobsState, entry: EntryContext, task: SweepTask): void {
-  const range = rangeOf(state.schedules.active(task.name), state.jobs.store.handles);
-  if (range === undefined) return;
-  if (state.sweeps.get(sweepKey(task)) === undefined) return endActiveSlice(state, entry, task, range);
+  const task: SweepTask = { action: withoutGrace ? 'terminate' : 'cancel', name: scheduleId };
+  const budget = new WorkBudget(state);
   // One command may fire a schedule many times, so further firings only extend the range of jobs left to cancel.
-  saveProgress(state, task, range);
+  const isSweeping = state.sweeps.get(sweepKey(task)) !== undefined;
+  const waiting = rangeOf(state.schedules.waiting(scheduleId), state.jobs.store.handles);
+  if (waiting !== undefined && (!isSweeping || state.featureLevel < SIZE_BOUNDS_LEVEL)) {
+    cancelWaiting(state, entry, task, waiting.last, budget);
+  }
+  const range = rangeOfUnfinished(state, scheduleId);
+  if (range === undefined) return;
+  if (isSweeping || state.schedules.waitingCount(scheduleId) > 0) saveProgress(state, task, range);
+  else saveProgress(state, task, cancelActive(state, entry, task, range, budget));
 }
 
-export function endActiveSlice(state: JobsState, entry: EntryContext, task: SweepTask, range: JobRange): void {
+/** Cancels the next slice of the jobs that {@link endOthers} has left to a sweep. */
+export function endOthersSlice(state: JobsState, entry: EntryContext, task: SweepTask, range: JobRange): void {
+  const budget = new WorkBudget(state);
+  const { last } = range;
+  cancelWaiting(state, entry, task, last, budget);
+  const remaining = cancelActive(state, entry, task, range, budget);
+  const hasWaiting = firstWaitingThrough(state, task.name, last) !== undefined;
+  saveProgress(state, task, remaining ?? (hasWaiting ? { first: last, last } : undefined));
+}
+
+function rangeOfUnfinished({ schedules, jobs }: JobsState, scheduleId: string): JobRange | undefined {
+  const { handles } = jobs.store;
+  return joinRanges(rangeOf(schedules.active(scheduleId), handles), rangeOf(schedules.waiting(scheduleId), handles));
+}
+
+/** Cancels the waiting jobs up to `last`, oldest first, until the budget is spent. */
+function cancelWaiting(state: JobsState, entry: EntryContext, task: SweepTask, last: JobOrder, budget: WorkBudget) {
+  while (!budget.isSpent) {
+    const job = firstWaitingThrough(state, task.name, last);
+    if (job === undefined) return;
+    cancel(state, entry, task, job, budget);
+  }
+}
+
+/** Cancels one slice of the active jobs in the range, and returns the rest of the range. */
+function cancelActive(
+  state: JobsState,
+  entry: EntryContext,
+  task: SweepTask,
+  range: JobRange,
+  budget: WorkBudget,
+): JobRange | undefined {
   const { store } = state.jobs;
-  const { taken, remaining } = sliceOf(state.schedules.active(task.name), store.handles, range, sliceSize(state));
-  for (const handle of taken) cancelUnfinished(state, entry, store.load(handle), REASON, task.action === 'terminate');
-  saveProgress(state, task, remaining);
+  return visitSlice(state.schedules.active(task.name), store.handles, range, sliceSize(state), (handle) => {
+    cancel(state, entry, task, store.load(handle), budget);
+    return !budget.isSpent;
+  });
+}
+
+function cancel(state: JobsState, entry: EntryContext, task: SweepTask, job: JobEntry, budget: WorkBudget): void {
+  budget.spendOn(job);
+  cancelUnfinished(state, entry, job, REASON, task.action === 'terminate');
+}
+
+function firstWaitingThrough(state: JobsState, scheduleId: string, last: JobOrder): JobEntry | undefined {
+  const job = state.schedules.firstWaiting(scheduleId);
+  return job === undefined || isOlder(last, job) ? undefined : job;
 }

@@ -107,7 +107,7 @@ function applyOverlapPolicy(
   const { schedules } = state;
   const { scheduleId, job } = schedule;
   if (refuseNewJob(state, specOfRun(schedule, inputs)) !== undefined) return 'tooManyJobs';
-  const isAlone = schedules.activeCount(scheduleId) + schedules.waitingCount(scheduleId) === 0;
+  const isAlone = schedules.unfinishedCount(scheduleId) === 0;
   // A run that replaces the schedule's other jobs makes its own room in a queue that is at its cap.
   const replacesOthers = !isAlone && (overlap === 'cancelOther' || overlap === 'terminateOther');
   if (!replacesOthers && refuseOverCaps(state, [job]) !== undefined) return 'tooManyJobs';
@@ -124,7 +124,7 @@ function applyOverlapPolicy(
     case 'cancelOther':
     case 'terminateOther':
       endOthers(state, entry, scheduleId, overlap === 'terminateOther');
-      return schedules.activeCount(scheduleId) > 0 ? 'endsOthers' : 'due';
+      return schedules.unfinishedCount(scheduleId) > 0 ? 'endsOthers' : 'due';
     default:
       return unreachable(overlap);
   }

@@ -1,5 +1,6 @@
 import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
+import { isReplaced } from './replaced-jobs.js';
 import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from './schedule.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 
@@ -7,7 +8,7 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
  * Checks the invariants of schedules:
  *
  * - S1: Each unfinished job of a schedule is listed under that schedule, as waiting or active.
- * - S2: If a job waits for the other jobs of its schedule, at least one of them is active.
+ * - S2: If a job waits for the other jobs of its schedule, at least one of them is active or awaits a sweep.
  * - S3: No schedule has handled a time that is later than the state machine's clock.
  * - S4: Each schedule's history of runs (its ledger) is bounded, and ordered by when each run was decided.
  * - S5: The set of working days that a schedule names exists.
@@ -45,6 +46,8 @@ function checkFiledJobs(state: JobsState): void {
   for (const [scheduleId, { active, waiting }] of counts) {
     assert(schedules.activeCount(scheduleId) === active, 'S1 active jobs are filed', () => scheduleId);
     assert(schedules.waitingCount(scheduleId) === waiting, 'S1 waiting jobs are filed', () => scheduleId);
+    const oldest = schedules.waiting(scheduleId).first();
+    if (oldest !== undefined && isReplaced(state, scheduleId, state.jobs.store.peek(oldest))) continue;
     assert(active > 0, 'S2 what waits for others has some', () => scheduleId);
     assert(waiting <= MAX_WAITING_FIRINGS, 'J8 waiting firings are bounded', () => scheduleId);
   }

@@ -97,14 +97,17 @@ export class ScheduleTable {
     return this.unfinished.get(scheduleId)?.waiting.size ?? 0;
   }
 
+  unfinishedCount(scheduleId: string): number {
+    return this.activeCount(scheduleId) + this.waitingCount(scheduleId);
+  }
+
   active(scheduleId: string): JobList {
     return this.unfinished.get(scheduleId)?.active ?? new JobList(this.store.handles);
   }
 
-  /** Loads the jobs that wait for the schedule's active jobs, oldest first. */
-  waiting(scheduleId: string): readonly JobEntry[] {
-    const handles = this.unfinished.get(scheduleId)?.waiting.ascending() ?? [];
-    return Array.from(handles, (handle) => this.store.load(handle));
+  /** Returns the jobs that wait for the schedule's active jobs. */
+  waiting(scheduleId: string): JobList {
+    return this.unfinished.get(scheduleId)?.waiting ?? new JobList(this.store.handles);
   }
 
   /**

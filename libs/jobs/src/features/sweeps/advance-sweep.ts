@@ -1,7 +1,7 @@
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { reindexSlice } from '../queues/reindex.js';
-import { endActiveSlice } from '../schedules/end-others.js';
+import { endOthersSlice } from '../schedules/end-others.js';
 
 /** Does one slice of the sweep whose turn it is, if there is a sweep. */
 export function advanceSweep(state: JobsState, entry: EntryContext): void {
@@ -9,5 +9,5 @@ export function advanceSweep(state: JobsState, entry: EntryContext): void {
   if (sweep === undefined) return;
   entry.subject = `${sweep.action === 'reindex' ? 'queue' : 'schedule'} ${sweep.name}`;
   if (sweep.action === 'reindex') reindexSlice(state, state.queues.ensure(sweep.name));
-  else endActiveSlice(state, entry, sweep, sweep.remaining);
+  else endOthersSlice(state, entry, sweep, sweep.remaining);
 }

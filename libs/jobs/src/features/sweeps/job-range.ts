@@ -5,7 +5,7 @@ import { keyOfId } from '../jobs/storage/job-list.js';
 import type { JobList } from '../jobs/storage/job-list.js';
 import type { JobRange } from './records.js';
 
-export interface JobSlice {
+interface JobSlice {
   readonly taken: readonly JobHandle[];
   /** Undefined if the slice reached the end of the range. */
   readonly remaining: JobRange | undefined;
@@ -23,8 +23,36 @@ export function rangeOf(jobs: JobList, handles: JobHandles): JobRange | undefine
   return { first: handles.orderOf(first), last: handles.orderOf(last) };
 }
 
-/** Returns the oldest `limit` jobs in a range of a list that is sorted by id. */
-export function sliceOf(jobs: JobList, handles: JobHandles, { first, last }: JobRange, limit: number): JobSlice {
+/** Returns the smallest range that contains both ranges. */
+export function joinRanges(left: JobRange | undefined, right: JobRange | undefined): JobRange | undefined {
+  if (left === undefined || right === undefined) return left ?? right;
+  return {
+    first: isOlder(left.first, right.first) ? left.first : right.first,
+    last: isOlder(left.last, right.last) ? right.last : left.last,
+  };
+}
+
+/**
+ * Visits the oldest `limit` jobs in a range of a list that is sorted by id. `visit` may change the list, and returns
+ * false to end the slice early. Returns the rest of the range, or undefined if no job is left in it.
+ */
+export function visitSlice(
+  jobs: JobList,
+  handles: JobHandles,
+  range: JobRange,
+  limit: number,
+  visit: (handle: JobHandle) => boolean,
+): JobRange | undefined {
+  const { taken, remaining } = sliceOf(jobs, handles, range, limit);
+  let continues = true;
+  for (const handle of taken) {
+    if (!continues) return { first: handles.orderOf(handle), last: range.last };
+    continues = visit(handle);
+  }
+  return remaining;
+}
+
+function sliceOf(jobs: JobList, handles: JobHandles, { first, last }: JobRange, limit: number): JobSlice {
   const taken: JobHandle[] = [];
   for (const handle of jobs.ascending(keyOfId(first))) {
     const job = handles.orderOf(handle);

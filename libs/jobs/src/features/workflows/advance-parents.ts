@@ -2,8 +2,10 @@ import type { EntryContext } from '../../state-machine/entry-context.js';
 import { emitJobEvent } from '../../state-machine/entry-context.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { cancelUnfinished, finishJob } from '../jobs/transitions.js';
+import { childBudgetOf } from './child-budget.js';
 import { runCleanUp } from './clean-up.js';
 import { createArrayTasks, createSteps } from './create-children.js';
+import { isStopping } from './parents.js';
 import type { ParentEntry } from './parents.js';
 import type { ChildrenEntry } from './children-entry.js';
 
@@ -28,7 +30,7 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
   if (parts.states.counts.failed - parts.failedBefore >= maxFailed)
     parts.failure ||= `${maxFailed} failed, which is its maxFailed`;
   parts.resumeAtMs = 0;
-  if (parent.cancelRequested || parts.failure !== '') cancelRest(state, entry, parent);
+  if (isStopping(parent)) cancelRest(state, entry, parent);
   else if (parts.steps.length > 0) createSteps(state, entry, parent);
   else createArrayTasks(state, entry, parent);
   const { waiting, failed, cancelled } = parts.states.counts;
@@ -50,7 +52,10 @@ function hadTimedOut({ stoppedAtMs, failure }: ChildrenEntry): boolean {
   return stoppedAtMs > 0 && failure !== '';
 }
 
-/** Cancels all unfinished child jobs, except for a workflow's clean-up steps. */
+/**
+ * Cancels all unfinished child jobs, except for a workflow's clean-up steps. Those that don't fit into this log entry
+ * are left to the parent's timer, and no worker gets them meanwhile.
+ */
 function cancelRest(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts, jobId, terminated } = parent;
   parts.stop(entry.timeMs);
@@ -59,7 +64,15 @@ function cancelRest(state: JobsState, entry: EntryContext, parent: ParentEntry):
     ([index, job]) => !parts.isCleanUp(index) && (!job.cancelRequested || (terminated && !job.terminated)),
   );
   notYetCancelled.sort(([left], [right]) => left - right);
-  for (const [, job] of notYetCancelled) cancelUnfinished(state, entry, job, reason, terminated);
+  const budget = childBudgetOf(state, entry);
+  for (const [, job] of notYetCancelled) {
+    if (budget.isSpent) {
+      parts.resumeAtMs = entry.timeMs + 1;
+      return;
+    }
+    budget.spendOn(job);
+    cancelUnfinished(state, entry, job, reason, terminated);
+  }
   if (parts.stoppedAtMs > 0) runCleanUp(state, entry, parent);
 }
 

@@ -14,6 +14,7 @@ import { isSchedulable } from '../workers/worker.js';
 import { beginWait } from '../signals/wait-step.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from './parents.js';
+import { childBudgetOf } from './child-budget.js';
 import { arrayTaskSpec, pinnedSpec, stepSpec } from './child-specs.js';
 import type { ChildStates } from './child-states.js';
 import type { ChildrenEntry } from './children-entry.js';
@@ -180,9 +181,16 @@ function canCreateChildOrDefer(state: JobsState, entry: EntryContext, { parts }:
   if (parts.states.counts.waiting === 0) return false;
   const lacksRoom = state.featureLevel < LARGE_BACKLOG_LEVEL && state.unfinishedCount >= maxUnfinishedJobs(state);
   if (lacksRoom) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
-  else if (entry.nextJobIndex >= MAX_JOBS_BEFORE_DEFERRING || (entry.readUnits ?? 0) >= MAX_READ_UNITS)
-    parts.resumeAtMs = entry.timeMs + 1;
+  else if (isEntryFull(state, entry)) parts.resumeAtMs = entry.timeMs + 1;
   return parts.resumeAtMs === 0;
+}
+
+function isEntryFull(state: JobsState, entry: EntryContext): boolean {
+  return (
+    entry.nextJobIndex >= MAX_JOBS_BEFORE_DEFERRING ||
+    (entry.readUnits ?? 0) >= MAX_READ_UNITS ||
+    childBudgetOf(state, entry).isSpent
+  );
 }
 
 function createChild(
@@ -198,6 +206,7 @@ function createChild(
   const part = Object.assign({}, place, previous && { previous }, scheduleId ? { scheduleId } : undefined);
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
+  childBudgetOf(state, entry).spendOn(job);
   parts.states.set(part.index, 'ready');
   parts.live.set(part.index, job);
   return job;

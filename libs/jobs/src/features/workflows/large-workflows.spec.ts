@@ -83,14 +83,11 @@ it.each([
   expect(rowCounts(driver, SCHEDULE_ROWS)).toEqual(expected);
 });
 
-it.each([
-  [WORKFLOW_CORRECTIONS_LEVEL, [1, 1, 1]],
-  [PREVIOUS_LEVEL, [3]],
-])('at level %d, the audit of a replaced large schedule takes checkpoint records of %j rows', (level, expected) => {
-  const driver = new WorkflowDriver({}, level);
+it('the audit record of a replaced large schedule takes a checkpoint record of its own', () => {
+  const driver = new WorkflowDriver();
   setSchedule(driver, 'large', aWorkflow(...manySteps(LONG_LIST_ITEMS)));
   setSchedule(driver, 'large', {});
   setSchedule(driver, 'small', {});
   driver.pass(1);
-  expect(rowCounts(driver, AUDIT_ROWS)).toEqual(expected);
+  expect(rowCounts(driver, AUDIT_ROWS)).toEqual([1, 1, 1]);
 });

@@ -16,6 +16,11 @@ export function hasChildren(job: JobEntry): job is ParentEntry {
   return job.parts !== undefined;
 }
 
+/** Whether the workflow or array was cancelled or has failed, so that it cancels its remaining child jobs. */
+export function isStopping({ cancelRequested, parts }: ParentEntry): boolean {
+  return cancelRequested || parts.failure !== '';
+}
+
 /**
  * Tracks the running jobs that have child jobs, such as workflows and arrays, and updates them when a child changes
  * state. This index is rebuilt from the jobs, so it is not part of a checkpoint.
@@ -30,6 +35,13 @@ export class Parents {
     const found = this.running.get(parent);
     assert(found !== undefined, 'W1 a parent outlives its child jobs', () => parent);
     return found;
+  }
+
+  /** Whether a workflow or array above this unfinished job is going to cancel it. */
+  willCancel({ part }: JobEntry): boolean {
+    if (part === undefined) return false;
+    const parent = this.of(part);
+    return (isStopping(parent) && !parent.parts.isCleanUp(part.index)) || this.willCancel(parent);
   }
 
   /**

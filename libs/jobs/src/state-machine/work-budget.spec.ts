@@ -1,0 +1,182 @@
+import type { ExecTask, InnerSpec, JobId, JobSpec } from '../features/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
+import type { OverlapPolicy } from '../features/schedules/schedule.js';
+import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
+import { aScheduleSpec, aSpec } from '../testing/machine.spec-support.js';
+import { LARGE_BACKLOG_LEVEL } from './feature-levels.js';
+import type { AppliedEntry } from './state-machine-port.js';
+
+const LARGE_BYTES = 10_000;
+/** The budget is spent by the third large job, while ten small jobs fit. */
+const OPTIONS = { maxBytesPerSlice: 2.5 * LARGE_BYTES };
+const LARGE = { task: { ...(aSpec().task as ExecTask), script: 'x'.repeat(LARGE_BYTES) } };
+
+class BudgetDriver extends WorkflowDriver {
+  constructor(level?: number) {
+    super(OPTIONS, level);
+  }
+
+  submitMany(count: number, changes: Partial<JobSpec>): readonly JobId[] {
+    return this.submit(...Array.from({ length: count }, () => aSpec(changes)));
+  }
+
+  /** Advances the time until nothing is due soon, and returns the entries that this took. */
+  settle(): AppliedEntry[] {
+    const entries: AppliedEntry[] = [];
+    while ((this.machine.nextDueMs ?? Infinity) <= this.nowMs + 1) {
+      this.nowMs += 1;
+      entries.push(this.apply(this.envelope({ type: 'advanceTime' })));
+    }
+    return entries;
+  }
+
+  /** Defines a schedule of large jobs and backfills it. Returns the runs, of which only the first is active. */
+  backfill(runs: number): readonly JobId[] {
+    const spec = aScheduleSpec({ job: aSpec(LARGE) });
+    this.command({ type: 'setSchedule', scheduleId: 'nightly', spec, paused: false });
+    const revision = this.machine.schedule('nightly')?.revision ?? 0;
+    const nominalMs = Array.from({ length: runs }, (_, at) => 1_000 * (at + 1));
+    this.command({ type: 'backfillSchedule', scheduleId: 'nightly', revision, nominalMs, overlap: 'bufferAll' });
+    const { active, waiting } = this.machine.scheduleJobs('nightly');
+    return [...active, ...waiting];
+  }
+
+  trigger(overlap: OverlapPolicy): JobId {
+    const reply = this.command({ type: 'triggerSchedule', scheduleId: 'nightly', overlap });
+    if (reply.type !== 'scheduleTriggered' || reply.jobId === undefined) throw new Error(JSON.stringify(reply));
+    return reply.jobId;
+  }
+
+  countIn(state: string, jobIds: readonly JobId[]): number {
+    return jobIds.filter((jobId) => this.job(jobId).state === state).length;
+  }
+}
+
+function countEvents(type: string, entries: readonly AppliedEntry[]): number[] {
+  return entries.map(({ events }) => events.filter((event) => event.type === type).length);
+}
+
+describe('a firing that replaces large runs', () => {
+  it.each(['cancelOther', 'terminateOther'] as const)(
+    'cancels them in slices by size, and then starts (%s)',
+    (overlap) => {
+      const driver = new BudgetDriver();
+      const runs = driver.backfill(12);
+      const replacement = driver.trigger(overlap);
+      expect(driver.countIn('cancelled', runs)).toBe(3);
+      expect(driver.job(replacement).waitReason).toBe('overlap');
+
+      const entries = driver.settle();
+      expect(countEvents('jobFinished', entries)).toEqual([4, 3, 2]);
+      expect(driver.countIn('cancelled', runs)).toBe(12);
+      expect(driver.events.filter(({ type }) => type === 'jobReady')).toEqual([
+        { type: 'jobReady', jobId: replacement },
+      ]);
+    },
+  );
+
+  it('starts none of the replaced runs when the active run ends before the sweep reaches them', () => {
+    const driver = new BudgetDriver();
+    const [active, ...waiting] = driver.backfill(12) as [JobId, ...JobId[]];
+    const attempt = driver.assign(active, 'w1');
+    const replacement = driver.trigger('cancelOther');
+    driver.finish('w1', attempt);
+    expect(driver.machine.readyCount()).toBe(0);
+
+    driver.settle();
+    expect(driver.countIn('cancelled', waiting)).toBe(11);
+    expect(driver.job(replacement).state).toBe('ready');
+  });
+
+  it('is itself replaced by a firing that comes during the sweep, but not by a buffered one', () => {
+    const driver = new BudgetDriver();
+    driver.backfill(12);
+    const first = driver.trigger('cancelOther');
+    const second = driver.trigger('cancelOther');
+    const buffered = driver.trigger('bufferAll');
+    driver.settle();
+    expect([first, second, buffered].map((jobId) => driver.job(jobId).state)).toEqual([
+      'cancelled',
+      'ready',
+      'waiting',
+    ]);
+  });
+
+  it('cancels them all at once below feature level 13', () => {
+    const driver = new BudgetDriver(LARGE_BACKLOG_LEVEL);
+    const runs = driver.backfill(12);
+    const replacement = driver.trigger('cancelOther');
+    expect(driver.countIn('cancelled', runs)).toBe(12);
+    expect(driver.job(replacement).state).toBe('ready');
+  });
+});
+
+describe('timers', () => {
+  it.each([
+    ['large jobs fire in slices by size', LARGE, undefined, [3, 3, 2]],
+    ['small jobs fire together', {}, undefined, [8]],
+    ['large jobs fire together below feature level 13', LARGE, LARGE_BACKLOG_LEVEL, [8]],
+  ])('of %s', (_, spec, level, expected) => {
+    const driver = new BudgetDriver(level);
+    driver.submitMany(8, { ...spec, scheduleToStartTimeoutMs: 1_000 });
+    driver.nowMs += 1_000;
+    expect(countEvents('jobFinished', driver.settle())).toEqual(expected);
+  });
+});
+
+describe('large child jobs', () => {
+  const largeSteps = Array.from({ length: 8 }, (_, at) => aStep(`s${at}`, {}, { job: aSpec(LARGE) as InnerSpec }));
+
+  it.each([
+    ['an array', { ...LARGE, ...anArray(8) }],
+    ['a workflow', aWorkflow(...largeSteps)],
+  ])('of %s are created and cancelled in slices by size', (_, spec) => {
+    const driver = new BudgetDriver();
+    const parent = driver.submitOne(spec);
+    expect(driver.machine.readyCount()).toBe(3);
+    expect(countEvents('jobSubmitted', driver.settle())).toEqual([3, 2]);
+
+    driver.command({ type: 'cancelJob', jobId: parent, reason: '' });
+    expect(driver.machine.readyCount()).toBe(5);
+    expect(countEvents('jobFinished', driver.settle())).toEqual([3, 3]);
+    expect(driver.job(parent).state).toBe('cancelled');
+  });
+
+  it('go to no worker once their workflow is cancelled, however late their own turn comes', () => {
+    const driver = new BudgetDriver();
+    const tasks = aStep('tasks', {}, { job: aSpec(anArray(1)) as InnerSpec });
+    const workflow = driver.submitOne(aWorkflow(...largeSteps, tasks));
+    driver.settle();
+    driver.command({ type: 'cancelJob', jobId: workflow, reason: '' });
+
+    const late = [driver.part(workflow, 7), driver.part(driver.part(workflow, 8), 0)];
+    const assignments = late.map((jobId) => driver.proposal(jobId, 'w1'));
+    expect(driver.command({ type: 'assignJobs', assignments })).toEqual({
+      type: 'jobsAssigned',
+      refusals: ['jobChanged', 'jobChanged'],
+    });
+  });
+
+  it('are all cancelled before the clean-up step runs', () => {
+    const driver = new BudgetDriver();
+    const needs = Object.fromEntries(largeSteps.map(({ name }) => [name, 'finished']));
+    const workflow = driver.submitOne(aWorkflow(...largeSteps, aStep('clean-up', needs, { always: true })));
+    driver.settle();
+    driver.command({ type: 'cancelJob', jobId: workflow, reason: '' });
+    driver.settle();
+    driver.run(workflow, 8);
+    expect(driver.states(workflow)).toBe(`cancelled: ${'cancelled '.repeat(8)}succeeded`);
+  });
+});
+
+describe('a queue of large jobs', () => {
+  it('is indexed again in slices by size', () => {
+    const driver = new BudgetDriver();
+    driver.submitMany(8, { ...LARGE, limitKey: 'customer' });
+    const settings = { ...NO_QUEUE_SETTINGS, maxRunningPerKey: 2 };
+    driver.command({ type: 'setQueue', queue: 'default', settings, ifRevision: undefined });
+    expect(driver.machine.queueRoom('default')).toBe(0);
+    expect(driver.settle()).toHaveLength(2);
+    expect([...driver.machine.readyClasses()].flatMap((readyClass) => [...readyClass.jobs()])).toHaveLength(2);
+  });
+});
