@@ -14,7 +14,7 @@ import { openLogArchive } from './features/logs/open-log-archive.js';
 import { notifySettings } from './features/notifications/notify-options.js';
 import { checkStores } from './features/task-store/store-options.js';
 import { webhookSettings } from './features/webhooks/webhook-options.js';
-import { endProcess } from './kernel/death.js';
+import { endProcess, writeToStderr } from './kernel/death.js';
 import { openMember } from './open-member.js';
 import {
   checkAddresses,
@@ -86,6 +86,7 @@ export async function bootstrap(
     restore: options.restore,
     backupKey: backupPassphrase(options),
     recovery: recovering(options),
+    print: writeToStderr,
   });
   const { nodeId } = durable.log.identity;
   let archiveFailure: { readonly error: unknown } | undefined;

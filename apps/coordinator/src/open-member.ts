@@ -34,6 +34,8 @@ export interface OpenMemberOptions
   readonly backupKey: string | undefined;
   readonly recovery: ReturnType<typeof recovering>;
   readonly featureLevel: number;
+  /** Prints plain text for the operator. */
+  readonly print: (text: string) => void;
 }
 
 /** Opens the data directory. If the directory is empty, first founds a group, joins a group or restores a backup. */
@@ -50,8 +52,7 @@ async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
   if (undone !== undefined)
     options.logger.warn({ what: undone }, 'the last start was interrupted: its changes were rolled back');
   if (recovery !== undefined) {
-    const { survivors, acceptLoss } = recovery;
-    return recoverGroup({ ...storage, access: options.access, survivors, acceptLoss }, options);
+    return recoverGroup({ ...storage, ...recovery, access: options.access }, options);
   }
   if (isMember(directory)) {
     // With `--auto-join`, the list of members follows the size of the group, so it may differ from the first start's.

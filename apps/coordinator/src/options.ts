@@ -12,6 +12,7 @@ import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { ACCESS_OPTIONS } from './api/access/access-options.js';
 import { BACKUP_OPTIONS } from './features/backup/backup-options.js';
+import type { RecoverOptions } from './features/backup/recover-group.js';
 import { BUNDLE_OPTIONS } from './features/bundles/bundle-options.js';
 import { SIGNING_OPTIONS } from './features/join/signing-options.js';
 import { NOTIFY_OPTIONS } from './features/notifications/notify-options.js';
@@ -92,8 +93,17 @@ export const COORDINATOR_OPTIONS = defineOptions({
       valueName: 'dir,…',
       default: [],
     }),
+    beforeSlot: option.integer({
+      summary:
+        'With --recover: continues from the state before this slot, when its log entry stops every coordinator. ' +
+        'The group starts no jobs until `synod cluster release`',
+      unit: 'slot',
+      min: 1,
+      max: Number.MAX_SAFE_INTEGER,
+    }),
     acceptLoss: option.boolean({
-      summary: 'With --recover: continues even if some accepted log entries are unreadable and may be lost',
+      summary:
+        'With --recover: continues even if log entries that may have been acknowledged are unreadable or left out',
     }),
     clusterName: option.string({
       summary: 'Name of a new cluster, the same on every member. Members of clusters with different names never mix',
@@ -221,18 +231,20 @@ export function joining(options: {
 }
 
 /**
- * Returns the validated options of `--recover`, which rebuilds a cluster that has lost its majority. Undefined without
- * that flag.
+ * Returns the validated options of `--recover`, which rebuilds a cluster that cannot go on. Undefined without that
+ * flag.
  */
 export function recovering(options: {
   readonly recover: boolean;
   readonly survivor: readonly string[];
   readonly acceptLoss: boolean;
-}): { readonly survivors: readonly string[]; readonly acceptLoss: boolean } | undefined {
-  const { recover, survivor: survivors, acceptLoss } = options;
-  if (recover) return { survivors, acceptLoss };
-  if (survivors.length === 0 && !acceptLoss) return undefined;
-  const message = '--survivor and --accept-loss are for a cluster that has lost its majority: they need --recover';
+  readonly beforeSlot?: number | undefined;
+}): Pick<RecoverOptions, 'survivors' | 'acceptLoss' | 'beforeSlot'> | undefined {
+  const { recover, survivor: survivors, acceptLoss, beforeSlot } = options;
+  if (recover) return { survivors, acceptLoss, beforeSlot };
+  if (survivors.length === 0 && !acceptLoss && beforeSlot === undefined) return undefined;
+  const message =
+    '--survivor, --before-slot and --accept-loss are for a cluster that cannot go on: they need --recover';
   throw new UsageError({ code: 'invalidCombination', option: 'recover' }, message);
 }
 

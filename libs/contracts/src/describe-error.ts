@@ -300,7 +300,7 @@ function levelTooLow(needed: number, level: number): StatusDescription {
 function describeHold(refusal: Extract<CommandRefusal, { readonly code: 'held' | 'heldUntil' }>): StatusDescription {
   if (refusal.code === 'held') {
     const message =
-      'This cluster was restored from a backup and starts nothing yet: `synod cluster release` lets it go on.';
+      'This cluster was restored or recovered, and starts nothing yet: `synod cluster release` lets it go on.';
     return status('FAILED_PRECONDITION', 'CLUSTER_HELD', message);
   }
   const until = new Date(refusal.untilMs).toISOString();

@@ -52,11 +52,13 @@ export {
   MAX_FEATURE_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
   MEMBERS_CHANGE_LEVEL,
+  RECOVERY_HOLD_LEVEL,
   SHARING_LEVEL,
   STAGING_LEVEL,
   neededFeatureLevel,
 } from './state-machine/feature-levels.js';
-export type { Hold } from './features/backup/hold-row.js';
+export type { Omission } from './features/backup/begin-hold.js';
+export type { AssignedJob, Hold } from './features/backup/hold-row.js';
 export type { GroupMember, GroupMembers } from './state-machine/members.js';
 export type { FeatureLevel } from './state-machine/feature-levels.js';
 export { checkFence } from './features/jobs/fence.js';

@@ -91,6 +91,10 @@ describe('cluster restore and recover', () => {
       'c1 --restore b --id c1 --tls-ca ca.pem --data d',
     ],
     [['recover', '--id', 'c1', '--data', 'd'], 'c1 --recover --id c1 --data d'],
+    [
+      ['recover', '--before-slot', '7', '--accept-loss', '--id', 'c1'],
+      'c1 --recover --before-slot 7 --accept-loss --id c1',
+    ],
   ])('%s runs the coordinator with its options, until Ctrl-C', async (words, started) => {
     const apps = new FakeApps(directory);
     const io = new FakeIo();

@@ -129,9 +129,12 @@ function addRecoverCommand(cluster: UsageCommand, session: CliSession, appsDir: 
         'gone. Pass the options that the coordinator normally runs with. If several coordinators survived, stop ' +
         'them, copy their data directories to this host, and name each with --survivor to keep their data too. ' +
         'Never start the other coordinators again: let new ones join instead. On later starts, run the coordinator ' +
-        'as usual.',
+        'as usual. With --before-slot, use it when one log entry stops every coordinator: the new cluster continues ' +
+        'from the state before that entry, and starts no jobs until you run `synod cluster release`.',
     )
     .argument('[options...]', 'coordinator options: --id, --listen, --data, …')
+    .option('--before-slot <slot>', 'leave out the log entries from this slot on, and list them')
+    .option('--accept-loss', 'continue even if entries that may have been acknowledged are unreadable or left out')
     .allowUnknownOption();
   withExamples(command, [
     [
@@ -141,6 +144,10 @@ function addRecoverCommand(cluster: UsageCommand, session: CliSession, appsDir: 
     [
       'synod cluster recover --id c1 --listen 10.0.0.1:7401 --data /var/lib/synod --survivor /copies/c2',
       'also keep the data of c2',
+    ],
+    [
+      'synod cluster recover --before-slot 4711 --id c1 --listen 10.0.0.1:7401 --data /var/lib/synod',
+      'continue from the state before the entry that stops every coordinator',
     ],
   ]);
   command.action(async () => {
@@ -162,12 +169,13 @@ function argumentsAfter({ argv }: CliSession, name: string): readonly string[] {
 function addReleaseCommand(cluster: UsageCommand, session: CliSession): void {
   const command = cluster
     .command('release')
-    .summary('let a restored cluster start jobs')
+    .summary('let a restored or recovered cluster start jobs')
     .description(
       'Lets a cluster that was restored from a backup start jobs. First prints what will happen, then waits until ' +
         'no worker can still be running a job of the old cluster. Ctrl-C during the wait changes nothing. ' +
         'At-most-once jobs that may have started since the backup are marked as failed. Schedules resume from the ' +
-        'current time.',
+        'current time. After `synod cluster recover --before-slot`, only the at-most-once jobs that an omitted entry ' +
+        'may have assigned fail, and schedules catch up by their policy.',
     )
     .option('--dry-run', 'print what would happen and change nothing');
   withExamples(command, [
@@ -196,8 +204,16 @@ async function waitUntil(session: CliSession, wallMs: number): Promise<void> {
   await new Promise((resolve) => setTimeout(resolve, waitMs + 200));
 }
 
-function planText({ wasHeld, backupMs, readyJobs, failedJobs, schedules }: ClusterRelease): string {
+function planText({ wasHeld, backupMs, beforeSlot, readyJobs, failedJobs, schedules }: ClusterRelease): string {
   if (!wasHeld) return 'the cluster was not held: nothing to do\n';
+  if (beforeSlot > 0) {
+    return [
+      `the cluster would go on as it was before slot ${beforeSlot}, at ${localTime(backupMs)}:`,
+      `  ${counted(readyJobs, 'job is', 'jobs are')} ready to run`,
+      `  ${failedJobs} would fail, as an omitted entry may have assigned them and they may run at most once`,
+      `  ${counted(schedules, 'schedule catches up by its', 'schedules catch up by their')} policy\n`,
+    ].join('\n');
+  }
   return [
     `the cluster would go on as it was at ${localTime(backupMs)}:`,
     `  ${counted(readyJobs, 'job is', 'jobs are')} ready to run`,

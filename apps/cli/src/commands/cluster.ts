@@ -14,6 +14,7 @@ import { addAccessCommand } from './cluster-access.js';
 import { addBacklogCommand, backlogText } from './cluster-backlog.js';
 import { addBackupCommands } from './cluster-backup.js';
 import { addExportCommand } from './cluster-export.js';
+import { addInspectCommand } from './cluster-inspect.js';
 import { addMemberCommands } from './cluster-members.js';
 import { addRestartCommand } from './cluster-restart.js';
 
@@ -44,6 +45,7 @@ export function addClusterCommand(root: UsageCommand, session: CliSession, appsD
   addMemberCommands(cluster, session);
   addRestartCommand(cluster, session);
   addBackupCommands(cluster, session, appsDir);
+  addInspectCommand(cluster, session, appsDir);
   addBacklogCommand(cluster, session);
   addExportCommand(cluster, session);
   addAccessCommand(cluster, session);
@@ -132,7 +134,12 @@ function statusText(session: CliSession, status: ClusterStatus): string {
   const backup = status.backup === undefined ? '' : `\nbackup:  ${backupText(status.backup, paint)}`;
   const backlog = status.backlog === undefined ? '' : `\nbacklog: ${backlogText(status.backlog)}`;
   const head = `${verdict}cluster: ${status.clusterId}\nleader:  ${leader}\njobs:    ${jobs.join(', ') || 'none'}${backlog}${backup}${storesText(status, paint)}`;
-  const held = `restored from a backup of ${localTime(status.hold?.backupMs)}, and starts nothing: synod cluster release lets it go on`;
+  const { backupMs, beforeSlot = 0 } = status.hold ?? {};
+  const origin =
+    beforeSlot === 0
+      ? `restored from a backup of ${localTime(backupMs)}`
+      : `recovered to the state before slot ${beforeSlot}`;
+  const held = `${origin}, and starts nothing: synod cluster release lets it go on`;
   const advice = [
     ...(status.hold === undefined ? [] : [held]),
     ...(status.backlog?.warnings ?? []),

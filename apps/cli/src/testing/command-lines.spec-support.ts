@@ -96,6 +96,7 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'dev',
   'cluster restore',
   'cluster recover',
+  'cluster inspect',
   'completion',
   'schema',
   'validate',

@@ -80,7 +80,8 @@ export function howToReplace(nodeId: string, addresses: readonly string[] = ['HO
   );
 }
 
-function writeToStderr(text: string): void {
+/** Writes synchronously, so that the text is out even if the process ends at once. */
+export function writeToStderr(text: string): void {
   try {
     writeSync(2, text);
   } catch {

@@ -1268,6 +1268,12 @@ export interface ClusterRelease {
    * running jobs from before the restore.
    */
   readonly notBeforeMs: number;
+  /**
+   * If not 0, the state comes from a recovery that left out the log entries from this slot on, and not from a
+   * backup. Only the at-most-once jobs that those entries may have assigned fail, and schedules catch up by their
+   * policy.
+   */
+  readonly beforeSlot: number;
 }
 
 /** The status of the cluster and its coordinators. */
@@ -1413,6 +1419,11 @@ export interface Hold {
    * running jobs from before the restore.
    */
   readonly notBeforeMs: number;
+  /**
+   * If not 0, the state comes from a recovery that left out the log entries from this slot on, and not from a
+   * backup. `backupMs` is then the time of the last entry that was kept.
+   */
+  readonly beforeSlot: number;
 }
 
 /** A problem that triggered an alert and is not yet resolved. */

@@ -52,7 +52,10 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
       'prefetching of handler jobs, fair share, rates per key, caps on queues, holding workers, unique jobs and snoozing',
   },
   { level: 12, starts: 'ten million unfinished jobs, within a budget in bytes' },
-  { level: 13, starts: 'the work of one command is bounded in bytes; alerts about degraded components' },
+  {
+    level: 13,
+    starts: 'the work of one command is bounded in bytes; alerts about degraded components; recovery before a slot',
+  },
 ];
 
 /** The feature level of a new cluster, before any `setFeatureLevel` command. */
@@ -115,6 +118,9 @@ export const WORKFLOW_CORRECTIONS_LEVEL = 10;
 
 /** The feature level from which handler jobs may be prefetched, like commands. */
 export const HANDLER_PREFETCH_LEVEL = 11;
+
+/** The feature level from which a cluster can be frozen by a recovery that left out log entries. */
+export const RECOVERY_HOLD_LEVEL = 13;
 
 /** The feature level that lets many teams share a cluster: fair share, room for large jobs, unique jobs and snoozing. */
 export const SHARING_LEVEL = 11;

@@ -14,6 +14,7 @@ import type { QueueRecord } from '../features/queues/queue.js';
 import type { SharingView, TurnPlace } from '../features/queues/sharing.js';
 import type { Resources } from '../features/placement/resources.js';
 import type { DefinitionsView } from '../features/definitions/definitions-view.js';
+import type { Omission } from '../features/backup/begin-hold.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
@@ -329,8 +330,10 @@ export interface JobsStateMachine extends JobsView {
    * Prepares this state for a new cluster that replaces the old one. The new cluster's log starts after slot `base`,
    * which must be higher than any slot that the old cluster may have used. If the state comes from a backup, pass
    * `restoredAtMs`. The new cluster is then paused, and starts no jobs until an operator runs `synod cluster release`.
+   * If the state is the one before a log entry that was left out, pass `omission` too. That raises the feature level to
+   * `RECOVERY_HOLD_LEVEL`.
    */
-  beginNewGroup(base: number, restoredAtMs?: number): void;
+  beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void;
   /**
    * Replaces this state machine's state with the state of `later`, another state machine that was restored from a newer
    * snapshot. Don't use `later` afterwards.

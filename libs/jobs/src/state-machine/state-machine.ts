@@ -8,7 +8,6 @@ import { advanceParents } from '../features/workflows/advance-parents.js';
 import { partInput } from '../features/workflows/child-input.js';
 import type { PartInput } from '../features/workflows/child-input.js';
 import type { ChildPlace } from '../features/workflows/records.js';
-import { stepsOf } from '../features/workflows/step-graph.js';
 import type { CommandReply, StoredReply } from './replies.js';
 import { COMMAND_VERSION, isCommandType } from './commands.js';
 import type { EntryContext } from './entry-context.js';
@@ -16,8 +15,7 @@ import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
 import { StateRestore } from '../checkpoints/restore-state.js';
 import { checkInvariants } from './invariants.js';
 import { parseJobId } from '../features/jobs/job-id.js';
-import { FINAL_JOB_STATES } from '../features/jobs/job.js';
-import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from '../features/jobs/job.js';
+import type { FencingToken, JobId, JobRecord, JobState } from '../features/jobs/job.js';
 import { levelUnsupported } from './jobs-error.js';
 import type { GroupMembers } from './members.js';
 import type { NotificationsView } from '../features/notifications/records.js';
@@ -44,6 +42,8 @@ import type {
   ReadyPlace,
 } from './state-machine-port.js';
 import { JobsState } from './jobs-state.js';
+import { holdAfterRecovery, holdAfterRestore } from '../features/backup/begin-hold.js';
+import type { Omission } from '../features/backup/begin-hold.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
 import { submittedJobs } from '../features/jobs/submitted-jobs.js';
@@ -218,23 +218,13 @@ class StateMachine implements CheckedJobsStateMachine {
     return { slot, timeMs: state.timeMs, replies: [], events: [], retired: [] };
   }
 
-  beginNewGroup(base: number, restoredAtMs?: number): void {
+  beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void {
     const { state } = this;
     assert(base > state.appliedSlot, 'a restarted group starts above every slot that it used', () => `${base}`);
     state.beginNewGroup(base);
     if (restoredAtMs === undefined) return;
-    let lostAfterMs = 0;
-    const mayRun = (spec: JobSpec): void => {
-      lostAfterMs = Math.max(lostAfterMs, spec.lostAfterMs);
-      for (const { job } of stepsOf(spec)) lostAfterMs = Math.max(lostAfterMs, job.lostAfterMs);
-    };
-    for (const job of state.jobs.values()) {
-      if (FINAL_JOB_STATES.has(job.state)) continue;
-      if (job.parts === undefined) lostAfterMs = Math.max(lostAfterMs, job.terms.lostAfterMs);
-      else mayRun(job.spec);
-    }
-    for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) specs.forEach(mayRun);
-    state.held.begin({ backupMs: state.timeMs, restoredAtMs, lostAfterMs });
+    if (omission === undefined) holdAfterRestore(state, restoredAtMs);
+    else holdAfterRecovery(state, restoredAtMs, omission);
   }
 
   stateHash(): string {

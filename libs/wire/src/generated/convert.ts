@@ -1774,12 +1774,14 @@ export function readDegradedComponent(wire: WireDegradedComponent): ReadDegraded
 export interface ReadHold {
   readonly backupMs: number;
   readonly notBeforeMs: number;
+  readonly beforeSlot: number;
 }
 
 export function readHold(wire: WireHold): ReadHold {
   return {
     backupMs: Number(wire.backupMs),
     notBeforeMs: Number(wire.notBeforeMs),
+    beforeSlot: Number(wire.beforeSlot),
   };
 }
 
@@ -1878,6 +1880,7 @@ export interface ReadReleaseClusterResponse {
   readonly readyJobs: number;
   readonly backupMs: number;
   readonly notBeforeMs: number;
+  readonly beforeSlot: number;
 }
 
 export function readReleaseClusterResponse(wire: WireReleaseClusterResponse): ReadReleaseClusterResponse {
@@ -1888,6 +1891,7 @@ export function readReleaseClusterResponse(wire: WireReleaseClusterResponse): Re
     readyJobs: Number(wire.readyJobs),
     backupMs: Number(wire.backupMs),
     notBeforeMs: Number(wire.notBeforeMs),
+    beforeSlot: Number(wire.beforeSlot),
   };
 }
 

@@ -7214,6 +7214,10 @@ const schema: unknown = {
                 "notBeforeMs": {
                   "type": "int64",
                   "id": 6
+                },
+                "beforeSlot": {
+                  "type": "uint64",
+                  "id": 7
                 }
               }
             },
@@ -7226,6 +7230,10 @@ const schema: unknown = {
                 "notBeforeMs": {
                   "type": "int64",
                   "id": 2
+                },
+                "beforeSlot": {
+                  "type": "uint64",
+                  "id": 3
                 }
               }
             },

@@ -2077,6 +2077,9 @@ class Hold:
     not_before: dt.datetime = EPOCH
     """The earliest time at which the restored cluster may start jobs again. Until then, workers may still
     be running jobs from before the restore."""
+    before_slot: int = 0
+    """If not 0, the state comes from a recovery that left out the log entries from this slot on, and not
+    from a backup. `backup` is then the time of the last entry that was kept."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -1,22 +1,29 @@
 import { randomBytes } from 'node:crypto';
+import { writeFile } from 'node:fs/promises';
+import { join } from 'node:path';
 import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { succeed } from '@synod/consensus';
-import type { FormerGroup, MemberSet } from '@synod/consensus';
+import type { FormerGroup, Slot } from '@synod/consensus';
 import { decodeCommand } from '@synod/contracts';
-import { callUnary, ClientPool } from '@synod/rpc';
+import type { JobsView } from '@synod/jobs';
 import type { RpcSecurity } from '@synod/rpc';
 import type { LogIdentity } from '@synod/storage';
-import { services } from '@synod/wire';
 import type { FoundingAccess } from '../../api/access/access-options.js';
+import { advice } from '../../kernel/death.js';
 import { firstStart } from '../../kernel/members/first-start.js';
 import { membersOf } from '../../kernel/members/roster.js';
 import { newMachine } from '../../kernel/replica/replication.js';
 import { restoreModules } from '../../kernel/snapshots/catch-up.js';
+import { EntryFailure } from '../../kernel/state/entry-failure.js';
 import { recoverState } from '../../kernel/state/load-state.js';
 import { ReplicatedState } from '../../kernel/state/replicated-state.js';
 import { closeDurable, isMember, openDurable } from '../../kernel/storage/data-directory.js';
 import type { Durable, DurableOptions } from '../../kernel/storage/data-directory.js';
+import { copyHistoryBefore } from './before-slot/former-history.js';
+import { readStateBeforeSlot } from './before-slot/state-before-slot.js';
+import type { StateBeforeSlot } from './before-slot/state-before-slot.js';
+import { checkMajorityLost, checkOthersStopped } from './running-members.js';
 import { seedGroup } from './restore-backup.js';
 import { applyAll, orderSurvivors, withSurvivors } from './survivors.js';
 import type { Survivor } from './survivors.js';
@@ -26,8 +33,10 @@ export interface RecoverOptions
   extends Omit<DurableOptions, 'initialMembers' | 'identityIfNew'>, Pick<FoundingAccess, 'access'> {
   /** The data directories of the other surviving members. */
   readonly survivors: readonly string[];
-  /** If true, the recovery continues even if some log entries on the surviving members are unreadable. */
+  /** If true, the recovery continues even if log entries that may have been acknowledged are unreadable or left out. */
   readonly acceptLoss: boolean;
+  /** If set, the entries from this slot on are left out, and the new group is frozen until it is released. */
+  readonly beforeSlot?: Slot | undefined;
 }
 
 interface RecoverModules {
@@ -36,15 +45,23 @@ interface RecoverModules {
   readonly logger: Logger;
   readonly featureLevel: number;
   readonly security: RpcSecurity;
+  /** Prints plain text for the operator. */
+  readonly print: (text: string) => void;
 }
 
-/** How long another member may take to respond before it counts as lost. */
-const ANSWER_DEADLINE_MS = 2_000;
+/** The state that the new group starts from. It has the fields of `StateBeforeSlot` if entries are left out. */
+interface FormerState extends Partial<StateBeforeSlot> {
+  readonly state: ReplicatedState;
+  readonly identity: LogIdentity;
+}
+
+const LISTING_FILE = 'omitted-entries.txt';
 
 /**
  * Recovers from the loss of a majority of the coordinators, by creating a new group with this coordinator as its only
  * member. Every log entry found on a surviving member is kept, because a client may have been told that it succeeded.
- * The new group gets a new cluster id and higher slot numbers, so it can't be mistaken for the old one.
+ * With `beforeSlot`, it instead recovers from an entry that stops every coordinator, and keeps only the entries before
+ * that one. The new group gets a new cluster id and higher slot numbers, so it can't be mistaken for the old one.
  */
 export async function recoverGroup(options: RecoverOptions, modules: RecoverModules): Promise<Durable> {
   const { directory } = options;
@@ -54,24 +71,58 @@ export async function recoverGroup(options: RecoverOptions, modules: RecoverModu
       `--data ${directory} belongs to no member of a group: give the data directory of a surviving member`,
     );
   }
-  const { state, identity } = await withSurvivors(options.survivors, directory, (others) =>
-    readFormerState(options, others, modules),
+  const formerState = await withSurvivors(options.survivors, directory, (others) =>
+    readFormerState(options, others, modules).catch((error: unknown) => {
+      throw withAdvice(error, options);
+    }),
   );
-  const { clusterId, formerClusterIds = [] } = identity;
-  const newId = await recoverAtomically(directory, async () => {
-    const wallMs = modules.clock.wallMs();
-    const { storageId } = await firstStart(directory, wallMs);
-    const former = { clusterId, formerClusterIds, slot: state.appliedSlot, atMs: wallMs };
-    const identityIfNew = loneIdentity(options, storageId, former, wallMs);
-    const durable = await openDurable(durableOptions(options, identityIfNew), modules);
-    await seedGroup(durable, state.machine).finally(() => closeDurable(durable));
-    return identityIfNew.clusterId;
+  const { state, identity, isInHistory = false } = formerState;
+  const { clusterId } = identity;
+  const newId = await recoverAtomically(directory, (aside) => createGroup(options, formerState, aside, modules), {
+    withHistory: isInHistory,
   });
   modules.logger.warn(
     { former: clusterId, clusterId: newId },
     'the group was recreated with only this member: let others join, and never start its former members again',
   );
   return { ...(await openDurable(durableOptions(options), modules)), checkpointed: state.machine };
+}
+
+/** Creates the new group in the data directory, and returns its cluster id. `aside` holds the old group's files. */
+async function createGroup(
+  options: RecoverOptions,
+  { state, identity, omission, usedThrough = state.appliedSlot, isInHistory, listing }: FormerState,
+  aside: string,
+  modules: RecoverModules,
+): Promise<string> {
+  const { clusterId, formerClusterIds = [] } = identity;
+  const wallMs = modules.clock.wallMs();
+  const { storageId } = await firstStart(options.directory, wallMs);
+  const former = { clusterId, formerClusterIds, slot: usedThrough, atMs: wallMs };
+  const identityIfNew = loneIdentity(options, storageId, former, wallMs);
+  const durable = await openDurable(durableOptions(options, identityIfNew), modules);
+  try {
+    if (omission !== undefined && isInHistory) await copyHistoryBefore(omission.beforeSlot, aside, durable.history);
+    await seedGroup(durable, state.machine, omission && wallMs, omission);
+  } finally {
+    await closeDurable(durable);
+  }
+  if (listing !== undefined) {
+    await writeFile(join(aside, LISTING_FILE), listing, { flush: true });
+    modules.print(
+      `The old files are kept in ${aside}, with this list in ${LISTING_FILE}.\n` +
+        'The cluster is frozen. Cancel, pause or delete what caused the failure, and then run: synod cluster release\n',
+    );
+  }
+  return identityIfNew.clusterId;
+}
+
+/** Gives the failure of an entry the same advice as when it stops a running coordinator. */
+function withAdvice(error: unknown, { id: nodeId, directory }: RecoverOptions): unknown {
+  if (!(error instanceof EntryFailure)) return error;
+  const { code: cause, slot } = error.facts;
+  const message = advice({ nodeId, directory, reason: error.message, cause, slot });
+  return new EntryFailure(error.facts, message, { cause: error.cause });
 }
 
 function durableOptions(
@@ -111,17 +162,27 @@ export function loneIdentity(
 
 /**
  * Returns the identity of the group that is being recovered, and that group's state after applying all log entries
- * found on the surviving members.
+ * found on the surviving members, or those before `beforeSlot`.
  */
 async function readFormerState(
   options: RecoverOptions,
   others: readonly Survivor[],
   modules: RecoverModules,
-): Promise<{ readonly state: ReplicatedState; readonly identity: LogIdentity }> {
+): Promise<FormerState> {
   const durable = await openDurable(durableOptions(options), modules);
   const { log, checkpoint, history } = durable;
   const { identity } = log;
   try {
+    const { beforeSlot } = options;
+    if (beforeSlot !== undefined) {
+      const checkStopped = ({ members = membersOf(identity) }: JobsView) =>
+        checkOthersStopped(identity, members, modules.security);
+      const found = await readStateBeforeSlot({ ...options, beforeSlot }, durable, others, {
+        ...modules,
+        checkStopped,
+      });
+      return { ...found, identity };
+    }
     const state = new ReplicatedState(newMachine(modules.featureLevel, identity.base), decodeCommand);
     state.onApplied((applied) => history.retired(applied.slot, applied.retired));
     const restoring = restoreModules(modules.clock, modules.featureLevel);
@@ -139,33 +200,4 @@ async function readFormerState(
   } finally {
     await closeDurable(durable);
   }
-}
-
-/**
- * Throws if a majority of the old group's members still responds, because that group is working and must not be
- * recovered. Recovering anyway would create a second group, which would shut down the old members and lose their data.
- */
-async function checkMajorityLost(
-  { nodeId, clusterId }: LogIdentity,
-  { members }: Pick<MemberSet, 'members'>,
-  security: RpcSecurity,
-): Promise<void> {
-  const voters = members.filter(({ votes }) => votes);
-  const clients = new ClientPool(services.PaxosService, security);
-  const isReachable = async (member: (typeof voters)[number]): Promise<boolean> => {
-    if (member.nodeId === nodeId) return true;
-    try {
-      const client = clients.get(member.address);
-      const { group } = await callUnary(client, 'greet', { nodeId }, { deadlineMs: ANSWER_DEADLINE_MS });
-      return group?.clusterId === clusterId;
-    } catch {
-      return false;
-    }
-  };
-  const reachable = await Promise.all(voters.map(isReachable));
-  clients.close();
-  const answering = voters.filter((_, index) => reachable[index]).map((member) => member.nodeId);
-  if (answering.length * 2 <= voters.length) return;
-  const message = `the group isn't lost: ${answering.join(', ')} of its ${voters.length} members are enough to go on. Start without --recover`;
-  throw new UsageError({ code: 'invalidCombination', option: 'recover' }, message);
 }

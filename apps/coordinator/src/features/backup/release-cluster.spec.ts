@@ -24,8 +24,25 @@ describe('a dry run of a release', () => {
       schedules: 1,
       backupMs: '1',
       notBeforeMs: '5',
+      beforeSlot: '0',
     });
     expect(propose).not.toHaveBeenCalled();
+  });
+});
+
+describe('a dry run of a release after a recovery before a slot', () => {
+  it('counts only the jobs that the omitted entries assigned and that would still start', async () => {
+    const states = { a: 'ready', b: 'cancelled', c: 'running' } as const;
+    const jobs = [{ jobId: 'a' }, { jobId: 'b' }, { jobId: 'c', part: 2 }];
+    const view = {
+      hold: { backupMs: 1, restoredAtMs: 2, lostAfterMs: 0, recovery: { beforeSlot: 7, assigned: { jobs, runs: [] } } },
+      counts: () => ({ ready: 5 }),
+      job: (jobId: keyof typeof states) => ({ state: states[jobId] }),
+      isStillStaged: () => false,
+      scheduleIds: () => [],
+    } as unknown as ReleaseModules['view'];
+    const modules = { clock: new VirtualClock(), view, readPoint: () => Promise.resolve(), propose: jest.fn() };
+    expect(await releaseCluster(modules, true)).toMatchObject({ readyJobs: 4, failedJobs: 2, beforeSlot: '7' });
   });
 });
 

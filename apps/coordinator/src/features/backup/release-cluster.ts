@@ -1,11 +1,12 @@
 import type { Clock } from '@synod/base';
-import type { Command, CommandReply, Hold, JobId, JobsView } from '@synod/jobs';
+import { FINAL_JOB_STATES } from '@synod/jobs';
+import type { AssignedJob, Command, CommandReply, Hold, JobId, JobsView } from '@synod/jobs';
 import type { WireHoldInput, WireReleaseClusterResponseInput } from '@synod/wire';
 import { expectReply } from '../../api/rpc-context.js';
 
 export interface ReleaseModules {
   readonly clock: Clock;
-  readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'listJobs'>;
+  readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'listJobs' | 'job' | 'isStillStaged'>;
   readonly readPoint: () => Promise<unknown>;
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
@@ -14,8 +15,8 @@ export interface ReleaseModules {
 const PAGE_SIZE = 500;
 
 /**
- * Ends the pause of a cluster that was restored from a backup, so that it starts jobs again. A dry run only reports
- * what would happen.
+ * Ends the pause of a cluster that was restored from a backup or recovered before a slot, so that it starts jobs again.
+ * A dry run only reports what would happen.
  */
 export async function releaseCluster(
   modules: ReleaseModules,
@@ -27,7 +28,8 @@ export async function releaseCluster(
   if (hold === undefined) return { wasHeld: false };
   const held = { wasHeld: true, ...wireHold(hold) };
   if (dryRun) {
-    const lost = await countMaybeStarted(view);
+    const assigned = hold.recovery?.assigned?.jobs;
+    const lost = await (assigned === undefined ? countMaybeStarted(view) : countAssigned(view, assigned));
     const readyJobs = view.counts().ready - lost.ready;
     return { ...held, readyJobs, failedJobs: lost.ready + lost.waiting, schedules: countActiveSchedules(view) };
   }
@@ -45,7 +47,11 @@ export function wireHold(hold: Hold): WireHoldInput;
 export function wireHold(hold: Hold | undefined): WireHoldInput | null;
 export function wireHold(hold: Hold | undefined): WireHoldInput | null {
   if (hold === undefined) return null;
-  return { backupMs: String(hold.backupMs), notBeforeMs: String(hold.restoredAtMs + hold.lostAfterMs) };
+  return {
+    backupMs: String(hold.backupMs),
+    notBeforeMs: String(hold.restoredAtMs + hold.lostAfterMs),
+    beforeSlot: String(hold.recovery?.beforeSlot ?? 0),
+  };
 }
 
 /**
@@ -66,6 +72,21 @@ async function countMaybeStarted(
     if (jobs.length < PAGE_SIZE) return found;
     await new Promise((resolve) => setImmediate(resolve));
   }
+}
+
+/** Counts the at-most-once jobs that a recovery's omitted entries may have assigned, and that would start again. */
+async function countAssigned(
+  view: ReleaseModules['view'],
+  assigned: readonly AssignedJob[],
+): Promise<{ readonly waiting: number; readonly ready: number }> {
+  const found = { waiting: 0, ready: 0 };
+  for (const [index, { jobId, part }] of assigned.entries()) {
+    const state = view.isStillStaged(jobId) ? 'waiting' : view.job(jobId)?.state;
+    if (part === undefined && (state === 'waiting' || state === 'ready')) found[state] += 1;
+    if (part !== undefined && state !== undefined && !FINAL_JOB_STATES.has(state)) found.waiting += 1;
+    if ((index + 1) % PAGE_SIZE === 0) await new Promise((resolve) => setImmediate(resolve));
+  }
+  return found;
 }
 
 function countActiveSchedules(view: ReleaseModules['view']): number {

@@ -1,7 +1,7 @@
 import { createReadStream } from 'node:fs';
 import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
-import type { JobsStateMachine } from '@synod/jobs';
+import type { JobsStateMachine, Omission } from '@synod/jobs';
 import type { CheckpointRecord } from '@synod/storage';
 import type { Durable } from '../../kernel/storage/data-directory.js';
 import { replaceCheckpoint } from '../../kernel/state/replace-checkpoint.js';
@@ -108,9 +108,10 @@ export async function seedGroup(
   { log, checkpoint }: Pick<Durable, 'log' | 'checkpoint'>,
   machine: JobsStateMachine,
   restoredAtMs?: number,
+  omission?: Omission,
 ): Promise<void> {
   const slot = (log.identity.base ?? 0) + 1;
-  machine.beginNewGroup(slot, restoredAtMs);
+  machine.beginNewGroup(slot, restoredAtMs, omission);
   await replaceCheckpoint(checkpoint, machine);
   log.recover(slot);
   await log.append([{ kind: 'trimmed', throughSlot: slot }]);

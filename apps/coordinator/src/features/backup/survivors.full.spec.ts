@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import type { AddressInfo, Server } from 'node:net';
@@ -17,6 +16,7 @@ import type { DurableOptions } from '../../kernel/storage/data-directory.js';
 import { aSpec, ballot, quiet } from '../../testing/basics.spec-support.js';
 import { recoverGroup } from './recover-group.js';
 import { seedGroup } from './restore-backup.js';
+import { filesOf } from './stopped-members.spec-support.js';
 
 const time = { clock: systemClock, timers: systemTimers };
 const IDS = ['c1', 'c2', 'c3', 'c4', 'c5'];
@@ -73,7 +73,13 @@ describe('recovery of a group of five with several survivors', () => {
 
   /** Recovers the member, and returns the queues of the new group's jobs in slot order. */
   const recover = async (id: string, survivors: readonly string[], acceptLoss = false): Promise<readonly string[]> => {
-    const modules = { ...time, logger: quiet, featureLevel: MAX_FEATURE_LEVEL, security: { insecure: true } as never };
+    const modules = {
+      ...time,
+      logger: quiet,
+      featureLevel: MAX_FEATURE_LEVEL,
+      security: { insecure: true } as never,
+      print: jest.fn(),
+    };
     const { identityIfNew: _, ...options } = optionsOf(id);
     const durable = await recoverGroup({ ...options, survivors, acceptLoss }, modules);
     const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, durable.log.identity.base), decodeCommand);
@@ -94,14 +100,6 @@ describe('recovery of a group of five with several survivors', () => {
       .map(({ spec }) => spec.queue)
       .reverse();
   };
-
-  /** Lists every file under a directory with the hash of its content. */
-  const filesOf = (directory: string): readonly string[] =>
-    readdirSync(directory, { recursive: true, withFileTypes: true })
-      .filter((file) => file.isFile())
-      .map(({ parentPath, name }) => join(parentPath, name))
-      .map((file) => `${file} ${createHash('sha256').update(readFileSync(file)).digest('hex')}`)
-      .sort();
 
   /** Flips a bit in every occurrence of `text` in the log's database file. */
   const damage = (directory: string, text: string): void => {

@@ -1,15 +1,15 @@
-import { constants, existsSync } from 'node:fs';
-import { cp, mkdtemp, rm } from 'node:fs/promises';
+import { mkdtemp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { survivingEntries } from '@synod/consensus';
 import type { Slot } from '@synod/consensus';
-import { lockToRead, openCheckpointStore, openLogStore, StorageError } from '@synod/storage';
-import type { LogIdentity, LogStore, RecoveredLog } from '@synod/storage';
+import { openCheckpointStore } from '@synod/storage';
+import type { LogStore, RecoveredLog } from '@synod/storage';
 import { replay } from '../../kernel/replica/replay.js';
 import type { ReplicatedState } from '../../kernel/state/replicated-state.js';
-import { isMember, logOf, ownerOf } from '../../kernel/storage/data-directory.js';
+import { isMember, ownerOf } from '../../kernel/storage/data-directory.js';
+import { openLogCopy, whyUnreadable } from './log-copy.js';
 
 /** The log of one surviving member of a cluster that has permanently lost a majority of its members. */
 export interface Survivor {
@@ -52,43 +52,31 @@ async function openCopy(
 ): Promise<{ readonly log: LogStore; readonly checkpointSlot: Slot }> {
   if (!isMember(directory)) throw refuse(directory, 'belongs to no member of a group');
   try {
-    const lock = lockToRead(logOf(directory));
-    try {
-      for (const name of ['log', 'image']) {
-        const options = { recursive: true, dereference: true, mode: constants.COPYFILE_FICLONE };
-        if (existsSync(join(directory, name))) await cp(join(directory, name), join(copy, name), options);
-      }
-    } finally {
-      lock.release();
-    }
-    const identityIfNew = (): LogIdentity => {
-      throw new Error('it has no identity');
-    };
-    const log = await openLogStore({ directory: logOf(copy), identityIfNew });
+    const log = await openLogCopy(directory, copy, { withCheckpoint: true });
     const checkpoint = await openCheckpointStore({ directory: copy, owner: ownerOf(log.identity) });
     const checkpointSlot = checkpoint.state?.slot ?? 0;
     await checkpoint.close();
     return { log, checkpointSlot };
   } catch (error) {
-    throw refuse(directory, reasonOf(error), error);
+    throw refuse(directory, whyUnreadable(error, 'without it, what only this member had is lost'), error);
   }
-}
-
-/**
- * Describes why a surviving member's log couldn't be opened. A storage error's own message would mislead here: it names
- * a temporary copy of the log, and gives advice that doesn't apply during a recovery.
- */
-function reasonOf(error: unknown): string {
-  const facts = error instanceof StorageError ? error.facts : undefined;
-  if (facts?.code === 'directoryLocked') {
-    return `is in use by ${facts.pid === undefined ? 'another process' : `process ${facts.pid}`}: stop that first`;
-  }
-  const detail = facts !== undefined && 'detail' in facts ? facts.detail : (error as Error).message;
-  return `can't be read (${detail}): without it, what only this member had is lost`;
 }
 
 function refuse(directory: string, reason: string, cause?: unknown): UsageError {
   return new UsageError({ code: 'invalidValue', option: 'survivor' }, `--survivor ${directory} ${reason}`, { cause });
+}
+
+/** Throws UsageError unless the logs belong to distinct members of one cluster. */
+export function checkSurvivors(own: Survivor, others: readonly Survivor[]): void {
+  const nodeIds = new Set([own.log.identity.nodeId]);
+  for (const { directory, log } of others) {
+    const { clusterId, nodeId } = log.identity;
+    const { clusterId: ownId } = own.log.identity;
+    if (clusterId !== ownId) throw refuse(directory, `belongs to cluster ${clusterId}, but --data belongs to ${ownId}`);
+    if (nodeIds.has(nodeId))
+      throw refuse(directory, `belongs to member ${nodeId}, which was already given: name each member once`);
+    nodeIds.add(nodeId);
+  }
 }
 
 /**
@@ -104,15 +92,7 @@ export function orderSurvivors(
   others: readonly Survivor[],
   { acceptLoss, logger }: { readonly acceptLoss: boolean; readonly logger: Logger },
 ): readonly Survivor[] {
-  const nodeIds = new Set([own.log.identity.nodeId]);
-  for (const { directory, log } of others) {
-    const { clusterId, nodeId } = log.identity;
-    const { clusterId: ownId } = own.log.identity;
-    if (clusterId !== ownId) throw refuse(directory, `belongs to cluster ${clusterId}, but --data belongs to ${ownId}`);
-    if (nodeIds.has(nodeId))
-      throw refuse(directory, `belongs to member ${nodeId}, which was already given: name each member once`);
-    nodeIds.add(nodeId);
-  }
+  checkSurvivors(own, others);
   const ordered = others.toSorted((a, b) => intactAfterSlot(a) - intactAfterSlot(b));
   let throughSlot = own.found.chosenThroughSlot;
   for (const other of ordered) {

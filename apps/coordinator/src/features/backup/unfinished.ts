@@ -25,6 +25,8 @@ const MEMBER_FILES = ['log', 'image', 'snapshots', 'history', 'logs', 'ballast']
  * and their logs is not listed, because a new group can keep using it.
  */
 const GROUP_FILES = ['first-start.json', 'log', 'image', 'snapshots'];
+/** All files and folders that a recovery may move aside. */
+const MOVED_FILES = [...GROUP_FILES, 'history'];
 
 /**
  * Runs `work`, which restores a backup into `directory`, so that it takes effect completely or not at all. Throws
@@ -44,16 +46,21 @@ export function checkEmpty(directory: string): void {
 
 /**
  * Runs `work`, which rebuilds a consensus group from this coordinator's data, so that it takes effect completely or not
- * at all. The old group's files are moved to a separate folder and kept, in case the recovery was a mistake.
+ * at all. The old group's files are moved to a separate folder and kept, in case the recovery was a mistake. With
+ * `withHistory`, the history of finished jobs is moved there too. `work` is given the path of that folder.
  */
-export function recoverAtomically<Result>(directory: string, work: () => Promise<Result>): Promise<Result> {
+export function recoverAtomically<Result>(
+  directory: string,
+  work: (aside: string) => Promise<Result>,
+  { withHistory = false } = {},
+): Promise<Result> {
   let number = 1;
   while (existsSync(join(directory, `before-recovery-${number}`))) number += 1;
   const aside = `before-recovery-${number}`;
   return runAtomically(directory, { what: 'recovery', aside }, async () => {
     await mkdir(join(directory, aside));
-    await moveGroup(directory, join(directory, aside));
-    return work();
+    await moveFiles(withHistory ? MOVED_FILES : GROUP_FILES, directory, join(directory, aside));
+    return work(join(directory, aside));
   });
 }
 
@@ -120,15 +127,13 @@ async function undo(directory: string, marker: Unfinished): Promise<void> {
   }
   const aside = join(directory, marker.aside);
   if (!existsSync(aside)) return;
-  await moveGroup(aside, directory);
+  await moveFiles(MOVED_FILES, aside, directory);
   await rm(aside, { recursive: true });
 }
 
-/**
- * Moves the files of a consensus group (`GROUP_FILES`) from one directory to another, replacing files of the same name.
- */
-async function moveGroup(from: string, to: string): Promise<void> {
-  for (const name of GROUP_FILES.filter((it) => existsSync(join(from, it)))) {
+/** Moves those of the named files that exist from one directory to another, replacing files of the same name. */
+async function moveFiles(names: readonly string[], from: string, to: string): Promise<void> {
+  for (const name of names.filter((it) => existsSync(join(from, it)))) {
     await rm(join(to, name), { recursive: true, force: true });
     await rename(join(from, name), join(to, name));
   }

@@ -78,6 +78,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           workers: modules.view.workers(),
           nowMs: modules.clock.wallMs(),
           isHeld: modules.view.hold !== undefined,
+          isRecovered: modules.view.hold?.recovery !== undefined,
           backlogProblems: warnings.map(({ problem }) => problem),
           backupFailed: (backup?.problem ?? '') !== '',
         };

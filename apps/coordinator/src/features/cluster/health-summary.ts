@@ -9,6 +9,8 @@ export interface ClusterCondition {
   readonly workers: readonly SummaryWorker[];
   /** True if the cluster is paused after a restore from a backup, and waits for an operator to resume it. */
   readonly isHeld: boolean;
+  /** True if the cluster is held after a recovery that left out log entries, and not after a restore. */
+  readonly isRecovered?: boolean;
   /** The limits that the unfinished jobs are near. */
   readonly backlogProblems: readonly string[];
   readonly backupFailed: boolean;
@@ -56,7 +58,7 @@ export function healthAlerts(condition: ClusterCondition): HealthAlert[] {
   if (isHeld) {
     alerts.push({
       source: 'restore',
-      message: 'restored from a backup, and starts nothing: synod cluster release lets it go on',
+      message: `${condition.isRecovered ? 'recovered' : 'restored from a backup'}, and starts nothing: synod cluster release lets it go on`,
     });
   }
   alerts.push(...workerAlerts(condition));

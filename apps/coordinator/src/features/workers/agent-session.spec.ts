@@ -231,6 +231,22 @@ describe('agent session', () => {
       await settled();
       expect([stream.failure, stream.acknowledged]).toEqual(['Error', []]);
     });
+
+    it('reports wait while a recovered cluster is frozen, and are proposed after the release', async () => {
+      const coordinator = new TestCoordinator();
+      const { stream, session } = await coordinator.open();
+      const [jobId = ''] = coordinator.state.submit(1);
+      coordinator.assign(jobId);
+      const omission = { beforeSlot: 9, assigned: { jobs: [], runs: [] }, lostAfterMs: 0 };
+      coordinator.state.machine.beginNewGroup(1_000, 1, omission);
+      const received = watched(session.receive(reports(1, [endOf(coordinator.state, jobId)])));
+      await settled();
+      expect(coordinator.proposed).toEqual([]);
+      coordinator.apply({ type: 'release', decidedAtMs: 1 });
+      await settled();
+      await coordinator.applyNext();
+      expect([received.state, stream.acknowledged]).toEqual(['resolved', ['1']]);
+    });
   });
 
   describe('goodbye', () => {

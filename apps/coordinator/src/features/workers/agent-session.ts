@@ -165,6 +165,11 @@ export class AgentSession {
     this.end(rpcError('ABORTED', 'WORKER_CLOSED', 'this worker sent no heartbeat for too long: open another session'));
   }
 
+  /** Called when a frozen cluster was released. Continues with the reports that have waited for the release. */
+  released(): void {
+    this.resume?.();
+  }
+
   /** Ends the session and its stream, with an error status if `error` is given. Later calls do nothing. */
   end(error?: unknown): void {
     if (this.state === 'ended') return;
@@ -266,6 +271,12 @@ export class AgentSession {
   private async reports(message: WireReports): Promise<void> {
     const worker = this.description;
     if (worker === undefined) return;
+    // A report may be what stopped the cluster before it was recovered. Reports therefore wait for the release, which
+    // gives the operator time to remove the cause. The worker keeps its reports until they are acknowledged.
+    while (this.modules.view.hold?.recovery !== undefined) {
+      if (!this.isOpen) return;
+      await this.reportSettled();
+    }
     const { workerId, incarnation } = worker;
     const supported = supportedReports(attemptReportsFromWire(message.reports), this.modules.view.featureLevel);
     const commands = reportChunks(supported).map((reports) =>
@@ -293,8 +304,8 @@ export class AgentSession {
   }
 
   /**
-   * Resolves when a batch of reports has been applied or has failed, or when the session ends. Only one caller may wait
-   * at a time.
+   * Resolves when a batch of reports has been applied or has failed, when the cluster is released, or when the session
+   * ends. Only one caller may wait at a time.
    */
   private async reportSettled(): Promise<void> {
     await new Promise<void>((resolve) => {

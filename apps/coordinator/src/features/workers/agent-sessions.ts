@@ -75,6 +75,9 @@ export class AgentSessions {
   /** Sends each connected worker the assignments, cancellations and evictions that a log entry has for it. */
   applied(entry: AppliedEntry): void {
     if (this.sessions.size === 0) return;
+    if (entry.replies.some(({ type }) => type === 'released')) {
+      for (const session of this.sessions.values()) session.released();
+    }
     const messages: Messages = { assigned: new Map(), cancelled: new Map(), evicted: new Map() };
     for (const event of entry.events) this.collect(event, messages);
     for (const [session, attempts] of messages.assigned) session.assign(attempts);

@@ -79,7 +79,7 @@ function knownSlot({ logChosenThroughSlot = 0, trimmedThroughSlot }: RecoveredLo
 }
 
 /** Returns the state in the checkpoint, or undefined if there is no usable one. A damaged checkpoint is set aside. */
-async function loadCheckpoint(
+export async function loadCheckpoint(
   checkpoint: CheckpointStore,
   base: Slot,
   modules: LoadModules,

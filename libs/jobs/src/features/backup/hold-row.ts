@@ -1,5 +1,5 @@
-import { added, count } from '../../record-declarations/cells.js';
-import { record } from '../../record-declarations/records.js';
+import { added, count, integer, optional, text } from '../../record-declarations/cells.js';
+import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { Row } from '../../checkpoints/rows.js';
 import type { RowKind, RowTable } from '../../checkpoints/rows.js';
@@ -13,6 +13,30 @@ const releaseProgress = record({
   failedJobs: count,
 });
 export type ReleaseProgress = ValueOf<typeof releaseProgress>;
+
+const assignedJob = record({
+  jobId: text,
+  /** If set, `jobId` names a workflow or an array, and this is the index of a child whose job did not exist yet. */
+  part: optional(count),
+});
+export type AssignedJob = ValueOf<typeof assignedJob>;
+
+const omittedAssignments = record({
+  jobs: list(assignedJob),
+  /** For each schedule, the latest scheduled time whose job was both created and assigned by omitted entries. */
+  runs: list(record({ scheduleId: text, nominalMs: integer })),
+});
+/** The `atMostOnce` work that the entries which a recovery left out may have assigned to workers. */
+export type OmittedAssignments = ValueOf<typeof omittedAssignments>;
+
+const recovery = record({
+  /** The first slot of the former cluster's log that was left out. */
+  beforeSlot: count,
+  /** Absent if some omitted entries are unknown, so that any job may have been assigned. */
+  assigned: optional(omittedAssignments),
+});
+/** Describes a recovery that continues from the state before one log entry. */
+export type Recovery = ValueOf<typeof recovery>;
 
 const hold = record({
   /**
@@ -30,10 +54,12 @@ const hold = record({
   lostAfterMs: count,
   /** Present once a release has started that needs more than one command. */
   progress: added(releaseProgress),
+  /** Present if the state comes from a recovery before a slot, and not from a backup. Available since feature level 13. */
+  recovery: added(recovery, 'recovery'),
 });
 /**
- * Describes the pause of a cluster that was restored from a backup. The cluster starts no jobs until an operator ends
- * the pause.
+ * Describes the pause of a cluster that was restored from a backup, or recovered to the state before a log entry. The
+ * cluster starts no jobs until an operator ends the pause.
  */
 export type Hold = ValueOf<typeof hold>;
 

@@ -1,6 +1,7 @@
 import type { CommandType, Release } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
+import type { JobSpec } from '../jobs/job.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
 import { hasChildren } from '../workflows/parents.js';
 import type { ParentEntry } from '../workflows/parents.js';
@@ -13,7 +14,9 @@ import { endSlice } from '../jobs/handlers/staged-jobs.js';
 import { isOlder } from '../jobs/state/ordered-jobs.js';
 import type { JobOrder } from '../jobs/state/ordered-jobs.js';
 import { sliceSize } from '../sweeps/progress.js';
-import type { Hold, ReleaseProgress } from './hold-row.js';
+import { stepsOf } from '../workflows/step-graph.js';
+import { failAssigned, RECOVERED } from './fail-assigned.js';
+import type { Hold, Recovery, ReleaseProgress } from './hold-row.js';
 
 /**
  * The commands that a cluster refuses after it was restored from a backup, until an operator runs `synod cluster
@@ -44,6 +47,9 @@ export function isRefusedWhileHeld(type: CommandType): boolean {
  * started it after the backup. An attempt that was running in the backup continues if its worker still reports it.
  * Otherwise the attempt is declared lost.
  *
+ * After a recovery before a slot, the omitted entries are usually known. Then only the `atMostOnce` jobs that they
+ * assigned fail. Schedules catch up by their policy.
+ *
  * One command checks one slice of the jobs. The cluster stays on hold until a command has checked the last slice.
  */
 export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: Release): StoredReply {
@@ -59,27 +65,56 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
     failedJobs: 0,
   };
   if (!createStagedJobs(state, entry)) return keepHolding(state, hold, progress);
+  const { recovery } = hold;
+  if (recovery?.assigned !== undefined) {
+    const { jobs, runs } = recovery.assigned;
+    const slice = jobs.slice(0, sliceSize(state));
+    let { failedJobs } = progress;
+    for (const job of slice) if (failAssigned(state, entry, job)) failedJobs += 1;
+    if (slice.length < jobs.length) {
+      const rest = { ...recovery, assigned: { jobs: jobs.slice(slice.length), runs } };
+      return keepHolding(state, { ...hold, recovery: rest }, { ...progress, failedJobs });
+    }
+    return { type: 'released', failedJobs, schedules: resumeSchedules(state, entry, recovery) };
+  }
+  const reason = recovery === undefined ? RESTORED : RECOVERED;
   const { affected, next } = loadAffectedJobs(state, progress);
   let { failedJobs } = progress;
   for (const job of affected) {
     if (hasChildren(job) && job.parts.states.size > 0) {
-      failedJobs += failWaitingChildren(state, job);
+      failedJobs += failWaitingChildren(state, job, reason);
       continue;
     }
     if (job.terms.mode !== 'atMostOnce' || job.activeAttempt !== undefined || FINAL_JOB_STATES.has(job.state)) continue;
-    job.cancelReason = RESTORED;
+    job.cancelReason = reason;
     finishJob(state, entry, job, 'failed');
     failedJobs += 1;
   }
   if (next !== undefined) return keepHolding(state, hold, { ...progress, next, failedJobs });
+  return { type: 'released', failedJobs, schedules: resumeSchedules(state, entry, recovery) };
+}
+
+/**
+ * Passes over the scheduled times that must not run, and returns the number of schedules that aren't paused. After a
+ * restore, those are all times until now. After a recovery, they are the times whose `atMostOnce` job may have started.
+ */
+function resumeSchedules(state: JobsState, entry: EntryContext, recovery: Recovery | undefined): number {
+  const startedThroughMs = new Map(recovery?.assigned?.runs.map((run) => [run.scheduleId, run.nominalMs]));
   let schedules = 0;
   for (const scheduleId of [...state.schedules.idsInNoOrder()].sort()) {
     const schedule = state.schedules.get(scheduleId);
     if (schedule === undefined || schedule.paused) continue;
-    passOver(state, entry, schedule, 'restored');
     schedules += 1;
+    const mayAllHaveStarted =
+      recovery === undefined || (recovery.assigned === undefined && runsAtMostOnce(schedule.job));
+    const throughMs = mayAllHaveStarted ? entry.timeMs : startedThroughMs.get(scheduleId);
+    if (throughMs !== undefined) passOver(state, entry, schedule, 'restored', throughMs);
   }
-  return { type: 'released', failedJobs, schedules };
+  return schedules;
+}
+
+function runsAtMostOnce(spec: JobSpec): boolean {
+  return spec.mode === 'atMostOnce' || stepsOf(spec).some(({ job }) => job.mode === 'atMostOnce');
 }
 
 function keepHolding(state: JobsState, hold: Hold, progress: ReleaseProgress): StoredReply {
@@ -133,12 +168,12 @@ function outermostJob(state: JobsState, job: JobEntry): JobEntry {
  * old cluster may have started them after the backup, so running them could be a second run. Returns the number of jobs
  * that it failed.
  */
-function failWaitingChildren(state: JobsState, parent: ParentEntry): number {
+function failWaitingChildren(state: JobsState, parent: ParentEntry, reason: string): number {
   const { parts, spec } = parent;
   const before = parts.states.counts.failed;
   if (spec.mode === 'atMostOnce') parts.states.replace('waiting', 'failed');
   for (const [index, { job }] of parts.steps.entries()) {
-    if (job.mode === 'atMostOnce' && parts.states.get(index) === 'waiting') parts.end(index, 'failed', RESTORED);
+    if (job.mode === 'atMostOnce' && parts.states.get(index) === 'waiting') parts.end(index, 'failed', reason);
   }
   if (parts.states.counts.failed === before) return 0;
   state.jobs.touch(parent);

@@ -207,14 +207,20 @@ function changed(
 }
 
 /**
- * Moves the schedule's progress forward to the current time, without starting any job. Runs that were due in the
+ * Moves the schedule's progress forward to `throughMs`, without starting any job. Runs that were due in the
  * skipped period are recorded with the outcome `notTaken`.
  */
-export function passOver(state: JobsState, entry: EntryContext, schedule: ScheduleEntry, reason: FiringReason): void {
+export function passOver(
+  state: JobsState,
+  entry: EntryContext,
+  schedule: ScheduleEntry,
+  reason: FiringReason,
+  throughMs = entry.timeMs,
+): void {
   const fromMs = schedule.decidedThroughMs;
-  if (fromMs >= entry.timeMs) return;
-  schedule.decidedThroughMs = entry.timeMs;
-  const span = { fromMs, throughMs: entry.timeMs, count: 0, jobId: undefined };
+  if (fromMs >= throughMs) return;
+  schedule.decidedThroughMs = throughMs;
+  const span = { fromMs, throughMs, count: 0, jobId: undefined };
   const writer = new DecisionWriter(state, entry, schedule);
   writer.add({ origin: 'timer', outcome: 'notTaken', reason, ...span, decidedAtMs: entry.timeMs });
   writer.flush();

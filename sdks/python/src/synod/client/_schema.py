@@ -819,6 +819,7 @@ FIELDS: dict[str, dict[str, Field]] = {
     "Hold": {
         "backup": Field("backupMs", "time"),
         "not_before": Field("notBeforeMs", "time"),
+        "before_slot": Field("beforeSlot", "int64"),
     },
     "BackupStatus": {
         "made_at": Field("madeAtMs", "time", has_presence=True),

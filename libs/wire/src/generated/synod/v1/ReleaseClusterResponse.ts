@@ -9,6 +9,7 @@ export interface ReleaseClusterResponse {
   'readyJobs'?: (number | string | Long) | undefined;
   'backupMs'?: (number | string | Long) | undefined;
   'notBeforeMs'?: (number | string | Long) | undefined;
+  'beforeSlot'?: (number | string | Long) | undefined;
 }
 
 export interface ReleaseClusterResponse__Output {
@@ -18,4 +19,5 @@ export interface ReleaseClusterResponse__Output {
   'readyJobs': (string);
   'backupMs': (string);
   'notBeforeMs': (string);
+  'beforeSlot': (string);
 }
