@@ -1,4 +1,5 @@
 import type { JobRecord } from '../features/jobs/job.js';
+import { isSchedulable } from '../features/workers/worker.js';
 import { COMMAND_TYPES } from '../state-machine/commands.js';
 import type { CommandEnvelope, CommandType } from '../state-machine/commands.js';
 import { FEATURE_LEVELS, MAX_FEATURE_LEVEL, MEMBERS_CHANGE_LEVEL } from '../state-machine/feature-levels.js';
@@ -61,7 +62,7 @@ export class RandomRun {
       // Leave at least the second half of the log to the newest level.
       if (entry === entries / 2)
         this.apply([generator.plainEnvelope({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL })]);
-      this.apply(dice.list(1, dice.pick([1, 1, 3]), () => this.randomCommand()));
+      this.apply(dice.list(1, dice.pick([1, 1, 2, 6]), () => this.randomCommand()));
       if (dice.chance(0.04)) this.restart();
       if (machine.featureLevel >= MEMBERS_CHANGE_LEVEL && dice.chance(0.005)) this.restoreFromBackup();
     }
@@ -79,11 +80,20 @@ export class RandomRun {
   private nextType(): CommandType | undefined {
     const { dice, machine } = this;
     if (machine.hold !== undefined && dice.chance(0.5)) return 'release';
-    if (machine.featureLevel < MAX_FEATURE_LEVEL && dice.chance(0.03)) return 'setFeatureLevel';
+    if (machine.featureLevel < MAX_FEATURE_LEVEL && dice.chance(0.02)) return 'setFeatureLevel';
     // Favour the types that have had no effect yet, so that a short log is enough for the rare ones.
-    return dice.pick(
-      dice.chance(0.2) ? COMMAND_TYPES.filter((type) => !this.coverage.effective.has(type)) : WEIGHTED_TYPES,
-    );
+    if (dice.chance(0.25)) return dice.pick(COMMAND_TYPES.filter((type) => !this.coverage.effective.has(type)));
+    return dice.chance(0.4) ? this.nextStepOfWork() : dice.pick(WEIGHTED_TYPES);
+  }
+
+  /** Picks a command that keeps jobs flowing, because a log without running jobs tests little. */
+  private nextStepOfWork(): CommandType {
+    const { dice, machine } = this;
+    const { assigned, running } = machine.counts();
+    const workers = machine.workers().filter(isSchedulable);
+    if (workers.length < 2) return machine.onlineWorkers < 3 ? 'openAgentSession' : 'setWorkerScheduling';
+    if (assigned + running > dice.integer(0, 8)) return 'reportAttempts';
+    return machine.readyCount() > dice.integer(0, 4) ? 'assignJobs' : 'submitJobs';
   }
 
   private apply(envelopes: readonly CommandEnvelope[]): void {
@@ -113,7 +123,7 @@ export class RandomRun {
   /** Continues as a new group that was restored from a backup, and is held until a `release`. */
   private restoreFromBackup(): void {
     const base = this.machine.appliedSlot + 1_000;
-    const restoredAtMs = this.generator.nowMs - 9_500;
+    const restoredAtMs = this.generator.nowMs - 9_900;
     const restore = (machine: CheckedJobsStateMachine) => machine.beginNewGroup(base, restoredAtMs);
     const { machine } = this.restarting;
     restore(this.machine);

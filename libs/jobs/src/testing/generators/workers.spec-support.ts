@@ -37,10 +37,10 @@ export const WORKER_GENERATORS: Generators<
       incarnation: Math.max(0, known + dice.pick([0, 0, 0, 0, 1, 1, -1])),
       // The capacity is sometimes less than the number of attempts that the worker holds.
       capacity: dice.integer(1, 5),
-      runsExec: dice.chance(0.9),
-      runsHttp: dice.chance(0.8),
-      handlers: dice.chance(0.8) ? ['mail'] : [],
-      labels: { ...someLabels(situation), ...(dice.chance(0.9) && CURRENT_AGENT) },
+      runsExec: dice.chance(0.95),
+      runsHttp: dice.chance(0.9),
+      handlers: dice.chance(0.9) ? ['mail'] : [],
+      labels: { ...someLabels(situation), ...(dice.chance(0.95) && CURRENT_AGENT) },
       version: `1.${dice.integer(0, 2)}`,
     });
     return { type: 'openAgentSession', worker, held: dice.subset(view.activeAttempts(workerId)).map(refOf) };
