@@ -16,6 +16,7 @@ import { clusterFeature } from './features/cluster/index.js';
 import { definitionsFeature } from './features/definitions/index.js';
 import { discoveryFeature } from './features/discovery/index.js';
 import type { DiscoverySettings } from './features/discovery/node-stores.js';
+import type { EventLog } from './features/events/event-log.js';
 import { eventsFeature } from './features/events/index.js';
 import type { Feature } from './features/feature.js';
 import { jobFilesFeature } from './features/job-files/index.js';
@@ -37,6 +38,7 @@ import { telemetryFeature } from './features/telemetry/index.js';
 import { webhooksFeature } from './features/webhooks/index.js';
 import type { WebhookSettings } from './features/webhooks/webhook-options.js';
 import { workersFeature } from './features/workers/index.js';
+import type { Workers } from './features/workers/index.js';
 import { workflowsFeature } from './features/workflows/index.js';
 import type { CoordinatorKernel } from './kernel/coordinator-kernel.js';
 import type { Transport } from './kernel/transport/transport.js';
@@ -76,6 +78,15 @@ export interface FeatureHost {
   readonly ownUrl: () => string | undefined;
 }
 
+export interface Features {
+  readonly features: readonly Feature[];
+  readonly rpcs: Rpcs;
+  readonly webhooks: WebhookReceiver;
+  /** This and `events` are for the simulator, which has no gRPC streams and serves sessions and watches itself. */
+  readonly workers: Workers;
+  readonly events: EventLog;
+}
+
 /**
  * Creates all of the coordinator's features, such as jobs and backups. The order matters: a feature may use the exports
  * of earlier features. The features are started in this order and stopped in reverse order.
@@ -84,7 +95,7 @@ export function createFeatures(
   kernel: Pick<CoordinatorKernel, 'createFeature'>,
   { propose, accessCheck, transport, ownUrl }: FeatureHost,
   options: FeatureOptions,
-): { readonly features: readonly Feature[]; readonly rpcs: Rpcs; readonly webhooks: WebhookReceiver } {
+): Features {
   const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
   const { gate } = accessCheck;
 
@@ -206,5 +217,5 @@ export function createFeatures(
   // The type annotation makes compilation fail if no feature implements one of the RPCs in the protos.
   const rpcs: Rpcs = mergeRpcs(features);
   const permissions: Permissions = permissionsOf(rpcs);
-  return { features, rpcs, webhooks: webhooks.exports };
+  return { features, rpcs, webhooks: webhooks.exports, workers: workers.exports, events: events.exports.log };
 }

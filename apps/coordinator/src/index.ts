@@ -1,5 +1,10 @@
 // Exports the parts of the coordinator that the simulator runs. They open no servers, files or connections.
+export { createAccessCheck } from './api/access/access-check.js';
 export { proposeForCallers } from './api/access/propose-for.js';
+export { slicedHandler } from './api/grpc/sliced-handler.js';
+export { HttpError } from './api/http/problems.js';
+export { createFeatures } from './features.js';
+export type { FeatureHost, FeatureOptions } from './features.js';
 export { EventWatch } from './features/events/event-watch.js';
 export type { EventLog } from './features/events/event-log.js';
 export { eventsFeature } from './features/events/index.js';

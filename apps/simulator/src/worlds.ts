@@ -1,6 +1,7 @@
 import type { World } from './common/world.js';
 import { consensusWorld } from './consensus/world.js';
 import { mixedWorld } from './mixed-world.js';
+import { allFeaturesWorld } from './scheduler/all-features/all-features-world.js';
 import { parametersWorld } from './scheduler/parameters-world.js';
 import { prefetchWorld } from './scheduler/prefetch-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
@@ -29,6 +30,7 @@ export const WORLDS: readonly World[] = [
   fairShareWorld(),
   largeJobsWorld(),
   keyLimitsWorld(),
+  allFeaturesWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },
     { world: scheduler, share: 1 },

@@ -8,9 +8,10 @@ import type {
   FencingToken,
   JobEvent,
   JobSpec,
+  JobsView,
   ReportOutcome,
 } from '@synod/jobs';
-import { FINAL_JOB_STATES } from '@synod/jobs';
+import { FINAL_JOB_STATES, isParent } from '@synod/jobs';
 import { Digest } from '../common/digest.js';
 import { Violation } from '../common/violation.js';
 import { ParameterChecker } from './parameter-checker.js';
@@ -24,7 +25,9 @@ import type { Workload } from './workload.js';
 /** What the checker knows about a job from the log entries that it has seen so far. */
 export interface KnownJob {
   readonly jobId: string;
-  readonly spec: JobSpec;
+  spec: JobSpec;
+  /** The workflow or array that the job belongs to. */
+  readonly parent: string | undefined;
   state: string;
   /** The fencing token of the active attempt, if any. */
   active: string | undefined;
@@ -45,6 +48,11 @@ interface Slot {
 
 export interface CheckerView {
   readonly workload?: Workload | undefined;
+  /**
+   * True if the clients use every feature. The models of workflows, schedules, queues, signals and parameters each know
+   * only the requests of their own clients, so they are left out then, and the specs of jobs are read from the state.
+   */
+  readonly hasAllFeatures?: boolean | undefined;
   readonly nowMs: () => number;
   /**
    * When this worker's guard (the process that runs and kills its jobs) last resumed from a pause. Infinity while it is
@@ -126,6 +134,7 @@ export class SchedulerChecker {
     applied: AppliedEntry,
     envelopes: readonly CommandEnvelope[],
     stateHash: string,
+    state?: Pick<JobsView, 'job'>,
   ): void {
     const { slot } = applied;
     const before = this.appliedBy.get(node) ?? 0;
@@ -141,8 +150,10 @@ export class SchedulerChecker {
     if (known === undefined) {
       this.slots.set(slot, { stateHash, effects });
       this.highestSlot = Math.max(this.highestSlot, slot);
-      this.digest.text(stateHash).number(this.view.nowMs() * 1_000);
-      this.learn(applied, envelopes);
+      // With all features, the state holds random token and staging ids, so its hash is not decided by the seed.
+      const outcome = this.view.hasAllFeatures ? applied.events.map(({ type }) => type).join() : stateHash;
+      this.digest.text(outcome).number(this.view.nowMs() * 1_000);
+      this.learn(applied, envelopes, state);
       return;
     }
     const at = (): string => `slot ${slot} at ${node}`;
@@ -218,6 +229,7 @@ export class SchedulerChecker {
     this.count(workerId, 1);
     if (mode === 'oneLiveHolder') this.checkHolders(jobId, others);
     this.checkCapacity(workerId);
+    if (this.view.hasAllFeatures) return;
     this.workflows.processStarted(process);
     this.parameters.processStarted(process);
   }
@@ -271,7 +283,7 @@ export class SchedulerChecker {
   }
 
   /** Checks a log entry and updates the model. Called once for each entry, when the first replica applies it. */
-  private learn(applied: AppliedEntry, envelopes: readonly CommandEnvelope[]): void {
+  private learn(applied: AppliedEntry, envelopes: readonly CommandEnvelope[], state?: Pick<JobsView, 'job'>): void {
     const { replies, events } = applied;
     this.view.learned(applied);
     const specs = new Map<string, JobSpec>();
@@ -299,12 +311,8 @@ export class SchedulerChecker {
         for (const { jobId } of body.reports) current.set(jobId, this.jobs.get(jobId)?.active);
       }
     });
-    for (const [jobId, spec] of this.schedules.learn(applied, envelopes, isNew)) specs.set(jobId, spec);
-    for (const signal of this.signals.learnCommands(applied, envelopes, isNew)) this.workflows.signalled(signal);
-    this.parameters.learn(applied, envelopes, isNew, specs);
-    this.signals.learn(applied, specs);
-    this.workflows.learn(events, specs);
-    this.queues.learn(applied, envelopes, specs);
+    if (this.view.hasAllFeatures) this.readSpecs(applied, state, specs);
+    else this.updateModels(applied, envelopes, isNew, specs);
     const assigned = new Set<string>();
     for (const event of events) {
       if (event.type === 'attemptAssigned') assigned.add(fencingTokenToString(event.fencingToken));
@@ -325,6 +333,38 @@ export class SchedulerChecker {
       specOf: (jobId) => this.job(jobId).spec,
     });
     this.lastMs = applied.timeMs;
+  }
+
+  /** Passes an entry to the model of each feature. They add the specs of the jobs that the cluster has created. */
+  private updateModels(
+    applied: AppliedEntry,
+    envelopes: readonly CommandEnvelope[],
+    isNew: readonly boolean[],
+    specs: Map<string, JobSpec>,
+  ): void {
+    for (const [jobId, spec] of this.schedules.learn(applied, envelopes, isNew)) specs.set(jobId, spec);
+    for (const signal of this.signals.learnCommands(applied, envelopes, isNew)) this.workflows.signalled(signal);
+    this.parameters.learn(applied, envelopes, isNew, specs);
+    this.signals.learn(applied, specs);
+    this.workflows.learn(applied.events, specs);
+    this.queues.learn(applied, envelopes, specs);
+  }
+
+  /** Reads the specs of the jobs that an entry has created, changed or retried. */
+  private readSpecs(
+    { events, retired }: AppliedEntry,
+    state: Pick<JobsView, 'job'> | undefined,
+    specs: Map<string, JobSpec>,
+  ): void {
+    for (const event of events) {
+      if (event.type !== 'jobSubmitted' && event.type !== 'jobChanged' && event.type !== 'jobReopened') continue;
+      const { jobId } = event;
+      const spec = (state?.job(jobId) ?? retired.find((job) => job.jobId === jobId))?.spec;
+      if (spec === undefined) throw new Violation('a job leaves the state only for the history', jobId);
+      specs.set(jobId, spec);
+      const known = this.jobs.get(jobId);
+      if (known !== undefined) known.spec = spec;
+    }
   }
 
   private isNew(command: string): boolean {
@@ -367,7 +407,16 @@ export class SchedulerChecker {
         if (spec === undefined) return;
         const nothing = { active: undefined, activeWorker: undefined, assignedInReign: 0, cancelRequested: false };
         this.openJobs += 1;
-        this.jobs.set(jobId, { jobId, spec, state: 'ready', ...nothing, lostAttempts: 0, reopened: 0, processes: [] });
+        this.jobs.set(jobId, {
+          jobId,
+          spec,
+          parent: event.part?.parent,
+          state: 'ready',
+          ...nothing,
+          lostAttempts: 0,
+          reopened: 0,
+          processes: [],
+        });
         return;
       }
       case 'attemptAssigned': {
@@ -448,11 +497,17 @@ export class SchedulerChecker {
     this.expect(!FINAL_JOB_STATES.has(job.state as never), 'a job ends once', at);
     this.setState(job, state);
     if (state === 'cancelled') this.expect(job.cancelRequested, 'a job is cancelled because somebody asked', at);
-    if (state !== 'failed' || spec.task.kind === 'wait' || this.workflows.mayFailWithoutProcess(jobId)) return;
+    if (state !== 'failed' || spec.task.kind === 'wait' || this.mayFailWithoutProcess(job)) return;
     const mayLose = spec.mode === 'atMostOnce' ? 1 : spec.maxLostAttempts;
     const exitedBadly = processes.some(({ end }) => end !== undefined && end.code !== 0);
     const mayTimeOut = spec.startToCloseTimeoutMs > 0;
     this.expect(lostAttempts >= mayLose || exitedBadly || mayTimeOut, 'a job fails for a reason', at);
+  }
+
+  /** A workflow or array fails when its children fail, and the child of a broadcast fails when its worker leaves. */
+  private mayFailWithoutProcess({ jobId, spec, parent }: KnownJob): boolean {
+    if (!this.view.hasAllFeatures) return this.workflows.mayFailWithoutProcess(jobId);
+    return isParent(spec) || (parent !== undefined && this.job(parent).spec.broadcast === true);
   }
 
   private workerChanged(event: Extract<JobEvent, { type: 'workerChanged' }>, coordinatorId: string): void {

@@ -144,11 +144,14 @@ export class SchedulerClients {
   }
 
   private async runWorkload(workload: Workload): Promise<void> {
-    const { random, checker } = this.modules;
+    const { random, checker, streams, coordinators } = this.modules;
+    const caller = { machine: MACHINE, process: this.process, streams };
     const hasFinished = (jobId: string): boolean => FINAL_JOB_STATES.has(checker.jobs.get(jobId)?.state as JobState);
     await workload.run({
       random: random.fork(),
       call: (method, request) => this.call(method, METHODS[method] as Callable, request, true),
+      callOnce: (method, codec, request) =>
+        unaryCall(caller, random.pick(coordinators), method, codec, request, DEADLINE_MS),
       submit: (specs, refusals) => {
         this.submissions += 1;
         const request = { specs: specs.map((spec) => jobSpecToWire(spec)), idempotencyKey: `key-${this.submissions}` };

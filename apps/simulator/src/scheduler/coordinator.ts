@@ -40,6 +40,9 @@ import type {
 import type { VirtualClock } from '@synod/testkit';
 import type { WireWatchEventsRequest } from '@synod/wire';
 import { administer } from './administration.js';
+import { decodeHead } from './all-features/api.js';
+import { ApiServer } from './all-features/api-server.js';
+import type { HoldTime } from './all-features/api-server.js';
 import { expectNotRefused, statusOf, unary } from './answers.js';
 import { ClientCall, serverStreamCall } from './calls.js';
 import type { MethodCodec } from './calls.js';
@@ -74,6 +77,7 @@ export interface CoordinatorModules {
   readonly streams: Streams;
   readonly observer: CoordinatorObserver;
   readonly send: (from: NodeId, message: Message) => void;
+  readonly holdTime: HoldTime;
   /** A hook with which tests of the simulator insert a broken component. */
   readonly alter: (parts: CoordinatorComponents) => void;
 }
@@ -87,6 +91,8 @@ export interface CoordinatorComponents {
   readonly catchUp: CatchUp;
   readonly history: History;
   readonly events: EventLog;
+  /** Set if the coordinator runs all features. */
+  readonly api?: ApiServer;
 }
 
 const CLUSTER_ID = 'simulated';
@@ -110,7 +116,7 @@ export class SimulatedCoordinator {
     readonly members: readonly NodeId[],
     readonly clock: MachineClock,
     readonly disk: CoordinatorDisk,
-    private readonly plan: Pick<SchedulerPlan, 'keptSlots' | 'keptEvents' | 'manyWorkers'>,
+    private readonly plan: Pick<SchedulerPlan, 'keptSlots' | 'keptEvents' | 'manyWorkers' | 'hasAllFeatures'>,
     private readonly modules: CoordinatorModules,
   ) {}
 
@@ -242,6 +248,11 @@ export class SimulatedCoordinator {
     this.observe(process, replication);
     this.observeSnapshots(catchUp);
 
+    if (this.plan.hasAllFeatures) {
+      const api = new ApiServer(kernel, process, modules.holdTime);
+      return { nodeId, kernel, replication, workers: api.workers, catchUp, history, events: api.events, api };
+    }
+
     // Keep these components in this order. It determines the order of their listeners and timers, so changing it would
     // change the simulation that each seed produces.
     const propose = proposeForCallers(kernel.propose, kernel.view);
@@ -320,7 +331,9 @@ export class SimulatedCoordinator {
   }
 
   private accept(process: SimulatedProcess, parts: CoordinatorComponents, method: string, end: CallEnd): void {
-    const { replication } = parts;
+    const { replication, api } = parts;
+    const head = decodeHead(method);
+    if (api !== undefined && head !== undefined) return api.answer(head, end);
     switch (method) {
       case 'session':
         return this.session(parts, end);

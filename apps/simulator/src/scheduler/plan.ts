@@ -64,6 +64,8 @@ export interface SchedulerPlan extends BasePlan {
   readonly hasParameters?: true;
   /** The number of short commands in each burst. Set only in the prefetch simulation. */
   readonly shortTasks?: number;
+  /** Whether the coordinators run all of their features. Set only in the all-features simulation. */
+  readonly hasAllFeatures?: true;
 }
 
 /** The complete settings of a simulated job queue, as stored in the replicated log. A limit of 0 means unlimited. */

@@ -45,6 +45,7 @@ const USUAL_JOBS = 500;
 /** The shortest period without a leader that counts as an outage of the cluster. */
 const OUTAGE_MS = 1_000;
 const SAMPLE_MS = 100;
+const SETTLING_ROUNDS = 50;
 
 const { requestSerialize, requestDeserialize } = services.PaxosService.service.Exchange;
 
@@ -78,6 +79,8 @@ export class SchedulerRun {
   private readonly random: SeededRandom;
   private readonly workload: Workload | undefined;
   private failure: Failure | undefined;
+  /** Real work, such as on Node's thread pool, during which the simulated time stands still. */
+  private readonly realWork = new Set<Promise<void>>();
   private healedAfterMs = 0;
   private leaderlessSinceMs: number | undefined;
 
@@ -92,6 +95,7 @@ export class SchedulerRun {
     this.workload = createWorkload?.(event);
     this.checker = new SchedulerChecker({
       workload: this.workload,
+      hasAllFeatures: plan.hasAllFeatures,
       nowMs: () => time.nowMs,
       guardResumedAtMs: (workerId) => this.worker(workerId)?.guardResumedAtMs ?? 0,
       capacity: (workerId) => this.worker(workerId)?.facts.capacity ?? 0,
@@ -226,8 +230,22 @@ export class SchedulerRun {
       }
       this.time.step();
       await settled();
+      if (this.realWork.size > 0) await this.finishRealWork();
     }
     return condition();
+  }
+
+  private holdTime(): () => void {
+    let release = (): void => undefined;
+    this.realWork.add(new Promise((resolve) => (release = resolve)));
+    return release;
+  }
+
+  private async finishRealWork(): Promise<void> {
+    for (const work of this.realWork) await work;
+    this.realWork.clear();
+    // Other computations have gone on meanwhile, for a number of turns that no seed decides. Let them all finish.
+    for (let round = 0; round < SETTLING_ROUNDS; round += 1) await settled();
   }
 
   /**
@@ -270,7 +288,10 @@ export class SchedulerRun {
         checker.expect(seen === state, 'no acknowledged job is lost', () => `${jobId} is ${seen} at ${node.nodeId}`);
       }
     }
-    for (const { nodeId, machine } of this.coordinators) {
+    for (const { nodeId, machine, parts } of this.coordinators) {
+      const { degraded = [], lostJobRecords = 0 } = parts?.kernel.status() ?? {};
+      checker.expect(degraded.length === 0, 'no component is degraded', () => `${nodeId}: ${JSON.stringify(degraded)}`);
+      checker.expect(lostJobRecords === 0, 'the history loses no job', () => `${nodeId} lost ${lostJobRecords}`);
       machine?.checkInvariants();
       const fresh = machine?.recomputeStateHash() === machine?.stateHash();
       checker.expect(fresh, 'the state hash is of the state', () => nodeId);
@@ -310,6 +331,7 @@ export class SchedulerRun {
         const bytes = this.links.network.send(from, message.header.to, message);
         this.checker.digest.number(bytes.length).number(time.nowMs * 1_000);
       },
+      holdTime: () => this.holdTime(),
       alter: this.modules.alterCoordinator ?? (() => undefined),
     });
   }
@@ -328,7 +350,7 @@ export class SchedulerRun {
         const { machine } = node;
         if (machine === undefined) return;
         this.checked(() => {
-          checker.applied(node.nodeId, node.incarnation, applied, envelopes, machine.stateHash());
+          checker.applied(node.nodeId, node.incarnation, applied, envelopes, machine.stateHash(), machine);
           if (applied.slot % invariantsEachSlots === 0) machine.checkInvariants();
         });
       },

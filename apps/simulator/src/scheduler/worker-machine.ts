@@ -42,6 +42,7 @@ export interface WorkerFacts {
 
 const GUARD_WELCOME_TIMEOUT_MS = 5_000;
 const POLL_MS = 20;
+const FEATURES = ['params', 'prefetch', 'snoozing', 'files', 'webhooks'] as const;
 
 interface RunningAgent {
   readonly process: SimulatedProcess;
@@ -160,7 +161,7 @@ export class WorkerMachine {
           onWelcome: () => undefined,
           runsParts: () => true,
           runsHttp: () => true,
-          features: () => (this.workerId === OLDER_WORKER ? ['prefetch'] : ['params', 'prefetch', 'snoozing']),
+          features: () => (this.workerId === OLDER_WORKER ? ['prefetch'] : FEATURES),
           host: { resources: OFFERED, gpuNames: [], canLimit: false },
           logs: { push: () => undefined, stop: () => undefined },
           onOutdated: () => this.modules.event('agentOutdated'),

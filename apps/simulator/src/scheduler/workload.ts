@@ -1,6 +1,7 @@
 import type { AppliedEntry, CommandEnvelope, JobSpec } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
+import type { MethodCodec } from './calls.js';
 import type { METHODS } from './methods.js';
 
 /** Clients and checks that a world runs in place of the usual clients. Each run needs its own instance. */
@@ -33,6 +34,12 @@ export interface WorkloadClients {
   readonly random: SeededRandom;
   /** Sends a request until it succeeds. */
   readonly call: (method: keyof typeof METHODS, request: unknown) => Promise<unknown>;
+  /** Sends a request to a random coordinator, once. Rejects with an `RpcError`. */
+  readonly callOnce: (
+    method: string,
+    codec: MethodCodec<unknown, unknown, unknown, unknown>,
+    request: unknown,
+  ) => Promise<unknown>;
   /** Submits jobs exactly once. Returns undefined if they are refused for one of `refusals`. */
   readonly submit: (
     specs: readonly JobSpec[],

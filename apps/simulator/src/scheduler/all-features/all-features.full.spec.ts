@@ -1,0 +1,20 @@
+import { COMMAND_TYPES } from '@synod/jobs';
+import { allFeaturesWorld } from './all-features-world.js';
+import { IMPOSSIBLE_COMMANDS } from './coverage.js';
+
+/** One or two seeds usually reach everything. The others are in reserve, because any change gives a seed a new run. */
+const SEEDS = [3, 6, 9, 12, 15, 18, 21, 24];
+
+it('all features work together under faults, and every command is applied unless it is listed as impossible', async () => {
+  const world = allFeaturesWorld();
+  const reached = new Set<string>();
+  const missing = () => Object.keys(world.mustReach).filter((name) => !reached.has(name));
+  for (const seed of SEEDS) {
+    const { failure, events } = await world.simulate(world.plan(seed));
+    expect({ seed, failure }).toEqual({ seed, failure: undefined });
+    for (const name of Object.keys(events)) reached.add(name);
+    if (missing().length === 0) break;
+  }
+  expect(missing()).toEqual([]);
+  expect(COMMAND_TYPES.filter((type) => !reached.has(`applied ${type}`))).toEqual(Object.keys(IMPOSSIBLE_COMMANDS));
+});

@@ -1,0 +1,147 @@
+import { createAccessCheck, createFeatures, HttpError, proposeForCallers, slicedHandler } from '@synod/coordinator';
+import type { CoordinatorKernel, EventLog, FeatureHost, FeatureOptions, Workers } from '@synod/coordinator';
+import { CallContext, knownFieldsMetadata, rpcError } from '@synod/rpc';
+import type { UnaryHandler } from '@synod/rpc';
+import { unary } from '../answers.js';
+import type { SimulatedProcess } from '../process.js';
+import { unreachable } from '../streams.js';
+import type { CallEnd } from '../streams.js';
+import { codecOf, WEBHOOK_CODEC } from './api.js';
+import type { CallHead, Method, WebhookPost } from './api.js';
+
+/** The time that a handler is told it has left. The client gives up at about the same time. */
+const REMAINING_MS = 3_000;
+const CLIENT_ADDRESS = '192.0.2.1';
+
+/** Without a mail server, external stores or a backup plan, no feature opens a file or a connection. */
+const OPTIONS: FeatureOptions = {
+  address: 'simulated.invalid:7400',
+  directory: '/simulated',
+  version: 'simulated',
+  security: { insecure: true },
+  discovery: {
+    consul: undefined,
+    consulToken: undefined,
+    consulDatacenter: undefined,
+    consulPrefix: '',
+    consulCa: undefined,
+    consulCert: undefined,
+    consulKey: undefined,
+    zookeeper: undefined,
+    zookeeperAuth: undefined,
+  },
+};
+
+/** The features ask other members for lists of jobs and for their status, and carry on if they get no answer. */
+const NO_CLIENTS: Pick<FeatureHost['transport'], 'jobClient' | 'clusterClient'> = {
+  jobClient: () => undefined,
+  clusterClient: () => {
+    throw unreachable();
+  },
+};
+
+/** Stops the simulated time until the returned function is called. */
+export type HoldTime = () => () => void;
+
+/** All features of a coordinator, with their real RPC handlers behind the real access check. */
+export class ApiServer {
+  private readonly accessCheck: ReturnType<typeof createAccessCheck>;
+  private readonly installed: ReturnType<typeof createFeatures>;
+  /** For each upload whose archive is being verified, the function that lets the simulated time go on. */
+  private readonly verifying = new Map<CallContext, () => void>();
+
+  constructor(
+    kernel: CoordinatorKernel,
+    private readonly process: SimulatedProcess,
+    private readonly holdTime: HoldTime,
+  ) {
+    const proposeFor = proposeForCallers(kernel.propose, kernel.view);
+    this.accessCheck = createAccessCheck(kernel, OPTIONS);
+    const host: FeatureHost = {
+      propose: async (command, options, call) => {
+        await this.returnToSimulation(call);
+        return proposeFor(command, options, call);
+      },
+      accessCheck: this.accessCheck,
+      transport: NO_CLIENTS as FeatureHost['transport'],
+      ownUrl: () => undefined,
+    };
+    this.installed = createFeatures(kernel, host, OPTIONS);
+    kernel.install(this.installed.features);
+  }
+
+  get workers(): Workers {
+    return this.installed.workers;
+  }
+
+  get events(): EventLog {
+    return this.installed.events;
+  }
+
+  answer({ method, token }: CallHead, end: CallEnd): void {
+    if (method === 'webhook') return unary(end, WEBHOOK_CODEC, (post) => this.deliver(post as WebhookPost));
+    const asBytes = { requestDeserialize: (bytes: Buffer) => bytes, responseSerialize: (bytes: Uint8Array) => bytes };
+    unary(end, asBytes, (request) => this.handle(method, request, new SimulatedCall(end, token)));
+  }
+
+  private async handle(method: Method, bytes: Buffer, call: CallContext): Promise<Uint8Array> {
+    const { rpcs } = this.installed;
+    const name = `${method.charAt(0).toLowerCase()}${method.slice(1)}` as keyof typeof rpcs;
+    const handler = slicedHandler(name, rpcs[name].handler) as UnaryHandler<unknown, unknown>;
+    const codec = codecOf(method);
+    await this.accessCheck.gate.guard(name, rpcs[name].permission)(call);
+    // An archive is verified on Node's thread pool, which takes real time. The simulation waits for that.
+    if (method === 'UploadBundle') this.verifying.set(call, this.holdTime());
+    try {
+      const response = await handler.handle(handler.takesBytes ? bytes : codec.requestDeserialize(bytes), call);
+      return handler.returnsBytes ? (response as Uint8Array) : codec.responseSerialize(response);
+    } finally {
+      await this.returnToSimulation(call);
+    }
+  }
+
+  /** Ends the real work of an upload, and continues it as a simulated event, so that a seed still decides the order. */
+  private async returnToSimulation(call: CallContext): Promise<void> {
+    const release = this.verifying.get(call);
+    if (release === undefined) return;
+    this.verifying.delete(call);
+    await new Promise<void>((resolve) => {
+      this.process.after(1, resolve);
+      release();
+    });
+  }
+
+  private async deliver({ scheduleId, headers, body }: WebhookPost): Promise<unknown> {
+    const { webhooks } = this.installed;
+    await webhooks.ready();
+    try {
+      const header = (name: string): string => headers[name] ?? '';
+      return await webhooks.receive({ scheduleId, header, body: Buffer.from(body), address: CLIENT_ADDRESS });
+    } catch (error) {
+      throw error instanceof HttpError ? rpcError('FAILED_PRECONDITION', 'DELIVERY_REFUSED', error.message) : error;
+    }
+  }
+}
+
+class SimulatedCall extends CallContext {
+  constructor(end: CallEnd, token: string | undefined) {
+    const metadata = knownFieldsMetadata('ScheduleSpec', 'QueueSettings');
+    if (token !== undefined) metadata.set('authorization', `Bearer ${token}`);
+    const call = {
+      get cancelled() {
+        return !end.open;
+      },
+      metadata,
+      identity: undefined,
+      getPeer: () => CLIENT_ADDRESS,
+      getDeadline: () => Infinity,
+      once: () => undefined,
+    };
+    super(call, () => end.close());
+  }
+
+  /** The real getter reads the real clock. */
+  override get remainingMs(): number {
+    return REMAINING_MS;
+  }
+}

@@ -1,0 +1,44 @@
+import { COMMAND_TYPES } from '@synod/jobs';
+import type { Command, CommandType } from '@synod/jobs';
+import type { CountEvent, LearnedEntry } from '../workload.js';
+
+/** The commands that can't occur in this world, each with the reason. Every other command must be reached. */
+export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>> = {
+  release: 'only a group that was restored or recovered is held, and this world keeps its first group',
+};
+
+/** The uses of a command that are features of their own. */
+const VARIANTS: Readonly<Record<string, (command: Command) => boolean>> = {
+  'a corrected retry': (command) => 'corrected' in command,
+  'a retry from the history': (command) => 'ended' in command,
+  'a move to another queue': (command) => command.type === 'changeJob' && command.queue !== undefined,
+  'an apply': (command) => 'apply' in command && command.type.startsWith('set'),
+  'a prune': (command) => 'apply' in command && !command.type.startsWith('set'),
+  'a schedule with working days': (command) => command.type === 'setSchedule' && 'workdays' in command.spec,
+  'a job with files': (command) => 'specs' in command && command.specs.some(({ task }) => 'files' in task),
+  'a job with parameters': (command) => 'specs' in command && command.specs.some((spec) => 'inputs' in spec),
+  'a unique job': (command) => 'specs' in command && command.specs.some((spec) => 'uniqueKey' in spec),
+};
+
+const REQUIRED = [...COMMAND_TYPES.filter((type) => !(type in IMPOSSIBLE_COMMANDS)), ...Object.keys(VARIANTS)];
+
+export const MUST_REACH: Readonly<Record<string, string>> = {
+  ...Object.fromEntries(REQUIRED.map((name) => [`applied ${name}`, `the state machine accepted ${name}`])),
+  'answered CancelJobs': 'jobs were cancelled in bulk',
+  'answered RetryJobs': 'jobs were retried in bulk',
+  'answered ChangeJobs': 'jobs were changed in bulk',
+  budgetExhausted: 'a request was refused because of the backlog’s budget',
+  restoredFromImage: 'a coordinator restored its state from a checkpoint',
+  snapshotInstalled: 'a coordinator installed a snapshot of another',
+};
+
+/** Counts the commands of an entry that the state machine has accepted. */
+export function countCommands({ envelopes, replies, isNew }: LearnedEntry, event: CountEvent): void {
+  for (const [index, { body }] of envelopes.entries()) {
+    const reply = replies[index];
+    if (reply?.type === 'refused' && reply.refusal.code === 'backlogOverBudget') event('budgetExhausted');
+    if (reply?.type === 'refused' || !isNew[index]) continue;
+    event(`applied ${body.type}`);
+    for (const [name, matches] of Object.entries(VARIANTS)) if (matches(body)) event(`applied ${name}`);
+  }
+}

@@ -1,0 +1,82 @@
+import type { SchedulerPlan } from '../plan.js';
+import type { CountEvent, Workload, WorkloadClients } from '../workload.js';
+import { ApiClient } from './api-client.js';
+import { countCommands } from './coverage.js';
+import { JOB_ACTIONS, runRelease, submitLargeBatch, submitLargeJob, submitSomeJobs } from './job-actions.js';
+import { cleanUp, OPERATOR_ACTIONS, setNotification, uploadBundle } from './operator-actions.js';
+import { READ_ACTIONS } from './read-actions.js';
+import type { Action, Scene } from './scene.js';
+import { SCHEDULE_ACTIONS } from './schedule-actions.js';
+
+/** A simulated user, who goes through a list of actions in random order, again and again. */
+interface User {
+  readonly actions: readonly Action[];
+  readonly meanPauseMs: number;
+}
+
+const USERS: readonly User[] = [
+  { actions: [submitSomeJobs], meanPauseMs: 500 },
+  { actions: [runRelease], meanPauseMs: 200 },
+  { actions: [submitLargeJob], meanPauseMs: 8_000 },
+  { actions: JOB_ACTIONS, meanPauseMs: 150 },
+  { actions: SCHEDULE_ACTIONS, meanPauseMs: 200 },
+  { actions: OPERATOR_ACTIONS, meanPauseMs: 300 },
+  { actions: OPERATOR_ACTIONS, meanPauseMs: 300 },
+  { actions: [uploadBundle, setNotification], meanPauseMs: 1_500 },
+  { actions: READ_ACTIONS, meanPauseMs: 100 },
+];
+
+/**
+ * How long a client waits to be sure that a timed-out request can no longer take effect. This is longer than a
+ * coordinator keeps working on a request.
+ */
+const FORGOTTEN_MS = 5_000;
+
+/** Users and operators who use every feature at once, on the same few queues, schedules and jobs. */
+export function allFeaturesWorkload(plan: SchedulerPlan, event: CountEvent): Workload {
+  const createdJobIds: string[] = [];
+  let timeMs = 0;
+  let numbers = 0;
+  return {
+    learn: (entry) => {
+      timeMs = entry.timeMs;
+      countCommands(entry, event);
+      for (const it of entry.events) if (it.type === 'jobSubmitted') createdJobIds.push(it.jobId);
+    },
+    run: async (clients) => {
+      const { random, wait, untilFinished } = clients;
+      const scene: Scene = {
+        api: new ApiClient(clients, event),
+        random,
+        wait,
+        timeMs: () => timeMs,
+        workerIds: plan.workers.map((_, index) => `w${index + 1}`),
+        jobIds: [],
+        bundles: [],
+        nextNumber: () => (numbers += 1),
+      };
+      while (timeMs === 0) await wait(100);
+      const users = USERS.map((user) => keepActing(user, scene, clients));
+      // A large batch doubles the real time that a run takes, so only some runs have one.
+      if (plan.seed % 3 === 0)
+        users.push(wait(random.between(0, plan.faultPhaseMs)).then(() => submitLargeBatch(scene)));
+      await Promise.all(users);
+      await cleanUp(scene);
+      await wait(FORGOTTEN_MS);
+      await cleanUp(scene);
+      await untilFinished(scene.jobIds);
+      // The jobs that schedules, parents and failures have created must be found on every coordinator too.
+      await untilFinished(createdJobIds);
+    },
+  };
+}
+
+async function keepActing({ actions, meanPauseMs }: User, scene: Scene, { isStopped }: WorkloadClients): Promise<void> {
+  for (;;) {
+    for (const action of scene.random.shuffle(actions)) {
+      await scene.wait(scene.random.between(0, 2 * meanPauseMs));
+      if (isStopped()) return;
+      await action(scene);
+    }
+  }
+}
