@@ -128,7 +128,7 @@ export function createFeatures(
   const webhooks = kernel.createFeature('webhooks', webhooksFeature, options.webhooks?.ratePerSecond);
   const queues = kernel.createFeature('queues', queuesFeature, { propose, workers: workers.exports });
   const bundles = kernel.createFeature('bundles', bundlesFeature, { propose, settings: options.bundles });
-  const backlog = kernel.createFeature('backlog', backlogFeature, { propose });
+  const backlog = kernel.createFeature('backlog', backlogFeature, { propose, transport });
   const stats = kernel.createFeature('stats', statsFeature);
   const telemetry = kernel.createFeature('telemetry', telemetryFeature, {
     stats: stats.exports,

@@ -1,8 +1,9 @@
 import { formatBytes } from '@synod/base';
-import type { CommandRefusal } from '@synod/jobs';
+import type { CommandRefusal, MemoryKind } from '@synod/jobs';
 import type { StatusDescription } from '@synod/wire';
 
 type BacklogRefusal = Extract<CommandRefusal, { readonly code: 'backlogFull' | 'backlogOverBudget' }>;
+type MemoryRefusal = Extract<CommandRefusal, { readonly code: 'memoryFull' | 'definitionsFull' }>;
 
 /** A full backlog has the reason that clients of every version know, so that they wait and try again. */
 const FULL = { status: 'RESOURCE_EXHAUSTED', reason: 'TOO_MANY_JOBS', violations: [], retryAfterMs: 1_000 } as const;
@@ -41,4 +42,61 @@ export function describeBacklogRefusal(refusal: BacklogRefusal): StatusDescripti
       `is no room for ${formatBytes(addingBytes)} more: try again when jobs have finished, cancel some, or ${RAISE}.`,
     metadata,
   };
+}
+
+/** Describes a refusal by the memory of the smallest voter. Clients treat it like a refusal by the budget. */
+export function describeMemoryRefusal(refusal: MemoryRefusal): StatusDescription {
+  const { kind, memberId, limitBytes, usedBytes, addingBytes } = refusal;
+  const cause = memoryLimitText(refusal);
+  const enlarge = moreMemoryAdvice(refusal);
+  const metadata = {
+    budgetBytes: String(limitBytes),
+    usedBytes: String(usedBytes),
+    addingBytes: String(addingBytes),
+    memberId,
+    limitedBy: kind,
+  };
+  const lasting = { status: 'FAILED_PRECONDITION', metadata, violations: [], retryAfterMs: undefined } as const;
+  if (refusal.code === 'definitionsFull') {
+    return {
+      ...lasting,
+      reason: 'DEFINITIONS_TOO_LARGE',
+      message:
+        `Schedules and the files of jobs take ${formatBytes(usedBytes)} of the ${formatBytes(limitBytes)} that ${cause} ` +
+        `allows them, so there is no room for ${formatBytes(addingBytes)} more: delete schedules, send less, or ${enlarge}.`,
+    };
+  }
+  const forJobsBytes = limitBytes - refusal.definitionBytes;
+  if (addingBytes > forJobsBytes) {
+    return {
+      ...lasting,
+      reason: 'BACKLOG_BUDGET_TOO_SMALL',
+      message:
+        `These jobs need ${formatBytes(addingBytes)}, but ${cause} allows only ${formatBytes(forJobsBytes)} for all ` +
+        `unfinished jobs: submit fewer or smaller jobs, or ${enlarge}.`,
+    };
+  }
+  return {
+    ...FULL,
+    message:
+      `Unfinished jobs take ${formatBytes(usedBytes - refusal.definitionBytes)} of the ${formatBytes(forJobsBytes)} that ` +
+      `${cause} allows, so there is no room for ${formatBytes(addingBytes)} more: try again when jobs have finished, ` +
+      `cancel some, or ${enlarge}.`,
+    metadata,
+  };
+}
+
+interface MemoryCause {
+  readonly kind: MemoryKind;
+  readonly memberId: string;
+}
+
+/** Names a voter's limit, such as `the memory of coordinator c2`. */
+export function memoryLimitText({ kind, memberId }: MemoryCause): string {
+  return `the ${kind === 'heap' ? 'JavaScript heap' : 'memory'} of coordinator ${memberId}`;
+}
+
+export function moreMemoryAdvice({ kind, memberId }: MemoryCause): string {
+  if (kind === 'memory') return `give ${memberId} more memory`;
+  return `give ${memberId} a larger heap with NODE_OPTIONS=--max-old-space-size=MIB`;
 }

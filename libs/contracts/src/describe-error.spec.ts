@@ -4,6 +4,8 @@ import type { CommandRefusal } from '@synod/jobs';
 import { CommandRefusedError, ContractError, describeError, RequestRefusedError } from './index.js';
 import type { ContractFacts, RequestRefusal } from './index.js';
 
+const MEMORY = { kind: 'heap', memberId: 'c2', limitBytes: 5, usedBytes: 2 } as const;
+
 const refusals: [CommandRefusal, string][] = [
   [{ code: 'jobUnknown', jobId: 'j' }, 'NOT_FOUND JOB_UNKNOWN'],
   [{ code: 'incarnationOutdated', newest: 9 }, 'FAILED_PRECONDITION INCARNATION_OUTDATED'],
@@ -16,6 +18,12 @@ const refusals: [CommandRefusal, string][] = [
     { code: 'backlogOverBudget', budgetBytes: 5, usedBytes: 0, addingBytes: 6 },
     'FAILED_PRECONDITION BACKLOG_BUDGET_TOO_SMALL',
   ],
+  [{ code: 'memoryFull', ...MEMORY, definitionBytes: 1, addingBytes: 4 }, 'RESOURCE_EXHAUSTED TOO_MANY_JOBS'],
+  [
+    { code: 'memoryFull', ...MEMORY, definitionBytes: 1, addingBytes: 5 },
+    'FAILED_PRECONDITION BACKLOG_BUDGET_TOO_SMALL',
+  ],
+  [{ code: 'definitionsFull', ...MEMORY, addingBytes: 4 }, 'FAILED_PRECONDITION DEFINITIONS_TOO_LARGE'],
   [{ code: 'tooManyJobs', limit: 5 }, 'RESOURCE_EXHAUSTED TOO_MANY_JOBS'],
   [{ code: 'idempotencyKeyReused', idempotencyKey: 'k' }, 'ALREADY_EXISTS IDEMPOTENCY_KEY_REUSED'],
   [{ code: 'featureLevelTooLow', needed: 2, level: 1 }, 'FAILED_PRECONDITION FEATURE_LEVEL_TOO_LOW'],

@@ -2,7 +2,7 @@ import { unreachable } from '@synod/base';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription, StatusName } from '@synod/wire';
-import { describeBacklogRefusal } from './describe-backlog-refusal.js';
+import { describeBacklogRefusal, describeMemoryRefusal } from './describe-backlog-refusal.js';
 import { describeBundleRefusal } from './describe-bundle-refusal.js';
 import { describeCapRefusal } from './describe-cap-refusal.js';
 import { conflictText } from './definition-conflicts.js';
@@ -119,6 +119,9 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'backlogFull':
     case 'backlogOverBudget':
       return describeBacklogRefusal(refusal);
+    case 'memoryFull':
+    case 'definitionsFull':
+      return describeMemoryRefusal(refusal);
     case 'queueCapReached':
     case 'queueCapTooSmall':
       return describeCapRefusal(refusal);

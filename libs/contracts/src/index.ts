@@ -192,3 +192,4 @@ export { readStepsAhead } from './job-spec.js';
 export { checkScheduleValues, isMissingValue } from './parameter-values.js';
 export { signalRequestFromWire } from './signals.js';
 export type { SignalRequest } from './signals.js';
+export { memoryLimitText, moreMemoryAdvice } from './describe-backlog-refusal.js';

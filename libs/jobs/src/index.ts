@@ -53,6 +53,7 @@ export {
   WORKFLOW_CORRECTIONS_LEVEL,
   MEMBERS_CHANGE_LEVEL,
   RECOVERY_HOLD_LEVEL,
+  MEMORY_LIMITS_LEVEL,
   SHARING_LEVEL,
   STAGING_LEVEL,
   neededFeatureLevel,
@@ -149,7 +150,15 @@ export { workdaysUnknown } from './features/workdays/workdays-unknown.js';
 export { bundlesOf } from './features/bundles/bundles-of-spec.js';
 export type { BundlesView, CommitBundle } from './features/bundles/records.js';
 export { workerHold } from './features/worker-holds/records.js';
-export type { BacklogUsage, SetBacklogBudget } from './features/backlog/records.js';
+export { REPORT_RESERVE_BYTES } from './features/backlog/memory-charges.js';
+export type {
+  AttemptReserve,
+  BacklogUsage,
+  MemoryKind,
+  MemoryLimit,
+  SetBacklogBudget,
+  SetMemoryLimits,
+} from './features/backlog/records.js';
 export type { SetWorkerHolds, WorkerHold } from './features/worker-holds/records.js';
 export type { Contender, HoldInForce, WorkerHoldsView } from './features/worker-holds/worker-holds-view.js';
 export type { DeleteWorkdays, SetWorkdays, WorkdaySet, WorkdaysSpec } from './features/workdays/workdays.js';

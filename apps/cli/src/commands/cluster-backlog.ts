@@ -13,7 +13,7 @@ export function addBacklogCommand(cluster: UsageCommand, session: CliSession): v
     .summary('show the room for unfinished jobs, or set their budget')
     .description(
       'Shows how near the unfinished jobs are to their two limits: a number, and a budget in bytes. Every coordinator ' +
-        'keeps them in memory, so the budget should be at most half of the memory of the smallest coordinator. ' +
+        'keeps them in memory, so a lower limit is in force if the smallest coordinator has too little for the budget. ' +
         'A lower budget removes no job.',
     )
     .option(
@@ -23,7 +23,7 @@ export function addBacklogCommand(cluster: UsageCommand, session: CliSession): v
     );
   withExamples(command, [
     ['synod cluster backlog', 'show the use of both limits'],
-    ['synod cluster backlog --budget 1Gi', 'fit the backlog to coordinators with 2 GiB of memory'],
+    ['synod cluster backlog --budget 1Gi', 'let unfinished jobs take at most 1 GiB'],
   ]);
   command.action(async ({ budget }: { budget?: number }) => {
     if (budget !== undefined) await session.client.setBacklogBudget(budget);
@@ -40,9 +40,10 @@ export function addBacklogCommand(cluster: UsageCommand, session: CliSession): v
 }
 
 /** Formats the use of both limits, such as `12 of 10000000 jobs, 4.5 KiB of 4.0 GiB`. */
-export function backlogText({ jobs, maxJobs, usedBytes, budgetBytes }: Backlog): string {
+export function backlogText({ jobs, maxJobs, usedBytes, budgetBytes, limitedBy }: Backlog): string {
   const budget = budgetBytes === undefined ? '' : ` of ${formatBytes(budgetBytes)}`;
-  return `${jobs} of ${maxJobs} jobs, ${formatBytes(usedBytes)}${budget}`;
+  const cause = limitedBy === undefined ? '' : ` (limited by ${limitedBy})`;
+  return `${jobs} of ${maxJobs} jobs, ${formatBytes(usedBytes)}${budget}${cause}`;
 }
 
 /** Names the members that a full budget would be too much for. */

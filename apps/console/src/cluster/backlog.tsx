@@ -5,7 +5,7 @@ import { number, size } from '../text/format.js';
 /** The unfinished jobs against their limits. A coordinator of an older version doesn't report them. */
 export function Backlog({ backlog }: Pick<Cluster, 'backlog'>) {
   if (!backlog) return null;
-  const { jobs, maxJobs, usedBytes, budgetBytes, warnings } = backlog;
+  const { jobs, maxJobs, usedBytes, budgetBytes, limitedBy, warnings } = backlog;
   return (
     <Card title="Backlog">
       {warnings.map((warning) => (
@@ -17,6 +17,7 @@ export function Backlog({ backlog }: Pick<Cluster, 'backlog'>) {
         of={{
           'Unfinished jobs': `${number(jobs)} of ${number(maxJobs)}`,
           'Their memory': budgetBytes ? `${size(usedBytes)} of ${size(budgetBytes)}` : size(usedBytes),
+          ...(limitedBy && { 'Limited by': limitedBy }),
         }}
       />
     </Card>

@@ -16,6 +16,9 @@ import type { ReadGate } from './leadership/read-gate.js';
 import { NO_LEADERSHIP } from './member-status.js';
 import type { OwnStatus } from './member-status.js';
 import type { Roster } from './members/roster.js';
+import { MemoryCheck } from './memory/memory-check.js';
+import { VoterLimits } from './memory/voter-limits.js';
+import { WorkingMemory } from './memory/working-memory.js';
 import type { Pacing } from './pacing.js';
 import type { Die } from './replica/replica-host.js';
 import { buildReplication } from './replica/replication.js';
@@ -78,6 +81,9 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   readonly propose: Kernel['propose'];
   readonly proposeAsLeader: Kernel['proposeAsLeader'];
   readonly jobChanges: JobChanges;
+  readonly memoryLimits: VoterLimits;
+  readonly memoryCheck: MemoryCheck;
+  readonly workingMemory: WorkingMemory;
   readonly members: Roster;
   readonly leadership: KernelLeadership;
   readonly clock: Clock;
@@ -145,8 +151,13 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.reads = replication.reads;
     this.history = history;
     this.findJob = this.catchUp.findJob;
-    this.propose = replication.propose;
-    this.proposeAsLeader = (command) => replication.propose(command, { sheddable: false, once: true });
+    const { view, reads } = this;
+    const limits = new VoterLimits(view, roster);
+    this.memoryLimits = limits;
+    this.memoryCheck = new MemoryCheck({ view, limits, roster, reads, propose: replication.propose });
+    this.workingMemory = new WorkingMemory({ view, limits, timers });
+    this.propose = (command, proposeOptions) => this.memoryCheck.propose(command, proposeOptions);
+    this.proposeAsLeader = (command) => this.propose(command, { sheddable: false, once: true });
     this.jobChanges = new JobChanges(timers);
     this.members = roster;
     this.leadership = callbacks.leadership;
@@ -220,6 +231,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       replica: host.status(),
       outdated: reports.find(({ outdated }) => outdated)?.outdated,
       memoryBytes: reports.find(({ memoryBytes }) => memoryBytes)?.memoryBytes,
+      heapLimitBytes: reports.find(({ heapLimitBytes }) => heapLimitBytes)?.heapLimitBytes,
       stores: reports.flatMap(({ stores = [] }) => stores),
       backup: reports.find(({ backup }) => backup)?.backup ?? null,
       nowMs: this.clock.monotonicMs(),

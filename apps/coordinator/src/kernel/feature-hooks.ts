@@ -4,7 +4,9 @@ import type { LeaderTask } from './leadership/leader-tasks.js';
 import type { OwnStatus } from './member-status.js';
 
 /** The fields that a feature contributes to `synod cluster status`. */
-export type FeatureStatus = Partial<Pick<OwnStatus, 'outdated' | 'stores' | 'backup' | 'memoryBytes'>>;
+export type FeatureStatus = Partial<
+  Pick<OwnStatus, 'outdated' | 'stores' | 'backup' | 'memoryBytes' | 'heapLimitBytes'>
+>;
 
 /**
  * The callbacks through which the coordinator's core (the kernel) runs one feature. Features start in the order in

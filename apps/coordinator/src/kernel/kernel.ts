@@ -9,6 +9,9 @@ import type { LeaderLink } from './leadership/leader-link.js';
 import type { ReadGate } from './leadership/read-gate.js';
 import type { OwnStatus } from './member-status.js';
 import type { Roster } from './members/roster.js';
+import type { MemoryCheck } from './memory/memory-check.js';
+import type { VoterLimits } from './memory/voter-limits.js';
+import type { WorkingMemory } from './memory/working-memory.js';
 import type { Pacing } from './pacing.js';
 import type { Leadership } from './replica/replica-host.js';
 import type { Replication } from './replica/replication.js';
@@ -84,6 +87,12 @@ export interface Kernel {
   readonly onReplaced: (listener: ReplacedListener) => void;
   /** Lets a caller wait for the next change of one job. */
   readonly jobChanges: JobChanges;
+
+  /** What the voters' memory allows the state to take. */
+  readonly memoryLimits: VoterLimits;
+  /** Tells in advance whether `propose` would refuse a command for lack of memory. */
+  readonly memoryCheck: Pick<MemoryCheck, 'check'>;
+  readonly workingMemory: WorkingMemory;
 
   readonly members: Roster;
   readonly leadership: KernelLeadership;

@@ -41,6 +41,7 @@ export interface OwnStatus {
   readonly diskFreeBytes: number;
   /** The memory of this coordinator's machine or container. */
   readonly memoryBytes?: number | undefined;
+  readonly heapLimitBytes?: number | undefined;
   readonly snapshot: SnapshotProgress | undefined;
   /**
    * True while this coordinator is fetching missing job history. A coordinator that catches up from a snapshot lacks
@@ -119,6 +120,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     diskState: DISK_STATES[own.disk],
     diskFreeBytes: String(own.diskFreeBytes),
     memoryBytes: own.memoryBytes,
+    heapLimitBytes: own.heapLimitBytes,
     stores: own.stores.map(storeToWire),
     ...(clockOffsetMs === undefined ? {} : { clockOffsetMs: String(clockOffsetMs) }),
     ...(snapshot === undefined ? {} : { snapshot: wireProgress(snapshot) }),

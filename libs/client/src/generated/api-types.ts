@@ -1094,10 +1094,15 @@ export interface Backlog {
   readonly maxJobs: number;
   /** The estimated memory of the unfinished jobs on each coordinator, which counts against the budget. */
   readonly usedBytes: number;
-  /** The limit for `usedBytes`. Unset below feature level 12. */
+  /**
+   * The limit for `usedBytes` that is in force: the budget, or less if a voter has too little memory for the
+   * budget.
+   */
   readonly budgetBytes: number | undefined;
   /** A human-readable line for each limit that is near, with advice. A coordinator's memory is such a limit too. */
   readonly warnings: readonly string[];
+  /** What holds `budgetBytes` below the budget, such as `the memory of coordinator c2`. Unset if nothing does. */
+  readonly limitedBy?: string | undefined;
 }
 
 /** The status of the coordinators' automatic backups. */
@@ -1236,6 +1241,8 @@ export interface ClusterMember {
   readonly httpAddress: string;
   /** The memory of the member's machine, or its container's limit if that is lower. Unset if unknown. */
   readonly memoryBytes?: number | undefined;
+  /** The most that the member's JavaScript heap may grow to. Unset if unknown. */
+  readonly heapLimitBytes?: number | undefined;
   /** The member's components that have failed. The member still serves requests, and may lead. */
   readonly degraded?: readonly DegradedComponent[];
   /** About how many finished jobs are missing from the member's history for good. */

@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import { scheduleCharge } from '../features/backlog/memory-charges.js';
 import { FINAL_JOB_STATES } from '../features/jobs/job.js';
 import { parseJobId } from '../features/jobs/job-id.js';
 import { JobsError, levelUnsupported } from '../state-machine/jobs-error.js';
@@ -62,6 +63,7 @@ export class StateRestore {
     this.isFinished = true;
     while (this.step()) continue;
     const { state } = this;
+    state.backlog.memory.unwrittenBytes = 0;
     const restored = state.digest();
     if (stateHash === undefined || !areDifferentStates(restored, stateHash)) return state;
     throw checkpointDamaged('', `its state hash is ${restored}, not ${stateHash}`);
@@ -139,6 +141,7 @@ export class StateRestore {
             }
             const schedule = requireRestored(schedules.restore(row));
             bundles.retain(schedule.job);
+            this.state.backlog.memory.scheduleBytes += scheduleCharge(schedule.job, schedule.rules);
             return schedule;
           });
         case 'w':

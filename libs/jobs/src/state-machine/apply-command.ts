@@ -138,6 +138,9 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'setBacklogBudget':
       state.backlog.setBudget(body.budgetBytes);
       return { type: 'backlogBudgetSet' };
+    case 'setMemoryLimits':
+      state.backlog.setMemoryLimits(body.limits);
+      return { type: 'backlogBudgetSet' };
     case 'setAccess':
       return setAccess(state, body);
     case 'createToken':

@@ -23,7 +23,7 @@ import type { ValueOf } from '../record-declarations/shape.js';
 import { overlapPolicy, scheduleSpec } from '../features/schedules/schedule.js';
 import { deliverWebhookCommand } from '../features/webhooks/webhook.js';
 import { signalJobCommand } from '../features/signals/records.js';
-import { setBacklogBudgetCommand } from '../features/backlog/records.js';
+import { setBacklogBudgetCommand, setMemoryLimitsCommand } from '../features/backlog/records.js';
 import { setWorkerHoldsCommand } from '../features/worker-holds/records.js';
 import { deleteWorkdaysCommand, setWorkdaysCommand } from '../features/workdays/workdays.js';
 import { nodeRecord, workerDescription, workerScheduling } from '../features/workers/worker.js';
@@ -488,6 +488,7 @@ export const COMMANDS = {
   signalJob: signalJobCommand,
   setWorkerHolds: setWorkerHoldsCommand,
   setBacklogBudget: setBacklogBudgetCommand,
+  setMemoryLimits: setMemoryLimitsCommand,
 };
 
 export const command = choice('type', COMMANDS);

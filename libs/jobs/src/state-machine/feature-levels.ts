@@ -54,7 +54,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 12, starts: 'ten million unfinished jobs, within a budget in bytes' },
   {
     level: 13,
-    starts: 'the work of one command is bounded in bytes; alerts about degraded components; recovery before a slot',
+    starts: 'work bounded in bytes, memory limits, alerts about degraded components, and recovery before a slot',
   },
 ];
 

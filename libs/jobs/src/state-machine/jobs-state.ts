@@ -301,6 +301,10 @@ export class JobsState {
     return count;
   }
 
+  get changedBytes(): number {
+    return this.jobRows.changedPackBytes + this.backlog.memory.unwrittenBytes;
+  }
+
   prepareChanges(rowCount: number): boolean {
     let left = rowCount;
     for (const rows of this.allRows) left -= rows.prepare(left);
@@ -315,6 +319,7 @@ export class JobsState {
     }
     if (this.checkpointedSlot !== this.appliedSlot) changes.push(this.countersRecord());
     this.checkpointedSlot = this.appliedSlot;
+    this.backlog.memory.unwrittenBytes = 0;
     return changes;
   }
 

@@ -86,6 +86,7 @@ describe('the log of all basic commands', () => {
       'signalJob',
       'setWorkerHolds',
       'setBacklogBudget',
+      'setMemoryLimits',
       'setAccess',
       'createToken',
       'revokeToken',

@@ -1,4 +1,5 @@
 import { definitionConflict } from '../features/definitions/records.js';
+import { memoryKind } from '../features/backlog/records.js';
 import { jobState } from '../features/jobs/job.js';
 import type { JobId } from '../features/jobs/job.js';
 import { added, count, flag, integer, only, orUndefined, text, texts, word } from '../record-declarations/cells.js';
@@ -85,6 +86,25 @@ const commandRefusal = choice('code', {
   backlogOverBudget: record({
     code: only('backlogOverBudget'),
     budgetBytes: count,
+    usedBytes: count,
+    addingBytes: count,
+  }),
+  /** A voter has no memory for `addingBytes` more. Schedules and bundles take `definitionBytes` of `usedBytes`. */
+  memoryFull: record({
+    code: only('memoryFull'),
+    kind: memoryKind,
+    memberId: text,
+    limitBytes: count,
+    usedBytes: count,
+    definitionBytes: count,
+    addingBytes: count,
+  }),
+  /** Schedules and bundles would exceed their share of a voter's memory. */
+  definitionsFull: record({
+    code: only('definitionsFull'),
+    kind: memoryKind,
+    memberId: text,
+    limitBytes: count,
     usedBytes: count,
     addingBytes: count,
   }),

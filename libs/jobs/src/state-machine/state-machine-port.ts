@@ -18,7 +18,8 @@ import type { Omission } from '../features/backup/begin-hold.js';
 import type { Hold } from '../features/backup/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
-import type { BacklogUsage } from '../features/backlog/records.js';
+import type { MemoryView } from '../features/backlog/memory-view.js';
+import type { BacklogUsage, MemoryLimit } from '../features/backlog/records.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
 import type { KeyInQueue } from '../features/unique-jobs/unique-keys.js';
@@ -93,7 +94,9 @@ export interface JobsView {
   readonly notifications: NotificationsView;
   /** Returns the job that an earlier webhook delivery with one of these fingerprints started, if it is remembered. */
   jobOfDelivery(scheduleId: string, fingerprints: readonly string[], nowMs: number): JobId | undefined;
-  backlog(): BacklogUsage;
+  /** By default, the memory limits are those in the log. */
+  backlog(memoryLimits?: readonly MemoryLimit[]): BacklogUsage;
+  readonly memory: MemoryView;
   workdaySet(name: string): WorkdaySet | undefined;
   /** All sets of working days, oldest first. */
   workdaySets(): readonly WorkdaySet[];
@@ -104,6 +107,8 @@ export interface JobsView {
   readonly nextDueMs: number | undefined;
   /** How many rows and records the next checkpoint has to write, at most. The value differs between replicas. */
   readonly changedCount: number;
+  /** About how many bytes of packed jobs the next checkpoint has to write. The value differs between replicas. */
+  readonly changedBytes: number;
   job(jobId: JobId): JobRecord | undefined;
   /** Whether the cluster still remembers a submission that it accepted with this idempotency key. */
   knowsKey(idempotencyKey: string): boolean;

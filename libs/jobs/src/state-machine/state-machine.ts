@@ -29,7 +29,9 @@ import type { SharingView } from '../features/queues/sharing.js';
 import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
 import { workerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import { backlogUsage } from '../features/backlog/limits.js';
-import type { BacklogUsage } from '../features/backlog/records.js';
+import { finishedBounds } from '../features/backlog/memory-limits.js';
+import { memoryView } from '../features/backlog/memory-view.js';
+import type { BacklogUsage, MemoryLimit } from '../features/backlog/records.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type {
   ActiveAttempt,
@@ -116,6 +118,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
   readonly workerHolds = workerHoldsView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
+  readonly memory = memoryView(() => this.state);
   readonly definitions = definitionsView(() => this.state);
   readonly notifications: NotificationsView = {
     get: (name) => this.state.notifications.get(name),
@@ -174,6 +177,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.changedCount;
   }
 
+  get changedBytes(): number {
+    return this.state.changedBytes;
+  }
+
   get onlineWorkers(): number {
     return this.state.workers.online;
   }
@@ -204,7 +211,7 @@ class StateMachine implements CheckedJobsStateMachine {
     });
     this.currentEntry = undefined;
     this.commandIndex = undefined;
-    const retired = state.jobs.retire(this.options);
+    const retired = state.jobs.retire(finishedBounds(state));
     state.jobRows.repackLoaded();
     state.appliedSlot = slot;
     return { slot, timeMs: state.timeMs, replies, events: entry.events, retired };
@@ -381,8 +388,8 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.schedules.jobsOf(scheduleId);
   }
 
-  backlog(): BacklogUsage {
-    return backlogUsage(this.state);
+  backlog(memoryLimits?: readonly MemoryLimit[]): BacklogUsage {
+    return backlogUsage(this.state, memoryLimits);
   }
 
   workdaySet(name: string): WorkdaySet | undefined {

@@ -1666,6 +1666,7 @@ export interface ReadMember {
   readonly stores: readonly (ReadStoreStatus)[];
   readonly httpAddress: string;
   readonly memoryBytes: number | undefined;
+  readonly heapLimitBytes: number | undefined;
   readonly degraded: readonly (ReadDegradedComponent)[];
   readonly lostJobRecords: number | undefined;
 }
@@ -1700,6 +1701,7 @@ export function readMember(wire: WireMember): ReadMember {
     stores: wire.stores.map(readStoreStatus),
     httpAddress: wire.httpAddress,
     memoryBytes: wire.memoryBytes === undefined ? undefined : Number(wire.memoryBytes),
+    heapLimitBytes: wire.heapLimitBytes === undefined ? undefined : Number(wire.heapLimitBytes),
     degraded: wire.degraded.map(readDegradedComponent),
     lostJobRecords: wire.lostJobRecords === undefined ? undefined : Number(wire.lostJobRecords),
   };
@@ -1825,6 +1827,7 @@ export interface ReadBacklog {
   readonly usedBytes: number;
   readonly budgetBytes: number | undefined;
   readonly warnings: readonly (string)[];
+  readonly limitedBy: string | undefined;
 }
 
 export function readBacklog(wire: WireBacklog): ReadBacklog {
@@ -1834,6 +1837,7 @@ export function readBacklog(wire: WireBacklog): ReadBacklog {
     usedBytes: Number(wire.usedBytes),
     budgetBytes: wire.budgetBytes === undefined ? undefined : Number(wire.budgetBytes),
     warnings: wire.warnings,
+    limitedBy: wire.limitedBy,
   };
 }
 

@@ -6737,6 +6737,11 @@ const schema: unknown = {
                     "memoryBytes"
                   ]
                 },
+                "_heapLimitBytes": {
+                  "oneof": [
+                    "heapLimitBytes"
+                  ]
+                },
                 "_lostJobRecords": {
                   "oneof": [
                     "lostJobRecords"
@@ -6866,6 +6871,13 @@ const schema: unknown = {
                     "proto3_optional": true
                   }
                 },
+                "heapLimitBytes": {
+                  "type": "uint64",
+                  "id": 29,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
                 "degraded": {
                   "rule": "repeated",
                   "type": "DegradedComponent",
@@ -6991,6 +7003,11 @@ const schema: unknown = {
                   "oneof": [
                     "budgetBytes"
                   ]
+                },
+                "_limitedBy": {
+                  "oneof": [
+                    "limitedBy"
+                  ]
                 }
               },
               "fields": {
@@ -7017,6 +7034,13 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 5
+                },
+                "limitedBy": {
+                  "type": "string",
+                  "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -2003,6 +2003,8 @@ class Member:
     unreachable."""
     memory_bytes: int | None = None
     """The memory of the member's machine, or its container's limit if that is lower. Unset if unknown."""
+    heap_limit_bytes: int | None = None
+    """The most that the member's JavaScript heap may grow to. Unset if unknown."""
     degraded: Sequence[DegradedComponent] = dataclasses.field(default_factory=list)
     """The member's components that have failed. The member still serves requests, and may lead."""
     lost_job_records: int | None = None
@@ -2123,7 +2125,11 @@ class Backlog:
     used_bytes: int = 0
     """The estimated memory of the unfinished jobs on each coordinator, which counts against the budget."""
     budget_bytes: int | None = None
-    """The limit for used_bytes. Unset below feature level 12."""
+    """The limit for used_bytes that is in force: the budget, or less if a voter has too little memory for
+    the budget."""
     warnings: Sequence[str] = dataclasses.field(default_factory=list)
     """A human-readable line for each limit that is near, with advice. A coordinator's memory is such a
     limit too."""
+    limited_by: str | None = None
+    """What holds budget_bytes below the budget, such as `the memory of coordinator c2`. Unset if nothing
+    does."""

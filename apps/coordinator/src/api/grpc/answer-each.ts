@@ -9,6 +9,11 @@ export interface AnswerOptions<Message, Request, Answer, Reply> {
    * carry several requests, so the last message read may push the count above this limit.
    */
   readonly maxInFlight: number;
+  /**
+   * Waits until a message may be decoded, if it has to wait. Resolves with a function to call when all of the message's
+   * requests are answered.
+   */
+  readonly admit?: (message: Message) => Promise<() => void> | undefined;
   /** Returns the requests in a message. The next message is read only when a returned promise has resolved. */
   readonly requestsOf: (message: Message) => readonly Request[] | Promise<readonly Request[]>;
   /**
@@ -27,7 +32,7 @@ export interface AnswerOptions<Message, Request, Answer, Reply> {
 export async function answerEach<Message, Request, Answer, Reply>(
   stream: ServerDuplexStream<Message, Reply>,
   call: Pick<CallContext, 'signal' | 'fail'>,
-  { maxInFlight, requestsOf, answer, repliesOf }: AnswerOptions<Message, Request, Answer, Reply>,
+  { maxInFlight, admit, requestsOf, answer, repliesOf }: AnswerOptions<Message, Request, Answer, Reply>,
 ): Promise<void> {
   let inFlight = 0;
   let blocked = false;
@@ -60,9 +65,16 @@ export async function answerEach<Message, Request, Answer, Reply>(
     wake();
   };
   for await (const message of messagesOf(stream)) {
-    for (const request of await requestsOf(message)) {
-      inFlight += 1;
-      answer(request).then(answered, failed);
+    const admitted = admit?.(message);
+    const release = admitted && (await admitted);
+    const answers: Promise<void>[] = [];
+    try {
+      for (const request of await requestsOf(message)) {
+        inFlight += 1;
+        answers.push(answer(request).then(answered, failed));
+      }
+    } finally {
+      if (release !== undefined) void Promise.allSettled(answers).then(release);
     }
     while ((inFlight >= maxInFlight || blocked) && !call.signal.aborted) await changed();
   }

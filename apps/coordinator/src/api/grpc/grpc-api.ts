@@ -7,6 +7,7 @@ import { methodAt } from '../access/permissions.js';
 import { permissionsOf } from '../api-permissions.js';
 import type { DescribeError } from '../describe-refusal.js';
 import type { RpcName, Rpcs } from '../rpc.js';
+import { admittedHandler } from './admitted-handler.js';
 import { slicedHandler } from './sliced-handler.js';
 
 export interface GrpcApiOptions {
@@ -34,7 +35,10 @@ export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, sec
   // Pass the same map of all handlers to every gRPC service. Each service uses only the handlers whose names match its
   // methods.
   const handlers = Object.fromEntries(
-    Object.entries(rpcs).map(([name, { handler }]) => [name, slicedHandler(name as RpcName, handler)]),
+    Object.entries(rpcs).map(([name, { handler }]) => {
+      const rpc = name as RpcName;
+      return [rpc, admittedHandler(rpc, slicedHandler(rpc, handler), kernel.workingMemory)];
+    }),
   );
   for (const service of Object.values<ServiceConstructor>(services)) server.addService(service, handlers);
 

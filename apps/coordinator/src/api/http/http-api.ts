@@ -79,6 +79,7 @@ export function createHttpApi(kernel: Kernel, options: HttpApiOptions): HttpServ
     routes,
     document,
     webhooks: options.webhooks,
+    workingMemory: kernel.workingMemory,
     permissions: permissionsOf(rpcs),
     gate: accessCheck.gate,
     handshakeRefused: accessCheck.handshakeRefused,

@@ -5,6 +5,8 @@ import type { Histogram, Logger, Timers } from '@synod/base';
 import type { ExposedMetrics } from '@synod/observability';
 import { httpsCredentials, onHandshakeRefused, onHttpsRenewed } from '@synod/rpc';
 import type { CallContext, RpcSecurity } from '@synod/rpc';
+import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
+import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import { runInSlices } from '../../kernel/slices.js';
 import type { Gate } from '../access/gate.js';
 import type { Permissions } from '../access/permissions.js';
@@ -25,7 +27,7 @@ import { BasePath } from './public-url.js';
 import type { PublicUrl } from './public-url.js';
 import { readRawBodies } from './raw-body.js';
 import { answerUnreadable, lineOf, REQUEST_TIMEOUT_MS, sendProblem, stillStarting } from './responses.js';
-import { BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
+import { BODY_MAX_BYTES, JOBS_BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
 import { cookieName } from './session-routes.js';
 import { RequestChecks } from './validation.js';
@@ -38,6 +40,7 @@ export interface HttpServerModules extends WebhookRouteModules {
   readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
   /** The permission that a caller needs for each route, keyed by the route's OpenAPI `operationId`. */
   readonly permissions: Permissions;
+  readonly workingMemory: Pick<WorkingMemory, 'enter'>;
   readonly clusterId: string;
   readonly origins: MemberOrigins;
   readonly publicUrl: PublicUrl | undefined;
@@ -178,6 +181,7 @@ function addRoute(
   // served yet, because the setting that says whether tokens are required is not loaded.
   const isPublic = permission?.public === true;
   const cookie = cookieName(modules.clusterId);
+  const carriesJobs = route.body?.maxBytes === JOBS_BODY_MAX_BYTES;
   const admitted = new WeakMap<FastifyRequest, CallContext>();
   app.route({
     method: route.method,
@@ -199,6 +203,7 @@ function addRoute(
       try {
         if (!isPublic && modules.starting()) throw stillStarting();
         await guard(call);
+        if (carriesJobs) await waitForMemory(modules, request, gone.signal);
         admitted.set(request, call);
       } catch (error) {
         call.fail(error);
@@ -229,6 +234,20 @@ function addRoute(
       return reply;
     },
   });
+}
+
+/** Makes a large body wait for working memory before it is read. The request keeps its room until `ended` aborts. */
+async function waitForMemory(
+  { workingMemory }: HttpServerModules,
+  { headers }: FastifyRequest,
+  ended: AbortSignal,
+): Promise<void> {
+  // A chunked body doesn't announce its size.
+  const bytes = Number(headers['content-length'] ?? (headers['transfer-encoding'] === undefined ? 0 : BODY_MAX_BYTES));
+  if (bytes < LARGE_REQUEST_BYTES || bytes > JOBS_BODY_MAX_BYTES) return;
+  const release = await workingMemory.enter(bytes, ended);
+  if (ended.aborted) release();
+  else ended.addEventListener('abort', release, { once: true });
 }
 
 /**

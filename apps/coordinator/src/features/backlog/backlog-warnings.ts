@@ -1,4 +1,5 @@
 import { formatBytes } from '@synod/base';
+import { memoryLimitText, moreMemoryAdvice } from '@synod/contracts';
 import type { BacklogUsage } from '@synod/jobs';
 import { BACKLOG_MEMORY_SHARE } from '@synod/wire';
 
@@ -17,7 +18,7 @@ export interface BacklogWarning {
 
 /** Returns a warning for each limit that the backlog is near. `margin` lowers each threshold by that share of its limit. */
 export function backlogWarnings(
-  { jobs, maxJobs, usedBytes, budgetBytes }: BacklogUsage,
+  { jobs, maxJobs, usedBytes, budgetBytes, limitedBy, reserve }: BacklogUsage,
   members: readonly MemberMemory[],
   margin = 0,
 ): BacklogWarning[] {
@@ -29,10 +30,18 @@ export function backlogWarnings(
     });
   }
   if (budgetBytes !== undefined && usedBytes / budgetBytes >= WARNING_SHARE - margin) {
+    const size = formatBytes(budgetBytes);
+    const limit = limitedBy ? `the ${size} that ${memoryLimitText(limitedBy)} allows` : `its budget of ${size}`;
+    const enlarge = limitedBy ? moreMemoryAdvice(limitedBy) : 'run synod cluster backlog --budget SIZE';
     warnings.push({
-      problem: `the backlog is at ${percent(usedBytes, budgetBytes)} of its budget of ${formatBytes(budgetBytes)}`,
-      advice:
-        "jobs that don't fit are refused, so add workers, cancel jobs, or run synod cluster backlog --budget SIZE",
+      problem: `the backlog is at ${percent(usedBytes, budgetBytes)} of ${limit}`,
+      advice: `jobs that don't fit are refused, so add workers, cancel jobs, or ${enlarge}`,
+    });
+  }
+  if (reserve !== undefined && reserve.roomBytes <= margin * reserve.sizeBytes) {
+    warnings.push({
+      problem: `running and failed attempts have used up the reserve in ${memoryLimitText(reserve)}`,
+      advice: `new attempts start slowly, so cancel jobs that keep failing, or ${moreMemoryAdvice(reserve)}`,
     });
   }
   for (const { id, memoryBytes } of members) {

@@ -1,20 +1,53 @@
-import { totalmem } from 'node:os';
+import type { NodeId } from '@synod/consensus';
+import { callUnary } from '@synod/rpc';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
+import { processMemory } from '../../kernel/memory/process-memory.js';
+import type { ProcessMemory } from '../../kernel/memory/process-memory.js';
+import { isReachable } from '../../kernel/replica/fitness.js';
+import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
 import { addBacklogMetrics } from './backlog-metrics.js';
 import { backlogRpcs } from './backlog-rpcs.js';
+import { LimitPublisher } from './limit-publisher.js';
+import { MemoryReports } from './memory-reports.js';
 
 export { backlogWarnings, warningText } from './backlog-warnings.js';
 export type { MemberMemory } from './backlog-warnings.js';
 
-/** Sets the budget for unfinished jobs, and reports how near they are to their limits. */
-export function backlogFeature({ view }: Kernel, { propose }: { readonly propose: ProposeFor }) {
-  const memoryBytes = Math.min(totalmem(), process.constrainedMemory() || Infinity);
+export interface BacklogOptions {
+  readonly propose: ProposeFor;
+  readonly transport: Pick<Transport, 'clusterClient'>;
+}
+
+/** How long another coordinator may take to report its memory. */
+const PEER_DEADLINE_MS = 2_000;
+
+/** Sets the budget for unfinished jobs, finds the voters' memory limits, and reports how near the jobs are to them. */
+export function backlogFeature(kernel: Kernel, { propose, transport }: BacklogOptions) {
+  const { view, memoryLimits: limits, identity, clock, timers, logger } = kernel;
+  const own = processMemory();
+  const ask = async (id: NodeId): Promise<Partial<ProcessMemory>> => {
+    const options = { deadlineMs: PEER_DEADLINE_MS };
+    const status = await callUnary(transport.clusterClient(id), 'getMemberStatus', { brief: true }, options);
+    if (status.clusterId !== identity.clusterId) return {};
+    const { memoryBytes = 0, heapLimitBytes = 0 } = status.member ?? {};
+    return { memoryBytes: Number(memoryBytes), heapLimitBytes: Number(heapLimitBytes) };
+  };
+  const reachablePeers = (): NodeId[] => {
+    const peers = kernel.replicaStatus()?.peers ?? [];
+    return peers.filter((peer) => isReachable(peer, clock.monotonicMs())).map(({ nodeId }) => nodeId);
+  };
+  const reports = new MemoryReports({ limits, reachablePeers, ask, clock, timers });
+  limits.learn(identity.nodeId, own);
   return {
     rpcs: backlogRpcs(propose),
-    exports: { memoryBytes },
-    metrics: (registry) => addBacklogMetrics(registry, view, memoryBytes),
-    status: () => ({ memoryBytes }),
+    exports: { memoryBytes: own.memoryBytes },
+    leaderTasks: [new LimitPublisher({ view, limits, propose: kernel.proposeAsLeader, clock, timers, logger })],
+    metrics: (registry) => addBacklogMetrics(registry, () => view.backlog(limits.current), own.memoryBytes),
+    status: () => own,
+    start: () => reports.start(),
+    drain: () => reports.stop(),
+    stop: () => reports.stop(),
   } satisfies Feature;
 }

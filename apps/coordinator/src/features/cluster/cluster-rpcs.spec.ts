@@ -42,8 +42,8 @@ describe('the status of a cluster of three, two of which do not answer', () => {
           ...own,
         }) as unknown as OwnStatus,
       client: () => pool.get('127.0.0.1:1'),
+      backlog: () => ({ jobs: 0, maxJobs: 1, usedBytes: 0 }),
       view: {
-        backlog: () => ({ jobs: 0, maxJobs: 1, usedBytes: 0 }),
         counts: () => ({}),
         childCounts: () => ({}),
         workers: () => [],

@@ -1,6 +1,7 @@
 import type { Clock } from '@synod/base';
 import type { NodeId } from '@synod/consensus';
-import type { JobsView } from '@synod/jobs';
+import { memoryLimitText } from '@synod/contracts';
+import type { BacklogUsage, JobsView } from '@synod/jobs';
 import { callUnary, invalidArgument, RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { services, WireBackupStatusInput, WireMemberInput, WireRemoveMemberResponseInput } from '@synod/wire';
@@ -25,7 +26,8 @@ export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 't
   readonly clock: Clock;
   readonly memberManager: Pick<MemberManager, 'remove'>;
   readonly clusterId: string;
-  readonly view: Pick<JobsView, 'backlog' | 'counts' | 'childCounts' | 'hold' | 'workers'>;
+  readonly view: Pick<JobsView, 'counts' | 'childCounts' | 'hold' | 'workers'>;
+  readonly backlog: () => BacklogUsage;
   readonly base: number;
   /** Records a request in the audit log. */
   readonly note: NoteRequest;
@@ -70,7 +72,8 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           .sort((a, b) => ((a.id ?? '') < (b.id ?? '') ? -1 : 1));
         const leaderId = lacksRoom(members) ? '' : leaderAmong(members, own, modules.coordinatorId);
         const backup = mergeBackupStatuses([ownBackups, ...others]);
-        const backlog = modules.view.backlog();
+        const backlog = modules.backlog();
+        const { jobs, maxJobs, usedBytes, budgetBytes, limitedBy } = backlog;
         const warnings = backlogWarnings(backlog, knownMemories(members));
         const condition = {
           members,
@@ -92,7 +95,14 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           verdict: healthSummary(condition),
           alerts: healthAlerts(condition),
           backup,
-          backlog: { ...backlog, warnings: warnings.map(warningText) },
+          backlog: {
+            jobs,
+            maxJobs,
+            usedBytes,
+            budgetBytes,
+            limitedBy: limitedBy && memoryLimitText(limitedBy),
+            warnings: warnings.map(warningText),
+          },
         };
       }),
     },

@@ -42,6 +42,7 @@ export function clusterFeature(
       version,
       view,
       clock,
+      backlog: () => view.backlog(kernel.memoryLimits.current),
       memberManager,
       atLeader: leaderLookup(kernel),
       own: () => kernel.status(),

@@ -16,7 +16,7 @@ interface Block {
 }
 
 /** The most events kept in memory. Each takes about 300 bytes, because the output of attempts is stripped. */
-const DEFAULT_MAX_EVENTS = 200_000;
+export const DEFAULT_MAX_EVENTS = 200_000;
 
 /**
  * Keeps this replica's most recent events in memory, grouped by the log entry that produced them. Each reader keeps its

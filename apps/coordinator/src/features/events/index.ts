@@ -1,8 +1,9 @@
 import { addGauge } from '../../kernel/kernel-metrics.js';
 import type { Kernel } from '../../kernel/kernel.js';
+import { processMemory } from '../../kernel/memory/process-memory.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
-import { EventLog } from './event-log.js';
+import { DEFAULT_MAX_EVENTS, EventLog } from './event-log.js';
 import { eventRpcs } from './event-rpcs.js';
 import { EventWatch } from './event-watch.js';
 
@@ -12,9 +13,14 @@ export interface EventsOptions {
   readonly keptEvents?: number;
 }
 
+/** A coordinator keeps at most one event for this many bytes of its heap, so that events take a few percent of it. */
+const HEAP_BYTES_PER_EVENT = 8 * 1024;
+
 /** Keeps the latest events in memory and streams them to watchers. */
 export function eventsFeature(kernel: Kernel, { findJob, keptEvents }: EventsOptions) {
-  const log = new EventLog(keptEvents);
+  const { memoryBytes, heapLimitBytes } = processMemory();
+  const fittingEvents = Math.floor(Math.min(heapLimitBytes, memoryBytes / 2) / HEAP_BYTES_PER_EVENT);
+  const log = new EventLog(keptEvents ?? Math.min(DEFAULT_MAX_EVENTS, fittingEvents));
   const eventWatch = new EventWatch(log, findJob);
   kernel.onApplied((applied) => log.append(applied));
   kernel.onReplaced((slot) => log.skipTo(slot));

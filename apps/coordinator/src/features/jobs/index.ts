@@ -37,9 +37,10 @@ export function jobsFeature(
   kernel: Kernel,
   { propose, findJob, finishedJobs, workers, transport, failed }: JobsOptions,
 ) {
-  const { view, reads, jobChanges, pacing, clock, timers, logger } = kernel;
+  const { view, reads, jobChanges, pacing, memoryCheck, workingMemory, clock, timers, logger } = kernel;
   const timeAdvancer = new TimeAdvancer({
     view,
+    workingMemory,
     clock: kernel.stampClock,
     timers,
     logger,
@@ -54,12 +55,13 @@ export function jobsFeature(
       findJob: reportingLosses(findJob, kernel.history),
       jobChanges,
       pacing,
+      workingMemory,
       failed,
       describe: errorDescriber(kernel),
       history: finishedJobs,
       ownHistory: kernel.history,
       wallMs: () => clock.wallMs(),
-      submissions: new Submissions({ view, propose, jobChanges, clock, timers, pacing }),
+      submissions: new Submissions({ view, propose, memoryCheck, jobChanges, clock, timers, pacing }),
       livenessReader: workers.livenessReader,
       relayedElsewhere: () => (kernel.hasHistoryGap() ? otherJobClients(kernel, transport) : undefined),
     }),

@@ -35,6 +35,8 @@ import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
+import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
+import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { Pacing } from '../../kernel/pacing.js';
 import { runInSlices } from '../../kernel/slices.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
@@ -56,6 +58,7 @@ import { untilEnded } from './until-ended.js';
 
 export interface JobRpcModules extends RpcContext {
   readonly submissions: Submissions;
+  readonly workingMemory: Pick<WorkingMemory, 'enter' | 'checkpointCaughtUp'>;
   readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list'>;
@@ -119,6 +122,8 @@ export function jobRpcs(modules: JobRpcModules) {
       handler: encodedBidi((stream, call) =>
         answerEach(stream, call, {
           maxInFlight: MAX_STREAM_IN_FLIGHT,
+          admit: ({ length }) =>
+            length < LARGE_REQUEST_BYTES ? undefined : modules.workingMemory.enter(length, call.signal),
           requestsOf: submissionsIn,
           answer: (submission) => answerOnStream(modules, submission, call),
           repliesOf: bundles,

@@ -29,6 +29,7 @@ describe('a large submission (N=3)', () => {
   function submit(node: TestNode, submission = LARGE, remainingMs = Infinity, queues: readonly string[] = []) {
     const { clock } = group;
     const submissions = new Submissions({
+      memoryCheck: { check: async () => undefined },
       view: node.replication.state.view,
       jobChanges: node.kernel.jobChanges,
       clock,

@@ -7,6 +7,7 @@ import { ConcurrencyLimiter, invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { checkSpec } from '../../api/access/caller.js';
 import { overloaded } from '../../kernel/commands/command-gateway.js';
+import type { MemoryCheck } from '../../kernel/memory/memory-check.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import type { Pacer, Pacing } from '../../kernel/pacing.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
@@ -14,6 +15,7 @@ import type { RpcContext } from '../../api/rpc-context.js';
 
 export interface SubmissionsModules extends Pick<RpcContext, 'propose'> {
   readonly view: Pick<JobsView, 'featureLevel' | 'knowsKey' | 'isStillStaged'>;
+  readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly jobChanges: Pick<JobChanges, 'next'>;
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
@@ -66,13 +68,15 @@ export class Submissions {
   }
 
   private async stageInTurn(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
-    const { timers } = this.modules;
+    const { timers, memoryCheck } = this.modules;
     // Check the caller's permissions for all jobs up front. A large submission is written to the log in batches. If
     // only a later batch were refused, the earlier batches would waste space until they expire a minute later.
     for (const spec of submission.specs) checkSpec(call, spec);
     const release = await this.stagingLimiter.enter({ timers, atMostMs: this.remainingMs(endMs), signal: call.signal });
     if (release === undefined) throw overloaded();
     try {
+      const refusal = await memoryCheck.check(submission, this.remainingMs(endMs));
+      if (refusal !== undefined) return { type: 'refused', refusal };
       const reply = await this.stage(submission, call, endMs);
       // Try once more if the submission was refused with `stagedJobsLost`, which means that its batches of jobs are
       // missing. This can happen when the idempotency key was already known. `stage` then expects a duplicate and

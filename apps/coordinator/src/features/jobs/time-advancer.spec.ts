@@ -14,6 +14,7 @@ function setUp() {
   const proposed: number[] = [];
   const log = { refuses: false, stampOffsetMs: 0 };
   const advancer = new TimeAdvancer({
+    workingMemory: { isCheckpointBehind: false },
     view: state.machine,
     clock,
     timers: clock,

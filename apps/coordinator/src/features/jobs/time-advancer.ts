@@ -2,9 +2,11 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
+import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 
 export interface TimeAdvancerModules {
   readonly view: Pick<JobsView, 'nextDueMs' | 'timeMs' | 'changedCount'>;
+  readonly workingMemory: Pick<WorkingMemory, 'isCheckpointBehind'>;
   /**
    * The clock that also timestamps the log entries. With any other clock, this class could propose `advanceTime` for a
    * timer that is due, and the command's timestamp could still be too early to fire that timer.
@@ -72,10 +74,11 @@ export class TimeAdvancer implements LeaderTask {
   }
 
   private async propose(): Promise<number> {
-    const { logger, propose, view } = this.modules;
+    const { logger, propose, view, workingMemory } = this.modules;
     try {
       const reply = await propose({ type: 'advanceTime' });
       if (reply.type !== 'timeAdvanced' || !reply.moreDue) return MIN_INTERVAL_MS;
+      if (workingMemory.isCheckpointBehind) return THROTTLED_INTERVAL_MS;
       return reply.fired > 0 && view.changedCount > MAX_UNWRITTEN_ROWS ? THROTTLED_INTERVAL_MS : 0;
     } catch (error) {
       logger.info({ error }, 'could not propose advancing the time; the leader will retry');

@@ -1,7 +1,7 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { PeerStatus } from '@synod/consensus';
 import { incidentDueMs, isRecovering } from '@synod/jobs';
-import type { AppliedEntry, Command, IncidentRecord, JobsView, ReviewIncidents, ScheduleRecord } from '@synod/jobs';
+import type { AppliedEntry, BacklogUsage, Command, IncidentRecord, JobsView, ReviewIncidents, ScheduleRecord } from '@synod/jobs';
 import type { Component } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -13,7 +13,8 @@ import { BacklogAlert } from './backlog-alert.js';
 export interface AlertMonitorModules {
   readonly coordinatorId: string;
   readonly memoryBytes: number;
-  readonly view: Pick<JobsView, 'backlog' | 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'>;
+  readonly view: Pick<JobsView, 'notifications' | 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet'>;
+  readonly backlog: () => BacklogUsage;
   readonly peers: () => readonly PeerStatus[];
   /** Proposes a command only while this coordinator still leads. The command is never forwarded to a new leader. */
   readonly propose: (command: Command) => Promise<unknown>;
@@ -91,7 +92,7 @@ export class AlertMonitor implements LeaderTask {
     const nowMs = Math.max(clock.wallMs(), view.timeMs);
     const incidents = view.notifications.incidents();
     const changes = { late: this.takeLate(nowMs), ...this.memberChanges(incidents) };
-    const backlog = this.backlog.review(view.backlog(), incidents);
+    const backlog = this.backlog.review(this.modules.backlog(), incidents);
     if (backlog !== undefined) return this.proposeReview({ type: 'reviewIncidents', ...changes, backlog });
     const hasChanges = Object.values(changes).some(({ length }) => length > 0);
     const isDue = incidents.some((incident) => incidentDueMs(incident) <= nowMs);

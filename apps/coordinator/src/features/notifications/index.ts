@@ -1,3 +1,4 @@
+import { LARGE_BACKLOG_LEVEL } from '@synod/jobs';
 import type { NotificationSpec } from '@synod/jobs';
 import { callUnary } from '@synod/rpc';
 import type { ProposeFor } from '../../api/rpc-context.js';
@@ -65,6 +66,8 @@ export function notificationsFeature(
   const monitor = new AlertMonitor({
     coordinatorId,
     memoryBytes,
+    // Below this level there is no budget, which tells the monitor that the state machine can't record the alert.
+    backlog: () => view.backlog(view.featureLevel < LARGE_BACKLOG_LEVEL ? [] : kernel.memoryLimits.current),
     view,
     peers: () => kernel.replicaStatus()?.peers ?? [],
     propose: kernel.proposeAsLeader,

@@ -4,6 +4,7 @@ import type { Kernel } from '../../kernel/kernel.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { Feature } from '../feature.js';
 import type { Workers } from '../workers/index.js';
+import { AttemptThrottle } from './attempt-throttle.js';
 import { plannerMetrics } from './placement-metrics.js';
 import { placementRpcs } from './placement-rpcs.js';
 import { PlannerLoop } from './planner-loop.js';
@@ -25,6 +26,7 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
       holds,
       failed: (error, jobId) => kernel.component.fail(error, `could not place the job ${jobId}`),
     }),
+    throttle: new AttemptThrottle(() => view.memory.attemptReserve(kernel.memoryLimits.current), clock),
     liveness: workers.liveness,
     declarer: workers.declarer,
     evictor: workers.evictor,

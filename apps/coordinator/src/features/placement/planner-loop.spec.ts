@@ -43,6 +43,7 @@ class TestLoop {
     propose: this.propose,
   });
   readonly loop = new PlannerLoop({
+    throttle: { allowed: () => Infinity, started: () => undefined },
     planner: new Planner({ failed: (_error, jobId) => this.failedJobs.add(jobId) }),
     liveness: this.liveness,
     declarer: this.declarer,

@@ -4,9 +4,11 @@ import type { Planner } from '@synod/scheduling';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { LostDeclarer, WorkerEvictor, WorkerLiveness } from '../workers/index.js';
+import type { AttemptThrottle } from './attempt-throttle.js';
 
 export interface PlannerLoopModules {
   readonly planner: Planner;
+  readonly throttle: Pick<AttemptThrottle, 'allowed' | 'started'>;
   readonly liveness: WorkerLiveness;
   readonly declarer: LostDeclarer;
   readonly evictor: Pick<WorkerEvictor, 'check'>;
@@ -46,6 +48,7 @@ export class PlannerLoop implements LeaderTask {
   private readonly planning: LeaderLoop;
   private readonly monitoring: LeaderLoop;
   private inFlight = 0;
+  private assignmentsInFlight = 0;
 
   constructor(private readonly modules: PlannerLoopModules) {
     this.planning = new LeaderLoop(() => this.planOrReset(), modules);
@@ -60,6 +63,7 @@ export class PlannerLoop implements LeaderTask {
 
   onLeadershipGained(): void {
     this.inFlight = 0;
+    this.assignmentsInFlight = 0;
     this.modules.planner.reset();
     this.modules.liveness.reset();
   }
@@ -84,14 +88,16 @@ export class PlannerLoop implements LeaderTask {
   }
 
   private plan(): number {
-    const { planner, view, liveness, clock } = this.modules;
+    const { planner, throttle, view, liveness, clock } = this.modules;
     if (this.inFlight >= MAX_PASSES_IN_FLIGHT || view.readyCount() === 0) return Infinity;
+    const allowed = throttle.allowed(this.assignmentsInFlight);
+    if (allowed === 0) return Infinity;
     const startedMs = clock.monotonicMs();
     let isOutOfTime = false;
     const assignments = planner.plan(
       view,
       (workerId) => liveness.eligible(workerId, view.worker(workerId)?.incarnation ?? 0),
-      MAX_ASSIGNMENTS_PER_PASS,
+      Math.min(allowed, MAX_ASSIGNMENTS_PER_PASS),
       () => !(isOutOfTime = clock.monotonicMs() >= startedMs + MAX_PASS_MS),
     );
     this.modules.planned?.(assignments.length, clock.monotonicMs() - startedMs);
@@ -100,11 +106,14 @@ export class PlannerLoop implements LeaderTask {
     const settle = (): void => {
       if (!stillLeading()) return;
       this.inFlight -= 1;
+      this.assignmentsInFlight -= assignments.length;
       planner.settled(assignments);
       this.wake();
     };
     this.modules.propose({ type: 'assignJobs', assignments }).then(settle, settle);
     this.inFlight += 1;
+    this.assignmentsInFlight += assignments.length;
+    throttle.started();
     return isOutOfTime || assignments.length === MAX_ASSIGNMENTS_PER_PASS ? 0 : Infinity;
   }
 

@@ -345,7 +345,8 @@ function buildBackground(
 function checkpointPacer(pacing: Pacing, state: ReplicatedState): Pacer {
   let isBehind = false;
   return pacing.begin(() => {
-    isBehind ||= state.machine.changedCount > 3 * DEFAULT_CHECKPOINT_WRITER_OPTIONS.maxChanges;
+    const { maxChanges, maxBytes } = DEFAULT_CHECKPOINT_WRITER_OPTIONS;
+    isBehind ||= state.machine.changedCount > 3 * maxChanges || state.machine.changedBytes > maxBytes;
     return isBehind ? 1 : 1 / 8;
   });
 }

@@ -9,6 +9,7 @@ import { CheckpointWriter, ENCODE_SLICE_BYTES } from './checkpoint-writer.js';
 class Harness {
   readonly encoded = new WorkPerTurn();
   recordBytes = 0;
+  changedBytes = 0;
   readonly clock = new VirtualClock();
   readonly written: CheckpointBatch[] = [];
   readonly flushed: number[] = [];
@@ -27,11 +28,12 @@ class Harness {
 
   constructor() {
     this.writer = new CheckpointWriter(
-      { maxChanges: 5, maxDelayMs: 1_000, encodeSlice: 2, hashSlice: 10 },
+      { maxChanges: 5, maxBytes: 1_000, maxDelayMs: 1_000, encodeSlice: 2, hashSlice: 10 },
       {
         source: () => ({
           appliedSlot: this.appliedSlot,
           changedCount: this.changed.size,
+          changedBytes: this.changedBytes,
           prepareChanges: (atMost) => {
             this.hashed.push(atMost);
             return this.hashed.reduce((sum, rows) => sum + rows) >= this.changed.size;

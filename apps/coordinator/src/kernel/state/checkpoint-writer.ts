@@ -12,6 +12,8 @@ export interface CheckpointWriterOptions {
    * finishes between two writes usually never has to be written.
    */
   readonly maxChanges: number;
+  /** A write also starts when the jobs to write take this many bytes, because a write holds several copies of them. */
+  readonly maxBytes: number;
   /**
    * The longest delay between a change of the state and the start of the checkpoint write that saves it. This limits
    * how much of the log must be replayed after a restart.
@@ -27,6 +29,7 @@ export interface CheckpointWriterOptions {
 
 export const DEFAULT_CHECKPOINT_WRITER_OPTIONS: CheckpointWriterOptions = {
   maxChanges: 10_000,
+  maxBytes: 8 * 2 ** 20,
   maxDelayMs: 10_000,
   encodeSlice: 10,
   hashSlice: 250,
@@ -37,6 +40,8 @@ export interface CheckpointSource {
   readonly appliedSlot: Slot;
   /** An upper bound on the number of changes that `takeChanges` would return now. */
   readonly changedCount: number;
+  /** About how many bytes of packed jobs those changes hold. */
+  readonly changedBytes: number;
   /**
    * Hashes about `rowCount` changed rows (such as jobs) ahead of time, so that `stateHash` and `takeChanges` later
    * return quickly. Returns true when all changed rows are done.
@@ -147,8 +152,10 @@ export class CheckpointWriter {
    */
   applied(): void {
     if (this.phase === 'paused' || this.phase === 'stopped' || this.scheduled) return;
+    const { changedCount, changedBytes } = this.modules.source();
+    const hasMuch = changedCount >= this.options.maxChanges || changedBytes >= this.options.maxBytes;
     // After a postponed checkpoint, wait for the full delay, because the next try will probably fail too.
-    if (this.postponed.size === 0 && this.modules.source().changedCount >= this.options.maxChanges) this.due = true;
+    if (this.postponed.size === 0 && hasMuch) this.due = true;
     if (!this.due) return this.arm();
     this.scheduled = true;
     setImmediate(() => {

@@ -126,6 +126,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'registerNode':
     case 'deregisterNode':
     case 'setFeatureLevel':
+    case 'setMemoryLimits':
     case 'advanceTime':
     case 'fireSchedules':
       return undefined;

@@ -1,25 +1,31 @@
 import { KeyedRow, keyedRowKind } from '../../checkpoints/keyed-rows.js';
 import type { RowTable } from '../../checkpoints/rows.js';
 import type { JobEntry } from '../jobs/state/job-entry.js';
-import { jobCharge, resultsCharge } from './charges.js';
+import { attemptsCharge, jobCharge, resultsCharge } from './charges.js';
+import { MemoryAccount } from './memory-account.js';
 import { SharedCharges } from './shared-charges.js';
 import { backlogSettings } from './records.js';
-import type { BacklogSettings } from './records.js';
+import type { BacklogSettings, MemoryLimit } from './records.js';
 
 /** The budget until an admin sets one. Changing it needs a new feature level. */
 const DEFAULT_BUDGET_BYTES = 4 * 2 ** 30;
+const NO_LIMITS: readonly MemoryLimit[] = [];
 
 export const BACKLOG_ROWS = keyedRowKind('e', backlogSettings);
 
 /**
- * The budget for unfinished jobs, and the sum of their charges. Only the budget is stored: a restore adds up the charges
+ * The budget for unfinished jobs, and the sum of their charges. Only the limits are stored: a restore adds up the charges
  * again. The sum is kept at every feature level, so that it is right when the budget comes into force.
  */
 export class BacklogAccount {
   private chargedBytes = 0;
   readonly shared = new SharedCharges();
+  readonly memory = new MemoryAccount();
   private settings: KeyedRow<BacklogSettings> | undefined = undefined;
-  private readonly resultsResized = (units: number): void => this.adjust(resultsCharge(units));
+  private readonly resultsResized = (units: number): void => {
+    this.adjust(resultsCharge(units));
+    this.memory.countResults(resultsCharge(units));
+  };
 
   constructor(private readonly rows: RowTable<KeyedRow<BacklogSettings>>) {}
 
@@ -31,18 +37,32 @@ export class BacklogAccount {
     return this.settings?.value.budgetBytes ?? DEFAULT_BUDGET_BYTES;
   }
 
+  get memoryLimits(): readonly MemoryLimit[] {
+    return this.settings?.value.memoryLimits ?? NO_LIMITS;
+  }
+
   /** Charges a job that has been created, reopened, replaced or restored. */
   add(job: JobEntry): void {
-    this.chargedBytes += jobCharge(job);
+    const charge = jobCharge(job);
+    this.chargedBytes += charge;
+    this.memory.countJob(job, charge, 1);
     this.shared.count(job, 1);
     if (job.parts !== undefined) job.parts.onResize = this.resultsResized;
   }
 
   /** Takes back the charge of a job that finishes or is about to be replaced. */
   remove(job: JobEntry): void {
-    this.chargedBytes -= jobCharge(job);
+    const charge = jobCharge(job);
+    this.chargedBytes -= charge;
+    this.memory.countJob(job, charge, -1);
     this.shared.count(job, -1);
     if (job.parts !== undefined) job.parts.onResize = undefined;
+  }
+
+  /** Takes back the charges of a job's attempts before one starts or ends (-1), and adds them again afterwards (1). */
+  countAttempts(job: JobEntry, sign: 1 | -1): void {
+    this.chargedBytes += sign * attemptsCharge(job);
+    this.memory.countAttempts(job, sign);
   }
 
   /** Records that a charge has grown, or shrunk if `bytes` is negative. */
@@ -51,9 +71,11 @@ export class BacklogAccount {
   }
 
   setBudget(budgetBytes: number): void {
-    if (this.settings !== undefined) this.rows.remove(this.settings);
-    this.settings = new KeyedRow({ budgetBytes });
-    this.rows.add(this.settings);
+    this.store({ ...this.settings?.value, budgetBytes });
+  }
+
+  setMemoryLimits(memoryLimits: readonly MemoryLimit[]): void {
+    this.store({ budgetBytes: this.budgetBytes, memoryLimits });
   }
 
   /** Loads the settings from a checkpoint. Returns undefined if they are already loaded. */
@@ -61,5 +83,11 @@ export class BacklogAccount {
     if (this.settings !== undefined) return undefined;
     this.settings = new KeyedRow(settings);
     return this.settings;
+  }
+
+  private store(settings: BacklogSettings): void {
+    if (this.settings !== undefined) this.rows.remove(this.settings);
+    this.settings = new KeyedRow(settings);
+    this.rows.add(this.settings);
   }
 }

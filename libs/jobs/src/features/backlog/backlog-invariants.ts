@@ -3,6 +3,8 @@ import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
 import { jobCharge, specsCharge } from './charges.js';
+import { MemoryAccount } from './memory-account.js';
+import { scheduleCharge } from './memory-charges.js';
 import { SharedCharges } from './shared-charges.js';
 import { maxUnfinishedJobs } from './limits.js';
 
@@ -10,16 +12,29 @@ export function checkBacklog(state: JobsState): void {
   let bytes = 0;
   let children = 0;
   const shared = new SharedCharges();
+  const memory = new MemoryAccount();
   for (const job of state.jobs.values()) {
     if (FINAL_JOB_STATES.has(job.state)) continue;
     bytes += jobCharge(job);
     shared.count(job, 1);
+    memory.countJob(job, jobCharge(job), 1);
     if (job.part !== undefined) children += 1;
   }
   bytes += shared.bytes;
   for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) bytes += specsCharge(specs);
   const { usedBytes } = state.backlog;
   assert(usedBytes === bytes, 'J15 the backlog is the sum of its charges', () => `${usedBytes}, not ${bytes}`);
+
+  for (const { specs } of state.staged.all()) memory.objectBytes += specsCharge(specs);
+  for (const { job, rules } of state.schedules.entries()) memory.scheduleBytes += scheduleCharge(job, rules);
+  for (const sum of ['packedBytes', 'objectBytes', 'reportBytes', 'runningBytes', 'scheduleBytes'] as const) {
+    const kept = state.backlog.memory[sum];
+    assert(
+      kept === memory[sum],
+      'J15 the memory is the sum of its charges',
+      () => `${sum} ${kept}, not ${memory[sum]}`,
+    );
+  }
 
   const exempt = state.featureLevel >= LARGE_BACKLOG_LEVEL ? children : 0;
   assert(state.unfinishedCount - exempt <= maxUnfinishedJobs(state), 'J8 unfinished jobs are bounded');

@@ -11,7 +11,7 @@ import { isParent } from '../workflows/children-entry.js';
  * Memory on the JavaScript heap counts this many times. A full default budget then takes at most 1.4 GiB of a heap that
  * Node limits to 2 or 4 GiB.
  */
-const HEAP_WEIGHT = 3;
+export const HEAP_WEIGHT = 3;
 
 /** A packed job without its texts, and its places in the indexes. */
 const JOB_BYTES = 160;
@@ -174,7 +174,7 @@ function mapBytes(map: Readonly<Record<string, string | number>> | undefined): n
 }
 
 /** Adds up the texts in a value. An undefined field counts like an absent one, as it does in a checkpoint. */
-function valueBytes(value: unknown): number {
+export function valueBytes(value: unknown): number {
   if (typeof value === 'string') return value.length;
   if (typeof value !== 'object' || value === null) return 0;
   let bytes = 0;

@@ -1,12 +1,17 @@
 // The backlog's limits are checked when work enters the cluster: by a submission, a run of a schedule or a manual retry.
 // What follows from an accepted job (a new limit key, child jobs, results and failed attempts) counts, but is never
 // refused. Otherwise a full cluster could not finish the jobs that fill it.
+import type { SetSchedule } from '../../state-machine/commands.js';
 import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
+import { chargedBytes } from '../bundles/records.js';
+import type { StageBundle } from '../bundles/records.js';
 import type { JobRecord, JobSpec } from '../jobs/job.js';
 import { scopedKey } from '../unique-jobs/unique-keys.js';
 import { attemptsCharge, resultsCharge, specCharge } from './charges.js';
+import { bundlesCharge, scheduleCharge } from './memory-charges.js';
+import { attemptReserve, memoryBudget, refuseOverMemory } from './memory-limits.js';
 import type { BacklogUsage } from './records.js';
 
 /** The limit of unfinished jobs below feature level 12. */
@@ -17,13 +22,18 @@ export function maxUnfinishedJobs({ featureLevel, options }: JobsState): number 
   return featureLevel >= LARGE_BACKLOG_LEVEL ? limit : Math.min(limit, EARLIER_MAX_JOBS);
 }
 
-export function backlogUsage(state: JobsState): BacklogUsage {
-  return {
+export function backlogUsage(state: JobsState, limits = state.backlog.memoryLimits): BacklogUsage {
+  const usage = {
     jobs: state.unfinishedCount,
     maxJobs: maxUnfinishedJobs(state),
     usedBytes: state.backlog.usedBytes,
     budgetBytes: state.featureLevel >= LARGE_BACKLOG_LEVEL ? state.backlog.budgetBytes : undefined,
+    reserve: attemptReserve(state, limits),
   };
+  const byMemory = memoryBudget(state, limits);
+  if (byMemory === undefined || byMemory.budgetBytes >= (usage.budgetBytes ?? Infinity)) return usage;
+  const { budgetBytes, ...limitedBy } = byMemory;
+  return { ...usage, budgetBytes, limitedBy };
 }
 
 /** Returns a refusal if `adding` more jobs would exceed the limit of unfinished jobs. */
@@ -45,20 +55,39 @@ export function refuseOverBudget(state: JobsState, addingBytes: number): StoredR
 
 /** Returns a refusal if there is no room for one new job. */
 export function refuseNewJob(state: JobsState, spec: JobSpec): StoredReply | undefined {
-  return refuseOverJobLimit(state, 1) ?? refuseOverBudget(state, specCharge(spec));
+  return refuseOneJob(state, specCharge(spec));
 }
 
 /** Returns a refusal if there is no room to run a finished job again, with its own spec or a corrected one. */
 export function refuseReopening(state: JobsState, job: JobRecord, spec = job.spec): StoredReply | undefined {
+  return refuseOneJob(state, reopeningGrowth(job, spec));
+}
+
+function refuseOneJob(state: JobsState, bytes: number): StoredReply | undefined {
+  return refuseOverJobLimit(state, 1) ?? refuseOverBudget(state, bytes) ?? refuseOverMemory(state, bytes);
+}
+
+export function reopeningGrowth(job: JobRecord, spec = job.spec): number {
   const resultUnits = job.parts?.notes.reduce((sum, { result }) => sum + result.length, 0) ?? 0;
-  const bytes = specCharge(spec) + attemptsCharge(job) + resultsCharge(resultUnits);
-  return refuseOverJobLimit(state, 1) ?? refuseOverBudget(state, bytes);
+  return specCharge(spec) + attemptsCharge(job) + resultsCharge(resultUnits);
+}
+
+/** Returns how many bytes a new or changed schedule adds to the state's memory. */
+export function scheduleGrowth({ schedules }: JobsState, { scheduleId, spec }: SetSchedule): number {
+  const known = schedules.get(scheduleId);
+  return scheduleCharge(spec.job, spec) - (known === undefined ? 0 : scheduleCharge(known.job, known.rules));
+}
+
+/** Returns how many bytes a chunk of a bundle adds to the state's memory. The first chunk pays for the whole upload. */
+export function bundleGrowth({ bundles }: JobsState, { sha256, archiveId, sizeBytes }: StageBundle): number {
+  const isKnown = (bundles.bundle(sha256) ?? bundles.archive(archiveId)) !== undefined;
+  return isKnown ? 0 : bundlesCharge(chargedBytes(sizeBytes));
 }
 
 /** Whether arrays must keep only one task ready, because the backlog has reached one of its limits. */
 export function throttlesArrays(state: JobsState): boolean {
   if (state.featureLevel < LARGE_BACKLOG_LEVEL) return false;
-  return state.unfinishedCount >= maxUnfinishedJobs(state) || state.backlog.usedBytes >= state.backlog.budgetBytes;
+  return refuseOneJob(state, 1) !== undefined;
 }
 
 /**

@@ -1,6 +1,8 @@
 import type { CommandEnvelope } from '../../state-machine/commands.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { StoredReply } from '../../state-machine/replies.js';
+import { bundleGrowth } from '../backlog/limits.js';
+import { refuseDefinition } from '../backlog/memory-limits.js';
 import { chargedBytes, chunkBytes, MAX_UPLOADERS, UPLOAD_LIFETIME_MS } from './records.js';
 import type { ArchiveRecord, CommitBundle, StageBundle } from './records.js';
 
@@ -21,6 +23,8 @@ export function stageBundle(state: JobsState, command: StageBundle, envelope: Co
   if (known === undefined && usedBytes + chargedBytes(sizeBytes) > budgetBytes) {
     return { type: 'refused', refusal: { code: 'bundleBudgetExceeded', sizeBytes, usedBytes, budgetBytes } };
   }
+  const refused = refuseDefinition(state, bundleGrowth(state, command));
+  if (refused !== undefined) return refused;
   let { receivedBytes } = upload;
   if (offset === receivedBytes) {
     bundles.append({ archiveId, offset, data });

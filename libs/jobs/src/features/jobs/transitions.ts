@@ -22,7 +22,6 @@ import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { WorkerEntry } from '../workers/worker-entry.js';
 import { inputsOf, withInputs } from '../parameters/run-inputs.js';
 import type { KeyInQueue } from '../unique-jobs/unique-keys.js';
-import { attemptCharge, attemptsCharge } from '../backlog/charges.js';
 
 // This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -139,9 +138,9 @@ export function assignJob(
   given.choice = choice;
   given.prefetched = worker.activeJobs.size >= worker.description.capacity;
   // The new attempt may push the oldest one out of the job's record.
-  const chargeBefore = attemptsCharge(job);
+  state.backlog.countAttempts(job, -1);
   state.jobs.give(job, given);
-  state.backlog.adjust(attemptsCharge(job) - chargeBefore);
+  state.backlog.countAttempts(job, 1);
   state.parents.childMoved(job, 'running');
   state.parents.childAssigned(job, entry.timeMs);
   worker.addActive(job);
@@ -408,8 +407,9 @@ export function closeActiveAttempt(
   const worker = state.workers.get(workerId);
   assert(worker?.removeActive(job) === true, 'J2 an active attempt is on its worker', () => job.jobId);
   state.activeByQueue.remove(job.spec.queue, workerId);
+  state.backlog.countAttempts(job, -1);
   attempt.close(end, finishedAtMs);
-  state.backlog.adjust(attemptCharge(end));
+  state.backlog.countAttempts(job, 1);
   if (job.leavesNoRecord) return;
   emitJobEvent(entry, job, {
     type: 'attemptFinished',

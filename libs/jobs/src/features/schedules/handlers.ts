@@ -7,6 +7,9 @@ import type {
   TriggerSchedule,
 } from '../../state-machine/commands.js';
 import type { EntryContext } from '../../state-machine/entry-context.js';
+import { scheduleGrowth } from '../backlog/limits.js';
+import { scheduleCharge } from '../backlog/memory-charges.js';
+import { refuseDefinition } from '../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../bundles/check-bundles.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { jobSpec } from '../jobs/job.js';
@@ -25,16 +28,18 @@ import { ScheduleEntry } from './schedule-entry.js';
 export function setSchedule(
   state: JobsState,
   entry: EntryContext,
-  { scheduleId, spec, ifRevision, paused, source }: SetSchedule,
+  command: SetSchedule,
   { principal, caller }: CommandEnvelope,
 ): StoredReply {
+  const { scheduleId, spec, ifRevision, paused, source } = command;
   const { schedules, options, specs } = state;
   const known = schedules.get(scheduleId);
   if (ifRevision !== undefined && ifRevision !== (known?.revision ?? 0)) return revisionMismatch(known?.revision ?? 0);
   if (spec.workdays !== undefined && state.workdays.get(spec.workdays) === undefined) {
     return { type: 'refused', refusal: workdaysUnknown(spec.workdays, state.workdays.all()) };
   }
-  const refused = refuseForeignBundles(state, spec.job, { caller }, known?.job);
+  const growth = scheduleGrowth(state, command);
+  const refused = refuseForeignBundles(state, spec.job, { caller }, known?.job) ?? refuseDefinition(state, growth);
   if (refused !== undefined) return refused;
   const { spec: job } = specs.share(spec.job);
   const rules = rulesOf(spec);
@@ -48,6 +53,7 @@ export function setSchedule(
     created.decidedThroughMs = entry.timeMs;
     created.paused = paused;
     schedules.add(created);
+    state.backlog.memory.scheduleBytes += growth;
     state.bundles.retain(job);
     if (isStoredAlone(job, state.featureLevel)) schedules.storeAlone(created);
     return changed(state, entry, created, 'created');
@@ -67,6 +73,7 @@ export function setSchedule(
   );
   known.rules = rules;
   known.job = job;
+  state.backlog.memory.scheduleBytes += growth;
   known.principal = principal;
   known.source = source;
   if (isStoredAlone(job, state.featureLevel)) schedules.storeAlone(known);
@@ -97,6 +104,7 @@ export function deleteSchedule(
   if (schedule === undefined) return scheduleUnknown(scheduleId);
   if (ifRevision !== undefined && ifRevision !== schedule.revision) return revisionMismatch(schedule.revision);
   state.schedules.remove(schedule);
+  state.backlog.memory.scheduleBytes -= scheduleCharge(schedule.job, schedule.rules);
   state.bundles.release(schedule.job);
   state.deliveries.forgetSchedule(scheduleId);
   clearAlert(state, 'failed', scheduleId);

@@ -29,6 +29,10 @@ export function replayOfTrigger(
   return { type: 'scheduleTriggered', outcome: 'fired', reason: 'due', jobId, replayed: true };
 }
 
+export function isKnownTrigger(state: JobsState, { scheduleId, idempotencyKey }: TriggerSchedule): boolean {
+  return idempotencyKey !== undefined && state.keys.has(storedKey(scheduleId, idempotencyKey), state.timeMs);
+}
+
 /** Stores a trigger's idempotency key with the job that the trigger submitted. The key must be new. */
 export function rememberTriggerKey(
   state: JobsState,

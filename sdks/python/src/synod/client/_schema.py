@@ -788,6 +788,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "stores": Field("stores", "StoreStatus", is_list=True),
         "http_address": Field("httpAddress", "string"),
         "memory_bytes": Field("memoryBytes", "int64", has_presence=True),
+        "heap_limit_bytes": Field("heapLimitBytes", "int64", has_presence=True),
         "degraded": Field("degraded", "DegradedComponent", is_list=True),
         "lost_job_records": Field("lostJobRecords", "int64", has_presence=True),
     },
@@ -840,5 +841,6 @@ FIELDS: dict[str, dict[str, Field]] = {
         "used_bytes": Field("usedBytes", "int64"),
         "budget_bytes": Field("budgetBytes", "int64", has_presence=True),
         "warnings": Field("warnings", "string", is_list=True),
+        "limited_by": Field("limitedBy", "string", has_presence=True),
     },
 }

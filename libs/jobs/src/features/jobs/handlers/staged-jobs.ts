@@ -1,4 +1,6 @@
 import type { CommandEnvelope, StageJobs } from '../../../state-machine/commands.js';
+import { specsCharge } from '../../backlog/charges.js';
+import { refuseOverMemory } from '../../backlog/memory-limits.js';
 import { refuseSubmittedBundles } from '../../bundles/check-bundles.js';
 import { createJob } from '../create-job.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
@@ -23,7 +25,7 @@ export function stageJobs(
   if (specs.some(hasUniqueKey)) return { type: 'refused', refusal: { code: 'stagedJobsLost' } };
   const { maxStagedJobs: limit } = state.options;
   if (state.staged.jobCount + specs.length > limit) return { type: 'refused', refusal: { code: 'tooManyJobs', limit } };
-  const refused = refuseSubmittedBundles(state, { specs }, envelope);
+  const refused = refuseSubmittedBundles(state, { specs }, envelope) ?? refuseOverMemory(state, specsCharge(specs));
   if (refused !== undefined) return refused;
   state.staged.set({ order: state.nextOrder(), stagingId, specs, atMs: entry.timeMs });
   return { type: 'jobsStaged' };

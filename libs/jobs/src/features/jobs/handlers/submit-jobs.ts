@@ -1,6 +1,7 @@
 import type { CommandEnvelope, SubmitJobs } from '../../../state-machine/commands.js';
 import { specsCharge } from '../../backlog/charges.js';
 import { refuseOverBudget, refuseOverJobLimit, submissionGrowth } from '../../backlog/limits.js';
+import { refuseOverMemory } from '../../backlog/memory-limits.js';
 import { refuseSubmittedBundles } from '../../bundles/check-bundles.js';
 import { refuseOverCaps } from '../../queues/unfinished-cap.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
@@ -98,7 +99,9 @@ function refusalByBudget(
   slices: readonly StagedSlice[],
 ): StoredReply | undefined {
   const stagedBytes = slices.reduce((sum, { specs }) => sum + specsCharge(specs), 0);
-  return refuseOverBudget(state, submissionGrowth(state, ownSpecs) + stagedBytes);
+  const ownBytes = submissionGrowth(state, ownSpecs);
+  // The slices have counted against the memory limits since they were staged.
+  return refuseOverBudget(state, ownBytes + stagedBytes) ?? refuseOverMemory(state, ownBytes);
 }
 
 function refusalByCaps(

@@ -114,7 +114,7 @@ export class StagedJobs {
    * slow.
    */
   set(slice: StagedSlice): void {
-    if (this.slices.get(slice.order) === undefined) for (const spec of slice.specs) this.bundles.retain(spec);
+    if (this.slices.get(slice.order) === undefined) this.retain(slice);
     this.backlog.adjust(chargeOf(slice));
     this.slices.set(slice);
     this.rows.settle();
@@ -123,6 +123,7 @@ export class StagedJobs {
 
   delete(slice: StagedSlice): void {
     for (const spec of slice.specs) this.bundles.release(spec);
+    this.backlog.memory.objectBytes -= specsCharge(slice.specs);
     this.backlog.adjust(-chargeOf(slice));
     this.slices.delete(slice);
     this.recount();
@@ -130,7 +131,7 @@ export class StagedJobs {
 
   /** Restores an uploaded batch of job specs from a checkpoint. Returns undefined if the batch already exists. */
   restore(slice: StagedSlice): KeyedRow<StagedSlice> | undefined {
-    for (const spec of slice.specs) this.bundles.retain(spec);
+    this.retain(slice);
     this.backlog.adjust(chargeOf(slice));
     return this.slices.restore(slice);
   }
@@ -138,6 +139,11 @@ export class StagedJobs {
   finishRestore(): void {
     this.slices.finishRestore();
     this.recount();
+  }
+
+  private retain({ specs }: StagedSlice): void {
+    for (const spec of specs) this.bundles.retain(spec);
+    this.backlog.memory.objectBytes += specsCharge(specs);
   }
 
   private recount(): void {

@@ -29,6 +29,8 @@ export class JobRows implements CheckpointedRows {
   private changedJobs = 0;
   /** What large jobs add to `changedCount`. */
   private changedBySize = 0;
+  /** The size of the packs of the pages that the next checkpoint has to write again. */
+  changedPackBytes = 0;
   private unsettled: JobPage[] = [];
   /** The pages that `prepare` visits. A page joins when it first changes, so a busy page can't keep `prepare` busy. */
   private toPrepare: JobPage[] = [];
@@ -144,6 +146,7 @@ export class JobRows implements CheckpointedRows {
     }
     this.changed = [];
     this.changedJobs = 0;
+    this.changedPackBytes = 0;
     this.changedBySize = 0;
     this.toPrepare = [...unpacked].filter(({ size }) => size > 0);
     this.nextToPrepare = 0;
@@ -246,5 +249,6 @@ export class JobRows implements CheckpointedRows {
     this.changed.push(page);
     this.toPrepare.push(page);
     this.changedJobs += page.size;
+    this.changedPackBytes += page.pack?.length ?? 0;
   }
 }

@@ -8,7 +8,9 @@ export interface Backlog {
   'usedBytes'?: (number | string | Long) | undefined;
   'budgetBytes'?: (number | string | Long) | undefined;
   'warnings'?: readonly (string)[] | undefined;
+  'limitedBy'?: (string) | undefined;
   '_budgetBytes'?: "budgetBytes" | undefined;
+  '_limitedBy'?: "limitedBy" | undefined;
 }
 
 export interface Backlog__Output {
@@ -17,5 +19,7 @@ export interface Backlog__Output {
   'usedBytes': (string);
   'budgetBytes'?: (string);
   'warnings': (string)[];
+  'limitedBy'?: (string);
   '_budgetBytes'?: "budgetBytes";
+  '_limitedBy'?: "limitedBy";
 }

@@ -37,11 +37,13 @@ export interface Member {
   'stores'?: readonly (_synod_v1_StoreStatus)[] | undefined;
   'httpAddress'?: (string) | undefined;
   'memoryBytes'?: (number | string | Long) | undefined;
+  'heapLimitBytes'?: (number | string | Long) | undefined;
   'degraded'?: readonly (_synod_v1_DegradedComponent)[] | undefined;
   'lostJobRecords'?: (number | string | Long) | undefined;
   '_clockOffsetMs'?: "clockOffsetMs" | undefined;
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs" | undefined;
   '_memoryBytes'?: "memoryBytes" | undefined;
+  '_heapLimitBytes'?: "heapLimitBytes" | undefined;
   '_lostJobRecords'?: "lostJobRecords" | undefined;
 }
 
@@ -74,10 +76,12 @@ export interface Member__Output {
   'stores': (_synod_v1_StoreStatus__Output)[];
   'httpAddress': (string);
   'memoryBytes'?: (string);
+  'heapLimitBytes'?: (string);
   'degraded': (_synod_v1_DegradedComponent__Output)[];
   'lostJobRecords'?: (string);
   '_clockOffsetMs'?: "clockOffsetMs";
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs";
   '_memoryBytes'?: "memoryBytes";
+  '_heapLimitBytes'?: "heapLimitBytes";
   '_lostJobRecords'?: "lostJobRecords";
 }

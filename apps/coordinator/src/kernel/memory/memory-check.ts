@@ -1,0 +1,68 @@
+import { MEMORY_LIMITS_LEVEL } from '@synod/jobs';
+import type { Command, CommandRefusal, CommandReply, JobsView } from '@synod/jobs';
+import type { ProposeOptions } from '../commands/gateway-options.js';
+import type { ReadGate } from '../leadership/read-gate.js';
+import type { Roster } from '../members/roster.js';
+import type { VoterLimits } from './voter-limits.js';
+
+export interface MemoryCheckModules {
+  readonly view: Pick<JobsView, 'memory' | 'featureLevel'>;
+  readonly limits: Pick<VoterLimits, 'current'>;
+  readonly roster: Pick<Roster, 'members'>;
+  readonly reads: Pick<ReadGate, 'pass'>;
+  readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
+}
+
+/** How long a command without a timeout waits for a leader before it is refused. */
+const DEFAULT_WAIT_MS = 5_000;
+
+/**
+ * Keeps commands out of the log that the voters have no memory for (ADR 0041). From feature level 13 the state machine
+ * checks again, which covers the commands in flight. Below that level, this class counts them.
+ */
+export class MemoryCheck {
+  private inFlightBytes = 0;
+
+  constructor(private readonly modules: MemoryCheckModules) {}
+
+  /** Proposes the command if it fits. Otherwise resolves with the refusal that the state machine would give. */
+  propose(command: Command, options?: ProposeOptions): Promise<CommandReply> {
+    const bytes = this.modules.view.memory.growthOf(command);
+    if (bytes <= 0) return this.modules.propose(command, options);
+    if (this.refusalOf(command, bytes) === undefined) return this.send(command, options, bytes);
+    return this.proposeIfRoom(command, options);
+  }
+
+  /** Resolves with the reason why the command doesn't fit, or with undefined if it fits. */
+  async check(command: Command, timeoutMs = DEFAULT_WAIT_MS): Promise<CommandRefusal | undefined> {
+    if (this.refusalOf(command) === undefined) return undefined;
+    await this.modules.reads.pass(timeoutMs);
+    return this.refusalOf(command);
+  }
+
+  /**
+   * Decides again after catching up with the leader. This replica may not have seen the jobs finish that make room, or
+   * an earlier try with the same idempotency key.
+   */
+  private async proposeIfRoom(command: Command, options: ProposeOptions | undefined): Promise<CommandReply> {
+    await this.modules.reads.pass(options?.timeoutMs ?? DEFAULT_WAIT_MS);
+    const bytes = this.modules.view.memory.growthOf(command);
+    const refusal = this.refusalOf(command, bytes);
+    return refusal === undefined ? this.send(command, options, bytes) : { type: 'refused', refusal };
+  }
+
+  private refusalOf(command: Command, bytes = this.modules.view.memory.growthOf(command)): CommandRefusal | undefined {
+    const { view, limits, roster } = this.modules;
+    // Each of the other members may have as much in flight as this one.
+    return view.memory.refusalOf(command, bytes, limits.current, this.inFlightBytes * roster.members.length);
+  }
+
+  private send(command: Command, options: ProposeOptions | undefined, bytes: number): Promise<CommandReply> {
+    const { view, propose } = this.modules;
+    if (view.featureLevel >= MEMORY_LIMITS_LEVEL) return propose(command, options);
+    this.inFlightBytes += bytes;
+    return propose(command, options).finally(() => {
+      this.inFlightBytes -= bytes;
+    });
+  }
+}
