@@ -155,7 +155,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     const limits = new VoterLimits(view, roster);
     this.memoryLimits = limits;
     this.memoryCheck = new MemoryCheck({ view, limits, roster, reads, propose: replication.propose });
-    this.workingMemory = new WorkingMemory({ view, limits, timers });
+    const pendingBytes = () => replication.gateway.depth.bytes;
+    this.workingMemory = new WorkingMemory({ view, limits, pendingBytes, timers });
     this.propose = (command, proposeOptions) => this.memoryCheck.propose(command, proposeOptions);
     this.proposeAsLeader = (command) => this.propose(command, { sheddable: false, once: true });
     this.jobChanges = new JobChanges(timers);

@@ -22,6 +22,16 @@ describe('the alert about the backlog', () => {
     expect(alert.review(at(0), [])).toEqual(raised);
   });
 
+  it('names the voter whose memory is the limit, and a reserve that is used up', () => {
+    const alert = new BacklogAlert({ id: 'c1', memoryBytes: 1_000 });
+    const limitedBy = { memberId: 'c2', kind: 'heap' } as const;
+    const reserve = { ...limitedBy, sizeBytes: 25, roomBytes: -1 };
+    expect(alert.review({ ...EMPTY, usedBytes: 80, limitedBy, reserve }, [])?.warnings).toEqual([
+      expect.stringContaining('80% of the 100 B that the JavaScript heap of coordinator c2 allows'),
+      expect.stringContaining('used up the reserve'),
+    ]);
+  });
+
   it('is not proposed while older members could not read it', () => {
     const alert = new BacklogAlert({ id: 'c1', memoryBytes: 1_000 });
     expect(alert.review({ ...EMPTY, jobs: 100, budgetBytes: undefined }, [])).toBeUndefined();

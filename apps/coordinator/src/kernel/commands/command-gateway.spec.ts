@@ -59,6 +59,23 @@ describe('command gateway', () => {
     route = new TestRoute();
   });
 
+  it('does not pile up copies of a large command while the leader is slow to answer', async () => {
+    const gateway = gatewayWith();
+    const passOneResendInterval = async () => {
+      clock.advance(DEFAULT_GATEWAY_LIMITS.resendAfterMs);
+      await settled();
+    };
+    gateway.routeChanged(route);
+    gateway.propose(body('x'.repeat(2 * 2 ** 20)), unsheddable).catch(() => undefined);
+    await settled();
+    for (let interval = 0; interval < 10; interval += 1) await passOneResendInterval();
+    expect(route.sequences).toEqual([[1], [1]]);
+
+    route.batches[0]?.onOutcome('unknown');
+    await passOneResendInterval();
+    expect(route.sequences).toEqual([[1], [1], [1]]);
+  });
+
   afterEach(() => {
     for (const gateway of gateways.splice(0)) gateway.stop();
   });

@@ -58,6 +58,8 @@ export class CommandGateway {
   /** Commands that were sent before and must be resent. */
   private readonly toResend = new Set<Pending>();
   private pendingBytes = 0;
+  /** The size of the batches on the current route that have no outcome yet. A resent command counts each time. */
+  private unanswered = { bytes: 0 };
   private jobsInFlight = 0;
   private nextSequence = 1;
   /** A lower bound on the sequence numbers of all pending commands. */
@@ -112,6 +114,7 @@ export class CommandGateway {
   /** Called when the route to the leader changes or reconnects. Resends all pending commands, in order. */
   routeChanged(route: CommandRoute | undefined): void {
     this.route = route;
+    this.unanswered = { bytes: 0 };
     this.endBackoff();
     this.refusalsInARow = 0;
     for (const pending of [...this.pending.values()]) {
@@ -273,7 +276,11 @@ export class CommandGateway {
       pending.sends += 1;
     }
     const bytes = commands.map((pending) => pending.bytes);
+    const size = bytes.reduce((sum, { length }) => sum + length, 0);
+    const { unanswered } = this;
+    unanswered.bytes += size;
     route.send(bytes, (outcome) => {
+      unanswered.bytes -= size;
       if (outcome !== 'applied' && !this.stopped) this.refusedBatch(batch, commands, outcome);
     });
   }
@@ -314,6 +321,7 @@ export class CommandGateway {
 
   private resendLost(): void {
     if (this.pending.size === 0 || this.modules.isCatchingUp()) return;
+    if (this.unanswered.bytes > this.pendingBytes + MAX_DUPLICATE_BYTES) return;
     const before = this.modules.clock.monotonicMs() - this.options.resendAfterMs;
     const isStalled = this.lastSettledMs <= before;
     const end = isStalled
@@ -340,6 +348,11 @@ export class CommandGateway {
  * thousands of commands would make that worse.
  */
 const MAX_RESENT_WHILE_STALLED = 64;
+/**
+ * Late commands are not resent while the route still holds this many bytes of earlier copies. A slow leader would
+ * otherwise make the copies pile up in memory, until this coordinator has none left.
+ */
+const MAX_DUPLICATE_BYTES = 1024 * 1024;
 /**
  * How long to pause sending after the leader refuses a batch of commands for the first time. The pause is too short for
  * clients to notice, but prevents a busy loop.

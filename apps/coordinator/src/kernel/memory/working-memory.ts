@@ -7,6 +7,8 @@ import type { VoterLimits } from './voter-limits.js';
 export interface WorkingMemoryModules {
   readonly view: Pick<JobsView, 'changedBytes'>;
   readonly limits: Pick<VoterLimits, 'lowestBytes'>;
+  /** The size of this coordinator's commands that are not applied yet. They outlive a request that timed out. */
+  readonly pendingBytes: () => number;
   readonly timers: Timers;
 }
 
@@ -90,7 +92,7 @@ export class WorkingMemory {
   private admitWaiting(): void {
     for (const waiter of this.waiting) {
       if (this.activeBytes > 0 && this.activeBytes + waiter.bytes > this.capacityBytes) return;
-      if (this.isCheckpointBehind) return this.recheckLater();
+      if (this.isCheckpointBehind || this.modules.pendingBytes() > this.capacityBytes) return this.recheckLater();
       this.stopWaiting(waiter);
       this.activeBytes += waiter.bytes;
       waiter.admit();

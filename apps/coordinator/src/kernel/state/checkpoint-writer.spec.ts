@@ -97,6 +97,15 @@ describe('checkpoint writer', () => {
     expect(flushed).toEqual([2]);
   });
 
+  it('a few large jobs are written without the delay', async () => {
+    const harness = new Harness();
+    harness.changedBytes = 1_000;
+    harness.apply('a');
+    await settled();
+    await settled();
+    expect(harness.flushed).toEqual([1]);
+  });
+
   it('many changes are written without the delay, but only after this turn of the event loop', async () => {
     const harness = new Harness();
     harness.apply('a', 'b', 'c', 'd', 'e');

@@ -46,6 +46,10 @@ export const GROUP_SUPERSEDED = 'GROUP_SUPERSEDED';
  * them.
  */
 const MAX_QUEUED_MESSAGES = 4_096;
+/** The most bytes of log entries in the queue. It exceeds what a leader sends before it waits for an answer. */
+export const MAX_QUEUED_BYTES = 40 * 1024 * 1024;
+/** The estimated size of a message without its log entries. */
+const MESSAGE_BYTES = 100;
 /** Messages are batched into requests of up to about this size. The transport's own limit is 8 MiB. */
 const MAX_REQUEST_BYTES = 2 * 1024 * 1024;
 const REFUSALS: readonly string[] = ['UNAUTHENTICATED', 'PERMISSION_DENIED'];
@@ -57,6 +61,7 @@ const RECONNECT_DELAY_MS = 100;
  */
 export class PeerSender {
   private queue: Message[] = [];
+  private queuedBytes = 0;
   private call: ExchangeCall | undefined;
   private blocked = false;
   private readonly flusher = new TurnFlusher(() => {
@@ -82,7 +87,11 @@ export class PeerSender {
 
   send(message: Message): void {
     if (this.call === undefined || this.queue.length >= MAX_QUEUED_MESSAGES) return;
+    const bytes = approximateBytes(message);
+    // A message without entries, such as a heartbeat, is still sent.
+    if (bytes > MESSAGE_BYTES && this.queuedBytes >= MAX_QUEUED_BYTES) return;
     this.queue.push(message);
+    this.queuedBytes += bytes;
     if (!this.blocked) this.flusher.request();
   }
 
@@ -127,6 +136,7 @@ export class PeerSender {
     if (this.call !== call) return;
     this.call = undefined;
     this.queue = [];
+    this.queuedBytes = 0;
     if (this.stopped) return;
     this.modules.logger.debug({ peer: this.modules.peer }, 'the stream to a peer broke');
     if (!this.reportedDisconnect) this.modules.disconnected(this.modules.peer);
@@ -155,6 +165,7 @@ export class PeerSender {
         const message = this.queue[count++];
         if (message !== undefined) bytes += approximateBytes(message);
       }
+      this.queuedBytes -= bytes;
       const messages = this.queue.splice(0, count).map(encodePaxosMessage);
       this.blocked = !this.call.write({ messages });
     }
@@ -162,9 +173,9 @@ export class PeerSender {
 }
 
 function approximateBytes({ body }: Message): number {
-  if (body.type !== 'accept' && body.type !== 'fetched' && body.type !== 'promised') return 100;
+  if (body.type !== 'accept' && body.type !== 'fetched' && body.type !== 'promised') return MESSAGE_BYTES;
   const entries = body.type === 'promised' ? body.accepted : body.entries;
-  let bytes = 100;
+  let bytes = MESSAGE_BYTES;
   for (const { entry } of entries) for (const command of commandsOf(entry)) bytes += command.length;
   return bytes;
 }

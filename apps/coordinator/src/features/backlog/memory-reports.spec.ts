@@ -1,0 +1,34 @@
+import { VirtualClock } from '@synod/testkit';
+import type { ProcessMemory } from '../../kernel/memory/process-memory.js';
+import { MemoryReports } from './memory-reports.js';
+
+const GIB = 2 ** 30;
+
+describe('asking the other members for their memory', () => {
+  it('assumes the usual heap for an older member, learns nothing from a silent one, and notices a change', async () => {
+    const clock = new VirtualClock();
+    const answers: Record<string, Partial<ProcessMemory>> = {
+      current: { memoryBytes: GIB, heapLimitBytes: 1 },
+      older: { memoryBytes: GIB },
+      oldest: {},
+    };
+    const learned: Record<string, ProcessMemory> = {};
+    const reports = new MemoryReports({
+      limits: { learn: (id, memory) => (learned[id] = memory) },
+      reachablePeers: () => [...Object.keys(answers), 'failing'],
+      ask: (id) => (answers[id] ? Promise.resolve(answers[id]) : Promise.reject(new Error('no answer'))),
+      clock,
+      timers: clock,
+    });
+    const pass = async (ms: number) => {
+      clock.advance(ms);
+      await new Promise((resolve) => setImmediate(resolve));
+    };
+    reports.start();
+    await pass(200);
+    expect(learned).toEqual({ current: answers['current'], older: { memoryBytes: GIB, heapLimitBytes: GIB / 2 } });
+    answers['current'] = { memoryBytes: 2 * GIB, heapLimitBytes: 2 };
+    await pass(2_000);
+    expect(learned['current']).toEqual(answers['current']);
+  });
+});
