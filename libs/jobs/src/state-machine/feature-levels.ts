@@ -137,6 +137,9 @@ export const SIZE_BOUNDS_LEVEL = 13;
 /** The feature level from which a degraded component of a coordinator raises an alert. */
 export const COMPONENT_ALERTS_LEVEL = 13;
 
+/** The feature level from which the leader puts the voters' memory limits into the log. */
+export const MEMORY_LIMITS_LEVEL = 13;
+
 function needsLargeBacklogLevel(command: Command): boolean {
   if (command.type === 'reviewIncidents') return command.backlog !== undefined;
   return command.type === 'setBacklogBudget';
@@ -232,6 +235,7 @@ function usesInputs(command: Command): boolean {
  */
 export function neededFeatureLevel(command: Command): number {
   if (command.type === 'reviewIncidents' && command.components !== undefined) return COMPONENT_ALERTS_LEVEL;
+  if (command.type === 'setMemoryLimits') return MEMORY_LIMITS_LEVEL;
   if (needsLargeBacklogLevel(command)) return LARGE_BACKLOG_LEVEL;
   if (needsSharingLevel(command)) return SHARING_LEVEL;
   if ('apply' in command && command.apply !== undefined) return WORKFLOW_CORRECTIONS_LEVEL;

@@ -18,6 +18,7 @@ import type { Route } from '../../api/http/route.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import { cancelOfChild, changeOfChild } from '../workflows/index.js';
 import { BulkRetry } from './bulk-retry.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
@@ -26,6 +27,7 @@ import { matchingJobs } from './matching-jobs.js';
 import type { MatchingModules } from './matching-jobs.js';
 
 export interface BulkModules extends RpcContext, Pick<MatchingModules, 'ownHistory'> {
+  readonly workingMemory: Pick<WorkingMemory, 'waitForCheckpoint'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
 }
 
@@ -213,6 +215,7 @@ async function act(
       else skipped.push({ jobId, reason });
     }
     await new Promise((resolve) => setImmediate(resolve));
+    await modules.workingMemory.waitForCheckpoint();
   }
   return { result: { jobIds, skipped, more } };
 }

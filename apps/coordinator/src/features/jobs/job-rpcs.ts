@@ -58,7 +58,7 @@ import { untilEnded } from './until-ended.js';
 
 export interface JobRpcModules extends RpcContext {
   readonly submissions: Submissions;
-  readonly workingMemory: Pick<WorkingMemory, 'enter' | 'checkpointCaughtUp'>;
+  readonly workingMemory: Pick<WorkingMemory, 'enter' | 'waitForCheckpoint'>;
   readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list'>;

@@ -1,7 +1,15 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import type { PeerStatus } from '@synod/consensus';
 import { incidentDueMs, isRecovering } from '@synod/jobs';
-import type { AppliedEntry, BacklogUsage, Command, IncidentRecord, JobsView, ReviewIncidents, ScheduleRecord } from '@synod/jobs';
+import type {
+  AppliedEntry,
+  BacklogUsage,
+  Command,
+  IncidentRecord,
+  JobsView,
+  ReviewIncidents,
+  ScheduleRecord,
+} from '@synod/jobs';
 import type { Component } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';

@@ -1,5 +1,5 @@
 import { createJobsStateMachine } from '@synod/jobs';
-import type { Command, CommandReply, JobsView } from '@synod/jobs';
+import type { Command, CommandReply } from '@synod/jobs';
 import type { Roster } from '../members/roster.js';
 import { MemoryCheck } from './memory-check.js';
 
@@ -14,7 +14,7 @@ function memberAt(featureLevel: number, growthBytes: number) {
     view: {
       featureLevel,
       memory: { ...createJobsStateMachine().memory, growthOf: () => member.growthBytes },
-    } as JobsView,
+    },
     limits: { current: [{ memberId: 'c3', totalBytes: 1_000, heapBytes: 1_000 }] },
     roster: { members: { length: 3 } } as Roster,
     reads: { pass: async () => member.catchUp() },

@@ -27,6 +27,7 @@ const REQUESTS_SHARE = 1 / 16;
 /** Requests that were already received may wait until they total this many times as much. */
 const WAITING_FACTOR = 4;
 const RECHECK_MS = 20;
+const MAX_CHECKPOINT_WAIT_MS = 2_000;
 
 /**
  * Bounds the memory that work takes on its way into the state: large requests while they are decoded and proposed, and
@@ -45,9 +46,9 @@ export class WorkingMemory {
     return this.modules.view.changedBytes > Math.max(this.capacityBytes, DEFAULT_CHECKPOINT_WRITER_OPTIONS.maxBytes);
   }
 
-  /** Resolves when the checkpoint is no longer behind, or `signal` has aborted. */
-  async checkpointCaughtUp(signal: AbortSignal): Promise<void> {
-    while (this.isCheckpointBehind && !signal.aborted) {
+  /** Waits while the checkpoint is behind, but not for long: jobs must be cancellable while checkpoints fail. */
+  async waitForCheckpoint(): Promise<void> {
+    for (let waitedMs = 0; this.isCheckpointBehind && waitedMs < MAX_CHECKPOINT_WAIT_MS; waitedMs += RECHECK_MS) {
       await new Promise<void>((resolve) => this.modules.timers.after(RECHECK_MS, resolve));
     }
   }

@@ -4,7 +4,7 @@ import { failedPrecondition, unavailable } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import type { WirePaxosMessageInput } from '@synod/wire';
 import { ballot, quiet, settled } from '../../testing/basics.spec-support.js';
-import { GROUP_SUPERSEDED, PeerSender } from './peer-exchange.js';
+import { GROUP_SUPERSEDED, MAX_QUEUED_BYTES, PeerSender } from './peer-exchange.js';
 
 class TestCall extends EventEmitter {
   readonly requests: WirePaxosMessageInput[][] = [];
@@ -92,6 +92,20 @@ describe('peer sender', () => {
     call.emit('drain');
     const sent = rounds()?.flat() ?? [];
     expect([sent.length, sent.at(-1)]).toEqual([1 + 4_096, 4_096]);
+  });
+
+  it('drops entries beyond a limit in bytes while the stream is blocked, but not small messages', async () => {
+    const { sender, calls } = setUp();
+    const [call] = calls as [TestCall];
+    call.accepts = false;
+    sender.send(poll(0));
+    await settled();
+    const entries = accept(MAX_QUEUED_BYTES / 10);
+    for (let resend = 0; resend < 50; resend += 1) sender.send(entries);
+    sender.send(poll(1));
+    call.accepts = true;
+    call.emit('drain');
+    expect(call.requests.flat()).toHaveLength(1 + 10 + 1);
   });
 
   it('a late drain event from a broken stream does not unblock its replacement', async () => {

@@ -1,7 +1,7 @@
 import type { Command } from '../../state-machine/commands.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
-import { anEnd, aRetry, aScheduleSpec, aSpec, refused } from '../../testing/machine.spec-support.js';
-import type { JobSpec } from '../jobs/job.js';
+import { anEnd, aScheduleSpec, aSpec, refused } from '../../testing/machine.spec-support.js';
+import type { JobSpec, RetryPolicy } from '../jobs/job.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 import { specCharge } from './charges.js';
 import { REPORT_RESERVE_BYTES } from './memory-charges.js';
@@ -10,6 +10,15 @@ const KIB = 1024;
 const PLENTY = 2 ** 40;
 const ACCEPTED = { type: 'jobsSubmitted' };
 const FULL = { refusal: { code: 'memoryFull', memberId: 'small' } };
+const RETRY: RetryPolicy = {
+  maxAttempts: 3,
+  backoff: 'exponential',
+  initialMs: 1_000,
+  maxMs: 60_000,
+  jitterPercent: 0,
+  notRetriedExitCodes: [],
+  notRetriedErrors: [],
+};
 
 let driver: WorkflowDriver;
 
@@ -132,7 +141,7 @@ describe('the memory limits of the voters', () => {
     const jobId = driver.submitOne();
     driver.finish('w1', driver.assign(jobId, 'w1'), anEnd('failed'));
     setLimits(1);
-    expect(driver.command({ type: 'retryJob', jobId })).toMatchObject(FULL);
+    expect(driver.retry(jobId)).toMatchObject(FULL);
   });
 
   it('let an array keep only one task ready at the limit', () => {
@@ -164,7 +173,7 @@ describe('the memory limits of the voters', () => {
 
 describe('the reserve for reports', () => {
   it('is taken by running and failed attempts, whose reports are kept whole, and is freed when the job ends', () => {
-    const jobId = driver.submitOne(aSpec({ retry: aRetry() }));
+    const jobId = driver.submitOne(aSpec({ retry: RETRY }));
     setLimits(4 * KIB);
     const before = reserve()?.roomBytes ?? 0;
     const attempt = driver.assign(jobId, 'w1');
