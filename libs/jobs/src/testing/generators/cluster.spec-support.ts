@@ -4,7 +4,13 @@ import { NODES, someLabels } from './situation.spec-support.js';
 import type { Generators } from './situation.spec-support.js';
 
 export const CLUSTER_GENERATORS: Generators<
-  'setFeatureLevel' | 'advanceTime' | 'release' | 'setBacklogBudget' | 'registerNode' | 'deregisterNode'
+  | 'setFeatureLevel'
+  | 'advanceTime'
+  | 'release'
+  | 'setBacklogBudget'
+  | 'setMemoryLimits'
+  | 'registerNode'
+  | 'deregisterNode'
 > = {
   // An upgrade may skip levels, and a delayed command may name a level that the cluster has passed.
   setFeatureLevel: ({ dice, view }) => ({
@@ -20,6 +26,12 @@ export const CLUSTER_GENERATORS: Generators<
     type: 'setBacklogBudget',
     budgetBytes: view.backlog().usedBytes + dice.pick([1, 5_000, 2 ** 20, 2 ** 30]),
   }),
+
+  setMemoryLimits: ({ dice, view }) => {
+    const limitBytes = () => view.backlog().usedBytes + dice.pick([1, 2 ** 20, 2 ** 30, 2 ** 32, 2 ** 32]);
+    const limits = ['c1', 'c2'].map((memberId) => ({ memberId, totalBytes: limitBytes(), heapBytes: limitBytes() }));
+    return { type: 'setMemoryLimits', limits };
+  },
 
   registerNode: (situation) => {
     const { dice } = situation;
