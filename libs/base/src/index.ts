@@ -34,4 +34,5 @@ export type {
 } from './ports.js';
 export { readRetryAfterMs } from './retry-after.js';
 export { SlidingWindow } from './sliding-window.js';
+export { splitBySize } from './split-by-size.js';
 export { VERSION } from './version.js';

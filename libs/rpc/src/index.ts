@@ -57,3 +57,4 @@ export { bootstrapFile, tokenIn } from './bearer.js';
 export { clusterKeyIn } from './cluster-key.js';
 export { keyFileModeProblem } from './key-file-mode.js';
 export { onHandshakeRefused } from './handshakes.js';
+export { MAX_MESSAGE_BYTES } from './limits.js';

@@ -4,6 +4,7 @@ export { inheritedEnvironment } from './environment.js';
 export type { Environment } from './environment.js';
 export { loadWire, services, statusMessages } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
+export { messageBytes } from './message-bytes.js';
 export { messageFields, messageIn, nestedFieldHeader } from './message-fields.js';
 export { reflectionDefinition } from './reflection.js';
 export { commentOf, messageShape, methodShape } from './schema.js';

@@ -212,6 +212,12 @@ export const NODE_TTL_MIN_MS = 1_000;
 export const NODE_TTL_MAX_MS = 3_600_000;
 export const NODE_TTL_DEFAULT_MS = 10_000;
 
+/**
+ * The most bytes that one job, or the job of one schedule, takes in a reply. The rest of a gRPC message's 8 MiB is left
+ * for what surrounds it, such as a schedule's parameters and ledger.
+ */
+export const REPLY_ITEM_MAX_BYTES = 7.5 * MIB;
+
 /** The maximum number of jobs in one page of ListJobs. */
 export const PAGE_MAX_JOBS = 1_000;
 /** The maximum number of jobs that one bulk request, such as cancelling all jobs that match a filter, may change. */
