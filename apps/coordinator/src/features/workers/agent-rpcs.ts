@@ -114,6 +114,7 @@ function sessionHandler({ sessions, session: shared, proposeFor }: AgentRpcModul
       },
       sessionModulesFor(call, shared, proposeFor),
     );
+    stream.on('drain', () => session.drained());
     try {
       for await (const request of messagesOf(stream)) {
         if (request.hello) checkHello(request.hello.workerId, call);

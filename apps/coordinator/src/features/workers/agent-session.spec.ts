@@ -497,8 +497,9 @@ describe('session messages', () => {
     evicting: false,
   });
 
-  const messagesOf = (attempts: readonly ActiveAttempt[]) =>
-    assignmentMessages(attempts, { partInput: ({ parent }) => ({ parent }) });
+  const messagesOf = (attempts: readonly ActiveAttempt[]) => [
+    ...assignmentMessages(attempts, { partInput: ({ parent }) => ({ parent }) }),
+  ];
 
   it('a thousand small assignments are one message', () => {
     expect(messagesOf(Array.from({ length: 1_000 }, () => attempt('')))).toHaveLength(1);

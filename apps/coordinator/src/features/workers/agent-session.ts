@@ -21,6 +21,7 @@ import { supportedReports } from './supported-reports.js';
 export interface SessionStream {
   /** The number of messages that were written but not yet taken by the transport. */
   readonly unsent: number;
+  /** Returns false if the stream is full. Call the session's `drained` when it has room again. */
   write(response: WireSessionResponseInput): boolean;
   end(): void;
   /** Ends the stream with an error status. */
@@ -98,6 +99,12 @@ export class AgentSession {
   private description: WorkerDescription | undefined;
   private reportsInFlight = 0;
   private resume: (() => void) | undefined;
+  /**
+   * What waits for room in the stream, in order. Messages are built only when their turn comes, because a worker's
+   * assignments can take gigabytes together.
+   */
+  private readonly waiting: Iterator<WireSessionResponseInput>[] = [];
+  private isStreamFull = false;
 
   constructor(
     private readonly stream: SessionStream,
@@ -126,22 +133,24 @@ export class AgentSession {
 
   /** Sends assignments. One that can't be put into a message is left out, and is tried again in the next session. */
   assign(attempts: readonly ActiveAttempt[]): void {
-    let messages: readonly WireSessionResponseInput[];
-    try {
-      messages = assignmentMessages(attempts, this.modules.view);
-    } catch (error) {
-      if (attempts.length > 1) for (const attempt of attempts) this.assign([attempt]);
-      else this.modules.component.fail(error, `could not send the job ${attempts[0]?.jobId} to its worker`);
-      return;
-    }
-    for (const message of messages) this.write(message);
+    if (attempts.length === 0) return;
+    const { view, component } = this.modules;
+    const leftOut = (jobId: string, error: unknown): void =>
+      component.fail(error, `could not send the job ${jobId} to its worker`);
+    this.send(assignmentMessages(this.stillActive(attempts), view, leftOut));
+  }
+
+  /** Called when the stream has room again. */
+  drained(): void {
+    this.isStreamFull = false;
+    this.writeWaiting();
   }
 
   /** Asks the worker to cancel attempts. Attempts marked `terminated` get no grace period. */
   cancel(attempts: readonly CancelledAttempt[]): void {
     if (attempts.length === 0) return;
     const withoutGrace = attempts.filter(({ terminated }) => terminated === true).map(attemptRefToWire);
-    this.write({ cancellations: { attempts: attempts.map(attemptRefToWire), withoutGrace } });
+    this.send([{ cancellations: { attempts: attempts.map(attemptRefToWire), withoutGrace } }]);
   }
 
   /**
@@ -149,11 +158,11 @@ export class AgentSession {
    * (emptied of jobs).
    */
   evict(attempts: readonly AttemptRef[]): void {
-    if (attempts.length > 0) this.write({ evictions: { attempts: attempts.map(attemptRefToWire) } });
+    if (attempts.length > 0) this.send([{ evictions: { attempts: attempts.map(attemptRefToWire) } }]);
   }
 
   tail(request: NonNullable<WireSessionResponseInput['tailLogs']>): void {
-    this.write({ tailLogs: request });
+    this.send([{ tailLogs: request }]);
   }
 
   /**
@@ -174,6 +183,7 @@ export class AgentSession {
   end(error?: unknown): void {
     if (this.state === 'ended') return;
     this.state = 'ended';
+    this.waiting.length = 0;
     this.resume?.();
     if (error === undefined) this.stream.end();
     else this.stream.fail(error);
@@ -314,10 +324,39 @@ export class AgentSession {
     this.resume = undefined;
   }
 
-  private write(response: WireSessionResponseInput): void {
+  /** Leaves out the attempts that have ended while they waited for room in the stream. */
+  private *stillActive(attempts: readonly ActiveAttempt[]): Generator<ActiveAttempt> {
+    for (const attempt of attempts) {
+      const current = this.modules.view.activeAttempt(attempt.jobId);
+      if (current?.fencingToken.counter === attempt.fencingToken.counter) yield attempt;
+    }
+  }
+
+  /** Sends messages after those that already wait, so that no message about an attempt overtakes its assignment. */
+  private send(messages: Iterable<WireSessionResponseInput>): void {
+    this.endIfStalled();
     if (!this.isOpen) return;
-    if (this.stream.unsent < MAX_UNSENT_MESSAGES) this.stream.write(response);
-    else this.end(resourceExhausted('SESSION_STALLED', 'this worker does not read its session', STALLED_RETRY_MS));
+    this.waiting.push(messages[Symbol.iterator]());
+    this.writeWaiting();
+  }
+
+  private writeWaiting(): void {
+    while (!this.isStreamFull && this.waiting[0] !== undefined) {
+      const next = this.waiting[0].next();
+      if (next.done) this.waiting.shift();
+      else this.write(next.value);
+    }
+  }
+
+  /** Writes a message at once, ahead of those that wait. */
+  private write(response: WireSessionResponseInput): void {
+    this.endIfStalled();
+    if (this.isOpen) this.isStreamFull = !this.stream.write(response);
+  }
+
+  private endIfStalled(): void {
+    if (this.stream.unsent + this.waiting.length < MAX_UNSENT_MESSAGES) return;
+    this.end(resourceExhausted('SESSION_STALLED', 'this worker does not read its session', STALLED_RETRY_MS));
   }
 
   /**
