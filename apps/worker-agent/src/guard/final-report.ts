@@ -1,5 +1,7 @@
+import { splitBySize } from '@synod/base';
 import type { Logger } from '@synod/base';
 import { attemptRefToWire, attemptReportToWire, fencingTokenFromString } from '@synod/contracts';
+import { estimateBytes } from '@synod/jobs';
 import type { AttemptReport } from '@synod/jobs';
 import { AddressRotation, callUnary, ClientPool, rpcError, toRpcError, withFailover } from '@synod/rpc';
 import type { RpcError, RpcSecurity } from '@synod/rpc';
@@ -20,8 +22,8 @@ const REPORT_DEADLINE_MS = 60_000;
 /** Deadline for a call to one coordinator. */
 const CALL_DEADLINE_MS = 5_000;
 
-/** The most attempt reports to send in one message. */
-const MAX_BATCH = 256;
+/** The estimated size of the reports in one message. Even the smallest reports stay below `REPORTS_MAX` with it. */
+const MAX_BATCH_BYTES = 1024 * 1024;
 
 /**
  * The first sequence number for the reports that are sent in the name of an agent that has died. It is higher than any
@@ -104,12 +106,10 @@ function deliver(
   return new Promise<void>((resolve, reject) => {
     call.on('data', (message: WireSessionResponse) => {
       if (message.welcome) {
-        for (let from = 0; from < reports.length; from += MAX_BATCH) {
-          const sequence = String(FIRST_SEQUENCE + from);
+        for (const [index, batch] of [...splitBySize(reports, MAX_BATCH_BYTES, estimateBytes)].entries()) {
+          const sequence = String(FIRST_SEQUENCE + index);
           waiting.add(sequence);
-          call.write({
-            reports: { sequence, reports: reports.slice(from, from + MAX_BATCH).map(attemptReportToWire) },
-          });
+          call.write({ reports: { sequence, reports: batch.map(attemptReportToWire) } });
         }
       }
       for (const sequence of message.reportsAcknowledged?.sequences ?? []) waiting.delete(sequence);

@@ -41,6 +41,9 @@ export interface GuardListener {
 /** How long to wait for the guard (the process that supervises jobs) to answer before treating it as broken. */
 const WELCOME_TIMEOUT_MS = 5_000;
 
+/** An older guard puts the results of all attempts that have ended into its welcome, which is one line. */
+const MAX_GUARD_LINE_BYTES = 256 * 1024 * 1024;
+
 /** The initial delay before retrying after the guard (the process that supervises jobs) failed to start. */
 const RETRY_MS = 250;
 const MAX_RETRY_MS = 5_000;
@@ -160,7 +163,7 @@ export class GuardLink {
       );
       connection.once('error', reject);
     });
-    const lines = new LineReader();
+    const lines = new LineReader(MAX_GUARD_LINE_BYTES);
     const { workerId, incarnation } = this.options;
     await new Promise<void>((resolve, reject) => {
       const cancel = this.modules.timers.after(WELCOME_TIMEOUT_MS, () =>

@@ -285,10 +285,33 @@ export function encodeLine(message: AgentMessage | GuardMessage): string {
   return `${JSON.stringify(message)}\n`;
 }
 
-/** Cuts a byte stream into lines. Throws RangeError when a line exceeds {@link MAX_LINE_BYTES}. */
+/** The most characters of endings in a `welcome`. The rest of its line is left for 10,000 attempts without endings. */
+const MAX_WELCOME_ENDINGS_CHARACTERS = 2 * 1024 * 1024;
+
+/**
+ * Returns the messages with which a guard answers `hello`. Endings can hold results, so those that don't fit the
+ * `welcome` follow as `ended` messages, as if their attempts had ended a moment later.
+ */
+export function welcomeMessages(pid: number, snapshots: readonly AttemptSnapshot[]): GuardMessage[] {
+  const later: GuardMessage[] = [];
+  let characters = 0;
+  const attempts = snapshots.map((snapshot) => {
+    const { key, ending } = snapshot;
+    if (ending === null) return snapshot;
+    characters += JSON.stringify(ending).length;
+    if (characters <= MAX_WELCOME_ENDINGS_CHARACTERS) return snapshot;
+    later.push({ type: 'ended', key, ending });
+    return { ...snapshot, ending: null };
+  });
+  return [{ type: 'welcome', version: GUARD_PROTOCOL_VERSION, pid, attempts, features: GUARD_FEATURES }, ...later];
+}
+
+/** Cuts a byte stream into lines. Throws RangeError when a line exceeds `maxLineBytes`. */
 export class LineReader {
   #pieces: Buffer[] = [];
   #bytes = 0;
+
+  constructor(private readonly maxLineBytes = MAX_LINE_BYTES) {}
 
   push(chunk: Buffer): string[] {
     const lines: string[] = [];
@@ -302,7 +325,7 @@ export class LineReader {
     }
     this.#pieces.push(chunk.subarray(from));
     this.#bytes += chunk.length - from;
-    if (this.#bytes > MAX_LINE_BYTES) throw new RangeError(`a line of more than ${MAX_LINE_BYTES} bytes`);
+    if (this.#bytes > this.maxLineBytes) throw new RangeError(`a line of more than ${this.maxLineBytes} bytes`);
     return lines;
   }
 }

@@ -2,8 +2,8 @@ import { assert, type CancelTimer } from '@synod/base';
 import { ContainerAttempt, type ContainerModules } from '../containers/container-attempt.js';
 import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import {
-  GUARD_FEATURES,
   GUARD_PROTOCOL_VERSION,
+  welcomeMessages,
   type AgentMessage,
   type AttemptEnding,
   type AttemptProcess,
@@ -176,13 +176,7 @@ export class Guard {
     this.#reporting?.abort();
     this.#retired = false;
     const attempts = [...this.#attempts.values()].map((attempt) => attempt.snapshot());
-    link.send({
-      type: 'welcome',
-      version: GUARD_PROTOCOL_VERSION,
-      pid: process.pid,
-      attempts,
-      features: GUARD_FEATURES,
-    });
+    for (const message of welcomeMessages(process.pid, attempts)) link.send(message);
     this.modules.log.info({ incarnation: hello.incarnation, attempts: attempts.length }, 'agent connected');
   }
 
