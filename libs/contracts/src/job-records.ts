@@ -1,17 +1,50 @@
 import { unreachable } from '@synod/base';
 import type { JobRecord, JobSpec, RunInputs, Task } from '@synod/jobs';
 import { childName, durationMs, inputsOf, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
-import type { WireJobInput } from '@synod/wire';
+import { messageBytes, REPLY_ITEM_MAX_BYTES } from '@synod/wire';
+import type { WireJobInput, WireStepStatusInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
 import { jobSpecToWire } from './job-spec.js';
 import { childrenToWire } from './child-jobs.js';
+import { fitsReply, withoutSteps } from './reply-sizes.js';
 
-/** Converts a job for API responses, with its secrets masked. */
-export function jobToWire(record: JobRecord & { readonly skipped?: true }): WireJobInput {
+type ShownJob = JobRecord & { readonly skipped?: true };
+
+/**
+ * Converts a job for API responses, with its secrets masked. A workflow that would not fit a reply loses the specs of
+ * its steps, and if that is not enough, the long texts of their states. The job `ID.NAME` has both in full.
+ */
+export function jobToWire(record: ShownJob): WireJobInput {
+  const whole = convertJob(record, shownSpec(record.spec));
+  if (record.spec.task.kind !== 'workflow' || fits(whole)) return whole;
+  const brief = { ...whole, spec: jobSpecToWire(withoutSecrets(withoutSteps(record.spec))) };
+  if (fits(brief)) return brief;
+  return { ...brief, parts: { ...brief.parts, steps: brief.parts?.steps?.map(withShortTexts) } };
+}
+
+function fits(job: WireJobInput): boolean {
+  return messageBytes('Job', job) <= REPLY_ITEM_MAX_BYTES;
+}
+
+/** With texts of this length, the states of 10,000 steps fit a reply beside 3 MiB of names and dependencies. */
+const MAX_SHORT_TEXT_CHARACTERS = 24;
+
+function withShortTexts(step: WireStepStatusInput): WireStepStatusInput {
+  const short = (text = ''): string => truncated(text, MAX_SHORT_TEXT_CHARACTERS);
+  const { reason, awaitedSignal, signal } = step;
+  return {
+    ...step,
+    reason: short(reason),
+    awaitedSignal: awaitedSignal && { ...awaitedSignal, prompt: short(awaitedSignal.prompt) },
+    signal: signal && { ...signal, reason: short(signal.reason), sender: short(signal.sender) },
+  };
+}
+
+function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   const wire: WireJobInput = {
     jobId: record.jobId,
-    spec: jobSpecToWire(withoutSecrets(shownSpec(record.spec))),
+    spec: jobSpecToWire(withoutSecrets(spec)),
     state: jobStates.toWire[record.state],
     revision: record.revision,
     submittedAtMs: record.submittedAtMs,
@@ -50,7 +83,9 @@ export function jobToWire(record: JobRecord & { readonly skipped?: true }): Wire
 const MAX_SHOWN_STEPS = 1_000;
 
 function shownSpec(spec: JobSpec): JobSpec {
-  return stepsOf(spec).length > MAX_SHOWN_STEPS ? { ...spec, task: taskSummary(spec.task) } : spec;
+  if (spec.task.kind !== 'workflow') return spec;
+  const shown = stepsOf(spec).length > MAX_SHOWN_STEPS ? { ...spec, task: taskSummary(spec.task) } : spec;
+  return fitsReply(shown) ? shown : withoutSteps(spec);
 }
 
 /**

@@ -11,6 +11,9 @@ export const SPEC_MAX_BYTES = 512 * KIB;
 /** The maximum size of a workflow with all its steps in the log. Values that the steps share are stored once. */
 export const WORKFLOW_MAX_BYTES = 3 * 1024 * KIB;
 
+/** The maximum size of the list in a workflow's `files`, times the number of steps that each get a copy of it. */
+export const INHERITED_FILES_MAX_BYTES = 32 * 1024 * KIB;
+
 /** The maximum size of the encoded commands in one log entry. A single command must fit. */
 export const LOG_ENTRY_MAX_BYTES = 4 * 1024 * KIB;
 

@@ -10,7 +10,15 @@ import type {
   TriggerSchedule,
 } from '@synod/jobs';
 import { ON_REQUEST_TIMING, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
-import { ENUM_NAMES, writeSchedule, writeScheduleSpec, writeTiming, DELAY_MAX_MS, JITTER_MAX_MS } from '@synod/wire';
+import {
+  ENUM_NAMES,
+  writeSchedule,
+  writeScheduleSpec,
+  writeTiming,
+  DELAY_MAX_MS,
+  JITTER_MAX_MS,
+  REPLY_ITEM_MAX_BYTES,
+} from '@synod/wire';
 import type {
   GivenTiming,
   WireBackfillScheduleRequest,
@@ -33,6 +41,7 @@ import { readParameters, refuseParameters, requireDefaults } from './parameters.
 import { enumValue } from './reader.js';
 import { readWhen, hasTiming, isOnRequest, refuseTimedSettings } from './schedule-timing.js';
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
+import { fitsReply, withoutSteps } from './reply-sizes.js';
 import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 import { readWebhook } from './webhook.js';
@@ -105,6 +114,10 @@ function readSpec(
     params,
   );
   refuseUniqueKey(job, 'schedule', 'spec.job', violations);
+  if (!violations.any && !fitsReply(job)) {
+    const size = `takes more than ${REPLY_ITEM_MAX_BYTES} bytes with what each step inherits, so it could not be read back`;
+    violations.add('spec.job', '', `${size}: send long scripts and values as files, or split the workflow`);
+  }
   if (job.runAtMs !== undefined) {
     violations.add('spec.job', 'run_at_ms', 'would be in the past at each firing but one: leave it out');
   }
@@ -331,7 +344,9 @@ export function scheduleToWire(
 export function scheduleSpecToWire(spec: ScheduleSpec, timing: TimingFields | undefined): WireScheduleSpecInput {
   const when = spec.timing === ON_REQUEST_TIMING ? { onRequest: true } : timing && givenTiming(timing);
   const given = { ...withoutWebhookKey(spec), timing: when, job: undefined };
-  return { ...writeScheduleSpec(given), job: jobSpecToWire(withoutSecrets(spec.job)) };
+  // Earlier versions accepted schedules that fit no reply.
+  const job = fitsReply(spec.job) ? spec.job : withoutSteps(spec.job);
+  return { ...writeScheduleSpec(given), job: jobSpecToWire(withoutSecrets(job)) };
 }
 
 export function timingToWire(timing: TimingFields): WireTimingInput {

@@ -1,9 +1,11 @@
+import { estimateBytes } from '@synod/jobs';
+import type { BundleRef } from '@synod/jobs';
 import { inheritedEnvironment } from '@synod/wire';
 import type { Environment, WireJobSpec, WireStep } from '@synod/wire';
 import { checkFilesAndCwd, readBundles, withInheritedFiles } from './bundles.js';
 import { readImage } from './containers.js';
 import { readEnvironment } from './exec-task.js';
-import { WORKFLOW_MAX_BYTES } from './limits.js';
+import { INHERITED_FILES_MAX_BYTES, WORKFLOW_MAX_BYTES } from './limits.js';
 import type { Violations } from './violations.js';
 
 // A workflow's queue, environment, files and image are copied into its steps at submission. Everything that handles a
@@ -21,6 +23,7 @@ export function stepInheritance(
   const environment = environmentOf(wire, steps, violations);
   const files = readBundles(wire.workflow?.files, violations, '', 'files');
   checkFilesAndCwd({ cwd: environment?.cwd ?? '', files }, '', violations);
+  checkInheritedFiles(files, steps, violations);
   // An invalid list is reported once, and not again for every step.
   const passesFiles = !violations.any;
   const image = readImage(wire.workflow?.image, violations, '', 'image');
@@ -30,6 +33,18 @@ export function stepInheritance(
     if (!job.exec || environment === undefined) return inQueue;
     return { ...inQueue, exec: { ...job.exec, ...inheritedEnvironment(job.exec, environment) } };
   };
+}
+
+function checkInheritedFiles(
+  files: readonly BundleRef[] | undefined,
+  steps: readonly WireStep[],
+  violations: Violations,
+): void {
+  const stepBytes = estimateBytes(files);
+  const commands = steps.filter(({ job }) => job?.exec).length;
+  if (stepBytes * commands <= INHERITED_FILES_MAX_BYTES) return;
+  const most = `at most ${INHERITED_FILES_MAX_BYTES} are allowed in all: name a folder instead of each of its files`;
+  violations.add('', 'files', `has paths that take ${stepBytes} bytes in each of ${commands} steps; ${most}`);
 }
 
 function withImage(job: WireJobSpec, image: string | undefined): WireJobSpec {

@@ -37,11 +37,10 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
     const queues = await client.queues.list();
     const schedules: Schedule[] = [];
     for await (const schedule of client.schedules.list()) {
-      if (isKnown(schedule.spec.job)) schedules.push(schedule);
+      const reason = reasonToLeaveOut(schedule);
+      if (reason === undefined) schedules.push(schedule);
       else {
-        session.note(
-          `schedule ${schedule.scheduleId} is left out: this program doesn't know what it runs, a newer one does`,
-        );
+        session.note(`schedule ${schedule.scheduleId} is left out: ${reason}`);
         session.exitStatus = 1;
       }
     }
@@ -72,6 +71,11 @@ export function addExportCommand(cluster: UsageCommand, session: CliSession): vo
       session.note(`notification ${name} is not in it: submit its own file`);
     for (const note of leftOut(await client.clusterStatus())) session.note(note);
   });
+}
+
+function reasonToLeaveOut({ spec: { job } }: Schedule): string | undefined {
+  if (!isKnown(job)) return "this program doesn't know what it runs, a newer one does";
+  return job.workflow?.steps.length === 0 ? 'its steps are too large to be read back: use its own file' : undefined;
 }
 
 /** Lists the sets of working days. An older cluster doesn't know the call, and has no sets. */

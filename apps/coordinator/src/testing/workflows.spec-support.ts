@@ -18,8 +18,10 @@ export class TestParent extends TestState {
   private readonly modules: ChildReaderModules = {
     view: this.machine,
     history: {
-      list: (filter) => {
-        const records = [...this.history.values()].filter((job) => matchesFilter(job, filter)).reverse();
+      list: (filter, beforeJobId) => {
+        const records = [...this.history.values()]
+          .filter((job) => matchesFilter(job, filter) && (beforeJobId === undefined || job.jobId < beforeJobId))
+          .reverse();
         return Promise.resolve({ records, nextBeforeJobId: undefined });
       },
     },

@@ -1,4 +1,4 @@
-import { auditRecordToWire, listAuditFromWire, specBytesBound } from '@synod/contracts';
+import { auditRecordToWire, leadingPage, listAuditFromWire } from '@synod/contracts';
 import type { AuditQuery } from '@synod/contracts';
 import type { AuditRecord } from '@synod/jobs';
 import { rpcError } from '@synod/rpc';
@@ -9,12 +9,6 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { timingOfRecord } from '../schedules/index.js';
 import { isChildName } from '../workflows/index.js';
-
-/**
- * The maximum total size of the schedule definitions in one page of audit records. (A record includes the definition
- * that was deleted or replaced.) It keeps the page well below the 8 MiB message limit.
- */
-const MAX_PAGE_BYTES = 2 * 1024 * 1024;
 
 export async function listAudit(
   modules: RpcContext,
@@ -29,13 +23,7 @@ export async function listAudit(
   const isVisible = ({ formerSchedule }: AuditRecord) =>
     formerSchedule === undefined || maySeeSpec(call, formerSchedule.job);
   const found = modules.view.access.audit((record) => matches(record, query) && isVisible(record), query.limit + 1);
-  const page: AuditRecord[] = [];
-  let bytes = 0;
-  for (const record of found) {
-    if (page.length === query.limit || bytes > MAX_PAGE_BYTES) break;
-    page.push(record);
-    if (record.formerSchedule) bytes += specBytesBound(record.formerSchedule.job);
-  }
+  const page = leadingPage(found.slice(0, query.limit));
   return {
     records: page.map((record) => auditRecordToWire(record, timingOfRecord)),
     nextBefore: page.length < found.length ? (page.at(-1)?.sequence ?? 0) : 0,

@@ -1,4 +1,4 @@
-import { CommandRefusedError, conflictText, deletionOf, specBytesBound } from '@synod/contracts';
+import { boundOf, CommandRefusedError, conflictText, deletionOf, specBytesBound } from '@synod/contracts';
 import type { GivenDefinition } from '@synod/contracts';
 import {
   bundlesOf,
@@ -131,7 +131,8 @@ function shownWithin(maxBytes: number): Show {
 }
 
 function sizeBound(command: DefinitionCommand): number {
-  return command.type === 'setSchedule' ? specBytesBound(command.spec.job) : JSON.stringify(command).length;
+  if (command.type !== 'setSchedule') return Buffer.byteLength(JSON.stringify(command));
+  return specBytesBound(command.spec.job) + boundOf(command.spec.params ?? []);
 }
 
 async function* inTurns<Item>(items: readonly Item[]): AsyncGenerator<Item> {

@@ -30,6 +30,16 @@ describe('event log', () => {
     expect(jobsOf(log, log.now())).toEqual([]);
   });
 
+  it('events with long messages are dropped sooner, so that they cannot fill the memory', () => {
+    const log = new EventLog();
+    const end = anEnd({ message: 'x'.repeat(2_000) });
+    const fencingToken = { generation: 0, counter: 1 };
+    const failed: JobEvent = { type: 'attemptFinished', jobId: 'a', attempt: 1, fencingToken, workerId: 'w1', end };
+    for (let slot = 1; slot <= 50; slot += 1) log.append(entry(slot, ...Array.from({ length: 1_000 }, () => failed)));
+    expect(log.size).toBeLessThan(35_000);
+    expect(log.read({ slot: 30, index: 0 }, 1)).toHaveLength(1);
+  });
+
   it('now() is after all entries so far, including those without events', () => {
     const log = new EventLog();
     log.append(entry(1, submitted('a')));

@@ -1,5 +1,6 @@
 import { compareEventPositions, cursorToWire, RequestRefusedError } from '@synod/contracts';
 import type { EventPosition } from '@synod/contracts';
+import { estimateBytes } from '@synod/jobs';
 import type { AppliedEntry, JobEvent } from '@synod/jobs';
 
 /** An event and its position in the sequence of all events. The position is the same on every replica. */
@@ -13,10 +14,13 @@ interface Block {
   readonly slot: number;
   readonly timeMs: number;
   readonly events: readonly JobEvent[];
+  readonly bytes: number;
 }
 
 /** The most events kept in memory. Each takes about 300 bytes, because the output of attempts is stripped. */
 export const DEFAULT_MAX_EVENTS = 200_000;
+/** The estimated size of all kept events. It matters when many attempts end with long messages. */
+const MAX_BYTES = 64 * 2 ** 20;
 
 /**
  * Keeps this replica's most recent events in memory, grouped by the log entry that produced them. Each reader keeps its
@@ -28,6 +32,7 @@ export class EventLog {
   /** The index of the oldest element of `blocks` whose events are still kept. Earlier elements are removed later. */
   private head = 0;
   private kept = 0;
+  private bytes = 0;
   private lastSlot = 0;
   /** The position of the most recently dropped event. */
   private dropped: EventPosition = { slot: 0, index: 0 };
@@ -52,9 +57,13 @@ export class EventLog {
     // so many of these events that they would push all other events out of memory.
     const events = applied.events.filter((event) => event.type !== 'attemptAssigned' || !event.part?.quiet);
     if (events.length === 0) return;
-    this.blocks.push({ slot: applied.slot, timeMs: applied.timeMs, events: events.map(withoutOutput) });
+    const stripped = events.map(withoutOutput);
+    const bytes = estimateBytes(stripped);
+    this.blocks.push({ slot: applied.slot, timeMs: applied.timeMs, events: stripped, bytes });
     this.kept += events.length;
-    while (this.kept > this.maxEvents && this.head < this.blocks.length - 1) this.dropOldest();
+    this.bytes += bytes;
+    while ((this.kept > this.maxEvents || this.bytes > MAX_BYTES) && this.head < this.blocks.length - 1)
+      this.dropOldest();
     if (this.readers.size > 0) for (const wake of [...this.readers]) wake();
   }
 
@@ -66,6 +75,7 @@ export class EventLog {
     this.blocks = [];
     this.head = 0;
     this.kept = 0;
+    this.bytes = 0;
     this.lastSlot = slot;
     this.dropped = endOf(slot);
     for (const wake of [...this.readers]) wake();
@@ -124,6 +134,7 @@ export class EventLog {
     const oldest = this.blocks[this.head];
     if (oldest === undefined) return;
     this.kept -= oldest.events.length;
+    this.bytes -= oldest.bytes;
     this.dropped = { slot: oldest.slot, index: oldest.events.length - 1 };
     this.blocks[this.head] = EMPTY;
     this.head += 1;
@@ -149,7 +160,7 @@ export class EventLog {
  * An empty placeholder for the elements of `EventLog.blocks` whose events were dropped. Dropped elements are removed
  * from that array only occasionally. Replacing them with this placeholder frees their events' memory sooner.
  */
-const EMPTY: Block = { slot: 0, timeMs: 0, events: [] };
+const EMPTY: Block = { slot: 0, timeMs: 0, events: [], bytes: 0 };
 
 /**
  * Removes an attempt's result and output from the event, because they can take 100 KiB of memory. Clients that need

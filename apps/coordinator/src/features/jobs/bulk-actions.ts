@@ -6,7 +6,7 @@ import {
   retryJobsFromWire,
 } from '@synod/contracts';
 import type { Selection } from '@synod/contracts';
-import { lacksSecrets, matchesFilter } from '@synod/jobs';
+import { estimateBytes, FINAL_JOB_STATES, lacksSecrets, matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
 import { failedPrecondition, RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -19,6 +19,8 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
+import { MAX_HELD_BYTES, pacedFindJob } from '../../kernel/history/read-sizes.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { cancelOfChild, changeOfChild } from '../workflows/index.js';
 import { BulkRetry } from './bulk-retry.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
@@ -201,11 +203,12 @@ async function act(
   const more = found.length > chosen.length;
   if (byFilter && selection.dryRun) return { result: { jobIds: chosen, skipped, more } };
   const jobIds: string[] = [];
-  for (let at = 0; at < chosen.length; at += BATCH_SIZE) {
+  for (let at = 0; at < chosen.length;) {
     throwIfAborted(call);
     const jobModules = changingFor(modules, call);
-    const batch = chosen.slice(at, at + BATCH_SIZE);
-    const jobs = await Promise.all(batch.map(jobModules.findJob));
+    const jobs = await loadBatch(pacedFindJob(jobModules.findJob), chosen.slice(at, at + BATCH_SIZE));
+    const batch = chosen.slice(at, at + jobs.length);
+    at += jobs.length;
     const reasons = await Promise.all(
       jobs.map((job) => actOn(job, wanted, action, jobModules).catch((error: unknown) => reasonOf(modules, error))),
     );
@@ -218,6 +221,29 @@ async function act(
     await modules.workingMemory.waitForCheckpoint();
   }
   return { result: { jobIds, skipped, more } };
+}
+
+/**
+ * Looks up the leading jobs of `jobIds`, until their records take `MAX_HELD_BYTES`. A retry proposes whole records, so
+ * this bounds the commands too. The parent of a finished child job counts as well, because it is retried in its place.
+ */
+async function loadBatch(findJob: FindJob, jobIds: readonly string[]): Promise<(JobRecord | undefined)[]> {
+  const jobs: (JobRecord | undefined)[] = [];
+  const parentIds = new Set<string>();
+  let bytes = 0;
+  for (const jobId of jobIds) {
+    const job = await findJob(jobId);
+    jobs.push(job);
+    bytes += estimateBytes(job);
+    const parentId = job !== undefined && FINAL_JOB_STATES.has(job.state) ? job.part?.parent : undefined;
+    if (parentId !== undefined && !parentIds.has(parentId)) {
+      parentIds.add(parentId);
+      // The caller may be allowed to see only the child job, which the action then reports by itself.
+      bytes += estimateBytes(await findJob(parentId).catch(() => undefined));
+    }
+    if (bytes >= MAX_HELD_BYTES) break;
+  }
+  return jobs;
 }
 
 /** Prepares the modules for translating a command about a child job. A bulk action has already passed the read gate. */

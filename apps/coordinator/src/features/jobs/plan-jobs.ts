@@ -1,5 +1,5 @@
-import { ContractError } from '@synod/contracts';
-import { stepsOf } from '@synod/jobs';
+import { ContractError, PAGE_MAX_BYTES } from '@synod/contracts';
+import { estimateBytes, stepsOf } from '@synod/jobs';
 import type { JobSpec, JobsView } from '@synod/jobs';
 import { invalidArgument, unary } from '@synod/rpc';
 import { SubmissionPlan } from '@synod/scheduling';
@@ -37,9 +37,13 @@ export function planJobsHandler({
     await reads.pass(leaderWaitMs(call.remainingMs));
     const plan = new SubmissionPlan(view);
     const jobs: WirePlannedJobInput[] = [];
+    let rejectionBytes = 0;
     for (const [index, spec] of specs.entries()) {
-      for (const planned of plan.outcomes(spec, Date.now())) {
-        if (jobs.push({ index, ...planned }) % CHECKS_PER_TURN === 0) await yieldToEventLoop();
+      for (const { workers: search, ...planned } of plan.outcomes(spec, Date.now())) {
+        // Thousands of steps would each repeat which workers lack what, and the response would fit no message.
+        rejectionBytes += estimateBytes(search?.rejections);
+        const workers = search && rejectionBytes > PAGE_MAX_BYTES ? { ...search, rejections: [] } : search;
+        if (jobs.push({ index, workers, ...planned }) % CHECKS_PER_TURN === 0) await yieldToEventLoop();
       }
     }
     return { jobs };

@@ -7,6 +7,7 @@ import type { CallContext } from '@synod/rpc';
 import { ENUM_NAMES, writeFiringDecision } from '@synod/wire';
 import type { WireCalendarRowInput, WireGetCalendarResponseInput, WirePastTimeInput } from '@synod/wire';
 import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
+import { pacedFindJob } from '../../kernel/history/read-sizes.js';
 import type { ScheduleTimes } from './schedule-times.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
@@ -41,18 +42,19 @@ export async function calendar(
 }
 
 async function rowOf(
-  { findJob, times }: CalendarModules,
+  modules: CalendarModules,
   record: ScheduleRecord,
   { fromMs, toMs }: CalendarQuery,
 ): Promise<WireCalendarRowInput> {
   const { scheduleId, ledger, paused, decidedThroughMs } = record;
+  const findJob = pacedFindJob(modules.findJob);
   const past: WirePastTimeInput[] = [];
   const within = ledger.filter((decision) => decision.throughMs >= fromMs && decision.fromMs < toMs);
   for (const decision of within.sort((left, right) => left.fromMs - right.fromMs)) {
     const job = decision.jobId === undefined ? undefined : await findJob(decision.jobId);
     past.push({ decision: writeFiringDecision(decision), jobState: job && ENUM_NAMES.JobState[job.state] });
   }
-  const nominal = times.of(record);
+  const nominal = modules.times.of(record);
   const comingMs: number[] = [];
   let nextMs = paused ? Infinity : (nominal.next(Math.max(fromMs - 1, decidedThroughMs)) ?? Infinity);
   for (; nextMs < toMs && comingMs.length < MAX_UPCOMING_TIMES; nextMs = nominal.next(nextMs) ?? Infinity)

@@ -68,7 +68,9 @@ describe('the runs of a schedule', () => {
     const { view, history, reader, schedule, jobIds } = await scheduleWithRuns(60);
     const list = jest.spyOn(history, 'list');
     expect(view.job(jobIds[0] as JobId)).toBeUndefined();
-    expect((await reader.recent(schedule, 20)).map(({ jobId }) => jobId)).toEqual(jobIds.slice(0, 20));
+    const recentIds: string[] = [];
+    for await (const { jobId } of reader.recent(schedule, 20)) recentIds.push(jobId);
+    expect(recentIds).toEqual(jobIds.slice(0, 20));
     expect(list).not.toHaveBeenCalled();
   });
 });

@@ -1,8 +1,9 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { MAX_KEPT_DECISIONS, stepsOf } from '@synod/jobs';
+import { estimateBytes, MAX_KEPT_DECISIONS, stepsOf } from '@synod/jobs';
 import type { JobId, JobRecord, JobsView, ScheduleRecord } from '@synod/jobs';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
+import { MAX_HELD_BYTES, pacedFindJob } from '../../kernel/history/read-sizes.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 export interface RunSources {
@@ -22,18 +23,27 @@ const SPECS_PER_TURN = 100;
  */
 export class RunReader {
   private specsThisTurn = 0;
+  private readonly findJob: FindJob;
 
-  constructor(private readonly sources: RunSources) {}
+  constructor(private readonly sources: RunSources) {
+    this.findJob = pacedFindJob(sources.findJob);
+  }
 
-  /** Returns the last `limit` runs in the ledger, without those whose jobs are no longer kept. */
-  recent(schedule: ScheduleRecord, limit: number): Promise<JobRecord[]> {
+  /** Yields the last `limit` runs in the ledger, without those whose jobs are no longer kept. */
+  recent(schedule: ScheduleRecord, limit: number): AsyncIterable<JobRecord> {
     return this.lookUp(ledgerJobIds(schedule).slice(0, limit));
   }
 
   /** Returns up to `limit` runs with ids below `beforeJobId`. More pages may follow even if this page isn't full. */
   async page(schedule: ScheduleRecord, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
     const named = ledgerJobIds(schedule).filter((jobId) => beforeJobId === undefined || jobId < beforeJobId);
-    const records = await this.lookUp(named.slice(0, limit));
+    const records: JobRecord[] = [];
+    let bytes = 0;
+    for await (const job of this.lookUp(named.slice(0, limit))) {
+      if (bytes >= MAX_HELD_BYTES) return { records, nextBeforeJobId: records.at(-1)?.jobId };
+      records.push(job);
+      bytes += estimateBytes(job);
+    }
     const isLedgerComplete = schedule.ledger.length < MAX_KEPT_DECISIONS;
     if (isLedgerComplete && named.length <= limit) return { records, nextBeforeJobId: undefined };
     if (named.length >= limit) return { records, nextBeforeJobId: named[limit - 1] };
@@ -41,17 +51,15 @@ export class RunReader {
     return { records: [...records, ...older.records], nextBeforeJobId: older.nextBeforeJobId };
   }
 
-  private async lookUp(jobIds: readonly JobId[]): Promise<JobRecord[]> {
-    const jobs: JobRecord[] = [];
+  private async *lookUp(jobIds: readonly JobId[]): AsyncGenerator<JobRecord> {
     for (const jobId of jobIds) {
-      const job = await this.sources.findJob(jobId);
-      if (job !== undefined) jobs.push(job);
+      const job = await this.findJob(jobId);
+      if (job !== undefined) yield job;
       this.specsThisTurn += 1 + (job === undefined ? 0 : stepsOf(job.spec).length);
       if (this.specsThisTurn < SPECS_PER_TURN) continue;
       this.specsThisTurn = 0;
       await yieldToEventLoop();
     }
-    return jobs;
   }
 
   private async search(schedule: ScheduleRecord, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {

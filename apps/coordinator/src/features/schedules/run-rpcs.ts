@@ -85,8 +85,11 @@ async function recentRuns(modules: Modules, scheduleIds: Iterable<string>, call:
   for (const scheduleId of scheduleIds) {
     const schedule = modules.view.schedule(scheduleId);
     if (schedule === undefined || !maySeeSpec(call, schedule.spec.job)) continue;
-    const jobs = await reader.recent(schedule, RECENT_RUNS);
-    schedules.push({ scheduleId, runs: jobs.filter(({ spec }) => maySeeSpec(call, spec)).map(runToWire) });
+    const runs: WireScheduleRunInput[] = [];
+    for await (const job of reader.recent(schedule, RECENT_RUNS)) {
+      if (maySeeSpec(call, job.spec)) runs.push(runToWire(job));
+    }
+    schedules.push({ scheduleId, runs });
   }
   return schedules;
 }

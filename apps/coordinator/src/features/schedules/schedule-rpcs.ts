@@ -1,20 +1,20 @@
 import {
   backfillScheduleFromWire,
-  boundOf,
   calendarFromWire,
   CommandRefusedError,
   deleteScheduleFromWire,
   firingOutcomes,
+  leadingPage,
   listSchedulesFromWire,
   pauseScheduleFromWire,
   previewScheduleFromWire,
   scheduleIdFromWire,
   scheduleToWire,
-  specBytesBound,
   triggerScheduleFromWire,
 } from '@synod/contracts';
 import type { PreviewQuery } from '@synod/contracts';
 import { previewTimes, WorkingDays } from '@synod/cron';
+import { estimateBytes } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -43,7 +43,6 @@ export interface ScheduleRpcModules extends RpcContext {
   readonly wallMs: () => number;
 }
 
-const MAX_PAGE_BYTES = 4 * 2 ** 20;
 const SCHEDULES_PER_TURN = 20;
 
 /** The RPCs of ScheduleService. */
@@ -114,7 +113,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         const { limit, afterScheduleId } = listSchedulesFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
         const page = view.listSchedules(afterScheduleId, limit + 1);
-        const records = fitting(page.slice(0, limit));
+        const records = leadingPage(page.slice(0, limit), estimateListed);
         const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
         const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
         return { schedules: await allToWire(modules, visible), nextPageToken };
@@ -265,13 +264,9 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
   });
 }
 
-/** Returns as many of the leading records as fit in one message, but at least one. */
-function fitting(records: readonly ScheduleRecord[]): readonly ScheduleRecord[] {
-  let bytes = 0;
-  const beyond = records.findIndex(
-    ({ spec }) => (bytes += specBytesBound(spec.job) + boundOf(spec.params ?? [])) > MAX_PAGE_BYTES,
-  );
-  return beyond === -1 ? records : records.slice(0, Math.max(1, beyond));
+/** A list shows a schedule without its ledger. */
+function estimateListed(record: ScheduleRecord): number {
+  return estimateBytes({ ...record, ledger: undefined });
 }
 
 function requireSchedule(modules: Pick<Modules, 'view'>, scheduleId: string): ScheduleRecord {

@@ -14,6 +14,7 @@ import {
 import type { ChildrenRecord, JobId, JobRecord, JobState, JobsView, PartState } from '@synod/jobs';
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { ListJobsModules } from '../../kernel/history/list-jobs.js';
+import { pacedFindJob } from '../../kernel/history/read-sizes.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { withEarlierAttempts } from './earlier-attempts.js';
 
@@ -42,8 +43,11 @@ export const JOB_STATES: Readonly<Record<PartState, readonly [JobState, ...JobSt
 };
 
 const RECORDS_AT_ONCE = 1_000;
-/** The most result pages to read from the job history when listing one range of an array's child jobs. */
-const MAX_PAGES = 8;
+/**
+ * The most pages without a match to read from the job history when listing one range of an array's child jobs. Pages
+ * with matches aren't counted, because a page may hold only one large record.
+ */
+const MAX_EMPTY_PAGES = 8;
 
 /** Opens the children of a workflow or an array for reading. */
 export type ReadChildren = (parent: JobRecord, children: ChildrenRecord) => Pick<ChildReader, 'states' | 'at'>;
@@ -69,7 +73,8 @@ export function findingChildren(modules: ChildReaderModules): FindJob {
 export class ChildReader {
   readonly states: ChildStates;
   private readonly notes: ReadonlyMap<number, ChildrenRecord['notes'][number]>;
-  private group: { readonly number: number; readonly ended: readonly JobRecord[] } | undefined;
+  private readonly findJob: FindJob;
+  private group: { readonly number: number; readonly ended: ReadonlyMap<number, JobRecord> } | undefined;
   /** The reader for the job that ran the same step before a retry. */
   private previous: Promise<ChildReader | undefined> | undefined;
 
@@ -78,6 +83,7 @@ export class ChildReader {
     private readonly parent: JobRecord,
     { size, states, notes }: ChildrenRecord,
   ) {
+    this.findJob = pacedFindJob(modules.findJob);
     this.states = new ChildStates(size, states);
     this.notes = new Map(notes.map((note) => [note.index, note]));
   }
@@ -89,15 +95,15 @@ export class ChildReader {
   }
 
   async at(index: number): Promise<JobRecord> {
-    const { view, findJob } = this.modules;
+    const { view } = this.modules;
     const job = view.liveChild(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.placeholder(index);
-    return withEarlierAttempts(findJob, job);
+    return withEarlierAttempts(this.findJob, job);
   }
 
   private async recordOf(index: number): Promise<JobRecord | undefined> {
     const state = this.states.get(index);
     const jobId = this.notes.get(index)?.jobId;
-    if (jobId) return this.modules.findJob(jobId);
+    if (jobId) return this.findJob(jobId);
     if (state === 'waiting' || this.parent.spec.task.kind === 'workflow') return undefined;
     const newest = await this.newestEnded(index, MAX_KEPT_ATTEMPTS);
     // The parent job also tracks each child's state. If the child's own record disagrees with the parent, that record
@@ -112,7 +118,7 @@ export class ChildReader {
   private async newestEnded(index: number, maxRetries: number): Promise<JobRecord | undefined> {
     const number = childGroupOf(index);
     if (this.group?.number !== number) this.group = { number, ended: await this.endedOf(number) };
-    const own = this.group.ended.find(({ part }) => part?.index === index);
+    const own = this.group.ended.get(index);
     // A task that was cancelled before its turn has no job, and must not be given that of an earlier run.
     if (own !== undefined || maxRetries === 0 || this.states.get(index) === 'cancelled') return own;
     const previous = await (this.previous ??= this.readPrevious());
@@ -128,17 +134,21 @@ export class ChildReader {
   }
 
   /**
-   * Reads finished child jobs from the job history, newest first. The history divides a parent's children into groups
-   * with consecutive indexes. `partGroup` is the index of the group to read.
+   * Reads the newest finished job of each child from the job history, by the child's index. The history divides a
+   * parent's children into groups with consecutive indexes. `partGroup` is the index of the group to read.
    */
-  private async endedOf(partGroup: number): Promise<readonly JobRecord[]> {
+  private async endedOf(partGroup: number): Promise<ReadonlyMap<number, JobRecord>> {
     const { jobId: parent, submittedAtMs: sinceMs } = this.parent;
     const filter = { states: [...FINAL_JOB_STATES], queue: '', parent, partGroup, sinceMs };
-    const ended: JobRecord[] = [];
+    const ended = new Map<number, JobRecord>();
     let beforeJobId: JobId | undefined;
-    for (let pages = 0; pages < MAX_PAGES && beforeJobId !== ''; pages += 1) {
+    let emptyPages = 0;
+    while (emptyPages < MAX_EMPTY_PAGES && beforeJobId !== '') {
       const page = await listJobs(this.modules, { filter, limit: RECORDS_AT_ONCE, summary: false, beforeJobId });
-      ended.push(...page.jobs);
+      for (const job of page.jobs) {
+        if (job.part !== undefined && !ended.has(job.part.index)) ended.set(job.part.index, job);
+      }
+      if (page.jobs.length === 0) emptyPages += 1;
       beforeJobId = page.nextPageToken;
     }
     return ended;

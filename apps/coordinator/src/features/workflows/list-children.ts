@@ -1,8 +1,7 @@
-import { summaryOf } from '@synod/contracts';
+import { estimateShownJob, leadingPage, PAGE_MAX_BYTES, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import { matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState, ChildStates } from '@synod/jobs';
-import { fitting } from '../../kernel/history/list-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import { JOB_STATES, ChildReader } from './child-reader.js';
 import type { ChildReaderModules } from './child-reader.js';
@@ -21,20 +20,25 @@ export async function listChildren(
   const reader = new ChildReader(modules, parent, parent.parts);
   const filter = { ...query.filter, parent: parent.jobId };
   const found: JobRecord[] = [];
+  let bytes = 0;
   let scanned = 0;
   let next: number | undefined;
   for (const index of indexesIn(reader.states, filter.states, Number(query.beforeJobId ?? 0))) {
-    if (found.length === query.limit || scanned === MAX_SCANNED) {
+    if (found.length === query.limit || bytes >= PAGE_MAX_BYTES || scanned === MAX_SCANNED) {
       next = index;
       break;
     }
     const job = await reader.at(index);
-    if (matchesFilter(job, filter)) found.push(query.summary ? summaryOf(job) : job);
+    if (matchesFilter(job, filter)) {
+      const shown = query.summary ? summaryOf(job) : job;
+      found.push(shown);
+      bytes += estimateShownJob(shown);
+    }
     scanned += 1;
     if (scanned % SCANNED_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));
   }
-  const count = fitting(found, query.limit);
-  return { jobs: found.slice(0, count), nextPageToken: String(found[count]?.part?.index ?? next ?? '') };
+  const jobs = leadingPage(found, estimateShownJob);
+  return { jobs, nextPageToken: String(found[jobs.length]?.part?.index ?? next ?? '') };
 }
 
 function* indexesIn(states: ChildStates, wanted: readonly JobState[], first: number): Generator<number> {

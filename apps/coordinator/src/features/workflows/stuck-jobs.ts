@@ -1,5 +1,5 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
-import { jobToWire, summaryOf } from '@synod/contracts';
+import { estimateShownJob, jobToWire, PAGE_MAX_BYTES, summaryOf } from '@synod/contracts';
 import type { JobSpec, JobsView } from '@synod/jobs';
 import { explainJob } from '@synod/scheduling';
 import type { PendingReason } from '@synod/scheduling';
@@ -32,6 +32,7 @@ export async function listStuckJobs(
 ): Promise<WireListStuckJobsResponseInput> {
   const jobIds = modules.view.runningParentIds(MAX_EXAMINED + 1);
   const jobs: WireStuckJobInput[] = [];
+  let bytes = 0;
   for (const [position, jobId] of jobIds.slice(0, MAX_EXAMINED).entries()) {
     if (position % EXPLAINED_AT_ONCE === 0) await nextTurn();
     const job = modules.view.job(jobId);
@@ -39,8 +40,10 @@ export async function listStuckJobs(
     if (job === undefined || job.part !== undefined || !isVisible(job.spec)) continue;
     const obstacle = await obstacleOf(modules, jobId, nowMs);
     if (obstacle === undefined) continue;
-    if (jobs.length === MAX_LISTED) return { jobs, incomplete: true };
-    jobs.push({ job: jobToWire(summaryOf(job)), reason: obstacle.message, childJob: obstacle.childJob });
+    const summary = summaryOf(job);
+    bytes += estimateShownJob(summary);
+    if (jobs.length === MAX_LISTED || (jobs.length > 0 && bytes > PAGE_MAX_BYTES)) return { jobs, incomplete: true };
+    jobs.push({ job: jobToWire(summary), reason: obstacle.message, childJob: obstacle.childJob });
   }
   return { jobs, incomplete: jobIds.length > MAX_EXAMINED };
 }

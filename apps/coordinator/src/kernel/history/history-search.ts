@@ -1,7 +1,8 @@
-import { matchesFilter, parseJobId, textSearchCost } from '@synod/jobs';
+import { estimateBytes, matchesFilter, parseJobId, textSearchCost } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { BlockKey, HistoryStore, JobPlace, JobTerms } from '@synod/storage';
 import { termsOfFilter } from './history-terms.js';
+import { MAX_HELD_BYTES, READ_BYTES_PER_TURN } from './read-sizes.js';
 
 /**
  * The most job records scanned for one page of results when no index applies to the filter. At this limit the search
@@ -35,7 +36,10 @@ interface FoundPlace extends JobPlace {
   readonly block?: BlockKey;
 }
 
-/** Returns a page of the finished jobs that match the filter and have ids below `beforeJobId`, newest first. */
+/**
+ * Returns a page of the finished jobs that match the filter and have ids below `beforeJobId`, newest first. Large
+ * records end the page early.
+ */
 export async function searchHistory(
   history: SearchedHistory,
   filter: JobFilter,
@@ -48,15 +52,20 @@ export async function searchHistory(
   const terms = termsOfFilter(filter);
   const places = terms.length > 0 && store.isIndexed ? placesWith(store, terms, below) : allPlaces(store, below);
   const records: JobRecord[] = [];
+  let bytes = 0;
   let scanned = 0;
   let work = 0;
   for await (const place of places) {
     const jobId = idOf(place);
     const record = recordOf(jobId, place.block);
     if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
-    if (record !== undefined && matchesFilter(record, filter)) records.push(record);
+    if (record !== undefined && matchesFilter(record, filter)) {
+      records.push(record);
+      bytes += estimateBytes(record);
+    }
     scanned += 1;
-    if (records.length >= limit || scanned >= MAX_SCANNED_PER_PAGE) return { records, nextBeforeJobId: jobId };
+    const isFull = records.length >= limit || bytes >= MAX_HELD_BYTES;
+    if (isFull || scanned >= MAX_SCANNED_PER_PAGE) return { records, nextBeforeJobId: jobId };
     if ((work += costOf(record, filter)) < SCANNED_AT_ONCE) continue;
     work = 0;
     await yieldToEventLoop();
@@ -86,9 +95,11 @@ export async function* scanHistory(history: SearchedHistory, filter: JobFilter):
   yield batch;
 }
 
-/** The work of checking one record against the filter, as a number of ordinary records. */
+/** The work of reading one record and checking it against the filter, as a number of ordinary records. */
 function costOf(record: JobRecord | undefined, { text }: JobFilter): number {
-  return record === undefined || text === undefined ? 1 : textSearchCost(record.spec.task);
+  if (record === undefined) return 1;
+  const readCost = Math.floor((SCANNED_AT_ONCE * estimateBytes(record)) / READ_BYTES_PER_TURN);
+  return readCost + (text === undefined ? 1 : textSearchCost(record.spec.task));
 }
 
 async function* allPlaces(

@@ -1,7 +1,9 @@
-import { pageTokenToWire, specBytesBound, summaryOf } from '@synod/contracts';
+import { estimateShownJob, leadingPage, pageTokenToWire, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
-import type { AttemptRecord, FoundJobs, JobRecord, JobsView } from '@synod/jobs';
+import { estimateBytes } from '@synod/jobs';
+import type { FoundJobs, JobRecord, JobsView } from '@synod/jobs';
 import type { History } from './history.js';
+import { MAX_HELD_BYTES } from './read-sizes.js';
 
 export interface ListJobsModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job'>;
@@ -10,12 +12,6 @@ export interface ListJobsModules {
 
 /** How many active jobs are scanned before yielding to the event loop: a few milliseconds of work. */
 const SCANNED_AT_ONCE = 10_000;
-/**
- * The maximum size of the jobs in one page of results. It leaves a wide margin below the 8 MiB limit on a message to
- * the client.
- */
-const MAX_PAGE_BYTES = 4 * 1024 * 1024;
-const ATTEMPT_FRAME_BYTES = 300;
 
 export interface ListJobsOptions {
   readonly isVisible?: (job: JobRecord) => boolean;
@@ -52,7 +48,7 @@ export async function listJobs(
   const retired = records.filter(({ jobId }) => modules.view.job(jobId) === undefined);
   const found = merged(active.jobs, retired).filter(({ jobId }) => seenThrough === undefined || jobId >= seenThrough);
   const all = summary ? found.map(summaryOf) : found;
-  const jobs = all.slice(0, fitting(all, limit));
+  const jobs = leadingPage(all.slice(0, limit), estimateShownJob);
   const isCut = jobs.length === limit || jobs.length < all.length;
   // Check the caller's access against each job's full record, not its summary. Seeing a workflow requires access to the
   // queues of all its steps, and the summary omits the steps.
@@ -71,10 +67,13 @@ async function activeJobs(
 ): Promise<FoundJobs> {
   const found: JobRecord[] = [];
   let before = query.beforeJobId;
+  let bytes = 0;
   for (;;) {
     const { jobs, next } = view.findJobs(query.filter, before, query.limit - found.length, SCANNED_AT_ONCE);
     found.push(...jobs);
-    if (next === undefined || found.length >= query.limit || isOutOfTime()) return { jobs: found, next };
+    bytes += estimateBytes(jobs);
+    const isFull = found.length >= query.limit || bytes >= MAX_HELD_BYTES;
+    if (next === undefined || isFull || isOutOfTime()) return { jobs: found, next };
     before = next;
     await new Promise((resolve) => setImmediate(resolve));
   }
@@ -87,23 +86,4 @@ async function activeJobs(
 function merged(active: readonly JobRecord[], retired: readonly JobRecord[]): readonly JobRecord[] {
   const byId = new Map([...retired, ...active].map((job) => [job.jobId, job]));
   return [...byId.values()].sort((a, b) => (a.jobId < b.jobId ? 1 : -1));
-}
-
-/**
- * Returns how many of `jobs` fit on one page of results, which is limited to `limit` jobs and `MAX_PAGE_BYTES`. The
- * first job is always included, however large.
- */
-export function fitting(jobs: readonly JobRecord[], limit: number): number {
-  let bytes = 0;
-  for (const [index, job] of jobs.entries()) {
-    bytes += specBytesBound(job.spec) + job.attempts.reduce((sum, attempt) => sum + attemptBytes(attempt), 0);
-    if (index === limit || (index > 0 && bytes > MAX_PAGE_BYTES)) return index;
-  }
-  return jobs.length;
-}
-
-function attemptBytes({ end }: AttemptRecord): number {
-  if (end === undefined) return ATTEMPT_FRAME_BYTES;
-  const outputs = end.result.length + end.stdoutTail.length + end.stderrTail.length;
-  return ATTEMPT_FRAME_BYTES + outputs + 3 * end.message.length;
 }
