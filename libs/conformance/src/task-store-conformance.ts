@@ -92,6 +92,12 @@ function recordTests(store: () => TaskStore, listed: Listed): void {
     expect(await listed({ limit: 10, beforeJobId: 'j35' })).toEqual(['j3', 'j2', 'j1']);
   });
 
+  test('a list ends with the record that brings it to maxBytes', async () => {
+    await store().putRecords(['a', 'b', 'c'].map((jobId) => record(jobId, 5, 'x'.repeat(100))));
+    expect(await listed({ limit: 5, maxBytes: 1 })).toEqual(['c']);
+    expect(await listed({ limit: 5, maxBytes: 200 })).toEqual(['c', 'b']);
+  });
+
   test('arguments out of range are refused', async () => {
     await expect(store().listRecords({ limit: 0 })).rejects.toMatchObject({ code: 'invalidArgument' });
     await expect(store().putRecords([record('', 1)])).rejects.toMatchObject({ code: 'invalidArgument' });

@@ -22,6 +22,8 @@ export interface ListRecordsOptions {
   readonly beforeJobId?: string;
   /** The maximum number of records to return, from 1 to 10,000. */
   readonly limit: number;
+  /** Ends the list with the record that brings it to this size. By default, only `limit` ends it. */
+  readonly maxBytes?: number;
 }
 
 export interface BlobRange {

@@ -9,6 +9,7 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
 import { SharedHistory } from './shared-history.js';
 import { RetainedJobs } from './retained-jobs.js';
+import { MAX_RECORD_BYTES } from './task-records.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
 export interface TaskStoreOptions {
@@ -24,9 +25,6 @@ export interface FinishedJobs {
   readonly findJob: FindJob;
   readonly history: Pick<History, 'list'>;
 }
-
-/** The size limit of a job record as JSON, enough for 16 attempts with their results and outputs. */
-const MAX_RECORD_BYTES = 64 * 2 ** 20;
 
 /**
  * Creates the feature that copies finished jobs into an external Redis. Lookups fall back to that Redis for jobs that

@@ -1,10 +1,11 @@
 import type { Logger } from '@synod/base';
 import { decodeJobJson } from '@synod/contracts';
-import { matchesFilter } from '@synod/jobs';
+import { estimateBytes, matchesFilter } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { TaskStore } from '@synod/task-store';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
+import { MAX_HELD_BYTES, READ_BYTES_PER_TURN } from '../../kernel/history/read-sizes.js';
 
 export interface SharedHistoryModules {
   /** This coordinator's local history. */
@@ -15,6 +16,8 @@ export interface SharedHistoryModules {
 
 /** The most job records that are read from the external store to fill one page of a filtered listing. */
 const MAX_SCANNED_RECORDS = 10_000;
+/** The most bytes that are read from the external store to fill one page. */
+const MAX_SCANNED_BYTES = 64 * 2 ** 20;
 /** How many job records are read from the store at once. Kept small, because decoding them blocks the event loop. */
 const LIST_BATCH_SIZE = 100;
 const EMPTY_PAGE: HistoryPage = { records: [], nextBeforeJobId: undefined };
@@ -54,13 +57,27 @@ export class SharedHistory {
     try {
       const records: JobRecord[] = [];
       let from = beforeJobId;
-      for (let scanned = 0; scanned < MAX_SCANNED_RECORDS && records.length < limit; scanned += LIST_BATCH_SIZE) {
+      let scanned = 0;
+      let scannedBytes = 0;
+      let heldBytes = 0;
+      const isFull = (): boolean => records.length >= limit || heldBytes >= MAX_HELD_BYTES;
+      while (scanned < MAX_SCANNED_RECORDS && scannedBytes < MAX_SCANNED_BYTES && !isFull()) {
         const before = from === undefined ? {} : { beforeJobId: from };
-        const listed = await this.modules.store.listRecords({ ...before, limit: LIST_BATCH_SIZE });
+        const listed = await this.modules.store.listRecords({
+          ...before,
+          limit: LIST_BATCH_SIZE,
+          maxBytes: READ_BYTES_PER_TURN,
+        });
+        const listedBytes = listed.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
         const decoded = listed.flatMap(({ bytes }) => (bytes === undefined ? [] : [decodeJobJson(bytes)]));
-        records.push(...decoded.filter((record) => matchesFilter(record, filter)));
+        const matching = decoded.filter((record) => matchesFilter(record, filter));
+        records.push(...matching);
+        scanned += listed.length;
+        scannedBytes += listedBytes;
+        heldBytes += estimateBytes(matching);
         const isPast = (decoded.at(-1)?.submittedAtMs ?? Infinity) < (filter.sinceMs ?? 0);
-        from = isPast || listed.length < LIST_BATCH_SIZE ? undefined : listed.at(-1)?.jobId;
+        const isLast = listed.length < LIST_BATCH_SIZE && listedBytes < READ_BYTES_PER_TURN;
+        from = isPast || isLast ? undefined : listed.at(-1)?.jobId;
         if (from === undefined) break;
       }
       return { records, nextBeforeJobId: from };

@@ -6,7 +6,8 @@ import type { FedTaskStore, TaskRecord } from '@synod/task-store';
 import { VirtualClock } from '@synod/testkit';
 import { History } from '../../kernel/history/history.js';
 import { startLeaderTask, stopLeaderTask } from '../../kernel/leadership/leader-tasks.js';
-import { aComponent, advance, aFinishedJob, quiet } from '../../testing/basics.spec-support.js';
+import { aComponent, advance, aFinishedJob, aSpec, quiet } from '../../testing/basics.spec-support.js';
+import { aStep, aWorkflow } from '../../testing/workflows.spec-support.js';
 import { RetainedJobs } from './retained-jobs.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
@@ -18,6 +19,7 @@ class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'e
   evictedKeys = 0;
   /** Called before a batch is stored. */
   beforeFeed: () => void = () => undefined;
+  largestFeedBytes = 0;
 
   position = () => this.answer(() => this.at);
   prune = () => this.answer(() => 0);
@@ -27,6 +29,8 @@ class FakeStore implements Pick<FedTaskStore, 'position' | 'feed' | 'prune' | 'e
   feed = (records: readonly TaskRecord[], from: string, to: string) =>
     this.answer(() => {
       this.beforeFeed();
+      const bytes = records.reduce((sum, record) => sum + record.bytes.length, 0);
+      this.largestFeedBytes = Math.max(this.largestFeedBytes, bytes);
       if (from !== this.at) return this.at;
       for (const { jobId, bytes } of records) this.jobs.set(jobId, bytes);
       return (this.at = to);
@@ -58,7 +62,7 @@ function setUp(maxRecords = 1e9) {
     new TaskStoreFeed({ ...time, store, retained, history, place: 'Redis', appliedSlot: () => slot, keptForMs: 1e9 });
   const feed = feedOf();
   /** Finishes `count` jobs, each in its own log entry, and returns their ids. */
-  const end = (count: number, changes: { principal?: string } = {}): string[] =>
+  const end = (count: number, changes: Partial<JobRecord> = {}): string[] =>
     Array.from({ length: count }, () => {
       slot += 1;
       history.retired(slot, [aFinishedJob(slot, { finishedAtMs: clock.wallMs(), ...changes })]);
@@ -68,7 +72,32 @@ function setUp(maxRecords = 1e9) {
   return { clock, store, history, feed, feedOf, end, deadLetters };
 }
 
+/** A workflow whose steps have the same payload, which the history stores only once. */
+function repeatingWorkflow(steps: number): JobRecord['spec'] {
+  const job = { ...aStep('any').job, task: { kind: 'handler', handler: 'noop', payload: 'A'.repeat(8_000) } as const };
+  return aSpec(aWorkflow(...Array.from({ length: steps }, (_, index) => aStep(`s${index}`, [], { job }))));
+}
+
 describe('the feed of a task store', () => {
+  it('splits jobs that are small in the history, but large as JSON, into several writes', async () => {
+    const { clock, store, feed, end } = setUp();
+    const ids = end(12, { spec: repeatingWorkflow(100) });
+    startLeaderTask(feed);
+    await advance(clock, 200);
+    expect([[...store.jobs.keys()], store.at]).toEqual([ids, '12.0']);
+    expect(store.largestFeedBytes).toBeLessThan(5 * 2 ** 20);
+  });
+
+  it('names a job that is too large for the store in its status, and goes on with the next', async () => {
+    const { clock, store, feed, end } = setUp();
+    const [tooLarge = ''] = end(1, { spec: repeatingWorkflow(9_000) });
+    const ids = end(1);
+    startLeaderTask(feed);
+    await advance(clock, 200);
+    expect([...store.jobs.keys()]).toEqual(ids);
+    expect(feed.status?.problem).toContain(tooLarge);
+  });
+
   it('sends dead letters, which are not in the history, and resends them if the store loses everything', async () => {
     const { clock, store, feed, end, deadLetters } = setUp();
     deadLetters.push(aFinishedJob(99, { state: 'failed' }));

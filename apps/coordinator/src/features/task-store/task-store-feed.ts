@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timers } from '@synod/base';
-import { decodeJobRecords, encodeJobJson } from '@synod/contracts';
+import { decodeJobRecords } from '@synod/contracts';
 import type { JobRecord } from '@synod/jobs';
 import type { BlockKey, BlockRecords } from '@synod/storage';
 import { TaskStoreError } from '@synod/task-store';
@@ -10,6 +10,7 @@ import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
 import type { RetainedJobs } from './retained-jobs.js';
+import { encodeWrites } from './task-records.js';
 
 export interface TaskStoreFeedModules {
   readonly store: Pick<FedTaskStore, 'position' | 'feed' | 'putRecords' | 'prune' | 'evictions'>;
@@ -162,8 +163,8 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     const { records, last } = await recordsIn(blocks, this.isCatchingUp ? Infinity : BATCH_JOBS, component);
     if (last === undefined) return this.sendRetained();
     this.fedThrough = `${String(last.slot)}.${String(last.part)}`;
-    this.position = await store.feed(records, from, this.fedThrough);
-    const latestMs = records.reduce((latest, { finishedAtMs }) => Math.max(latest, finishedAtMs), 0);
+    this.position = await this.feed(records, from, this.fedThrough);
+    const latestMs = records.reduce((latest, { finishedAtMs = 0 }) => Math.max(latest, finishedAtMs), 0);
     const lagMs = latestMs === 0 ? 0 : clock.wallMs() - latestMs;
     this.isCatchingUp = lagMs > CATCH_UP_LAG_MS;
     this.lag =
@@ -175,14 +176,32 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
   }
 
   /**
+   * Stores jobs and returns the store's position, like `FedTaskStore.feed`. Only the last write moves the position, so
+   * that an interrupted batch is sent again.
+   */
+  private async feed(jobs: readonly JobRecord[], from: string, to: string): Promise<string> {
+    const { store } = this.modules;
+    let held: readonly TaskRecord[] = [];
+    for (const records of this.writesOf(jobs)) {
+      const position = held.length === 0 ? from : await store.feed(held, from, from);
+      if (position !== from) return position;
+      held = records;
+    }
+    return store.feed(held, from, to);
+  }
+
+  private writesOf(jobs: readonly JobRecord[]): Iterable<readonly TaskRecord[]> {
+    return encodeWrites(jobs, (jobId, error) => this.modules.component.fail(error, `the job ${jobId} is left out`));
+  }
+
+  /**
    * Sends the finished jobs that have not yet moved from the state machine to the job history. Returns true if more
    * remain. Call it only after the history has been sent, or an older record from the history could overwrite a newer
    * one.
    */
   private async sendRetained(): Promise<boolean> {
-    const { store, retained, component } = this.modules;
-    const records = retained.take().flatMap((job) => recordOf(job, component));
-    if (records.length > 0) await store.putRecords(records);
+    const { store, retained } = this.modules;
+    for (const records of this.writesOf(retained.take())) await store.putRecords(records);
     return !retained.isEmpty;
   }
 
@@ -236,16 +255,6 @@ function keyAfter(position: string): BlockKey {
   return { slot, part: part + 1 };
 }
 
-/** Returns no record for a job that can't be encoded, so that the job doesn't hold up all later jobs. */
-function recordOf(job: JobRecord, component: Component): TaskRecord[] {
-  try {
-    return [{ jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) }];
-  } catch (error) {
-    component.fail(error, `the job ${job.jobId} is left out`);
-    return [];
-  }
-}
-
 /**
  * Decodes blocks until there are at least `wanted` records. Returns the records and the last block that was decoded.
  */
@@ -253,12 +262,12 @@ async function recordsIn(
   blocks: readonly BlockRecords[],
   wanted: number,
   component: Component,
-): Promise<{ readonly records: readonly TaskRecord[]; readonly last: BlockKey | undefined }> {
-  const records: TaskRecord[] = [];
+): Promise<{ readonly records: readonly JobRecord[]; readonly last: BlockKey | undefined }> {
+  const records: JobRecord[] = [];
   let yieldAt = BATCH_JOBS;
   for (const block of blocks) {
     try {
-      for (const job of decodeJobRecords(block.records)) records.push(...recordOf(job, component));
+      for (const job of decodeJobRecords(block.records)) records.push(job);
     } catch (error) {
       component.fail(error, `the finished jobs of slot ${block.slot} are left out`);
     }
