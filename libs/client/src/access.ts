@@ -24,6 +24,7 @@ import type {
   NewToken,
   TokenRequest,
 } from './generated/api-types.js';
+import { wholeList } from './whole-list.js';
 
 /**
  * Call options with a longer timeout, for requests that create a token. The token's secret is only in the response. If
@@ -83,11 +84,10 @@ export class AccessClient {
 
   /** Lists tokens, oldest first, including expired and revoked tokens. */
   async tokens(options: CallOptions = {}): Promise<readonly AccessToken[]> {
-    const { tokens } = await this.calls.withFailover(
-      ({ access }, once) => callUnary(access, 'listTokens', {}, once),
-      options,
+    const pages = await wholeList((page) =>
+      this.calls.withFailover(({ access }, once) => callUnary(access, 'listTokens', page, once), options),
     );
-    return tokens.map(readAccessToken);
+    return pages.flatMap(({ tokens }) => tokens.map(readAccessToken));
   }
 
   /**

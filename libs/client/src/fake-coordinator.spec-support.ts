@@ -18,6 +18,8 @@ import {
   type WireHeartbeatRequest,
   type WireHeartbeatResponseInput,
   type WireJobInput,
+  type WireListWorkersRequest,
+  type WireListWorkersResponseInput,
   type WireSessionRequest,
   type WireSessionResponseInput,
   type WireSetWorkerSchedulingRequest,
@@ -46,6 +48,7 @@ export interface Duplex<Request, Response> extends Writer<Response> {
  * as if their state were replicated.
  */
 export interface FakeBehaviour {
+  listWorkers?(request: WireListWorkersRequest): WireListWorkersResponseInput;
   submitJob?(request: WireSubmitJobRequest, from: FakeCoordinator): { jobId: string; replayed?: boolean };
   submitJobs?(request: WireSubmitJobsRequest): { jobIds: string[] };
   /** Answers one submission on a stream. Return undefined to leave it unanswered, or throw to fail the stream. */
@@ -126,7 +129,7 @@ export class FakeCoordinator {
       getJobLogs: serverStream((request, stream) => (behaviour.logs ?? fail)(request, stream, this)),
     });
     server.addService(services.WorkerService, {
-      listWorkers: unimplemented,
+      listWorkers: unary(async (request) => (behaviour.listWorkers ?? fail)(request)),
       getWorker: unary(async ({ workerId }) => ({ worker: (behaviour.getWorker ?? fail)(workerId) })),
       setWorkerScheduling: unary(async (request) => {
         (behaviour.setWorkerScheduling ?? fail)(request, this);

@@ -3,6 +3,7 @@ import { readNotification } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import type { Incident, NotificationChange, TestedReceiver, UnsentMessage } from './generated/api-types.js';
+import { wholeList } from './whole-list.js';
 
 export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster' | 'signal';
 
@@ -58,14 +59,18 @@ export class Notifications {
 
   /** Lists notifications, sorted by name. */
   async list(options: CallOptions = {}): Promise<readonly Notification[]> {
-    const answer = await this.calls.withFailover(
-      ({ notifications }, once) => callUnary(notifications, 'listNotifications', {}, once),
-      options,
+    const pages = await wholeList((page) =>
+      this.calls.withFailover(
+        ({ notifications }, once) => callUnary(notifications, 'listNotifications', page, once),
+        options,
+      ),
     );
-    return answer.notifications.map(readNotification).map((notification) => {
-      const { signingKey: _, ...spec } = notification.spec ?? {};
-      return { ...notification, spec: spec as Notification['spec'] };
-    });
+    return pages
+      .flatMap(({ notifications }) => notifications.map(readNotification))
+      .map((notification) => {
+        const { signingKey: _, ...spec } = notification.spec ?? {};
+        return { ...notification, spec: spec as Notification['spec'] };
+      });
   }
 
   /** Deletes a notification, together with its incidents and unsent messages. */

@@ -4,6 +4,7 @@ import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { clientError } from './errors.js';
 import type { Queue, QueueSettings } from './generated/api-types.js';
+import { wholeList } from './whole-list.js';
 
 /** Manages queue settings and reports job counts. Available as `client.queues`. Calls are retried automatically. */
 export class QueuesClient {
@@ -12,11 +13,10 @@ export class QueuesClient {
 
   /** Lists the queues that have jobs or settings, sorted by name. */
   async list(options: CallOptions = {}): Promise<readonly Queue[]> {
-    const { queues } = await this.calls.withFailover(
-      (coordinator, once) => callUnary(coordinator.queues, 'listQueues', {}, once),
-      options,
+    const pages = await wholeList((page) =>
+      this.calls.withFailover(({ queues }, once) => callUnary(queues, 'listQueues', page, once), options),
     );
-    return queues.map(queueFromWire);
+    return pages.flatMap(({ queues }) => queues.map(queueFromWire));
   }
 
   /**

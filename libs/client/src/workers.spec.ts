@@ -24,6 +24,17 @@ afterEach(async () => {
 });
 
 describe('workers', () => {
+  it('a list of workers that is too long for one message is read in pages', async () => {
+    const workers = ['w1', 'w2', 'w3'].map((workerId) => ({ workerId, host: 'x'.repeat(3 * 2 ** 20) }));
+    const client = await clientWith({
+      listWorkers({ pageSize, pageToken }) {
+        if (pageSize === 0) return { workers };
+        return pageToken === '' ? { workers: workers.slice(0, 2), nextPageToken: 'w2' } : { workers: workers.slice(2) };
+      },
+    });
+    expect((await client.workers()).map(({ workerId }) => workerId)).toEqual(['w1', 'w2', 'w3']);
+  });
+
   it('a worker has scheduling and load; it is active if the coordinator reports no scheduling', async () => {
     const load = { running: 1, loadPerProcessor: 0.25, freeMemoryBytes: '1024' };
     const drained = {

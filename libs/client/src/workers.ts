@@ -4,6 +4,7 @@ import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { clientError } from './errors.js';
 import type { Worker } from './generated/api-types.js';
+import { wholeList } from './whole-list.js';
 
 /** Sets whether a worker may receive new attempts. The setting lasts until it is changed, even across restarts. */
 export type WorkerSchedulingChange =
@@ -24,11 +25,13 @@ export async function listWorkers(
   calls: Calls,
   { includeGone = false, ...options }: CallOptions & { readonly includeGone?: boolean },
 ): Promise<readonly Worker[]> {
-  const response = await calls.withFailover(
-    ({ workers }, once) => callUnary(workers, 'listWorkers', { includeGone }, once),
-    options,
+  const pages = await wholeList((page) =>
+    calls.withFailover(
+      ({ workers }, once) => callUnary(workers, 'listWorkers', { includeGone, ...page }, once),
+      options,
+    ),
   );
-  return response.workers.map(readWorker);
+  return pages.flatMap(({ workers }) => workers.map(readWorker));
 }
 
 export async function getWorker(calls: Calls, workerId: string, options: CallOptions): Promise<Worker> {

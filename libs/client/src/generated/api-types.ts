@@ -948,7 +948,8 @@ export interface WaitTaskSpec {
 export interface WorkflowTaskSpec {
   /**
    * The workflow's steps, from 1 to 10,000. Their dependencies must not form a cycle. In responses, this list is
-   * empty for a workflow with more than 1,000 steps. List the workflow's child jobs instead.
+   * empty for a workflow with more than 1,000 steps, or one that would take more than 7.5 MiB. List the
+   * workflow's child jobs instead.
    */
   readonly steps: readonly StepSpec[];
   /**

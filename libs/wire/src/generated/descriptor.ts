@@ -481,7 +481,16 @@ const schema: unknown = {
               }
             },
             "ListTokensRequest": {
-              "fields": {}
+              "fields": {
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
             },
             "ListTokensResponse": {
               "fields": {
@@ -489,6 +498,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "AccessToken",
                   "id": 1
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 2
                 }
               }
             },
@@ -963,7 +976,16 @@ const schema: unknown = {
               }
             },
             "ListQueuesRequest": {
-              "fields": {}
+              "fields": {
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
             },
             "ListQueuesResponse": {
               "fields": {
@@ -971,6 +993,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Queue",
                   "id": 1
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 2
                 }
               }
             },
@@ -6504,6 +6530,14 @@ const schema: unknown = {
                 "includeGone": {
                   "type": "bool",
                   "id": 1
+                },
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 3
                 }
               }
             },
@@ -6513,6 +6547,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Worker",
                   "id": 1
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 2
                 }
               }
             },
@@ -7815,7 +7853,16 @@ const schema: unknown = {
               "fields": {}
             },
             "ListNotificationsRequest": {
-              "fields": {}
+              "fields": {
+                "pageSize": {
+                  "type": "uint32",
+                  "id": 1
+                },
+                "pageToken": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
             },
             "ListNotificationsResponse": {
               "fields": {
@@ -7823,6 +7870,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Notification",
                   "id": 1
+                },
+                "nextPageToken": {
+                  "type": "string",
+                  "id": 2
                 }
               }
             },
@@ -8838,6 +8889,10 @@ const schema: unknown = {
                 "throughSlot": {
                   "type": "uint64",
                   "id": 10
+                },
+                "acceptsFragments": {
+                  "type": "bool",
+                  "id": 11
                 }
               },
               "reserved": [
@@ -8873,6 +8928,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "fragment": {
+                  "type": "bytes",
+                  "id": 5
                 }
               },
               "reserved": [

@@ -511,7 +511,8 @@ class WorkflowTask(TypedDict, total=False):
 
     steps: Sequence[Step]
     """The workflow's steps, from 1 to 10,000. Their dependencies must not form a cycle. In responses, this
-    list is empty for a workflow with more than 1,000 steps. List the workflow's child jobs instead."""
+    list is empty for a workflow with more than 1,000 steps, or one that would take more than 7.5 MiB.
+    List the workflow's child jobs instead."""
     env: Mapping[str, str]
     """Environment variables for every step that runs a command. A step's own variable of the same name
     wins. This field and the next three are copied into the steps at submission, so responses show them

@@ -10,6 +10,7 @@ from datetime import timedelta
 from http.server import BaseHTTPRequestHandler, HTTPServer
 from itertools import islice
 from pathlib import Path
+from urllib.parse import parse_qs, urlsplit
 
 import httpx
 import pytest
@@ -156,3 +157,22 @@ def test_calls_waits_and_streams_survive_the_leader_being_killed(tmp_path: Path)
             assert sorted(seen) == ids
             assert b"".join(chunk.data for chunk in logs) == b"after\n"
             assert wait.result().state == "succeeded"
+
+
+def test_a_list_that_is_too_long_for_one_response_is_read_in_pages() -> None:
+    class Coordinator(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            query = parse_qs(urlsplit(self.path).query)
+            body: dict[str, object]
+            if "pageSize" not in query:
+                body = {"type": "urn:synod:problem:", "status": 429, "code": "MESSAGE_TOO_LARGE", "detail": "Too long."}
+            elif "pageToken" not in query:
+                body = {"queues": [{"queue": "a"}], "nextPageToken": "a"}
+            else:
+                body = {"queues": [{"queue": "b"}], "nextPageToken": ""}
+            self.send_response(200 if "queues" in body else 429)
+            self.end_headers()
+            self.wfile.write(json.dumps(body).encode())
+
+    with serve(Coordinator) as url, Client(url) as client:
+        assert [queue.queue for queue in client.queues.list()] == ["a", "b"]

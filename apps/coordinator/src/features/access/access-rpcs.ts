@@ -11,6 +11,7 @@ import type { Permissions } from '../../api/access/permissions.js';
 import { digestOf, newSecret } from '../../api/access/token-secrets.js';
 import { time } from '../../api/http/query-time.js';
 import { isRelayed } from '../../api/relayed.js';
+import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -58,10 +59,21 @@ export function accessRpcs(modules: AccessRpcModules) {
 
     listTokens: {
       permission: { roles: ADMIN.roles },
-      http: { method: 'GET', path: '/v1/tokens', tag: 'access', summary: 'List tokens, without their secrets' },
-      handler: unary(async (_, call) => {
+      http: {
+        method: 'GET',
+        path: '/v1/tokens',
+        tag: 'access',
+        summary: 'List tokens, without their secrets',
+        inQuery: ['pageSize', 'pageToken'],
+      },
+      handler: unary(async (request, call) => {
         await reads.pass(leaderWaitMs(call.remainingMs));
-        return { tokens: view.access.tokens().map((token) => tokenToWire(token, wallMs())) };
+        const { items, nextPageToken } = optionalPage(
+          view.access.tokens(),
+          request,
+          ({ createdAtMs, tokenId }) => `${new Date(createdAtMs).toISOString()}_${tokenId}`,
+        );
+        return { tokens: items.map((token) => tokenToWire(token, wallMs())), nextPageToken };
       }),
     },
 

@@ -10,7 +10,7 @@ import type { WireListAuditRequest } from '@synod/wire';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
-import { aFinishedJob, aSpec, quiet, TestState } from '../../testing/basics.spec-support.js';
+import { aComponent, aFinishedJob, aSpec, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { anArray, aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { listAudit } from '../access/list-audit.js';
 import { scheduleRpcs } from '../schedules/schedule-rpcs.js';
@@ -45,7 +45,14 @@ function aSchedule(job: Partial<JobSpec>): ScheduleSpec {
 function historyOf(jobs: readonly JobRecord[]): History {
   const clock = new VirtualClock();
   const limits = { maxRecords: 1e9, keptForMs: 1e15 };
-  const history = new History(new MemoryHistoryStore(), { clock, timers: clock, logger: quiet, groupId: 0, limits });
+  const history = new History(new MemoryHistoryStore(), {
+    clock,
+    timers: clock,
+    logger: quiet,
+    component: aComponent(clock),
+    groupId: 0,
+    limits,
+  });
   for (const [index, job] of jobs.entries()) history.retired(index + 1, [job]);
   return history;
 }

@@ -9,6 +9,7 @@ import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireNotificationInput, WireSetNotificationResponseInput } from '@synod/wire';
 import { OPERATE, READ } from '../../api/access/permissions.js';
+import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -94,10 +95,12 @@ export function notificationRpcs(modules: NotificationRpcModules) {
         path: '/v1/notifications',
         tag: 'notifications',
         summary: 'List notifications with their incidents',
+        inQuery: ['pageSize', 'pageToken'],
       },
-      handler: unary(async (_, call) => {
+      handler: unary(async (request, call) => {
         await reads.pass(leaderWaitMs(call.remainingMs));
-        return { notifications: list(modules) };
+        const { items, nextPageToken } = optionalPage(list(modules), request, ({ name = '' }) => name);
+        return { notifications: items, nextPageToken };
       }),
     },
 

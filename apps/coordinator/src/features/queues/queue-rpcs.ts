@@ -14,6 +14,7 @@ import type { CallContext } from '@synod/rpc';
 import { queueShares } from '@synod/scheduling';
 import { checkQueue, maySee } from '../../api/access/caller.js';
 import { OPERATE_QUEUE, READ } from '../../api/access/permissions.js';
+import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -51,10 +52,13 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
         path: '/v1/queues',
         tag: 'queues',
         summary: 'List queues with their limits and job counts',
+        inQuery: ['pageSize', 'pageToken'],
       },
-      handler: unary(async (_, call) => {
+      handler: unary(async (request, call) => {
         await reads.pass(leaderWaitMs(call.remainingMs));
-        return { queues: queuesToWire(view.queues().filter(({ queue }) => maySee(call, queue))) };
+        const visible = view.queues().filter(({ queue }) => maySee(call, queue));
+        const { items, nextPageToken } = optionalPage(visible, request, ({ queue }) => queue);
+        return { queues: queuesToWire(items), nextPageToken };
       }),
     },
 

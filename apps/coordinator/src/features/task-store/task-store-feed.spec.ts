@@ -69,7 +69,7 @@ function setUp(maxRecords = 1e9) {
       feed.wake();
       return mintJobId(0, slot, 0);
     });
-  return { clock, store, history, feed, feedOf, end, deadLetters };
+  return { clock, store, history, feed, feedOf, end, deadLetters, component: time.component };
 }
 
 /** A workflow whose steps have the same payload, which the history stores only once. */
@@ -88,14 +88,14 @@ describe('the feed of a task store', () => {
     expect(store.largestFeedBytes).toBeLessThan(5 * 2 ** 20);
   });
 
-  it('names a job that is too large for the store in its status, and goes on with the next', async () => {
-    const { clock, store, feed, end } = setUp();
+  it('names a job that is too large for the store as a failure, and goes on with the next', async () => {
+    const { clock, store, feed, end, component } = setUp();
     const [tooLarge = ''] = end(1, { spec: repeatingWorkflow(9_000) });
     const ids = end(1);
     startLeaderTask(feed);
     await advance(clock, 200);
     expect([...store.jobs.keys()]).toEqual(ids);
-    expect(feed.status?.problem).toContain(tooLarge);
+    expect(component.degradation?.reason).toContain(tooLarge);
   });
 
   it('sends dead letters, which are not in the history, and resends them if the store loses everything', async () => {

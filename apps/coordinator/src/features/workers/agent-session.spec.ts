@@ -498,7 +498,7 @@ describe('session messages', () => {
   });
 
   const messagesOf = (attempts: readonly ActiveAttempt[]) => [
-    ...assignmentMessages(attempts, { partInput: ({ parent }) => ({ parent }) }),
+    ...assignmentMessages(attempts, { partInput: ({ parent }) => ({ parent }) }, jest.fn()),
   ];
 
   it('a thousand small assignments are one message', () => {

@@ -5,6 +5,7 @@ import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { maySeeSpec } from '../../api/access/caller.js';
 import { OPERATE, READ } from '../../api/access/permissions.js';
+import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -39,13 +40,14 @@ export function workerRpcs(modules: WorkerRpcModules) {
         path: '/v1/workers',
         tag: 'workers',
         summary: 'List workers',
-        inQuery: ['includeGone'],
+        inQuery: ['includeGone', 'pageSize', 'pageToken'],
       },
-      handler: unary(async ({ includeGone }, call) => {
+      handler: unary(async (request, call) => {
         await reads.pass(leaderWaitMs(call.remainingMs));
         const liveness = await livenessReader.ask();
-        const workers = view.workers().filter((worker) => includeGone || worker.state === 'online');
-        return { workers: toWire(workers, liveness, call) };
+        const workers = view.workers().filter((worker) => request.includeGone || worker.state === 'online');
+        const { items, nextPageToken } = optionalPage(workers, request, ({ workerId }) => workerId);
+        return { workers: toWire(items, liveness, call), nextPageToken };
       }),
     },
 

@@ -14,7 +14,9 @@ export interface HistoryServerModules {
  * The fields of a FetchHistory request that select which finished jobs to send: either one job by id, or all jobs from
  * a range of log slots.
  */
-export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
+export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'> & {
+  readonly acceptsFragments?: boolean;
+};
 
 /**
  * The target size of one response that carries finished jobs to another member. Even a response this small can take

@@ -9,6 +9,7 @@ import { SnapshotFetcher } from './snapshot-fetcher.js';
 import { SnapshotServer } from './snapshot-server.js';
 import type { DeathCause } from '../replica/replica-host.js';
 import type { SnapshotInbox, SnapshotSource } from './snapshot-source.js';
+import { inFragments, withWholeBlocks } from '../history/history-fragments.js';
 import { HistoryGap } from '../history/history-gap.js';
 import { serveHistory } from '../history/history-server.js';
 import type { HistoryQuery } from '../history/history-server.js';
@@ -76,7 +77,8 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
     logger,
     knowsMembers: () => host.status() !== undefined,
     peerIds: () => roster.others.map(({ id }) => id),
-    fetch: (peer, query) => modules.transport.fetchHistory(peer, { ...asker, ...query }),
+    fetch: (peer, query) =>
+      withWholeBlocks(modules.transport.fetchHistory(peer, { ...asker, ...query, acceptsFragments: true })),
   });
   const fetcher = new SnapshotFetcher({
     timers,
@@ -115,7 +117,10 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
     fetcher,
     gap,
     findJob: async (jobId) => view.job(jobId) ?? history.find(jobId) ?? gap.find(jobId),
-    serveHistory: (request) => serveHistory({ history, appliedSlot, timers }, request),
+    serveHistory: (request) => {
+      const responses = serveHistory({ history, appliedSlot, timers }, request);
+      return request.acceptsFragments ? inFragments(responses) : responses;
+    },
   };
 }
 

@@ -11,6 +11,7 @@ export interface FetchHistoryRequest {
   'fromSlot'?: (number | string | Long) | undefined;
   'fromPart'?: (number) | undefined;
   'throughSlot'?: (number | string | Long) | undefined;
+  'acceptsFragments'?: (boolean) | undefined;
 }
 
 export interface FetchHistoryRequest__Output {
@@ -22,4 +23,5 @@ export interface FetchHistoryRequest__Output {
   'fromSlot': (string);
   'fromPart': (number);
   'throughSlot': (string);
+  'acceptsFragments': (boolean);
 }

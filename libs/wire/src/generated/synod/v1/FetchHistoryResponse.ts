@@ -6,11 +6,13 @@ import type { Long } from '@grpc/proto-loader';
 export interface FetchHistoryResponse {
   'blocks'?: readonly (_synod_v1_HistoryBlock)[] | undefined;
   'lostJobs'?: (number | string | Long) | undefined;
+  'fragment'?: (Buffer | Uint8Array | string) | undefined;
   '_lostJobs'?: "lostJobs" | undefined;
 }
 
 export interface FetchHistoryResponse__Output {
   'blocks': (_synod_v1_HistoryBlock__Output)[];
   'lostJobs'?: (string);
+  'fragment': (Buffer);
   '_lostJobs'?: "lostJobs";
 }

@@ -2,7 +2,11 @@
 
 
 export interface ListNotificationsRequest {
+  'pageSize'?: (number) | undefined;
+  'pageToken'?: (string) | undefined;
 }
 
 export interface ListNotificationsRequest__Output {
+  'pageSize': (number);
+  'pageToken': (string);
 }

@@ -4,8 +4,10 @@ import type { Notification as _synod_v1_Notification, Notification__Output as _s
 
 export interface ListNotificationsResponse {
   'notifications'?: readonly (_synod_v1_Notification)[] | undefined;
+  'nextPageToken'?: (string) | undefined;
 }
 
 export interface ListNotificationsResponse__Output {
   'notifications': (_synod_v1_Notification__Output)[];
+  'nextPageToken': (string);
 }

@@ -2,7 +2,11 @@
 
 
 export interface ListQueuesRequest {
+  'pageSize'?: (number) | undefined;
+  'pageToken'?: (string) | undefined;
 }
 
 export interface ListQueuesRequest__Output {
+  'pageSize': (number);
+  'pageToken': (string);
 }

@@ -4,8 +4,10 @@ import type { Queue as _synod_v1_Queue, Queue__Output as _synod_v1_Queue__Output
 
 export interface ListQueuesResponse {
   'queues'?: readonly (_synod_v1_Queue)[] | undefined;
+  'nextPageToken'?: (string) | undefined;
 }
 
 export interface ListQueuesResponse__Output {
   'queues': (_synod_v1_Queue__Output)[];
+  'nextPageToken': (string);
 }

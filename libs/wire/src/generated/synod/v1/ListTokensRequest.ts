@@ -2,7 +2,11 @@
 
 
 export interface ListTokensRequest {
+  'pageSize'?: (number) | undefined;
+  'pageToken'?: (string) | undefined;
 }
 
 export interface ListTokensRequest__Output {
+  'pageSize': (number);
+  'pageToken': (string);
 }

@@ -4,8 +4,10 @@ import type { AccessToken as _synod_v1_AccessToken, AccessToken__Output as _syno
 
 export interface ListTokensResponse {
   'tokens'?: readonly (_synod_v1_AccessToken)[] | undefined;
+  'nextPageToken'?: (string) | undefined;
 }
 
 export interface ListTokensResponse__Output {
   'tokens': (_synod_v1_AccessToken__Output)[];
+  'nextPageToken': (string);
 }

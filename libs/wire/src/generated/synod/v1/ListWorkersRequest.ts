@@ -3,8 +3,12 @@
 
 export interface ListWorkersRequest {
   'includeGone'?: (boolean) | undefined;
+  'pageSize'?: (number) | undefined;
+  'pageToken'?: (string) | undefined;
 }
 
 export interface ListWorkersRequest__Output {
   'includeGone': (boolean);
+  'pageSize': (number);
+  'pageToken': (string);
 }

@@ -19,8 +19,8 @@ class AsyncQueues:
 
     async def list(self) -> Sequence[models.Queue]:
         """Return the queues that have jobs or settings."""
-        answer = await self._calls.send(Request("GET", "/v1/queues"))
-        return [decode(models.Queue, queue) for queue in answer["queues"]]
+        queues = await self._calls.whole_list(Request("GET", "/v1/queues"), "queues")
+        return [decode(models.Queue, queue) for queue in queues]
 
     async def get(self, queue: str) -> models.Queue:
         """Return a queue's settings and the numbers of its jobs."""

@@ -70,6 +70,16 @@ class Calls:
                 return
             request = replace(request, query={**request.query, "pageToken": page["nextPageToken"]})
 
+    def whole_list(self, request: Request, key: str) -> list[dict[str, Any]]:
+        """Return a list whose pages are optional. Older coordinators have no pages, so they are the second choice."""
+        try:
+            return list((self.send(request))[key])
+        except SynodError as error:
+            if error.reason != "MESSAGE_TOO_LARGE":
+                raise
+        paged = replace(request, query={**request.query, "pageSize": 1_000})
+        return [item for item in self.paginate(paged, key)]
+
     def check_open(self) -> None:
         if self.pool.is_closed:
             raise ClientClosedError("this client is closed: create a new one")

@@ -296,8 +296,8 @@ class Client:
 
     def workers(self, *, include_gone: bool = False) -> Sequence[models.Worker]:
         """Return the cluster's agents and handler workers."""
-        answer = self._calls.send(Request("GET", "/v1/workers", query={"includeGone": include_gone}))
-        return [decode(models.Worker, worker) for worker in answer["workers"]]
+        request = Request("GET", "/v1/workers", query={"includeGone": include_gone})
+        return [decode(models.Worker, worker) for worker in self._calls.whole_list(request, "workers")]
 
     def cluster_status(self) -> models.ClusterStatus:
         """Return the leader and the state of each coordinator."""

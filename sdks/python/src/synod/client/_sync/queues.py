@@ -22,8 +22,8 @@ class Queues:
 
     def list(self) -> Sequence[models.Queue]:
         """Return the queues that have jobs or settings."""
-        answer = self._calls.send(Request("GET", "/v1/queues"))
-        return [decode(models.Queue, queue) for queue in answer["queues"]]
+        queues = self._calls.whole_list(Request("GET", "/v1/queues"), "queues")
+        return [decode(models.Queue, queue) for queue in queues]
 
     def get(self, queue: str) -> models.Queue:
         """Return a queue's settings and the numbers of its jobs."""
