@@ -8,7 +8,7 @@ const EVERY_SECOND = { next: (afterMs: number) => (Math.floor(afterMs / SECOND) 
 
 function record(scheduleId: string, changes: Partial<ScheduleRecord> = {}, spec: Partial<ScheduleSpec> = {}) {
   const base = { scheduleId, revision: 1, paused: false, decidedThroughMs: 0 };
-  return { ...base, ...changes, spec: { timing: 'second', jitterMs: 0, job: aSpec(), ...spec } } as ScheduleRecord;
+  return { ...base, ...changes, spec: { timing: 'second', jitterMs: 0, job: aSpec({}), ...spec } } as ScheduleRecord;
 }
 
 function setUp(...records: readonly ScheduleRecord[]) {
