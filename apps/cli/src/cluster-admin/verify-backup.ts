@@ -19,6 +19,7 @@ export interface BackupSummary {
   readonly stateHash: string;
   readonly unfinishedJobs: number;
   readonly historyRecords: number;
+  readonly lostJobRecords: number;
 }
 
 /**

@@ -17,8 +17,8 @@ import { counted } from '../text/counted.js';
 const RELEASE_DEADLINE_MS = 30 * 60_000;
 
 /**
- * Adds the disaster recovery commands: backup, verify-backup, restore, release and recover. `appsDir` is the directory that holds the
- * coordinator's bundle.
+ * Adds the disaster recovery commands: backup, verify-backup, restore, release and recover. `appsDir` is the directory
+ * that holds the coordinator's bundle.
  */
 export function addBackupCommands(cluster: UsageCommand, session: CliSession, appsDir: string): void {
   addBackupCommand(cluster, session);
@@ -80,10 +80,12 @@ function addVerifyBackupCommand(cluster: UsageCommand, session: CliSession, apps
 }
 
 function summaryText(summary: BackupSummary & { readonly file: string }): string {
-  const { file, clusterId, madeAtMs, version, slot, stateHash, unfinishedJobs, historyRecords } = summary;
+  const { file, clusterId, madeAtMs, version, slot, stateHash, unfinishedJobs, historyRecords, lostJobRecords } =
+    summary;
+  const losses = lostJobRecords > 0 ? `; the cluster had lost the records of about ${lostJobRecords} more` : '';
   return [
     `${file === '-' ? 'the backup' : file} is intact: cluster ${clusterId} at ${localTime(madeAtMs)}, made by ${version}`,
-    `  ${counted(unfinishedJobs, 'unfinished job', 'unfinished jobs')}, and ${historyRecords} in the history`,
+    `  ${counted(unfinishedJobs, 'unfinished job', 'unfinished jobs')}, and ${historyRecords} in the history${losses}`,
     `  state hash ${stateHash} at slot ${slot}\n`,
   ].join('\n');
 }

@@ -97,6 +97,7 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'cluster restore',
   'cluster recover',
   'cluster inspect',
+  'cluster verify-backup',
   'completion',
   'schema',
   'validate',

@@ -18,7 +18,7 @@ function pagesOf(items: ReturnType<typeof itemsOf>, pageSize: number): string[] 
 it('a request without a page size gets the whole list or a refusal, and never a part', () => {
   expect(optionalPage(itemsOf('cab', 3_000_000), WHOLE, keyOf).items.map(keyOf)).toEqual(['c', 'a', 'b']);
   expect(() => optionalPage(itemsOf('abcd', 9_000_000), WHOLE, keyOf)).toThrow(
-    expect.objectContaining({ reason: 'MESSAGE_TOO_LARGE' }),
+    expect.objectContaining({ reason: 'MESSAGE_TOO_LARGE' }) as Error,
   );
 });
 

@@ -284,7 +284,7 @@ describe('queues, workers and the cluster over HTTP', () => {
   });
 
   it('the list is empty without workers, and an unknown worker cannot be drained', async () => {
-    expect((await bench.get('/v1/workers')).json).toEqual({ workers: [] });
+    expect((await bench.get('/v1/workers')).json).toEqual({ workers: [], nextPageToken: '' });
     expect(problem(await bench.get('/v1/workers/w9'))).toEqual([404, 'WORKER_UNKNOWN']);
     const drain = await bench.call('PUT', '/v1/workers/w9/scheduling', { scheduling: 'draining' });
     expect(problem(drain)).toEqual([404, 'WORKER_UNKNOWN']);

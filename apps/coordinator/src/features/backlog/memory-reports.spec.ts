@@ -5,7 +5,7 @@ import { MemoryReports } from './memory-reports.js';
 const GIB = 2 ** 30;
 
 describe('asking the other members for their memory', () => {
-  it('assumes the usual heap for an older member, learns nothing from a silent one, and notices a change', async () => {
+  it('limits an older member by its memory alone, learns nothing from a silent one, and notices a change', async () => {
     const clock = new VirtualClock();
     const answers: Record<string, Partial<ProcessMemory>> = {
       current: { memoryBytes: GIB, heapLimitBytes: 1 },
@@ -26,7 +26,7 @@ describe('asking the other members for their memory', () => {
     };
     reports.start();
     await pass(200);
-    expect(learned).toEqual({ current: answers['current'], older: { memoryBytes: GIB, heapLimitBytes: GIB / 2 } });
+    expect(learned).toEqual({ current: answers['current'], older: { memoryBytes: GIB, heapLimitBytes: GIB } });
     answers['current'] = { memoryBytes: 2 * GIB, heapLimitBytes: 2 };
     await pass(2_000);
     expect(learned['current']).toEqual(answers['current']);

@@ -15,8 +15,6 @@ export interface MemoryReportsModules {
 const CHECK_INTERVAL_MS = 200;
 /** How often each member is asked again, because it may have restarted with another limit. */
 const ASK_INTERVAL_MS = 2_000;
-/** By default, Node limits its heap to half of the memory, and to this size on all but large machines. */
-const USUAL_HEAP_LIMIT_BYTES = 2 * 2 ** 30;
 
 /** Keeps asking the other members how much memory they have. */
 export class MemoryReports {
@@ -50,7 +48,7 @@ export class MemoryReports {
     // A member that doesn't answer keeps its last known limit.
     const { memoryBytes, heapLimitBytes } = await this.modules.ask(id).catch((): Partial<ProcessMemory> => ({}));
     if (!memoryBytes) return;
-    const usualHeapBytes = Math.min(memoryBytes / 2, USUAL_HEAP_LIMIT_BYTES);
-    this.modules.limits.learn(id, { memoryBytes, heapLimitBytes: heapLimitBytes || usualHeapBytes });
+    // An older member reports no heap limit. A guess that is too low would refuse jobs during an upgrade.
+    this.modules.limits.learn(id, { memoryBytes, heapLimitBytes: heapLimitBytes || memoryBytes });
   }
 }

@@ -10,7 +10,7 @@ import type { WireListAuditRequest } from '@synod/wire';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
-import { aComponent, aFinishedJob, aSpec, quiet, TestState } from '../../testing/basics.spec-support.js';
+import { aFinishedJob, aSpec, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { anArray, aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { listAudit } from '../access/list-audit.js';
 import { scheduleRpcs } from '../schedules/schedule-rpcs.js';
@@ -49,7 +49,6 @@ function historyOf(jobs: readonly JobRecord[]): History {
     clock,
     timers: clock,
     logger: quiet,
-    component: aComponent(clock),
     groupId: 0,
     limits,
   });

@@ -11,8 +11,7 @@ type Definitions = Intersection<(typeof services)[keyof typeof services]['servic
 
 /** The name of an RPC, as the protos spell it. */
 export type Method = keyof { [Name in keyof Definitions as string extends Name ? never : Name]: true } &
-  keyof Definitions &
-  string;
+  keyof Definitions;
 export type RequestOf<Name extends Method> = Parameters<Definitions[Name]['requestSerialize']>[0];
 export type ResponseOf<Name extends Method> = ReturnType<Definitions[Name]['responseDeserialize']>;
 

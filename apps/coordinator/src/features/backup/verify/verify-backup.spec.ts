@@ -19,7 +19,13 @@ describe('verifying a backup', () => {
       stateHash: INTACT.header.stateHash,
       unfinishedJobs: 3,
       historyRecords: 2,
+      lostJobRecords: 0,
     });
+  });
+
+  it('the summary says how many records of finished jobs the cluster had lost', async () => {
+    const backup = await opened({ ...INTACT, header: { ...INTACT.header, lostJobRecords: 7 } });
+    await expect(verifyByRestoring(backup, systemClock)).resolves.toMatchObject({ lostJobRecords: 7 });
   });
 
   it.each<[string, BackupParts, string]>([

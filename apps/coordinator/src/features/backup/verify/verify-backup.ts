@@ -16,6 +16,8 @@ export interface BackupSummary {
   readonly unfinishedJobs: number;
   /** The records of finished jobs in the history. A job that was retried and finished again counts twice. */
   readonly historyRecords: number;
+  /** About how many records of finished jobs the cluster had lost before the backup was made. */
+  readonly lostJobRecords: number;
 }
 
 /**
@@ -23,7 +25,7 @@ export interface BackupSummary {
  * `BackupError` if the backup is damaged.
  */
 export async function verifyByRestoring(backup: BackupContent, clock: Clock): Promise<BackupSummary> {
-  const { clusterId, groupId, madeAtMs, version, slot, stateHash } = backup.header;
+  const { clusterId, groupId, madeAtMs, version, slot, stateHash, lostJobRecords = 0 } = backup.header;
   let historyRecords = 0;
   const records = backup.records(({ data }) => {
     historyRecords += decodeJobRecords(data).length;
@@ -37,7 +39,7 @@ export async function verifyByRestoring(backup: BackupContent, clock: Clock): Pr
   });
   const { waiting, ready, assigned, running } = machine.counts();
   const unfinishedJobs = waiting + ready + assigned + running;
-  return { clusterId, madeAtMs, version, slot, stateHash, unfinishedJobs, historyRecords };
+  return { clusterId, madeAtMs, version, slot, stateHash, unfinishedJobs, historyRecords, lostJobRecords };
 }
 
 /**

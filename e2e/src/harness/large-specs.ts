@@ -1,0 +1,121 @@
+// Builds job specs that are at several limits at once. A count is at its documented maximum, and the texts are as long
+// as a given number of bytes allows.
+import type { JobSpec, StepSpec } from '@synod/client';
+import type { SeededRandom } from '@synod/testkit';
+import {
+  ARGUMENT_MAX_BYTES,
+  ARGUMENTS_MAX,
+  ARRAY_MAX_SIZE,
+  ENV_MAX,
+  HTTP_HEADER_MAX_CHARACTERS,
+  HTTP_HEADERS_MAX,
+  LABEL_VALUE_MAX_CHARACTERS,
+  LABELS_MAX,
+  NEEDS_MAX,
+  NOT_RETRIED_EXIT_CODES_MAX,
+  PAYLOAD_MAX_BYTES,
+  STEPS_MAX,
+  SUBMIT_MAX_JOBS,
+} from '@synod/wire';
+
+/** Builds a value whose texts take about this many bytes in a request. Equal sizes give equal values. */
+export type Sized<Value> = (bytes: number) => Value;
+
+/** Each of these has a different ratio between its sizes in a request, in JSON and on the heap. */
+const CHARACTERS = ['x', '"', '\u0001', 'é', '語', '😀'];
+/** Keeps a job waiting, so that it stays unchanged while a test runs. */
+const NEVER_STARTS = { delayMs: 86_400_000, waitForWorker: true } as const;
+
+function times<Item>(count: number, item: (index: number) => Item): Item[] {
+  return Array.from({ length: count }, (_none, index) => item(index));
+}
+
+function named(count: number, value: (index: number) => string): Record<string, string> {
+  return Object.fromEntries(times(count, (index) => [`N${index}`, value(index)]));
+}
+
+function text(character: string, bytes: number, maxBytes: number): string {
+  return character.repeat(Math.floor(Math.min(bytes, maxBytes) / Buffer.byteLength(character)));
+}
+
+const payload = (bytes: number): Buffer => Buffer.alloc(Math.min(Math.floor(bytes), PAYLOAD_MAX_BYTES), 0xfb);
+
+/** Returns a task that spends its bytes on a few long texts, or on as many short ones as is allowed. */
+function aTask(random: SeededRandom): Sized<JobSpec> {
+  const character = random.pick(CHARACTERS);
+  const isList = random.chance(0.5);
+  const texts = (bytes: number, maxCount: number, maxBytes = ARGUMENT_MAX_BYTES - 8, of = character) => {
+    const count = Math.min(maxCount, Math.ceil(bytes / (isList ? 16 : maxBytes)));
+    return { count, each: text(of, bytes / count - (isList ? 8 : 0), maxBytes) };
+  };
+  return random.pick<Sized<JobSpec>>([
+    (bytes) => {
+      const { count, each } = texts(bytes, ARGUMENTS_MAX);
+      return { exec: { command: 'true', args: times(count, () => each) } };
+    },
+    (bytes) => {
+      const { count, each } = texts(bytes / 2, ENV_MAX - 1);
+      return { exec: { command: 'true', env: named(count, () => each), stdin: payload(bytes / 2) } };
+    },
+    (bytes) => {
+      const { count, each } = texts(bytes / 2, HTTP_HEADERS_MAX - 1, HTTP_HEADER_MAX_CHARACTERS, '"');
+      const headers = named(count, () => each);
+      return { http: { method: 'POST', url: 'http://127.0.0.1:1/', headers, body: payload(bytes / 2) } };
+    },
+    (bytes) => ({ handler: { handler: 'unserved', payload: payload(bytes) } }),
+  ]);
+}
+
+/** Returns a job that may also have the most labels, the longest retry policy and a large on-failure job. */
+function aJob(random: SeededRandom): Sized<JobSpec> {
+  const task = aTask(random);
+  const onFailure = random.chance(0.3) ? aTask(random) : undefined;
+  const hasLists = random.chance(0.5);
+  return (bytes) => {
+    const listCount = hasLists ? Math.floor(bytes / 64) : 0;
+    const label = text('x', bytes / 4 / LABELS_MAX, LABEL_VALUE_MAX_CHARACTERS);
+    return {
+      ...task(onFailure ? bytes / 2 : bytes),
+      ...(onFailure && { onFailure: onFailure(bytes / 2) }),
+      labels: named(Math.min(listCount, LABELS_MAX - 1), () => label),
+      retry: { notRetriedExitCodes: times(Math.min(listCount, NOT_RETRIED_EXIT_CODES_MAX - 1), (code) => code + 1) },
+    };
+  };
+}
+
+/** Returns a workflow whose steps have equal jobs, which the log stores once, and inherit a large environment. */
+function aWorkflow(random: SeededRandom): Sized<JobSpec> {
+  const stepCount = random.pick([100, 1_000, STEPS_MAX]);
+  const needCount = random.pick([0, Math.min(50, NEEDS_MAX / stepCount)]);
+  const envCount = random.pick([0, 1, 100]);
+  const character = random.pick(CHARACTERS);
+  const task = aTask(random);
+  return (bytes) => {
+    const job = task(bytes / stepCount);
+    const steps = times(stepCount, (index): StepSpec => {
+      const needs = times(Math.min(index, needCount), (needed) => [`s${needed}`, 'succeeded'] as const);
+      return { name: `s${index}`, job, needs: Object.fromEntries(needs) };
+    });
+    const value = text(character, bytes / 32 / Math.max(envCount, 1), ARGUMENT_MAX_BYTES - 8);
+    return { workflow: { steps, env: named(envCount, () => value) } };
+  };
+}
+
+/** Returns one job, array or workflow, as a schedule runs it. */
+export function aLargeSpec(random: SeededRandom): Sized<JobSpec> {
+  if (random.chance(0.5)) return aWorkflow(random);
+  const job = aJob(random);
+  const array = random.chance(0.3) ? { array: ARRAY_MAX_SIZE } : {};
+  return (bytes) => ({ ...job(bytes), ...array });
+}
+
+/** Returns the specs of one submission: a few large ones, or as many as a submission may have. */
+export function aLargeSubmission(random: SeededRandom): Sized<readonly JobSpec[]> {
+  const count = random.pick([1, 1, 3, 16, SUBMIT_MAX_JOBS]);
+  const spec = count <= 3 ? aLargeSpec(random) : aJob(random);
+  const areEqual = random.chance(0.5);
+  return (bytes) => {
+    const first = { ...spec(bytes / count), ...NEVER_STARTS };
+    return times(count, (index) => (areEqual ? first : { ...first, placementKey: String(index) }));
+  };
+}

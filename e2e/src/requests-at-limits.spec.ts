@@ -1,0 +1,151 @@
+// A property test: whatever a cluster accepts, it reads back unchanged from every place where it is stored.
+// SYNOD_LIMIT_SEEDS=100-140 tries other requests.
+import { createHash } from 'node:crypto';
+import { SynodClient, SynodClientError } from '@synod/client';
+import { SeededRandom } from '@synod/testkit';
+import { aLargeSpec, aLargeSubmission } from './harness/large-specs.js';
+import type { Sized } from './harness/large-specs.js';
+import { LocalCluster, until } from './index.js';
+
+const [FIRST_SEED = 1, LAST_SEED = 6] = process.env['SYNOD_LIMIT_SEEDS']?.split('-').map(Number) ?? [];
+const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_none, index) => FIRST_SEED + index);
+/** Slightly more than a gRPC message holds. */
+const TOO_MANY_BYTES = 9 * 2 ** 20;
+const DEADLINE_MS = 120_000;
+
+/** Values are compared by their hashes, because a diff of megabytes would be unreadable. */
+function hashOf(value: unknown): string {
+  return createHash('sha256').update(JSON.stringify(value)).digest('hex');
+}
+
+describe('requests at several limits at once', () => {
+  let cluster: LocalCluster;
+  let client: SynodClient;
+  const jobIds: string[] = [];
+  let expected: Record<string, string>;
+
+  beforeAll(async () => {
+    const coordinatorArgs = ['--log-kept-slots', '100', '--log-kept-mib', '1'];
+    cluster = await LocalCluster.create({ coordinators: 1, joining: 2, agents: 0, coordinatorArgs });
+    await cluster.startCoordinator('c1', ['--feature-level-max', '12']);
+    connect('c1');
+    await untilLevel(12);
+  });
+
+  afterAll(async () => {
+    client.close();
+    await cluster.stop();
+  });
+
+  function connect(id: string): void {
+    (client as SynodClient | undefined)?.close();
+    client = new SynodClient({ addresses: [cluster.addressOf(id)], deadlineMs: DEADLINE_MS });
+  }
+
+  async function untilLevel(level: number): Promise<void> {
+    await until(`feature level ${level}`, async () => {
+      const { members } = await client.clusterStatus();
+      return members.every(({ featureLevel }) => featureLevel >= level) ? true : undefined;
+    });
+  }
+
+  /** Sends ever smaller requests until one is accepted. Each larger one must be refused as invalid, with a cause. */
+  async function sendLargest<Value, Reply>(build: Sized<Value>, send: (value: Value) => Promise<Reply>) {
+    let refusal: unknown;
+    for (let bytes = TOO_MANY_BYTES; bytes > 1_000; bytes *= 0.6) {
+      const value = build(bytes);
+      try {
+        return { value, reply: await send(value) };
+      } catch (error) {
+        if (!(error instanceof SynodClientError) || error.facts.code !== 'invalidArgument') throw error;
+        refusal = error;
+      }
+    }
+    throw new Error('even a small request was refused', { cause: refusal });
+  }
+
+  async function submitAndSchedule(seed: number, level: number): Promise<void> {
+    const random = new SeededRandom(seed * 100 + level);
+    const { value: specs, reply: ids } = await sendLargest(aLargeSubmission(random), (it) => client.submitMany(it));
+    expect(ids).toHaveLength(specs.length);
+    jobIds.push(...new Set([ids[0] ?? '', ids.at(-1) ?? '']));
+
+    // The audit keeps each former definition of the schedule.
+    const scheduleId = `schedule-${seed}`;
+    await sendLargest(aLargeSpec(random), (job) =>
+      client.schedules.set(scheduleId, { job: { ...job, queue: 'paused', waitForWorker: true }, overlap: 'allow' }),
+    );
+    const { jobId = '' } = await client.schedules.trigger(scheduleId);
+    await client.cancel(jobId);
+    await client.wait(jobId);
+    jobIds.push(jobId);
+  }
+
+  /** Returns the hash of each job, schedule and audit record. */
+  async function readBack(): Promise<Record<string, string>> {
+    const hashes: Record<string, string> = {};
+    for (const jobId of jobIds) hashes[jobId] = hashOf(await client.get(jobId));
+    for await (const { scheduleId, spec } of client.schedules.list()) hashes[scheduleId] = hashOf(spec);
+    for await (const record of client.access.audit({ subject: 'schedule' })) {
+      hashes[`audit record ${record.sequence}`] = hashOf(record);
+    }
+    return hashes;
+  }
+
+  async function expectUnchanged(): Promise<void> {
+    expect(await readBack()).toEqual(expected);
+    const { members } = await client.clusterStatus();
+    expect(members.flatMap(({ degraded = [] }) => degraded)).toEqual([]);
+  }
+
+  it.each(SEEDS)('are accepted or refused with their cause at feature level 12 (seed %d)', async (seed) => {
+    await submitAndSchedule(seed, 12);
+  });
+
+  it('are read back from the log after a crash', async () => {
+    expected = await readBack();
+    await cluster.process('c1').end('SIGKILL');
+    await cluster.startMember('c1');
+    await untilLevel(13);
+    await expectUnchanged();
+  });
+
+  it.each(SEEDS)('are accepted or refused with their cause at the newest feature level (seed %d)', async (seed) => {
+    await submitAndSchedule(seed, 13);
+  });
+
+  it('are read back from the history once they have finished', async () => {
+    for (const jobId of jobIds.filter((_id, index) => index % 2 === 0)) {
+      const { spec } = await client.get(jobId);
+      await client.cancel(jobId);
+      await client.wait(jobId);
+      expect(hashOf((await client.get(jobId)).spec)).toBe(hashOf(spec));
+    }
+    expected = await readBack();
+  });
+
+  it('are read back from the checkpoint after a restart', async () => {
+    await cluster.process('c1').end('SIGTERM');
+    await cluster.startMember('c1');
+    await expectUnchanged();
+  });
+
+  it('are read back by a new member, from a snapshot and a copy of the history', async () => {
+    await cluster.joinCoordinator('c2');
+    await cluster.voters('c1', 'c2');
+    await cluster.allHealthy();
+    expect(new Set(await cluster.convergedHashes(2)).size).toBe(1);
+    connect('c2');
+    await expectUnchanged();
+  });
+
+  it('are read back from a backup', async () => {
+    const file = cluster.dataOf('backup');
+    expect(await cluster.cli(['cluster', 'backup', file])).toMatchObject({ status: 0 });
+    await Promise.all(['c1', 'c2'].map((id) => cluster.process(id).end('SIGKILL')));
+    expect(await cluster.cli(['cluster', 'verify-backup', file])).toMatchObject({ status: 0 });
+    await cluster.startMember('c3', ['--restore', file]);
+    connect('c3');
+    await expectUnchanged();
+  });
+});
