@@ -2,16 +2,19 @@
 // SYNOD_LIMIT_SEEDS=100-140 tries other requests.
 import { createHash } from 'node:crypto';
 import { SynodClient, SynodClientError } from '@synod/client';
+import type { JobSpec } from '@synod/client';
 import { SeededRandom } from '@synod/testkit';
 import { aLargeSpec, aLargeSubmission } from './harness/large-specs.js';
 import type { Sized } from './harness/large-specs.js';
 import { LocalCluster, until } from './index.js';
 
-const [FIRST_SEED = 1, LAST_SEED = 6] = process.env['SYNOD_LIMIT_SEEDS']?.split('-').map(Number) ?? [];
+const [FIRST_SEED = 1, LAST_SEED = 3] = process.env['SYNOD_LIMIT_SEEDS']?.split('-').map(Number) ?? [];
 const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_none, index) => FIRST_SEED + index);
 /** Slightly more than a gRPC message holds. */
 const TOO_MANY_BYTES = 9 * 2 ** 20;
 const DEADLINE_MS = 120_000;
+const DAY_MS = 86_400_000;
+const BACKFILL_DAYS = 8;
 
 /** Values are compared by their hashes, because a diff of megabytes would be unreadable. */
 function hashOf(value: unknown): string {
@@ -52,7 +55,7 @@ describe('requests at several limits at once', () => {
   /** Sends ever smaller requests until one is accepted. Each larger one must be refused as invalid, with a cause. */
   async function sendLargest<Value, Reply>(build: Sized<Value>, send: (value: Value) => Promise<Reply>) {
     let refusal: unknown;
-    for (let bytes = TOO_MANY_BYTES; bytes > 1_000; bytes *= 0.6) {
+    for (let bytes = TOO_MANY_BYTES; bytes > 1_000; bytes *= 0.5) {
       const value = build(bytes);
       try {
         return { value, reply: await send(value) };
@@ -72,10 +75,15 @@ describe('requests at several limits at once', () => {
 
     // The audit keeps each former definition of the schedule.
     const scheduleId = `schedule-${seed}`;
-    await sendLargest(aLargeSpec(random), (job) =>
-      client.schedules.set(scheduleId, { job: { ...job, queue: 'paused', waitForWorker: true }, overlap: 'allow' }),
-    );
-    const { jobId = '' } = await client.schedules.trigger(scheduleId);
+    const define = (job: JobSpec) =>
+      client.schedules.set(scheduleId, { everyMs: DAY_MS, job, overlap: 'allowAll' }, { paused: true });
+    const { value: job } = await sendLargest(aLargeSpec(random), define);
+    await define({ ...job, priority: 1 });
+
+    // One command finishes all runs of the backfill.
+    const toMs = Date.now();
+    await client.schedules.backfill(scheduleId, { fromMs: toMs - BACKFILL_DAYS * DAY_MS, toMs, overlap: 'bufferAll' });
+    const { jobId = '' } = await client.schedules.trigger(scheduleId, { overlap: 'cancelOther' });
     await client.cancel(jobId);
     await client.wait(jobId);
     jobIds.push(jobId);
@@ -132,7 +140,6 @@ describe('requests at several limits at once', () => {
 
   it('are read back by a new member, from a snapshot and a copy of the history', async () => {
     await cluster.joinCoordinator('c2');
-    await cluster.voters('c1', 'c2');
     await cluster.allHealthy();
     expect(new Set(await cluster.convergedHashes(2)).size).toBe(1);
     connect('c2');

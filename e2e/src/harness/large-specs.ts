@@ -24,7 +24,7 @@ export type Sized<Value> = (bytes: number) => Value;
 /** Each of these has a different ratio between its sizes in a request, in JSON and on the heap. */
 const CHARACTERS = ['x', '"', '\u0001', 'é', '語', '😀'];
 /** Keeps a job waiting, so that it stays unchanged while a test runs. */
-const NEVER_STARTS = { delayMs: 86_400_000, waitForWorker: true } as const;
+const NEVER_STARTS = { delayMs: 86_400_000 } as const;
 
 function times<Item>(count: number, item: (index: number) => Item): Item[] {
   return Array.from({ length: count }, (_none, index) => item(index));
@@ -40,13 +40,15 @@ function text(character: string, bytes: number, maxBytes: number): string {
 
 const payload = (bytes: number): Buffer => Buffer.alloc(Math.min(Math.floor(bytes), PAYLOAD_MAX_BYTES), 0xfb);
 
+const aHandlerJob: Sized<JobSpec> = (bytes) => ({ handler: { handler: 'h', payload: payload(bytes) } });
+
 /** Returns a task that spends its bytes on a few long texts, or on as many short ones as is allowed. */
 function aTask(random: SeededRandom): Sized<JobSpec> {
   const character = random.pick(CHARACTERS);
   const isList = random.chance(0.5);
   const texts = (bytes: number, maxCount: number, maxBytes = ARGUMENT_MAX_BYTES - 8, of = character) => {
     const count = Math.min(maxCount, Math.ceil(bytes / (isList ? 16 : maxBytes)));
-    return { count, each: text(of, bytes / count - (isList ? 8 : 0), maxBytes) };
+    return { count, each: text(of, bytes / count, maxBytes) };
   };
   return random.pick<Sized<JobSpec>>([
     (bytes) => {
@@ -62,7 +64,7 @@ function aTask(random: SeededRandom): Sized<JobSpec> {
       const headers = named(count, () => each);
       return { http: { method: 'POST', url: 'http://127.0.0.1:1/', headers, body: payload(bytes / 2) } };
     },
-    (bytes) => ({ handler: { handler: 'unserved', payload: payload(bytes) } }),
+    aHandlerJob,
   ]);
 }
 
@@ -85,18 +87,22 @@ function aJob(random: SeededRandom): Sized<JobSpec> {
 
 /** Returns a workflow whose steps have equal jobs, which the log stores once, and inherit a large environment. */
 function aWorkflow(random: SeededRandom): Sized<JobSpec> {
-  const stepCount = random.pick([100, 1_000, STEPS_MAX]);
-  const needCount = random.pick([0, Math.min(50, NEEDS_MAX / stepCount)]);
-  const envCount = random.pick([0, 1, 100]);
+  const maxSteps = random.pick([100, 1_000, STEPS_MAX]);
+  const maxNeeds = random.pick([0, Math.min(50, NEEDS_MAX / maxSteps)]);
+  const maxEnv = random.pick([0, 1, ENV_MAX]);
   const character = random.pick(CHARACTERS);
   const task = aTask(random);
   return (bytes) => {
-    const job = task(bytes / stepCount);
+    const stepCount = Math.min(maxSteps, Math.ceil(bytes / 400));
+    const stepBytes = bytes / stepCount;
+    const needCount = Math.min(maxNeeds, Math.floor(stepBytes / 80));
+    const envCount = Math.min(maxEnv, Math.floor(stepBytes / 200));
+    const job = task(stepBytes / 2);
     const steps = times(stepCount, (index): StepSpec => {
       const needs = times(Math.min(index, needCount), (needed) => [`s${needed}`, 'succeeded'] as const);
       return { name: `s${index}`, job, needs: Object.fromEntries(needs) };
     });
-    const value = text(character, bytes / 32 / Math.max(envCount, 1), ARGUMENT_MAX_BYTES - 8);
+    const value = text(character, stepBytes / 8 / Math.max(envCount, 1), ARGUMENT_MAX_BYTES - 8);
     return { workflow: { steps, env: named(envCount, () => value) } };
   };
 }
@@ -111,11 +117,16 @@ export function aLargeSpec(random: SeededRandom): Sized<JobSpec> {
 
 /** Returns the specs of one submission: a few large ones, or as many as a submission may have. */
 export function aLargeSubmission(random: SeededRandom): Sized<readonly JobSpec[]> {
-  const count = random.pick([1, 1, 3, 16, SUBMIT_MAX_JOBS]);
-  const spec = count <= 3 ? aLargeSpec(random) : aJob(random);
   const areEqual = random.chance(0.5);
+  const { count, spec } = random.pick([
+    { count: 1, spec: aLargeSpec(random) },
+    { count: 3, spec: aLargeSpec(random) },
+    { count: 16, spec: aJob(random) },
+    { count: 2_000, spec: aJob(random) },
+    { count: SUBMIT_MAX_JOBS, spec: aHandlerJob },
+  ]);
   return (bytes) => {
     const first = { ...spec(bytes / count), ...NEVER_STARTS };
-    return times(count, (index) => (areEqual ? first : { ...first, placementKey: String(index) }));
+    return times(count, (index) => (areEqual ? first : { ...first, delayMs: first.delayMs + index }));
   };
 }
