@@ -67,6 +67,14 @@ describe('a cluster that was recovered to the state before a slot', () => {
     expect(decided).toEqual([START_MS, START_MS + 1_000]);
   });
 
+  it('continues from the latest time that an omitted entry fired, if the clock at the release is behind it', () => {
+    setSchedule(driver, 'once', aSpec(ONCE));
+    const nominalMs = driver.nowMs + 2 * HOUR;
+    recover(driver, { jobs: [], runs: [{ scheduleId: 'once', nominalMs }] });
+    release(driver);
+    expect([driver.machine.schedule('once')?.decidedThroughMs, driver.machine.timeMs]).toEqual([nominalMs, nominalMs]);
+  });
+
   it('treats all atMostOnce work as started if the omitted entries are unknown', () => {
     const jobIds = [driver.submitOne(ONCE), driver.submitOne()];
     setSchedule(driver, 'plain');

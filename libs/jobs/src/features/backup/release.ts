@@ -58,7 +58,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   const untilMs = hold.restoredAtMs + hold.lostAfterMs;
   if (decidedAtMs < untilMs) return { type: 'refused', refusal: { code: 'heldUntil', untilMs } };
   state.held.end();
-  state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs);
+  state.timeMs = entry.timeMs = Math.max(state.timeMs, decidedAtMs, latestOmittedRunMs(hold));
   const progress = hold.progress ?? {
     next: { slot: 0, index: 0 },
     firstNew: { slot: entry.slot, index: entry.nextJobIndex },
@@ -92,6 +92,14 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   }
   if (next !== undefined) return keepHolding(state, hold, { ...progress, next, failedJobs });
   return { type: 'released', failedJobs, schedules: resumeSchedules(state, entry, recovery) };
+}
+
+/**
+ * Returns the latest scheduled time that the omitted entries fired, or 0. The former cluster's clock had reached that
+ * time, even if the new leader's clock is behind it. No schedule may be ahead of the state machine's clock (S3).
+ */
+function latestOmittedRunMs({ recovery }: Hold): number {
+  return (recovery?.assigned?.runs ?? []).reduce((latestMs, { nominalMs }) => Math.max(latestMs, nominalMs), 0);
 }
 
 /**
