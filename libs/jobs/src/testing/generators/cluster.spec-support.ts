@@ -28,7 +28,9 @@ export const CLUSTER_GENERATORS: Generators<
   }),
 
   setMemoryLimits: ({ dice, view }) => {
-    const limitBytes = () => view.backlog().usedBytes + dice.pick([1, 2 ** 20, 2 ** 30, 2 ** 32, 2 ** 32]);
+    // The lowest of the four limits counts. If it often left no room, a log would have few jobs.
+    const roomBytes = () => (dice.chance(0.06) ? dice.pick([1, 20_000]) : dice.pick([2 ** 20, 2 ** 30, 2 ** 32]));
+    const limitBytes = () => view.backlog().usedBytes + roomBytes();
     const limits = ['c1', 'c2'].map((memberId) => ({ memberId, totalBytes: limitBytes(), heapBytes: limitBytes() }));
     return { type: 'setMemoryLimits', limits };
   },
@@ -44,10 +46,13 @@ export const CLUSTER_GENERATORS: Generators<
     return { type: 'registerNode', node };
   },
 
-  deregisterNode: ({ dice }) => ({
-    type: 'deregisterNode',
-    nodeId: dice.pick(NODES),
-    incarnation: dice.integer(0, 3),
-    cause: dice.pick(['asked', 'expired']),
-  }),
+  deregisterNode: ({ dice, view }) => {
+    const known = dice.chance(0.6) ? dice.pick(view.nodes()) : undefined;
+    return {
+      type: 'deregisterNode',
+      nodeId: known?.nodeId ?? dice.pick(NODES),
+      incarnation: known?.incarnation ?? dice.integer(0, 3),
+      cause: dice.pick(['asked', 'expired']),
+    };
+  },
 };

@@ -73,7 +73,7 @@ export const JOB_GENERATORS: Generators<
 
   signalJob: (situation) => {
     const { dice } = situation;
-    const workflow = someJob(situation, (job) => waitSteps(job).length > 0);
+    const workflow = someJob(situation, (job) => !FINAL_JOB_STATES.has(job.state) && waitSteps(job).length > 0);
     return {
       type: 'signalJob',
       jobId: idOf(situation, workflow),

@@ -5,6 +5,7 @@ import { featureLabels } from '../../features/placement/worker-features.js';
 import type { WorkerRecord } from '../../features/workers/worker.js';
 import { CHILD_JOBS_LABEL } from '../../features/workflows/records.js';
 import type { AttemptRef, AttemptReport, ProposedAssignment } from '../../state-machine/commands.js';
+import type { JobsView } from '../../state-machine/state-machine-port.js';
 import { anEnd, aWorker } from '../machine.spec-support.js';
 import { idOf, seenRevision, someJob, someLabels, uses, WORKERS } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
@@ -71,7 +72,7 @@ export const WORKER_GENERATORS: Generators<
 
   evictWorker: (situation) => ({
     type: 'evictWorker',
-    workerId: someWorker(situation, ({ evictAtMs, activeAttempts }) => evictAtMs !== undefined && activeAttempts > 0),
+    workerId: someWorker(situation, (worker) => isDueForEviction(situation.view, worker)),
   }),
 
   setWorkerHolds: (situation) => {
@@ -114,6 +115,14 @@ export const WORKER_GENERATORS: Generators<
     reason: 'unheard',
   }),
 };
+
+/** Whether the worker's drain deadline has passed, and it still has an attempt that an eviction would stop. */
+export function isDueForEviction(view: JobsView, { workerId, evictAtMs = Infinity }: WorkerRecord): boolean {
+  if (evictAtMs > view.timeMs) return false;
+  return view
+    .activeAttempts(workerId)
+    .some(({ evicting, cancelRequested, spec }) => !evicting && !cancelRequested && spec.mode !== 'atMostOnce');
+}
 
 /** Picks the id of a worker, if possible one that `suits`. */
 function someWorker({ dice, view }: Situation, suits: (worker: WorkerRecord) => boolean): string {
