@@ -1,5 +1,5 @@
 import type { Clock, Logger, Timers } from '@synod/base';
-import { createMetrics } from '@synod/observability';
+import { createMetrics, systemRandom } from '@synod/observability';
 import { ownCertificate } from '@synod/rpc';
 import type { OwnCertificate, RpcServer } from '@synod/rpc';
 import { createBallastIfRoom, diskHealth } from '@synod/storage';
@@ -19,6 +19,7 @@ import type { Components } from './kernel/components/components.js';
 import { guardedMetrics } from './kernel/components/guarded-metrics.js';
 import { CoordinatorKernel, logFailures } from './kernel/coordinator-kernel.js';
 import type { ProcessStatus } from './kernel/coordinator-kernel.js';
+import { processMemory } from './kernel/memory/process-memory.js';
 import { DiskWatch } from './kernel/replica/disk-watch.js';
 import type { Die } from './kernel/replica/replica-host.js';
 import type { TrimOptions } from './kernel/replica/trim-policy.js';
@@ -79,7 +80,9 @@ export class Coordinator {
       die,
       clock,
       timers,
+      random: systemRandom,
       logger,
+      memory: processMemory(),
       diskLevel: () => disk.level,
       processStatus: () => this.processStatus(),
     });

@@ -1,6 +1,7 @@
 // Exports the parts of the coordinator that the simulator runs. They open no servers, files or connections.
 export { createAccessCheck } from './api/access/access-check.js';
 export { proposeForCallers } from './api/access/propose-for.js';
+export { admittedHandler } from './api/grpc/admitted-handler.js';
 export { slicedHandler } from './api/grpc/sliced-handler.js';
 export { HttpError } from './api/http/problems.js';
 export { createFeatures } from './features.js';
@@ -24,6 +25,7 @@ export { CoordinatorKernel } from './kernel/coordinator-kernel.js';
 export type { KernelOptions } from './kernel/coordinator-kernel.js';
 export { History } from './kernel/history/history.js';
 export { membersOf, Roster } from './kernel/members/roster.js';
+export type { ProcessMemory } from './kernel/memory/process-memory.js';
 export type { Replication } from './kernel/replica/replication.js';
 export type { CatchUp } from './kernel/snapshots/catch-up.js';
 export type { SnapshotInbox, SnapshotSource } from './kernel/snapshots/snapshot-source.js';

@@ -1,5 +1,5 @@
 import { TypedError } from '@synod/base';
-import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
+import type { CancelTimer, Clock, Logger, Random, Timers } from '@synod/base';
 import type { ReplicaStatus } from '@synod/consensus';
 import type { JobsView } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
@@ -17,6 +17,7 @@ import { NO_LEADERSHIP } from './member-status.js';
 import type { OwnStatus } from './member-status.js';
 import type { Roster } from './members/roster.js';
 import { MemoryCheck } from './memory/memory-check.js';
+import type { ProcessMemory } from './memory/process-memory.js';
 import { VoterLimits } from './memory/voter-limits.js';
 import { WorkingMemory } from './memory/working-memory.js';
 import type { Pacing } from './pacing.js';
@@ -46,11 +47,13 @@ export interface KernelOptions {
   /** How much of the log to keep after a checkpoint, so that lagging members can still catch up from it. */
   readonly trim?: TrimOptions | undefined;
   readonly diskLevel: () => DiskLevel;
+  readonly memory: ProcessMemory;
   /** Status fields that exist only in a real process, not in the simulator. */
   readonly processStatus?: () => ProcessStatus;
   readonly die: Die;
   readonly clock: Clock;
   readonly timers: Timers;
+  readonly random: Random;
   readonly logger: Logger;
 }
 
@@ -81,6 +84,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   readonly propose: Kernel['propose'];
   readonly proposeAsLeader: Kernel['proposeAsLeader'];
   readonly jobChanges: JobChanges;
+  readonly memory: ProcessMemory;
   readonly memoryLimits: VoterLimits;
   readonly memoryCheck: MemoryCheck;
   readonly workingMemory: WorkingMemory;
@@ -89,6 +93,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   readonly clock: Clock;
   readonly stampClock: Clock;
   readonly timers: Timers;
+  readonly random: Random;
   readonly pacing: Pacing;
   readonly logger: Logger;
   readonly replication: Replication;
@@ -153,6 +158,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.findJob = this.catchUp.findJob;
     const { view, reads } = this;
     const limits = new VoterLimits(view, roster);
+    this.memory = options.memory;
     this.memoryLimits = limits;
     this.memoryCheck = new MemoryCheck({ view, limits, roster, reads, propose: replication.propose });
     const pendingBytes = () => replication.gateway.depth.bytes;
@@ -165,6 +171,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.clock = clock;
     this.stampClock = replication.stampClock;
     this.timers = callbacks.timers;
+    this.random = options.random;
     this.pacing = replication.pacing;
     this.logger = logger;
     this.leaderTasks = new LeaderTasks(

@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timers } from '@synod/base';
+import type { Clock, Logger, Random, Timers } from '@synod/base';
 import type { Ballot, NodeId, ReplicaStatus } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import type { LogIdentity } from '@synod/storage';
@@ -10,6 +10,7 @@ import type { ReadGate } from './leadership/read-gate.js';
 import type { OwnStatus } from './member-status.js';
 import type { Roster } from './members/roster.js';
 import type { MemoryCheck } from './memory/memory-check.js';
+import type { ProcessMemory } from './memory/process-memory.js';
 import type { VoterLimits } from './memory/voter-limits.js';
 import type { WorkingMemory } from './memory/working-memory.js';
 import type { Pacing } from './pacing.js';
@@ -88,6 +89,8 @@ export interface Kernel {
   /** Lets a caller wait for the next change of one job. */
   readonly jobChanges: JobChanges;
 
+  /** The memory that this coordinator may use. */
+  readonly memory: ProcessMemory;
   /** What the voters' memory allows the state to take. */
   readonly memoryLimits: VoterLimits;
   /** Tells in advance whether `propose` would refuse a command for lack of memory. */
@@ -105,6 +108,8 @@ export interface Kernel {
   /** The clock that provides the timestamps of log entries. The leader also uses it to decide which work is due. */
   readonly stampClock: Clock;
   readonly timers: Timers;
+  /** For jitter and other choices. The simulator seeds it, so don't use it for secrets. */
+  readonly random: Random;
   /** Makes long computations pause for more urgent work. */
   readonly pacing: Pacing;
   readonly logger: Logger;

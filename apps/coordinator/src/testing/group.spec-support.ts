@@ -17,7 +17,7 @@ import type {
   MemoryDisk,
   MemoryLogStore,
 } from '@synod/storage';
-import { VirtualClock } from '@synod/testkit';
+import { SeededRandom, VirtualClock } from '@synod/testkit';
 import { services } from '@synod/wire';
 import type {
   WireFetchHistoryRequestInput,
@@ -99,7 +99,9 @@ export class TestNode {
     const kernel = new CoordinatorKernel({
       clock,
       timers: clock,
+      random: new SeededRandom(1),
       logger: quiet,
+      memory: { memoryBytes: 16 * 2 ** 30, heapLimitBytes: 4 * 2 ** 30 },
       storage: { log, checkpoint, history, snapshots, roster },
       featureLevel: group.featureLevel,
       die,

@@ -14,8 +14,8 @@ import {
   schedulesFeature,
   workersFeature,
 } from '@synod/coordinator';
-import type { CatchUp, EventLog, KernelOptions, Replication, Workers } from '@synod/coordinator';
-import type { Logger } from '@synod/base';
+import type { CatchUp, EventLog, KernelOptions, ProcessMemory, Replication, Workers } from '@synod/coordinator';
+import type { Logger, Random } from '@synod/base';
 import { equalBallots, ZERO_BALLOT } from '@synod/consensus';
 import type { Ballot, Message, NodeId } from '@synod/consensus';
 import {
@@ -73,6 +73,8 @@ export interface CoordinatorObserver {
 
 export interface CoordinatorModules {
   readonly time: VirtualClock;
+  readonly random: Random;
+  readonly memory: ProcessMemory;
   readonly logger: Logger;
   readonly streams: Streams;
   readonly observer: CoordinatorObserver;
@@ -230,9 +232,11 @@ export class SimulatedCoordinator {
       storage: { log, checkpoint, history, snapshots, roster },
       featureLevel: FEATURE_LEVEL,
       diskLevel: () => disk.level,
+      memory: modules.memory,
       die,
       clock,
       timers: process,
+      random: modules.random,
       logger,
       transport: {
         send: (message) => {

@@ -1,4 +1,5 @@
 import type { BasePlan, Injection } from '../common/world.js';
+import type { ProcessMemory } from '@synod/coordinator';
 import { SeededRandom } from '@synod/testkit';
 import type { LinkFaults } from '@synod/testkit';
 import { SCHEDULER_FAULTS } from './kinds.js';
@@ -66,6 +67,8 @@ export interface SchedulerPlan extends BasePlan {
   readonly shortTasks?: number;
   /** Whether the coordinators run all of their features. Set only in the all-features simulation. */
   readonly hasAllFeatures?: true;
+  /** The memory of each coordinator. If undefined, they have plenty. Set only in the all-features simulation. */
+  readonly memories?: readonly ProcessMemory[];
 }
 
 /** The complete settings of a simulated job queue, as stored in the replicated log. A limit of 0 means unlimited. */

@@ -46,6 +46,8 @@ const USUAL_JOBS = 500;
 const OUTAGE_MS = 1_000;
 const SAMPLE_MS = 100;
 const SETTLING_ROUNDS = 50;
+const AMPLE_MEMORY = { memoryBytes: 16 * 2 ** 30, heapLimitBytes: 4 * 2 ** 30 };
+const COORDINATORS_SALT = 0xc00d;
 
 const { requestSerialize, requestDeserialize } = services.PaxosService.service.Exchange;
 
@@ -324,6 +326,8 @@ export class SchedulerRun {
     disk.maxFlushMs = plan.maxFlushMs;
     return new SimulatedCoordinator(nodeId, ids, new MachineClock(time, rate, wallOffsetMs), disk, plan, {
       time,
+      random: new SeededRandom((plan.seed ^ COORDINATORS_SALT) + index),
+      memory: plan.memories?.[index] ?? AMPLE_MEMORY,
       logger: quiet,
       streams: this.streams,
       observer: this.observer(),

@@ -2,7 +2,6 @@ import type { NodeId } from '@synod/consensus';
 import { callUnary } from '@synod/rpc';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
-import { processMemory } from '../../kernel/memory/process-memory.js';
 import type { ProcessMemory } from '../../kernel/memory/process-memory.js';
 import { isReachable } from '../../kernel/replica/fitness.js';
 import type { Transport } from '../../kernel/transport/transport.js';
@@ -25,8 +24,7 @@ const PEER_DEADLINE_MS = 2_000;
 
 /** Sets the budget for unfinished jobs, finds the voters' memory limits, and reports how near the jobs are to them. */
 export function backlogFeature(kernel: Kernel, { propose, transport }: BacklogOptions) {
-  const { view, memoryLimits: limits, identity, clock, timers, logger } = kernel;
-  const own = processMemory();
+  const { view, memory: own, memoryLimits: limits, identity, clock, timers, logger } = kernel;
   const ask = async (id: NodeId): Promise<Partial<ProcessMemory>> => {
     const options = { deadlineMs: PEER_DEADLINE_MS };
     const status = await callUnary(transport.clusterClient(id), 'getMemberStatus', { brief: true }, options);

@@ -4,7 +4,6 @@ import type { ConsulValues, ZooKeeperValues } from '@synod/config';
 import { createConsulNodeStore, createEmbeddedNodeStore, createZooKeeperNodeStore } from '@synod/discovery';
 import type { EmbeddedNodeStore, NodeStore } from '@synod/discovery';
 import type { NodeRecord } from '@synod/jobs';
-import { systemRandom } from '@synod/observability';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
 
@@ -13,7 +12,7 @@ import type { StoreStatus } from '../../kernel/store-status.js';
  * coordinators' replicated log, so it needs no external system.
  */
 export function buildNodeStore(kernel: Kernel): EmbeddedNodeStore {
-  const { view, leadership, clock, timers, logger } = kernel;
+  const { view, leadership, clock, timers, logger, random } = kernel;
   const { link } = leadership;
   return createEmbeddedNodeStore(
     {
@@ -40,7 +39,7 @@ export function buildNodeStore(kernel: Kernel): EmbeddedNodeStore {
         };
       },
     },
-    { clock, timers, logger, random: systemRandom },
+    { clock, timers, logger, random },
   );
 }
 
@@ -64,11 +63,11 @@ export interface ExternalNodeStore {
  */
 export function externalNodeStores(
   settings: DiscoverySettings,
-  { clock, timers, logger }: Pick<Kernel, 'clock' | 'timers' | 'logger'>,
+  { clock, timers, logger, random }: Pick<Kernel, 'clock' | 'timers' | 'logger' | 'random'>,
 ): readonly ExternalNodeStore[] {
   const { consul: url } = settings;
   const zookeeper = zookeeperSettings(settings);
-  const discovery = { clock, timers, logger, random: systemRandom };
+  const discovery = { clock, timers, logger, random };
   const stores: ExternalNodeStore[] = [];
   if (url !== undefined) {
     const store = createConsulNodeStore(consulSettings(url, settings), discovery);

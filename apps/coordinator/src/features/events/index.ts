@@ -1,6 +1,5 @@
 import { addGauge } from '../../kernel/kernel-metrics.js';
 import type { Kernel } from '../../kernel/kernel.js';
-import { processMemory } from '../../kernel/memory/process-memory.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
 import { DEFAULT_MAX_EVENTS, EventLog } from './event-log.js';
@@ -18,7 +17,7 @@ const HEAP_BYTES_PER_EVENT = 8 * 1024;
 
 /** Keeps the latest events in memory and streams them to watchers. */
 export function eventsFeature(kernel: Kernel, { findJob, keptEvents }: EventsOptions) {
-  const { memoryBytes, heapLimitBytes } = processMemory();
+  const { memoryBytes, heapLimitBytes } = kernel.memory;
   const fittingEvents = Math.floor(Math.min(heapLimitBytes, memoryBytes / 2) / HEAP_BYTES_PER_EVENT);
   const log = new EventLog(keptEvents ?? Math.min(DEFAULT_MAX_EVENTS, fittingEvents));
   const eventWatch = new EventWatch(log, findJob);

@@ -1,3 +1,5 @@
+import type { ProcessMemory } from '@synod/coordinator';
+import { SeededRandom } from '@synod/testkit';
 import type { Injection, World } from '../../common/world.js';
 import type { SchedulerPlan } from '../plan.js';
 import { SchedulerRun } from '../run.js';
@@ -7,6 +9,8 @@ import { MUST_REACH } from './coverage.js';
 import { allFeaturesWorkload } from './workload.js';
 
 const NAME = 'all-features';
+const COORDINATORS = 3;
+const MIB = 2 ** 20;
 
 /** Every feature at once, through the coordinators' real RPC handlers, under the scheduler's faults. */
 export function allFeaturesWorld(modules: SchedulerModules = {}): World<SchedulerPlan> {
@@ -22,10 +26,11 @@ export function allFeaturesWorld(modules: SchedulerModules = {}): World<Schedule
         world: NAME,
         hasAllFeatures: true,
         // The log's time stands still under a leader whose clock is behind, and little then reaches its delay.
-        coordinators: plan.coordinators.slice(0, 3).map(({ rate, wallOffsetMs }) => ({
+        coordinators: plan.coordinators.slice(0, COORDINATORS).map(({ rate, wallOffsetMs }) => ({
           rate,
           wallOffsetMs: Math.floor(wallOffsetMs / 10),
         })),
+        ...(seed % 2 === 0 && { memories: smallMemories(seed) }),
         workers: plan.workers.slice(0, 4),
         keptSlots: Math.min(plan.keptSlots, 60),
         injections: [...plan.injections, ...restarts(plan)].sort((left, right) => left.atMs - right.atMs),
@@ -33,6 +38,15 @@ export function allFeaturesWorld(modules: SchedulerModules = {}): World<Schedule
     },
     simulate: (plan) => new SchedulerRun(plan, modules, (event) => allFeaturesWorkload(plan, event)).execute(),
   };
+}
+
+/** Gives each coordinator so little memory that the few jobs of a simulation reach its limits. */
+function smallMemories(seed: number): ProcessMemory[] {
+  const random = new SeededRandom(seed);
+  return Array.from({ length: COORDINATORS }, () => ({
+    memoryBytes: random.integer(3, 8) * MIB,
+    heapLimitBytes: random.integer(2, 6) * MIB,
+  }));
 }
 
 /** Plans faults that make a coordinator load the state from a snapshot, and all of them from their checkpoints. */

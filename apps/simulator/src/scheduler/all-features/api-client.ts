@@ -60,6 +60,7 @@ export class ApiClient {
           throw new Violation('a request succeeds, or is refused for a known reason', detail);
         }
         this.event(`refused ${head.method} ${failure.reason}`);
+        if ('limitedBy' in failure.facts.metadata) this.event('memoryFull');
         return undefined;
       }
     }

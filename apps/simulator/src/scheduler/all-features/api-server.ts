@@ -1,4 +1,12 @@
-import { createAccessCheck, createFeatures, HttpError, proposeForCallers, slicedHandler } from '@synod/coordinator';
+import { EventEmitter } from 'node:events';
+import {
+  admittedHandler,
+  createAccessCheck,
+  createFeatures,
+  HttpError,
+  proposeForCallers,
+  slicedHandler,
+} from '@synod/coordinator';
 import type { CoordinatorKernel, EventLog, FeatureHost, FeatureOptions, Workers } from '@synod/coordinator';
 import { CallContext, knownFieldsMetadata, rpcError } from '@synod/rpc';
 import type { UnaryHandler } from '@synod/rpc';
@@ -51,7 +59,7 @@ export class ApiServer {
   private readonly verifying = new Map<CallContext, () => void>();
 
   constructor(
-    kernel: CoordinatorKernel,
+    private readonly kernel: CoordinatorKernel,
     private readonly process: SimulatedProcess,
     private readonly holdTime: HoldTime,
   ) {
@@ -87,7 +95,8 @@ export class ApiServer {
   private async handle(method: Method, bytes: Buffer, call: CallContext): Promise<Uint8Array> {
     const { rpcs } = this.installed;
     const name = `${method.charAt(0).toLowerCase()}${method.slice(1)}` as keyof typeof rpcs;
-    const handler = slicedHandler(name, rpcs[name].handler) as UnaryHandler<unknown, unknown>;
+    const sliced = slicedHandler(name, rpcs[name].handler);
+    const handler = admittedHandler(name, sliced, this.kernel.workingMemory) as UnaryHandler<unknown, unknown>;
     const codec = codecOf(method);
     await this.accessCheck.gate.guard(name, rpcs[name].permission)(call);
     // An archive is verified on Node's thread pool, which takes real time. The simulation waits for that.
@@ -127,6 +136,8 @@ class SimulatedCall extends CallContext {
   constructor(end: CallEnd, token: string | undefined) {
     const metadata = knownFieldsMetadata('ScheduleSpec', 'QueueSettings');
     if (token !== undefined) metadata.set('authorization', `Bearer ${token}`);
+    const events = new EventEmitter();
+    end.listener = { data: () => undefined, closed: () => events.emit('cancelled') };
     const call = {
       get cancelled() {
         return !end.open;
@@ -135,7 +146,7 @@ class SimulatedCall extends CallContext {
       identity: undefined,
       getPeer: () => CLIENT_ADDRESS,
       getDeadline: () => Infinity,
-      once: () => undefined,
+      once: (event: string, listener: () => void) => events.once(event, listener),
     };
     super(call, () => end.close());
   }

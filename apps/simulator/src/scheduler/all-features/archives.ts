@@ -17,5 +17,6 @@ export function archiveOf(content: string): Buffer {
   const checksum = tar.reduce((sum, byte) => sum + byte, 0);
   writeOctal(checksum, 148, 7);
   tar.write(content, BLOCK_BYTES);
-  return gzipSync(tar);
+  // Without compression, the archive has the same size with every build of zlib.
+  return gzipSync(tar, { level: 0 });
 }

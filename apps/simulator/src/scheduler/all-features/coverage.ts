@@ -28,6 +28,7 @@ export const MUST_REACH: Readonly<Record<string, string>> = {
   'answered RetryJobs': 'jobs were retried in bulk',
   'answered ChangeJobs': 'jobs were changed in bulk',
   budgetExhausted: 'a request was refused because of the backlog’s budget',
+  memoryFull: 'a request was refused because a coordinator had no memory for it',
   restoredFromImage: 'a coordinator restored its state from a checkpoint',
   snapshotInstalled: 'a coordinator installed a snapshot of another',
 };
