@@ -6,6 +6,7 @@ import type { Choice } from '../testing/random-log.spec-support.js';
 import type { Command, CommandEnvelope } from '../state-machine/commands.js';
 import type { StateRecord } from './state-record.js';
 import type { JobRecord, JobSpec } from '../features/jobs/job.js';
+import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
 import { aNode, aSpec, aWorker } from '../testing/machine.spec-support.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
 import { FEATURE_LEVELS, LARGE_BACKLOG_LEVEL } from '../state-machine/feature-levels.js';
@@ -158,11 +159,33 @@ class World {
     this.apply([{ ...late, stampMs: late.stampMs + 10_000 }]);
   }
 
+  /** Starts a job in a queue with a rate for each key. Random commands rarely get that far in a short log. */
+  private useRateOfKey(): void {
+    const { machine } = this.replica(0);
+    const queue = 'rated';
+    const settings = { ...NO_QUEUE_SETTINGS, ratePerKey: { tokens: 1, perMs: 60_000, burst: 2 } };
+    const worker = aWorker('rated-worker');
+    this.command(
+      { type: 'setQueue', queue, settings, ifRevision: undefined },
+      { type: 'openAgentSession', worker, held: [] },
+      { type: 'submitJobs', specs: [aSpec({ queue, limitKey: 'k' })], idempotencyKey: '' },
+    );
+    const assignments = machine.listJobs({ states: [], queue }, undefined, 1).map(({ jobId, revision }) => ({
+      jobId,
+      jobRevision: revision,
+      workerId: worker.workerId,
+      workerIncarnation: worker.incarnation,
+    }));
+    this.command({ type: 'assignJobs', assignments });
+  }
+
   finish(renews: boolean): void {
     this.exhaust();
     if (renews) {
       for (const replica of this.replicas) replica.flush();
       this.renew();
+    } else {
+      this.useRateOfKey();
     }
     for (const replica of this.replicas) {
       replica.flush();
@@ -213,7 +236,8 @@ describe('a checkpoint of the state', () => {
     // Check that the random runs covered each kind of outcome. A letter stands for one kind of record.
     const wanted = [
       ...Array.from('cdefgijklnopqrstuvwxyz', (kind) => `kept ${kind}`),
-      ...Array.from('cjknqstw', (kind) => `gone ${kind}`),
+      // The test above covers `gone c`, the end of a sweep.
+      ...Array.from('jknqstw', (kind) => `gone ${kind}`),
       'reopened',
       'restored',
       'restored and replayed',
