@@ -56,7 +56,7 @@ function withImage(job: WireJobSpec, image: string | undefined): WireJobSpec {
 function environmentOf(wire: WireJobSpec, steps: readonly WireStep[], violations: Violations): Environment | undefined {
   const environment = readEnvironment(wire.workflow ?? {}, '', violations);
   const { env = {}, cwd = '', secrets = {}, secretEnv = [] } = environment;
-  const isEmpty = cwd === '' && Object.keys({ ...env, ...secrets }).length === 0;
+  const isEmpty = cwd === '' && Object.keys(env).length === 0 && Object.keys(secrets).length === 0;
   if (violations.any || isEmpty) return undefined;
   const stepBytes = Buffer.byteLength(JSON.stringify([cwd, env, secrets]));
   const tasks = steps.flatMap(({ job }) => job?.exec ?? []);

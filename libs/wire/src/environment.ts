@@ -18,13 +18,18 @@ export function inheritedEnvironment(own: Environment, outer: Environment) {
   const { env = {}, secrets = {}, secretEnv = [] } = own;
   const outerMarks = (outer.secretEnv ?? []).filter((name) => !Object.hasOwn(secrets, name));
   return {
-    env: { ...without(outer.env, secrets), ...env },
+    env: merged(outer.env, env, secrets),
     cwd: own.cwd || (outer.cwd ?? ''),
-    secrets: { ...without(outer.secrets, env), ...secrets },
+    secrets: merged(outer.secrets, secrets, env),
     secretEnv: [...new Set([...outerMarks, ...secretEnv])],
   };
 }
 
-function without(values: Texts = {}, taken: Texts): Texts {
-  return Object.fromEntries(Object.entries(values).filter(([name]) => !Object.hasOwn(taken, name)));
+/**
+ * Returns the `own` values, and the `inherited` ones whose names are not `taken`. It doesn't spread the objects, because
+ * on Node 20 that takes quadratic time: seconds for the steps of one workflow with many variables.
+ */
+function merged(inherited: Texts = {}, own: Texts, taken: Texts): Texts {
+  const kept = Object.entries(inherited).filter(([name]) => !Object.hasOwn(taken, name));
+  return Object.fromEntries([...kept, ...Object.entries(own)]);
 }
