@@ -1,15 +1,14 @@
 // A property test: whatever a cluster accepts, it reads back unchanged from every place where it is stored.
-// SYNOD_LIMIT_SEEDS=100-140 tries other requests.
+// SYNOD_SEED=2 tries other requests.
 import { createHash } from 'node:crypto';
 import { SynodClient, SynodClientError } from '@synod/client';
 import type { JobSpec } from '@synod/client';
 import { SeededRandom } from '@synod/testkit';
-import { aLargeSpec, aLargeSubmission } from './harness/large-specs.js';
+import { SCHEDULED_JOBS, SUBMISSIONS } from './harness/large-specs.js';
 import type { Sized } from './harness/large-specs.js';
 import { LocalCluster, until } from './index.js';
 
-const [FIRST_SEED = 1, LAST_SEED = 3] = process.env['SYNOD_LIMIT_SEEDS']?.split('-').map(Number) ?? [];
-const SEEDS = Array.from({ length: LAST_SEED - FIRST_SEED + 1 }, (_none, index) => FIRST_SEED + index);
+const SEED = Number(process.env['SYNOD_SEED'] ?? 1);
 /** Slightly more than a gRPC message holds. */
 const TOO_MANY_BYTES = 9 * 2 ** 20;
 const DEADLINE_MS = 120_000;
@@ -21,7 +20,8 @@ function hashOf(value: unknown): string {
   return createHash('sha256').update(JSON.stringify(value)).digest('hex');
 }
 
-describe('requests at several limits at once', () => {
+describe(`requests at several limits at once (seed ${SEED})`, () => {
+  const random = new SeededRandom(SEED);
   let cluster: LocalCluster;
   let client: SynodClient;
   const jobIds: string[] = [];
@@ -67,26 +67,39 @@ describe('requests at several limits at once', () => {
     throw new Error('even a small request was refused', { cause: refusal });
   }
 
-  async function submitAndSchedule(seed: number, level: number): Promise<void> {
-    const random = new SeededRandom(seed * 100 + level);
-    const { value: specs, reply: ids } = await sendLargest(aLargeSubmission(random), (it) => client.submitMany(it));
-    expect(ids).toHaveLength(specs.length);
-    jobIds.push(...new Set([ids[0] ?? '', ids.at(-1) ?? '']));
+  function itAcceptsLargeRequests(level: number): void {
+    it.each(SUBMISSIONS)(
+      `level ${level} accepts %s up to a limit, and refuses more as invalid`,
+      async (_name, generate) => {
+        const { value: specs, reply: ids } = await sendLargest(generate(random), (value) => client.submitMany(value));
+        expect(ids).toHaveLength(specs.length);
+        jobIds.push(...new Set([ids[0] ?? '', ids.at(-1) ?? '']));
+      },
+    );
 
-    // The audit keeps each former definition of the schedule.
-    const scheduleId = `schedule-${seed}`;
-    const define = (job: JobSpec) =>
-      client.schedules.set(scheduleId, { everyMs: DAY_MS, job, overlap: 'allowAll' }, { paused: true });
-    const { value: job } = await sendLargest(aLargeSpec(random), define);
-    await define({ ...job, priority: 1 });
+    it.each(SCHEDULED_JOBS)(
+      `level ${level} edits, backfills and replaces the runs of the largest scheduled %s`,
+      async (name, generate) => {
+        // The audit keeps each former definition of the schedule.
+        const scheduleId = `${name}-${level}`;
+        const define = (job: JobSpec) =>
+          client.schedules.set(scheduleId, { everyMs: DAY_MS, job, overlap: 'allowAll' }, { paused: true });
+        const { value: job } = await sendLargest(generate(random), define);
+        await define({ ...job, priority: 1 });
 
-    // One command finishes all runs of the backfill.
-    const toMs = Date.now();
-    await client.schedules.backfill(scheduleId, { fromMs: toMs - BACKFILL_DAYS * DAY_MS, toMs, overlap: 'bufferAll' });
-    const { jobId = '' } = await client.schedules.trigger(scheduleId, { overlap: 'cancelOther' });
-    await client.cancel(jobId);
-    await client.wait(jobId);
-    jobIds.push(jobId);
+        // One command finishes all runs of the backfill.
+        const toMs = Date.now();
+        await client.schedules.backfill(scheduleId, {
+          fromMs: toMs - BACKFILL_DAYS * DAY_MS,
+          toMs,
+          overlap: 'bufferAll',
+        });
+        const { jobId = '' } = await client.schedules.trigger(scheduleId, { overlap: 'cancelOther' });
+        await client.cancel(jobId);
+        expect(await client.wait(jobId)).toMatchObject({ state: 'cancelled', scheduleId });
+        jobIds.push(jobId);
+      },
+    );
   }
 
   /** Returns the hash of each job, schedule and audit record. */
@@ -106,11 +119,9 @@ describe('requests at several limits at once', () => {
     expect(members.flatMap(({ degraded = [] }) => degraded)).toEqual([]);
   }
 
-  it.each(SEEDS)('are accepted or refused with their cause at feature level 12 (seed %d)', async (seed) => {
-    await submitAndSchedule(seed, 12);
-  });
+  itAcceptsLargeRequests(12);
 
-  it('are read back from the log after a crash', async () => {
+  it('everything is read back from the log after a crash', async () => {
     expected = await readBack();
     await cluster.process('c1').end('SIGKILL');
     await cluster.startMember('c1');
@@ -118,11 +129,9 @@ describe('requests at several limits at once', () => {
     await expectUnchanged();
   });
 
-  it.each(SEEDS)('are accepted or refused with their cause at the newest feature level (seed %d)', async (seed) => {
-    await submitAndSchedule(seed, 13);
-  });
+  itAcceptsLargeRequests(13);
 
-  it('are read back from the history once they have finished', async () => {
+  it('finished jobs are read back from the history', async () => {
     for (const jobId of jobIds.filter((_id, index) => index % 2 === 0)) {
       const { spec } = await client.get(jobId);
       await client.cancel(jobId);
@@ -132,13 +141,13 @@ describe('requests at several limits at once', () => {
     expected = await readBack();
   });
 
-  it('are read back from the checkpoint after a restart', async () => {
+  it('everything is read back from the checkpoint after a restart', async () => {
     await cluster.process('c1').end('SIGTERM');
     await cluster.startMember('c1');
     await expectUnchanged();
   });
 
-  it('are read back by a new member, from a snapshot and a copy of the history', async () => {
+  it('everything is read back by a new member, from a snapshot and a copy of the history', async () => {
     await cluster.joinCoordinator('c2');
     await cluster.allHealthy();
     expect(new Set(await cluster.convergedHashes(2)).size).toBe(1);
@@ -146,7 +155,7 @@ describe('requests at several limits at once', () => {
     await expectUnchanged();
   });
 
-  it('are read back from a backup', async () => {
+  it('everything is read back from a backup', async () => {
     const file = cluster.dataOf('backup');
     expect(await cluster.cli(['cluster', 'backup', file])).toMatchObject({ status: 0 });
     await Promise.all(['c1', 'c2'].map((id) => cluster.process(id).end('SIGKILL')));

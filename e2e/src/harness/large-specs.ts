@@ -20,6 +20,7 @@ import {
 
 /** Builds a value whose texts take about this many bytes in a request. Equal sizes give equal values. */
 export type Sized<Value> = (bytes: number) => Value;
+type RequestGenerator<Value> = (random: SeededRandom) => Sized<Value>;
 
 /** Each of these has a different ratio between its sizes in a request, in JSON and on the heap. */
 const CHARACTERS = ['x', '"', '\u0001', 'é', '語', '😀'];
@@ -45,10 +46,10 @@ const aHandlerJob: Sized<JobSpec> = (bytes) => ({ handler: { handler: 'h', paylo
 /** Returns a task that spends its bytes on a few long texts, or on as many short ones as is allowed. */
 function aTask(random: SeededRandom): Sized<JobSpec> {
   const character = random.pick(CHARACTERS);
-  const isList = random.chance(0.5);
+  const bytesPerText = random.pick([2, 16, Infinity]);
   const texts = (bytes: number, maxCount: number, maxBytes = ARGUMENT_MAX_BYTES - 8, of = character) => {
-    const count = Math.min(maxCount, Math.ceil(bytes / (isList ? 16 : maxBytes)));
-    return { count, each: text(of, bytes / count, maxBytes) };
+    const count = Math.min(maxCount, Math.ceil(bytes / Math.min(bytesPerText, maxBytes)));
+    return { count, each: text(of, Math.max(0, bytes / count - 2), maxBytes) };
   };
   return random.pick<Sized<JobSpec>>([
     (bytes) => {
@@ -107,26 +108,45 @@ function aWorkflow(random: SeededRandom): Sized<JobSpec> {
   };
 }
 
-/** Returns one job, array or workflow, as a schedule runs it. */
-export function aLargeSpec(random: SeededRandom): Sized<JobSpec> {
-  if (random.chance(0.5)) return aWorkflow(random);
-  const job = aJob(random);
-  const array = random.chance(0.3) ? { array: ARRAY_MAX_SIZE } : {};
-  return (bytes) => ({ ...job(bytes), ...array });
-}
-
-/** Returns the specs of one submission: a few large ones, or as many as a submission may have. */
-export function aLargeSubmission(random: SeededRandom): Sized<readonly JobSpec[]> {
-  const areEqual = random.chance(0.5);
-  const { count, spec } = random.pick([
-    { count: 1, spec: aLargeSpec(random) },
-    { count: 3, spec: aLargeSpec(random) },
-    { count: 16, spec: aJob(random) },
-    { count: 2_000, spec: aJob(random) },
-    { count: SUBMIT_MAX_JOBS, spec: aHandlerJob },
-  ]);
+/** Returns a workflow with as many list items as a request holds. Each takes two bytes there. */
+function aWorkflowOfLists(random: SeededRandom): Sized<JobSpec> {
+  const stepCount = random.integer(100, 200);
   return (bytes) => {
-    const first = { ...spec(bytes / count), ...NEVER_STARTS };
-    return times(count, (index) => (areEqual ? first : { ...first, delayMs: first.delayMs + index }));
+    const args = times(Math.min(ARGUMENTS_MAX, Math.floor(bytes / stepCount / 4)), () => '');
+    return {
+      workflow: {
+        steps: times(stepCount, (index) => ({ name: `s${index}`, job: { exec: { command: 'true', args } } })),
+      },
+    };
   };
 }
+
+function anArray(random: SeededRandom): Sized<JobSpec> {
+  const job = aJob(random);
+  return (bytes) => ({ ...job(bytes), array: ARRAY_MAX_SIZE });
+}
+
+/** The last spec is smaller than the others. Equal specs are stored once, and one different spec ends that for all. */
+function submissionOf(count: number, aSpec: RequestGenerator<JobSpec>): RequestGenerator<readonly JobSpec[]> {
+  return (random) => {
+    const spec = aSpec(random);
+    return (bytes) => {
+      const usual = { ...spec(bytes / count), ...NEVER_STARTS };
+      return [...times(count - 1, () => usual), { ...spec((0.9 * bytes) / count), ...NEVER_STARTS }];
+    };
+  };
+}
+
+export const SUBMISSIONS: readonly (readonly [name: string, RequestGenerator<readonly JobSpec[]>])[] = [
+  ['one workflow', submissionOf(1, aWorkflow)],
+  ['workflows with long lists', submissionOf(3, aWorkflowOfLists)],
+  ['arrays', submissionOf(3, anArray)],
+  ['large jobs', submissionOf(16, aJob)],
+  ['many jobs', submissionOf(2_000, aJob)],
+  ['the most jobs', submissionOf(SUBMIT_MAX_JOBS, () => aHandlerJob)],
+];
+
+export const SCHEDULED_JOBS: readonly (readonly [name: string, RequestGenerator<JobSpec>])[] = [
+  ['job', aJob],
+  ['workflow', aWorkflow],
+];
