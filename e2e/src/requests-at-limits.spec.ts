@@ -29,16 +29,22 @@ describe(`requests at several limits at once (seed ${SEED})`, () => {
 
   beforeAll(async () => {
     const coordinatorArgs = ['--log-kept-slots', '100', '--log-kept-mib', '1'];
-    cluster = await LocalCluster.create({ coordinators: 1, joining: 2, agents: 0, coordinatorArgs });
+    cluster = await LocalCluster.create({ coordinators: 1, joining: 3, agents: 0, coordinatorArgs });
     await cluster.startCoordinator('c1', ['--feature-level-max', '12']);
     connect('c1');
     await untilLevel(12);
+    // A leader applies its own commands without decoding them, so only a second member reads the log.
+    await cluster.joinCoordinator('c2');
   });
 
   afterAll(async () => {
     client.close();
     await cluster.stop();
   });
+
+  async function expectEqualStates(members: number): Promise<void> {
+    expect(new Set(await cluster.convergedHashes(members)).size).toBe(1);
+  }
 
   function connect(id: string): void {
     (client as SynodClient | undefined)?.close();
@@ -74,6 +80,7 @@ describe(`requests at several limits at once (seed ${SEED})`, () => {
         const { value: specs, reply: ids } = await sendLargest(generate(random), (value) => client.submitMany(value));
         expect(ids).toHaveLength(specs.length);
         jobIds.push(...new Set([ids[0] ?? '', ids.at(-1) ?? '']));
+        await expectEqualStates(2);
       },
     );
 
@@ -98,6 +105,7 @@ describe(`requests at several limits at once (seed ${SEED})`, () => {
         await client.cancel(jobId);
         expect(await client.wait(jobId)).toMatchObject({ state: 'cancelled', scheduleId });
         jobIds.push(jobId);
+        await expectEqualStates(2);
       },
     );
   }
@@ -121,7 +129,7 @@ describe(`requests at several limits at once (seed ${SEED})`, () => {
 
   itAcceptsLargeRequests(12);
 
-  it('everything is read back from the log after a crash', async () => {
+  it('everything is read back after a crash', async () => {
     expected = await readBack();
     await cluster.process('c1').end('SIGKILL');
     await cluster.startMember('c1');
@@ -148,20 +156,20 @@ describe(`requests at several limits at once (seed ${SEED})`, () => {
   });
 
   it('everything is read back by a new member, from a snapshot and a copy of the history', async () => {
-    await cluster.joinCoordinator('c2');
+    await cluster.joinCoordinator('c3');
     await cluster.allHealthy();
-    expect(new Set(await cluster.convergedHashes(2)).size).toBe(1);
-    connect('c2');
+    await expectEqualStates(3);
+    connect('c3');
     await expectUnchanged();
   });
 
   it('everything is read back from a backup', async () => {
     const file = cluster.dataOf('backup');
     expect(await cluster.cli(['cluster', 'backup', file])).toMatchObject({ status: 0 });
-    await Promise.all(['c1', 'c2'].map((id) => cluster.process(id).end('SIGKILL')));
+    await Promise.all(['c1', 'c2', 'c3'].map((id) => cluster.process(id).end('SIGKILL')));
     expect(await cluster.cli(['cluster', 'verify-backup', file])).toMatchObject({ status: 0 });
-    await cluster.startMember('c3', ['--restore', file]);
-    connect('c3');
+    await cluster.startMember('c4', ['--restore', file]);
+    connect('c4');
     await expectUnchanged();
   });
 });

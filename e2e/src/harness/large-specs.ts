@@ -12,7 +12,6 @@ import {
   LABEL_VALUE_MAX_CHARACTERS,
   LABELS_MAX,
   NEEDS_MAX,
-  NOT_RETRIED_EXIT_CODES_MAX,
   PAYLOAD_MAX_BYTES,
   STEPS_MAX,
   SUBMIT_MAX_JOBS,
@@ -24,6 +23,7 @@ type RequestGenerator<Value> = (random: SeededRandom) => Sized<Value>;
 
 /** Each of these has a different ratio between its sizes in a request, in JSON and on the heap. */
 const CHARACTERS = ['x', '"', '\u0001', 'é', '語', '😀'];
+const MAX_EXIT_CODE = 255;
 /** Keeps a job waiting, so that it stays unchanged while a test runs. */
 const NEVER_STARTS = { delayMs: 86_400_000 } as const;
 
@@ -81,7 +81,7 @@ function aJob(random: SeededRandom): Sized<JobSpec> {
       ...task(onFailure ? bytes / 2 : bytes),
       ...(onFailure && { onFailure: onFailure(bytes / 2) }),
       labels: named(Math.min(listCount, LABELS_MAX - 1), () => label),
-      retry: { notRetriedExitCodes: times(Math.min(listCount, NOT_RETRIED_EXIT_CODES_MAX - 1), (code) => code + 1) },
+      retry: { notRetriedExitCodes: times(Math.min(listCount, MAX_EXIT_CODE), (code) => code + 1) },
     };
   };
 }
@@ -108,16 +108,15 @@ function aWorkflow(random: SeededRandom): Sized<JobSpec> {
   };
 }
 
-/** Returns a workflow with as many list items as a request holds. Each takes two bytes there. */
+/** Returns a workflow whose steps retry on only one exit code. The lists of the other codes fill a log entry. */
 function aWorkflowOfLists(random: SeededRandom): Sized<JobSpec> {
-  const stepCount = random.integer(100, 200);
+  const bytesPerStep = random.integer(2_050, 2_150);
   return (bytes) => {
-    const args = times(Math.min(ARGUMENTS_MAX, Math.floor(bytes / stepCount / 4)), () => '');
-    return {
-      workflow: {
-        steps: times(stepCount, (index) => ({ name: `s${index}`, job: { exec: { command: 'true', args } } })),
-      },
-    };
+    const stepCount = Math.ceil(bytes / bytesPerStep);
+    const codes = times(MAX_EXIT_CODE, (index) => index + 1);
+    const retry = { notRetriedExitCodes: codes.filter((code) => code !== (stepCount % MAX_EXIT_CODE) + 1) };
+    const job = { exec: { command: 'true' }, retry };
+    return { workflow: { steps: times(stepCount, (index) => ({ name: `s${index}`, job })) } };
   };
 }
 

@@ -177,6 +177,7 @@ it('a bulk retry of large jobs from the history proposes only some of their reco
   const modules = {
     reads,
     view: new TestState().machine,
+    workingMemory: { waitForCheckpoint: () => Promise.resolve() },
     findJob: (jobId: string) => Promise.resolve(jobs.find((job) => job.jobId === jobId)),
     async propose(command: Command) {
       if (!('ended' in command)) return { type: 'refused', refusal: { code: 'jobUnknown' } };
