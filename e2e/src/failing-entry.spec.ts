@@ -12,6 +12,7 @@ const LATER: JobSpec = { ...QUICK, delayMs: 3_600_000 };
 /** Each fault is a statement that is put at the start of one function of the state machine. */
 const FAULTS = {
   submitJobs: 'if (arguments[2].specs.some(({ queue }) => queue === "bad-command")) throw new Error("injected");',
+  finishAttempt: 'if (arguments[2].spec.queue === "bad-result") throw new Error("injected");',
   fireJobTimer: 'if (arguments[2].spec.queue === "bad-timer") throw new Error("injected");',
 };
 
@@ -55,7 +56,7 @@ describe('a cluster of three whose coordinators all throw on one log entry', () 
   beforeAll(async () => {
     apps = createWorkDirectory('synod-faulty-');
     buildFaultyPrograms(apps);
-    cluster = await LocalCluster.start({ coordinators: 3, joining: 4, agents: 1, apps });
+    cluster = await LocalCluster.start({ coordinators: 3, joining: 6, agents: 1, apps });
   });
 
   afterAll(async () => {
@@ -172,5 +173,17 @@ describe('a cluster of three whose coordinators all throw on one log entry', () 
     await releaseAndCheck();
     const schedules: unknown = JSON.parse(await synod(['schedule', 'list', '--output', 'json']));
     expect(schedules).toMatchObject([{ scheduleId: 'to-pause', paused: true }]);
+  });
+
+  it("comes back after a worker's result threw, once its job is cancelled", async () => {
+    await submitJobs();
+    const { jobId } = await cluster.client.submit({ ...QUICK, queue: 'bad-result' });
+    const { line, slot } = await stopAfterFailure();
+    expect(line).toContain(`working on job ${jobId}, failed`);
+
+    await recover((await inspect(slot)).id, slot, ['c8', 'c9']);
+    await synod(commandOnPage('job cancel', { ID: jobId }));
+    acknowledged.set(jobId, 'cancelled');
+    await releaseAndCheck();
   });
 });

@@ -42,6 +42,18 @@ describe('a cluster that was recovered to the state before a slot', () => {
     expect([driver.job(jobId).state, driver.machine.nextDueMs]).toEqual(['cancelled', undefined]);
   });
 
+  it('finishes cancelled jobs and steps at the release, so that their reports are never applied', () => {
+    const [cancelled = '', other = ''] = driver.submit(aSpec(), aSpec());
+    const workflow = driver.submitOne(aWorkflow(aStep('a')));
+    const refs = [cancelled, driver.part(workflow, 0), other].map((jobId) => driver.assign(jobId, 'w1'));
+    recover(driver, NOTHING);
+    for (const jobId of [cancelled, workflow]) driver.command({ type: 'cancelJob', jobId, reason: '' });
+    release(driver);
+    expect([cancelled, workflow].map((jobId) => driver.job(jobId).state)).toEqual(['cancelled', 'cancelled']);
+    const replies = refs.map((ref) => driver.finish('w1', ref));
+    expect(replies).toMatchObject([{ outcomes: ['stale'] }, { outcomes: ['stale'] }, { outcomes: ['applied'] }]);
+  });
+
   it('fails only the atMostOnce jobs that an omitted entry assigned', () => {
     const jobIds = [driver.submitOne(ONCE), driver.submitOne(), driver.submitOne(ONCE)];
     recover(driver, { jobs: jobIds.slice(0, 2).map((jobId) => ({ jobId })), runs: [] });

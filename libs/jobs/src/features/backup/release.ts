@@ -15,6 +15,7 @@ import { isOlder } from '../jobs/state/ordered-jobs.js';
 import type { JobOrder } from '../jobs/state/ordered-jobs.js';
 import { sliceSize } from '../sweeps/progress.js';
 import { stepsOf } from '../workflows/step-graph.js';
+import { endCancelledAttempts } from './end-cancelled-attempts.js';
 import { failAssigned, RECOVERED } from './fail-assigned.js';
 import type { Hold, Recovery, ReleaseProgress } from './hold-row.js';
 
@@ -48,7 +49,7 @@ export function isRefusedWhileHeld(type: CommandType): boolean {
  * Otherwise the attempt is declared lost.
  *
  * After a recovery before a slot, the omitted entries are usually known. Then only the `atMostOnce` jobs that they
- * assigned fail. Schedules catch up by their policy.
+ * assigned fail. Cancelled jobs finish without their workers' reports, and schedules catch up by their policy.
  *
  * One command checks one slice of the jobs. The cluster stays on hold until a command has checked the last slice.
  */
@@ -66,6 +67,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
   };
   if (!createStagedJobs(state, entry)) return keepHolding(state, hold, progress);
   const { recovery } = hold;
+  if (recovery !== undefined && !endCancelledAttempts(state, entry)) return keepHolding(state, hold, progress);
   if (recovery?.assigned !== undefined) {
     const { jobs, runs } = recovery.assigned;
     const slice = jobs.slice(0, sliceSize(state));

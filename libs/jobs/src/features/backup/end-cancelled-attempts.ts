@@ -1,0 +1,25 @@
+import { compareText } from '../../collections/compare.js';
+import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { JobsState } from '../../state-machine/jobs-state.js';
+import { WorkBudget } from '../../state-machine/work-budget.js';
+import { loseAttempt, lostEnd, requestCancel } from '../jobs/transitions.js';
+
+const MESSAGE = 'its report was not awaited, because the cluster was recovered';
+
+/**
+ * Finishes the cancelled jobs that still have an attempt, without waiting for their workers' reports. Such a report may
+ * be what stopped the cluster, and it is stale afterwards. Returns false if some jobs are left for a later command.
+ */
+export function endCancelledAttempts(state: JobsState, entry: EntryContext): boolean {
+  const budget = new WorkBudget(state);
+  const workers = [...state.workers.values()].sort((left, right) => compareText(left.workerId, right.workerId));
+  for (const job of workers.flatMap((worker) => [...worker.activeJobs])) {
+    if (!job.cancelRequested && !state.parents.willCancel(job)) continue;
+    if (budget.isSpent) return false;
+    budget.spendOn(job);
+    entry.subject = job;
+    if (!job.cancelRequested) requestCancel(state, entry, job, 'its workflow or array was stopped');
+    loseAttempt(state, entry, job, lostEnd(MESSAGE), undefined);
+  }
+  return true;
+}
