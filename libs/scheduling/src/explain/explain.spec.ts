@@ -227,6 +227,7 @@ const CODES: Readonly<
       | 'needs'
       | 'arrayFull'
       | 'clusterFull'
+      | 'clusterFrozen'
       | 'queueReindexing'
       | 'signal'
       | 'snooze'
@@ -482,4 +483,11 @@ describe('a queue that becomes fair behind a flood', () => {
     scene.settle();
     expect(scene.state(jobId)).toBe('assigned');
   });
+});
+
+it('a job in a frozen cluster waits only for the release', () => {
+  const scene = new Scene();
+  const jobId = scene.submitOne({ delayMs: 60_000 });
+  scene.machine.beginNewGroup(scene.machine.appliedSlot + 1_000, scene.machine.timeMs);
+  expect(scene.explain(jobId)?.hindrances).toMatchObject([{ code: 'clusterFrozen', remedy: 'synod cluster release' }]);
 });

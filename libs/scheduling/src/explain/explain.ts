@@ -75,6 +75,14 @@ function explainParent(
   return { ...explanation, summary: `${progress}; no child job can start: ${reason}`, stalledBy };
 }
 
+/** No other reason is listed beside this one, because a frozen cluster refuses most remedies. */
+const CLUSTER_FROZEN: PendingReason = {
+  code: 'clusterFrozen',
+  message: 'the cluster was restored or recovered, and starts no job until it is released',
+  remedy: 'synod cluster release',
+  untilMs: undefined,
+};
+
 function pendingReasonsOf(
   view: JobsView,
   job: JobRecord,
@@ -83,6 +91,7 @@ function pendingReasonsOf(
 ): readonly PendingReason[] {
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [];
+  if (view.hold !== undefined) return [CLUSTER_FROZEN];
   if (job.spec.task.kind === 'wait') return [signalReason(job, job.spec.task)];
   const hasOwnWait = job.state === 'waiting' && job.waitReason !== 'uniqueKey';
   const wait = [...(hasOwnWait ? [waiting(view, job)] : []), ...uniqueKeyReasons(view, job)];

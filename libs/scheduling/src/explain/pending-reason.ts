@@ -23,6 +23,7 @@ export interface PendingReason {
     | 'needs'
     | 'arrayFull'
     | 'clusterFull'
+    | 'clusterFrozen'
     | 'ahead';
   /** A human-readable explanation of why the job can't start yet. */
   readonly message: string;
