@@ -53,6 +53,12 @@ describe('a backup file', () => {
     }
   });
 
+  it('may be followed by padding, but not by a second backup', async () => {
+    const bytes = await written('');
+    expect(await read(Buffer.concat([bytes, Buffer.alloc(512)]))).toEqual(await read(bytes));
+    await expect(read(Buffer.concat([bytes, bytes]))).rejects.toThrow(`head -c ${bytes.length}\``);
+  });
+
   it('that was changed is refused', async () => {
     for (const key of ['', 'a passphrase']) {
       const bytes = await written(key);

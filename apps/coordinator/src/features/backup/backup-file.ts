@@ -147,7 +147,7 @@ export async function* decodeBackup(
   const salt = await bytes.take(SALT_BYTES);
   const isEncrypted = magic.equals(ENCRYPTED);
   if (!beginsAsBackup(magic)) throw damaged('it does not begin as a backup does');
-  if (isEncrypted && passphrase === '') throw keyWrong();
+  if (isEncrypted && passphrase === '') throw keyWrong('no key is set');
   const key = isEncrypted ? await deriveKey(passphrase, salt, KEY_BYTES) : undefined;
   const digest = createHash('sha256');
   for (let index = 0; ; index += 1) {
@@ -156,7 +156,10 @@ export async function* decodeBackup(
     const content = await open(await bytes.take(length), key, index);
     const kind = KINDS[content[0] ?? KINDS.length];
     const data = content.subarray(1);
-    if (kind === 'end') return checkEnd(data, index, digest.digest('hex'));
+    if (kind === 'end') {
+      checkEnd(data, index, digest.digest('hex'));
+      return await refuseSecondBackup(bytes);
+    }
     digest.update(content);
     if (kind === undefined || (index === 0) !== (kind === 'header')) throw damaged(`chunk ${index}`);
     yield parseChunk(kind, data);
@@ -165,7 +168,7 @@ export async function* decodeBackup(
 
 async function open(sealed: Buffer, key: Buffer | undefined, index: number): Promise<Buffer> {
   const packed = key === undefined ? sealed : decrypt(key, index, sealed);
-  if (packed === undefined) throw index === 0 ? keyWrong() : damaged(`chunk ${index}`);
+  if (packed === undefined) throw index === 0 ? keyWrong('this is not its key') : damaged(`chunk ${index}`);
   try {
     return await decompress(packed, { maxOutputLength: MAX_CONTENT_BYTES });
   } catch {
@@ -192,6 +195,16 @@ function checkEnd(data: Buffer, chunks: number, digest: string): void {
   if (end.parts !== chunks || end.digest !== digest) throw damaged('its digest');
 }
 
+/** Throws if another backup follows, which would be the newer one. Other trailing bytes, such as padding, are ignored. */
+async function refuseSecondBackup(bytes: ByteReader): Promise<void> {
+  const { offset } = bytes;
+  if (!(await bytes.has(PLAIN.length)) || !beginsAsBackup(await bytes.take(PLAIN.length))) return;
+  throw new BackupError(
+    { code: 'backupDamaged', what: 'a second backup follows' },
+    `the file holds more than one backup: \`head -c ${offset}\` gives the first, and \`tail -c +${offset + 1}\` the rest`,
+  );
+}
+
 function parseObject(data: Buffer, what: string): object {
   try {
     return { ...(JSON.parse(data.toString('utf8')) as object) };
@@ -200,10 +213,10 @@ function parseObject(data: Buffer, what: string): object {
   }
 }
 
-function keyWrong(): BackupError {
+function keyWrong(problem: string): BackupError {
   return new BackupError(
     { code: 'backupKeyWrong' },
-    'the backup is encrypted, and this is not its key: set SYNOD_BACKUP_KEY to the one that it was made with',
+    `the backup is encrypted, and ${problem}: set SYNOD_BACKUP_KEY to the one that it was made with`,
   );
 }
 
@@ -232,6 +245,8 @@ function decrypt(key: Buffer, index: number, sealed: Buffer): Buffer | undefined
 
 /** Reads exact numbers of bytes from a stream that arrives in pieces of any size. */
 class ByteReader {
+  /** How many bytes were taken. */
+  offset = 0;
   private readonly pieces: AsyncIterator<Uint8Array>;
   private buffered: Buffer = Buffer.alloc(0);
 
@@ -240,15 +255,23 @@ class ByteReader {
   }
 
   async take(length: number): Promise<Buffer> {
+    if (!(await this.has(length))) throw damaged('it ends too soon');
+    const taken = this.buffered.subarray(0, length);
+    this.buffered = this.buffered.subarray(length);
+    this.offset += length;
+    return taken;
+  }
+
+  /** Reads ahead, and returns whether at least this many bytes are left. */
+  async has(length: number): Promise<boolean> {
     const buffers: Buffer[] = [this.buffered];
     for (let have = this.buffered.length; have < length;) {
       const next = await this.pieces.next();
-      if (next.done === true) throw damaged('it ends too soon');
+      if (next.done === true) break;
       buffers.push(Buffer.from(next.value.buffer, next.value.byteOffset, next.value.byteLength));
       have += next.value.byteLength;
     }
-    const all = buffers.length === 1 ? this.buffered : Buffer.concat(buffers);
-    this.buffered = all.subarray(length);
-    return all.subarray(0, length);
+    if (buffers.length > 1) this.buffered = Buffer.concat(buffers);
+    return this.buffered.length >= length;
   }
 }
