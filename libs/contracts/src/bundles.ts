@@ -25,8 +25,21 @@ const readBundle = messageReader<BundleRef>('Bundle', {
 export const readBundles: Rule<readonly BundleRef[] | undefined> = (value, violations, prefix, field) => {
   const wires = violations.messages(prefix, field, value, BUNDLES_PER_TASK_MAX);
   if (wires.length === 0) return undefined;
-  return wires.map((wire, index) => readBundle(wire, pathOf(prefix, `${field}[${index}]`), violations));
+  return wires.map((wire, index) => readSharedBundle(wire, pathOf(prefix, `${field}[${index}]`), violations));
 };
+
+const validBundles = new WeakMap<object, BundleRef>();
+
+/** Reads a bundle only once, so that the steps that inherit it share its list of paths. */
+function readSharedBundle(wire: object, prefix: string, violations: Violations): BundleRef {
+  const known = validBundles.get(wire);
+  if (known !== undefined) return known;
+  const problems = new Violations();
+  const bundle = readBundle(wire, '', problems);
+  if (problems.any) violations.addAll(prefix, problems);
+  else validBundles.set(wire, bundle);
+  return bundle;
+}
 
 /** Validates the `sha256` of a request. Throws `invalidRequest`. */
 export function bundleIdFromWire(sha256: unknown): string {

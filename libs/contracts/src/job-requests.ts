@@ -71,8 +71,15 @@ export function submitJobsFromWire(
 }
 
 /**
+ * An invalid submission is read on, to list more of its problems, until the upper bound of its size reaches this. Invalid
+ * specs can't be measured exactly.
+ */
+const INVALID_SUBMISSION_MAX_BYTES = 16 * SUBMIT_MAX_BYTES;
+
+/**
  * Validates a job submission piece by piece, because validating ten thousand jobs at once would block the event loop
- * for too long. Call `add` with each chunk of the job specs, and then `finish`.
+ * for too long. Call `add` with each chunk of the job specs, and then `finish`. Adding throws `invalidRequest` as
+ * soon as the specs are too large, because what the steps of workflows inherit can multiply the size of a request.
  */
 export class SubmissionReader {
   private readonly violations = new Violations();
@@ -97,6 +104,11 @@ export class SubmissionReader {
   file = '';
 
   constructor(private readonly defaults: SpecDefaults) {}
+
+  /** Whether the submission has all the jobs that it may have. Further specs are only counted. */
+  get isFull(): boolean {
+    return this.count >= SUBMIT_MAX_JOBS;
+  }
 
   add({ specs, idempotencyKey, idempotencyKeyLifetimeMs = '0', submitter, file }: WireSubmissionChunk): void {
     if (idempotencyKey !== '') this.idempotencyKey = idempotencyKey;
@@ -125,7 +137,17 @@ export class SubmissionReader {
     if (spec !== this.specs.at(-1)) this.lastBoundBytes = specBytesBound(spec);
     this.specs.push(spec);
     this.boundBytes += this.lastBoundBytes;
-    if (this.sizeBytes + this.boundBytes > SUBMIT_MAX_BYTES && !this.violations.any) this.measure();
+    if (!this.violations.any) this.checkSize();
+    else if (this.boundBytes > INVALID_SUBMISSION_MAX_BYTES) this.violations.throwIfAny();
+  }
+
+  private checkSize(): void {
+    if (this.sizeBytes + this.boundBytes <= SUBMIT_MAX_BYTES) return;
+    this.measure();
+    if (this.sizeBytes <= SUBMIT_MAX_BYTES) return;
+    const size = `take ${this.sizeBytes} bytes as stored, counting only the first ${this.measured}`;
+    this.violations.add('', 'specs', `${size}; at most ${SUBMIT_MAX_BYTES} are allowed: submit them in parts`);
+    this.violations.throwIfAny();
   }
 
   private measure(): void {
@@ -145,11 +167,6 @@ export class SubmissionReader {
       const tooMany = new Violations();
       tooMany.add('', 'specs', `has ${count} jobs; at most ${SUBMIT_MAX_JOBS} are allowed: submit them in parts`);
       tooMany.throwIfAny();
-    }
-    if (!violations.any && this.sizeBytes > SUBMIT_MAX_BYTES) {
-      this.measure();
-      const limit = `at most ${SUBMIT_MAX_BYTES} are allowed: submit them in parts`;
-      violations.add('', 'specs', `take ${this.sizeBytes} bytes as stored; ${limit}`);
     }
     const key = readKey(this, violations);
     const source = readSource(this, violations);

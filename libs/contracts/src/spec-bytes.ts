@@ -50,14 +50,23 @@ function savedBytes({ task, onFailure }: JobSpec): number {
   return base64.length * (ESCAPED_BYTES - 1) + (onFailure === undefined ? 0 : savedBytes(onFailure));
 }
 
-/** An upper bound for the size of any record as JSON, in bytes. */
+/** The bound of a list or a map is cached from this many items on, because all steps of a workflow may share it. */
+const CACHED_ITEMS = 100;
+const longValueBounds = new WeakMap<object, number>();
+
+/** An upper bound for the size of any immutable record as JSON, in bytes. */
 export function boundOf(value: object): number {
+  const known = longValueBounds.get(value);
+  if (known !== undefined) return known;
   let bytes = PUNCTUATION_BYTES;
+  let items = 0;
   for (const name in value) {
+    items += 1;
     const field = (value as Readonly<Record<string, unknown>>)[name];
     bytes += PUNCTUATION_BYTES;
     if (typeof field === 'string') bytes += (name.length + field.length) * ESCAPED_BYTES;
     else bytes += name.length + (typeof field === 'object' && field !== null ? boundOf(field) : NUMBER_BYTES);
   }
+  if (items >= CACHED_ITEMS) longValueBounds.set(value, bytes);
   return bytes;
 }

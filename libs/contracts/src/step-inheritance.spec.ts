@@ -1,4 +1,5 @@
 import { SECRETS_LABEL, stepsOf, withoutSecrets } from '@synod/jobs';
+import type { ExecTask } from '@synod/jobs';
 import { loadWire } from '@synod/wire';
 import type { WireExecTaskInput, WireJobSpecInput, WireWorkflowTaskInput } from '@synod/wire';
 import { jobSpecFromWire } from './job-spec.js';
@@ -57,4 +58,12 @@ describe('the environment of a workflow', () => {
   ])('is refused with %s', (why, environment) => {
     expect(() => read(environment, ...Array.from({ length: 100 }, () => run()))).toThrow(why);
   });
+});
+
+it('steps share the variables and the paths that they inherit, instead of copying them', () => {
+  const inherited = { env: { A: '1' }, files: [{ sha256: 'a'.repeat(64), paths: ['data'] }] };
+  const [first, second] = tasksOf(read(inherited, run(), run({ secretEnv: ['A'] }))) as ExecTask[];
+  expect(first).toMatchObject(inherited);
+  expect(second?.env).toBe(first?.env);
+  expect(second?.files?.[0]).toBe(first?.files?.[0]);
 });

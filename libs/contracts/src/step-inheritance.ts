@@ -1,7 +1,7 @@
 import { estimateBytes } from '@synod/jobs';
 import type { BundleRef } from '@synod/jobs';
 import { inheritedEnvironment } from '@synod/wire';
-import type { Environment, WireJobSpec, WireStep } from '@synod/wire';
+import type { Environment, WireExecTask, WireJobSpec, WireStep } from '@synod/wire';
 import { checkFilesAndCwd, readBundles, withInheritedFiles } from './bundles.js';
 import { readImage } from './containers.js';
 import { readEnvironment } from './exec-task.js';
@@ -27,11 +27,30 @@ export function stepInheritance(
   // An invalid list is reported once, and not again for every step.
   const passesFiles = !violations.any;
   const image = readImage(wire.workflow?.image, violations, '', 'image');
+  const inherit = environment && sharingEqualResults(environment);
   return (own) => {
     const job = withImage(passesFiles ? withInheritedFiles(own, wire) : own, image);
     const inQueue = job.queue || !wire.queue ? job : { ...job, queue: wire.queue };
-    if (!job.exec || environment === undefined) return inQueue;
-    return { ...inQueue, exec: { ...job.exec, ...inheritedEnvironment(job.exec, environment) } };
+    if (!job.exec || inherit === undefined) return inQueue;
+    return { ...inQueue, exec: { ...job.exec, ...inherit(job.exec) } };
+  };
+}
+
+/**
+ * Returns a function that merges a step's environment with the workflow's. Steps with equal environments share the
+ * result. The log stores equal values once, so no limit on the stored size would bound their copies in memory.
+ */
+function sharingEqualResults(outer: Environment) {
+  const results = new Map<string, ReturnType<typeof inheritedEnvironment>>();
+  return (own: WireExecTask) => {
+    const key = JSON.stringify([own.env, own.secrets]);
+    const inherited = results.get(key) ?? inheritedEnvironment(own, outer);
+    results.set(key, inherited);
+    const { cwd, secretEnv } = inheritedEnvironment(
+      { cwd: own.cwd, secrets: own.secrets, secretEnv: own.secretEnv },
+      { cwd: outer.cwd, secretEnv: outer.secretEnv },
+    );
+    return { ...inherited, cwd, secretEnv };
   };
 }
 

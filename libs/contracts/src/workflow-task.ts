@@ -41,6 +41,8 @@ const CONDITION_RULE = { maxCharacters: MAX_CONDITION_CHARACTERS };
 const PATH_RULE = { maxCharacters: 256 };
 const NEEDED_ENDS: readonly string[] = ['succeeded', 'ran', 'failed', 'finished'];
 const MAX_SHOWN_STEPS = 10;
+/** Inheriting this many variables takes about as long as reading a step. */
+const VARIABLES_PER_STEP = 25;
 
 const upToSize = integer({ min: 0, max: ARRAY_MAX_SIZE });
 export const readArraySpec = messageReader<ArraySpec>('ArraySpec', {
@@ -105,10 +107,11 @@ function* readSteps(wire: WireJobSpec, readJob: StepJobReader): Generator<number
   const reader: StepJobReader = (job, ...rest) => readJob(inherit(job), ...rest);
   const steps: Step[] = [];
   const hasParamsStep = wires.some(({ name }) => name === PARAMETERS_ROOT);
+  const stepWork = 1 + Object.keys(wire.workflow?.env ?? {}).length / VARIABLES_PER_STEP;
   for (const [index, wireStep] of wires.entries()) {
     const step = readStep(wireStep, `steps[${index}]`, violations, reader, hasParamsStep);
     if (step !== undefined) steps.push(step);
-    yield 1;
+    yield stepWork;
   }
   for (const check of [checkNames, checkCycles]) {
     if (violations.any) break;

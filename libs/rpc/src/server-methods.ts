@@ -12,6 +12,7 @@ import type { StatusDescription } from '@synod/wire';
 import type { CallGuard } from './admission.js';
 import { CallContext } from './call-context.js';
 import type { AnyHandler, BidiHandler, ClientStreamHandler, ServerStreamHandler, UnaryHandler } from './handlers.js';
+import { failOnRefusedRequest, requestOf } from './refused-requests.js';
 import { isUnanswered, RpcError } from './rpc-error.js';
 import { toGrpcStatus } from './status-details.js';
 
@@ -131,7 +132,7 @@ function unaryMethod(
 ): UntypedHandleCall {
   return (call: ServerUnaryCall<unknown, unknown>, respond: sendUnaryData<unknown>) => {
     const { answer, fail, context } = answerOnce(method, call, respond, settings);
-    run(context, settings, () => handler.handle(call.request, context), answer, fail);
+    run(context, settings, () => handler.handle(requestOf(call), context), answer, fail);
   };
 }
 
@@ -143,6 +144,7 @@ function clientStreamMethod(
   return (stream: ServerReadableStream<unknown, unknown>, respond: sendUnaryData<unknown>) => {
     const { answer, fail, context } = answerOnce(method, stream, respond, settings);
     stream.on('error', () => {});
+    failOnRefusedRequest(stream, fail);
     run(context, settings, () => handler.handle(stream, context), answer, fail);
   };
 }
@@ -173,7 +175,7 @@ function serverStreamMethod(
 ): UntypedHandleCall {
   return (stream: ServerWritableStream<unknown, unknown>) => {
     const { finish, fail, context } = endOnce(method, stream, settings);
-    run(context, settings, () => handler.handle(stream.request, stream, context), finish, fail);
+    run(context, settings, () => handler.handle(requestOf(stream), stream, context), finish, fail);
   };
 }
 
@@ -184,6 +186,7 @@ function bidiMethod(
 ): UntypedHandleCall {
   return (stream: ServerDuplexStream<unknown, unknown>) => {
     const { finish, fail, context } = endOnce(method, stream, settings);
+    failOnRefusedRequest(stream, fail);
     run(context, settings, () => handler.handle(stream, context), finish, fail);
   };
 }

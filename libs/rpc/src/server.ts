@@ -18,6 +18,8 @@ import {
   SERVER_KEEPALIVE_TIMEOUT_MS,
 } from './limits.js';
 import { addReflection } from './reflection.js';
+import { checkedDeserializer } from './refused-requests.js';
+import type { RequestCheck } from './refused-requests.js';
 import { RpcSetupError } from './rpc-error.js';
 import { serverCredentials } from './security.js';
 import type { RpcSecurity } from './security.js';
@@ -36,6 +38,8 @@ export interface RpcServerOptions {
    * none. Called once per method.
    */
   readonly guard?: (path: string) => CallGuard | undefined;
+  /** Returns the check that each request of a method passes before it is decoded. Called once per method. */
+  readonly requestCheck?: (path: string) => RequestCheck | undefined;
   /** Called for each call that ends with an error. */
   readonly failed?: MethodSettings['failed'];
   readonly handshakeRefused?: HandshakeRefused;
@@ -94,14 +98,15 @@ class GrpcServer implements RpcServer {
     const definition = { ...(service.service as ServiceDefinition) };
     const byName = handlers as unknown as Readonly<Record<string, AnyHandler>>;
     const implementation: UntypedServiceImplementation = {};
-    const { describe, logger, guard, failed } = this.#options;
+    const { describe, logger, guard, requestCheck, failed } = this.#options;
     for (const [name, method] of Object.entries(definition)) {
       const { path, originalName } = method;
       const handler = byName[originalName ?? name];
       if (handler === undefined) throw new TypeError(`no handler for ${path}`);
+      const deserialize = 'takesBytes' in handler ? (bytes: Buffer) => bytes : method.requestDeserialize;
       const served = {
         ...method,
-        ...('takesBytes' in handler && { requestDeserialize: (bytes: Buffer) => bytes }),
+        requestDeserialize: checkedDeserializer(deserialize, requestCheck?.(path)),
         ...('returnsBytes' in handler && { responseSerialize: (bytes: Buffer) => bytes }),
       };
       const serve = (key: string, at: string, callGuard: CallGuard | undefined): void => {

@@ -12,7 +12,7 @@ const message = codec.serialize({ specs, idempotencyKey: 'k', idempotencyKeyLife
 
 describe('the fields of an encoded message', () => {
   it('together contain the whole message', () => {
-    const fields = messageFields(message);
+    const fields = [...messageFields(message)];
     expect(fields).toHaveLength(specs.length + 2);
     expect(Buffer.concat(fields)).toEqual(message);
     const read = fields.map(decode);
@@ -24,14 +24,14 @@ describe('the fields of an encoded message', () => {
     // Encodes four protobuf fields that the schema doesn't have, numbered 100 to 103: a varint, a fixed64, a fixed32
     // and a string.
     const unknown = Buffer.from('a006ffffffffffffffff7fa9060102030405060708b50601020304ba0603616263', 'hex');
-    const fields = messageFields(Buffer.concat([unknown, message]));
+    const fields = [...messageFields(Buffer.concat([unknown, message]))];
     expect(fields.slice(0, 4).map((field) => field.length)).toEqual([11, 10, 6, 6]);
     expect(fields.slice(4).flatMap((field) => decode(field).specs)).toHaveLength(specs.length);
   });
 
   it('malformed input is returned whole, for the decoder to reject', () => {
     for (const bytes of [message.subarray(0, -1), Buffer.from('0b', 'hex'), Buffer.alloc(20, 0xff)])
-      expect(messageFields(bytes)).toEqual([bytes]);
-    expect(messageFields(Buffer.alloc(0))).toEqual([]);
+      expect([...messageFields(bytes)]).toEqual([bytes]);
+    expect([...messageFields(Buffer.alloc(0))]).toEqual([]);
   });
 });

@@ -6,17 +6,19 @@ const FIXED_32 = 5;
 /**
  * Splits an encoded message into its fields, with one entry for each item of a repeated field. Each entry is itself a
  * valid message of the same type, so a large message can be decoded incrementally. Malformed input is returned whole,
- * for the decoder to reject.
+ * for the decoder to reject. The entries are created one at a time, because there may be millions.
  */
-export function messageFields(message: Uint8Array): readonly Uint8Array[] {
-  const fields: Uint8Array[] = [];
-  for (let from = 0; from < message.length;) {
-    const end = endOfField(message, from);
-    if (end > message.length) return [message];
-    fields.push(message.subarray(from, end));
-    from = end;
+export function* messageFields(message: Uint8Array): Generator<Uint8Array, void> {
+  let end = 0;
+  while (end < message.length) end = endOfField(message, end);
+  if (end > message.length) {
+    yield message;
+    return;
   }
-  return fields;
+  for (let from = 0; from < message.length; from = end) {
+    end = endOfField(message, from);
+    yield message.subarray(from, end);
+  }
 }
 
 /** Returns the nested message in an encoded field, or undefined if the field is malformed or has another number. */

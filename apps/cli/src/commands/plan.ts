@@ -30,7 +30,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
     .description(
       'Validates jobs as synod submit does. For each job or step, shows how many times it would run, how many ' +
         'workers fit, and whether it would start, wait or be refused. Each is evaluated on its own, ignoring the ' +
-        'others. Exits with 1 if any would be refused.',
+        'others, but all are refused if there is no room for them together. Exits with 1 if any would be refused.',
     )
     .usage('[options] -- <command> [arguments…]  |  --http <url>  |  --handler <name>  |  <file>.yaml…')
     .argument('[command...]', 'the command and its arguments, after --')

@@ -3,7 +3,7 @@ import type { AccessView } from '../features/access/access-view.js';
 import type { AttemptRef, CommandEnvelope } from './commands.js';
 import type { PartInput } from '../features/workflows/child-input.js';
 import type { ChildPlace } from '../features/workflows/records.js';
-import type { CommandReply } from './replies.js';
+import type { CommandRefusal, CommandReply } from './replies.js';
 import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
 import type { JobEvent } from './events.js';
 import type { FencingToken, Firing, JobId, JobRecord, JobSpec, JobState } from '../features/jobs/job.js';
@@ -96,6 +96,8 @@ export interface JobsView {
   jobOfDelivery(scheduleId: string, fingerprints: readonly string[], nowMs: number): JobId | undefined;
   /** By default, the memory limits are those in the log. */
   backlog(memoryLimits?: readonly MemoryLimit[]): BacklogUsage;
+  /** Returns why the backlog or a queue has no room for these jobs, or undefined if they fit. */
+  submissionRefusal(specs: readonly JobSpec[]): CommandRefusal | undefined;
   readonly memory: MemoryView;
   workdaySet(name: string): WorkdaySet | undefined;
   /** All sets of working days, oldest first. */

@@ -8,14 +8,14 @@ import { advanceParents } from '../features/workflows/advance-parents.js';
 import { partInput } from '../features/workflows/child-input.js';
 import type { PartInput } from '../features/workflows/child-input.js';
 import type { ChildPlace } from '../features/workflows/records.js';
-import type { CommandReply, StoredReply } from './replies.js';
+import type { CommandRefusal, CommandReply, StoredReply } from './replies.js';
 import { COMMAND_VERSION, isCommandType } from './commands.js';
 import type { EntryContext } from './entry-context.js';
 import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
 import { StateRestore } from '../checkpoints/restore-state.js';
 import { checkInvariants } from './invariants.js';
 import { parseJobId } from '../features/jobs/job-id.js';
-import type { FencingToken, JobId, JobRecord, JobState } from '../features/jobs/job.js';
+import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from '../features/jobs/job.js';
 import { levelUnsupported } from './jobs-error.js';
 import type { GroupMembers } from './members.js';
 import type { NotificationsView } from '../features/notifications/records.js';
@@ -32,6 +32,7 @@ import { backlogUsage } from '../features/backlog/limits.js';
 import { finishedBounds } from '../features/backlog/memory-limits.js';
 import { memoryView } from '../features/backlog/memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../features/backlog/records.js';
+import { submissionRefusal } from '../features/jobs/handlers/submit-jobs.js';
 import type { WorkdaySet } from '../features/workdays/workdays.js';
 import type {
   ActiveAttempt,
@@ -390,6 +391,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   backlog(memoryLimits?: readonly MemoryLimit[]): BacklogUsage {
     return backlogUsage(this.state, memoryLimits);
+  }
+
+  submissionRefusal(specs: readonly JobSpec[]): CommandRefusal | undefined {
+    return submissionRefusal(this.state, specs);
   }
 
   workdaySet(name: string): WorkdaySet | undefined {

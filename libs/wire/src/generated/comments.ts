@@ -659,7 +659,7 @@ export const comments: Readonly<Record<string, string>> = {
   "WorkerChoice.candidates": "The number of workers that met the job's requirements and had room.",
   "WorkerChoice.scores": "The chosen worker, followed by up to three other candidates, least loaded first.",
   "WorkerScore.loadPercent": "The share of the worker's capacity in use, including this job. A slow worker counts as having less capacity.",
-  "PlanJobsResponse.jobs": "The predicted outcome for each job or workflow step. Each prediction assumes that the job or step is submitted alone.",
+  "PlanJobsResponse.jobs": "The predicted outcome for each job or workflow step. Each prediction assumes that the job or step is submitted alone, but all are refused if the cluster or a queue has no room for them together.",
   "PlannedJob": "What would happen to a job or a step if it were submitted now, on its own.",
   "PlannedJob.index": "The zero-based index of the job among the submitted specs.",
   "PlannedJob.step": "The step's name. Empty if the job is not a workflow step.",

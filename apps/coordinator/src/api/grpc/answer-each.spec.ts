@@ -102,6 +102,20 @@ describe('a stream of requests and answers', () => {
     expect(stream.written).toEqual(['0a 0b', '1a 1b', '2a 2b']);
   });
 
+  it('limits the requests in flight within one message', async () => {
+    const answer = jest.fn(() => new Promise<number>(() => undefined));
+    const abort = new AbortController();
+    const done = answerEach<number, number, number, number>(
+      new TestStream(1) as never,
+      { signal: abort.signal, fail: () => undefined },
+      { maxInFlight: 2, requestsOf: () => [1, 2, 3, 4], answer, repliesOf: (answers) => answers },
+    );
+    await turn();
+    abort.abort();
+    await done;
+    expect(answer).toHaveBeenCalledTimes(2);
+  });
+
   it('stops waiting for pending answers when the client disconnects', async () => {
     const stream = new TestStream(10);
     const { abort, ended } = open(stream, 3, () => new Promise(() => undefined));

@@ -4,16 +4,15 @@ import type { CallContext } from '@synod/rpc';
 
 /** How to answer the requests on a stream. One message may carry several requests or several answers. */
 export interface AnswerOptions<Message, Request, Answer, Reply> {
-  /**
-   * The number of unanswered requests at which reading from the stream pauses, to bound memory use. One message can
-   * carry several requests, so the last message read may push the count above this limit.
-   */
+  /** The number of unanswered requests at which reading pauses, even within a message, to bound memory use. */
   readonly maxInFlight: number;
   /**
    * Waits until a message may be decoded, if it has to wait. Resolves with a function to call when all of the message's
    * requests are answered.
    */
   readonly admit?: (message: Message) => Promise<() => void> | undefined;
+  /** Like `admit`, and after it. Waits for the room that the message takes once it is decoded. */
+  readonly makeRoom?: (message: Message) => Promise<() => void> | undefined;
   /** Returns the requests in a message. The next message is read only when a returned promise has resolved. */
   readonly requestsOf: (message: Message) => readonly Request[] | Promise<readonly Request[]>;
   /**
@@ -32,7 +31,7 @@ export interface AnswerOptions<Message, Request, Answer, Reply> {
 export async function answerEach<Message, Request, Answer, Reply>(
   stream: ServerDuplexStream<Message, Reply>,
   call: Pick<CallContext, 'signal' | 'fail'>,
-  { maxInFlight, admit, requestsOf, answer, repliesOf }: AnswerOptions<Message, Request, Answer, Reply>,
+  { maxInFlight, admit, makeRoom, requestsOf, answer, repliesOf }: AnswerOptions<Message, Request, Answer, Reply>,
 ): Promise<void> {
   let inFlight = 0;
   let blocked = false;
@@ -68,12 +67,18 @@ export async function answerEach<Message, Request, Answer, Reply>(
     const admitted = admit?.(message);
     const release = admitted && (await admitted);
     const answers: Promise<void>[] = [];
+    let freeRoom: (() => void) | undefined;
     try {
+      const room = makeRoom?.(message);
+      freeRoom = room && (await room);
       for (const request of await requestsOf(message)) {
+        while (inFlight >= maxInFlight && !call.signal.aborted) await changed();
+        if (inFlight >= maxInFlight) break;
         inFlight += 1;
         answers.push(answer(request).then(answered, failed));
       }
     } finally {
+      if (freeRoom !== undefined) void Promise.allSettled(answers).then(freeRoom);
       if (release !== undefined) void Promise.allSettled(answers).then(release);
     }
     while ((inFlight >= maxInFlight || blocked) && !call.signal.aborted) await changed();

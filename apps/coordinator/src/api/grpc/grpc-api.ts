@@ -8,6 +8,8 @@ import { permissionsOf } from '../api-permissions.js';
 import type { DescribeError } from '../describe-refusal.js';
 import type { RpcName, Rpcs } from '../rpc.js';
 import { admittedHandler } from './admitted-handler.js';
+import { handlerWithRoom } from './handler-with-room.js';
+import { requestCheck } from './request-check.js';
 import { slicedHandler } from './sliced-handler.js';
 
 export interface GrpcApiOptions {
@@ -29,6 +31,7 @@ export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, sec
     logger: kernel.logger,
     describe,
     handshakeRefused,
+    requestCheck,
     guard: (path) => gate.guard(methodAt(path), permissions.get(methodAt(path))),
     failed: (call, status) => gate.failed(call, status),
   });
@@ -37,7 +40,7 @@ export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, sec
   const handlers = Object.fromEntries(
     Object.entries(rpcs).map(([name, { handler }]) => {
       const rpc = name as RpcName;
-      return [rpc, admittedHandler(rpc, slicedHandler(rpc, handler), kernel.workingMemory)];
+      return [rpc, admittedHandler(rpc, handlerWithRoom(rpc, slicedHandler(rpc, handler)), kernel.workingMemory)];
     }),
   );
   for (const service of Object.values<ServiceConstructor>(services)) server.addService(service, handlers);

@@ -55,6 +55,14 @@ describe('the body of a request', () => {
     expect(readBody(Buffer.from(number), parse)).toBe(Number(number));
   });
 
+  it('is refused before it is parsed if its objects would take too much memory', () => {
+    const parser = jest.fn(parse);
+    expect(() => readBody(Buffer.from(`[${'{},'.repeat(20_000)}{}]`), parser, 2 ** 20)).toThrow(
+      expect.objectContaining({ problem: expect.objectContaining({ status: 400 }) as unknown }) as Error,
+    );
+    expect(parser).not.toHaveBeenCalled();
+  });
+
   it('with a duplicate key is refused, as the first value would be lost', () => {
     expect(detailOf('{"queue": "a",\n"exec": {"env": {"A": "}{", "A" : ""}}}')).toBe(
       'body:2: "A" appears twice: remove one.',

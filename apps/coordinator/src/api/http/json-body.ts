@@ -1,16 +1,21 @@
 import { decodeText, UsageError } from '@synod/config';
+import { MAX_DECODED_BYTES, parsesToMoreThan, tooLargeToDecode } from '../large-messages/decoded-size.js';
 import { quoteParameterValues } from './parameter-literals.js';
 import { HttpError, problemOf } from './problems.js';
 
 /** Parses JSON, and calls `done` with an error or the value. Rejects keys such as `__proto__`. */
 type JsonParser = (text: string, done: (fault: Error | null, json?: unknown) => void) => void;
 
+/** The most memory that a parsed body may take. Several bodies may be parsed before the first has been validated. */
+const MAX_PARSED_BYTES = MAX_DECODED_BYTES / 2;
+
 /**
  * Parses a JSON request body. Besides invalid JSON, it rejects duplicate keys and numbers that JavaScript can't
  * represent exactly. The HttpError that it throws tells the user where the mistake is and how to fix it.
  */
-export function readBody(bytes: Uint8Array, parse: JsonParser): unknown {
+export function readBody(bytes: Uint8Array, parse: JsonParser, maxParsedBytes = MAX_PARSED_BYTES): unknown {
   const sent = textOf(bytes);
+  if (parsesToMoreThan(sent, maxParsedBytes)) throw bodyInvalid(`The body ${tooLargeToDecode(maxParsedBytes)}.`);
   const json = parsed(sent, parse);
   const text = quoteParameterValues(sent);
   refuseLostDigits(text);

@@ -1,7 +1,9 @@
+import { invalidArgument } from '@synod/rpc';
 import { messageShape } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { runInSlices } from '../../kernel/slices.js';
 import { convertMessage } from '../large-messages/convert-message.js';
+import { decodedBytesOfJson, MAX_DECODED_BYTES, tooLargeToDecode } from '../large-messages/decoded-size.js';
 import { encodeMessage } from '../large-messages/encode-message.js';
 import { codecOf } from '../large-messages/message-parts.js';
 import type { Values } from '../large-messages/message-parts.js';
@@ -23,7 +25,8 @@ export function wireFromJson(message: string, json: Values): Values {
 }
 
 /** Like {@link wireFromJson}, but yields to the event loop while it converts a large message. */
-export function wireFromJsonInSlices(message: string, json: Values): Promise<Values> {
+export async function wireFromJsonInSlices(message: string, json: Values): Promise<Values> {
+  checkDecodedSize(message, json);
   return runInSlices(convertMessage(message, json, wireFromJson));
 }
 
@@ -31,8 +34,14 @@ export function wireFromJsonInSlices(message: string, json: Values): Promise<Val
  * Converts validated JSON to a serialized message, for a handler that takes bytes. Yields to the event loop while it
  * converts a large message.
  */
-export function bytesFromJsonInSlices(message: string, json: Values): Promise<Buffer> {
+export async function bytesFromJsonInSlices(message: string, json: Values): Promise<Buffer> {
+  checkDecodedSize(message, json);
   return runInSlices(encodeMessage(message, json, (type, part) => codecOf(type).serialize(toWire(type, part))));
+}
+
+function checkDecodedSize(message: string, json: Values): void {
+  if (decodedBytesOfJson(message, json) <= MAX_DECODED_BYTES) return;
+  throw invalidArgument([{ field: 'request', description: tooLargeToDecode(MAX_DECODED_BYTES) }]);
 }
 
 function toWire(message: string, json: Values): Values {

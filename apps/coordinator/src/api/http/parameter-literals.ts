@@ -14,13 +14,20 @@ const MAX_DEPTH = 6;
 export function quoteParameterValues(text: string): string {
   if (!MENTIONS_PARAMETERS.test(text)) return text;
   const path: string[] = [];
-  return text.replaceAll(TOKEN, (token, string: string | undefined, colon: string | undefined) => {
+  const parts: string[] = [];
+  let copied = 0;
+  // `replaceAll` would hold all matches at once, and a body can have millions.
+  for (const { 0: token, 1: string, 2: colon, index } of text.matchAll(TOKEN)) {
     if (token === '{') path.push('');
     else if (token === '[') path.push('[]');
     else if (token === '}' || token === ']') path.pop();
-    else if (string === undefined)
-      return path.length <= MAX_DEPTH && VALUE_PATH.test(path.join('/')) ? `"${token}"` : token;
-    else if (colon !== undefined) path[path.length - 1] = string.slice(1, -1);
-    return token;
-  });
+    else if (string !== undefined) {
+      if (colon !== undefined) path[path.length - 1] = string.slice(1, -1);
+    } else if (path.length <= MAX_DEPTH && VALUE_PATH.test(path.join('/'))) {
+      parts.push(text.slice(copied, index), token);
+      copied = index + token.length;
+    }
+  }
+  parts.push(text.slice(copied));
+  return parts.join('"');
 }

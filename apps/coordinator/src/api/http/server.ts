@@ -30,6 +30,7 @@ import { answerUnreadable, lineOf, REQUEST_TIMEOUT_MS, sendProblem, stillStartin
 import { BODY_MAX_BYTES, JOBS_BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
 import { cookieName } from './session-routes.js';
+import { UnparsedBody, withParsedBody } from './unparsed-body.js';
 import { RequestChecks } from './validation.js';
 import { addWebhookRoute, WEBHOOK_PATH_PREFIX } from './webhook-route.js';
 import type { WebhookRouteModules } from './webhook-route.js';
@@ -101,13 +102,8 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
   const parseJson = app.getDefaultJsonParser('error', 'error');
   app.addContentTypeParser('application/json', { parseAs: 'buffer' }, (request, body, done) => {
     const parse = (text: string, parsed: typeof done) => void parseJson(request, text, parsed);
-    let json: unknown;
-    try {
-      json = body.length === 0 ? undefined : readBody(body as Buffer, parse);
-    } catch (error) {
-      return done(error as Error);
-    }
-    done(null, json);
+    const bytes = body as Buffer;
+    done(null, bytes.length === 0 ? undefined : new UnparsedBody(bytes, () => readBody(bytes, parse)));
   });
   if (tls?.requestCert) askForCertificates(app, () => modules.gate.mode === 'tokens');
   allowConsoleOrigins(app, modules.origins, tls === undefined && isLoopbackAddress(address), publicUrl);
@@ -216,16 +212,18 @@ function addRoute(
       // still runs it if the client has disconnected.
       if (call === undefined) return reply;
       try {
-        const given = await check({
-          path: request.params as object,
-          query: request.query as object,
-          headers: headersOf(route, request),
-          body: request.body,
+        const answer = await withParsedBody(request.body, call, async (body) => {
+          const given = await check({
+            path: request.params as object,
+            query: request.query as object,
+            headers: headersOf(route, request),
+            body,
+          });
+          const { accept = '', origin = '' } = request.headers;
+          const isSecure = request.protocol === 'https' || origin.startsWith('https:');
+          const rawBody = Buffer.isBuffer(request.body) ? request.body : NO_BYTES;
+          return route.handle({ ...given, rawBody, accept, isSecure, call });
         });
-        const { accept = '', origin = '' } = request.headers;
-        const isSecure = request.protocol === 'https' || origin.startsWith('https:');
-        const rawBody = Buffer.isBuffer(request.body) ? request.body : NO_BYTES;
-        const answer = await route.handle({ ...given, rawBody, accept, isSecure, call });
         const serialized = await serialize(answer);
         if (!reply.sent) void sendAnswer(reply, serialized, modules.publicUrl?.basePath ?? '');
       } catch (error) {

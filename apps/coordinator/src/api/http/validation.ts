@@ -4,6 +4,7 @@ import { Ajv2020 } from 'ajv/dist/2020.js';
 import type { FieldViolation } from '@synod/wire';
 import { runInSlices } from '../../kernel/slices.js';
 import type { SlicedWork } from '../../kernel/slices.js';
+import { MAX_LIST_ITEMS, TOO_MANY_ITEMS } from '../large-messages/decoded-size.js';
 import { isLarge } from '../large-messages/message-parts.js';
 import { DEFERRED_ITEMS_KEYWORD, withDeferredItems } from './deferred-items.js';
 import type { DeferredList } from './deferred-items.js';
@@ -88,6 +89,9 @@ export class RequestChecks {
     if (!validate.call(lists, value)) throw invalidFrom(validate, pointer);
     yield 1;
     for (const list of lists) {
+      if (list.items.length > MAX_LIST_ITEMS) {
+        throw invalid([{ field: fieldAt(pointer + list.pointer), description: TOO_MANY_ITEMS }]);
+      }
       const validateItem = this.bodies().getSchema(DOCUMENT_ID + list.reference) as ValidateFunction;
       for (const [index, item] of list.items.entries()) {
         yield* this.checkWithItems(validateItem, item, `${pointer}${list.pointer}/${index}`);
@@ -157,12 +161,17 @@ function invalidFrom(validate: ValidateFunction, pointer: string): Error {
  */
 const MAX_VIOLATIONS = 10;
 
-function violationOf({ instancePath, keyword, params, message, schema, parentSchema }: ErrorObject): FieldViolation {
-  const field = instancePath
+/** Converts a JSON pointer to the path of a field, such as `jobs[3].queue`. */
+function fieldAt(pointer: string): string {
+  return pointer
     .slice(1)
     .split('/')
     .map((part) => part.replaceAll('~1', '/').replaceAll('~0', '~'))
     .reduce((path, part) => (/^\d+$/.test(part) ? `${path}[${part}]` : path === '' ? part : `${path}.${part}`), '');
+}
+
+function violationOf({ instancePath, keyword, params, message, schema, parentSchema }: ErrorObject): FieldViolation {
+  const field = fieldAt(instancePath);
   switch (keyword) {
     case 'additionalProperties': {
       const { additionalProperty } = params as { additionalProperty: string };

@@ -14,11 +14,8 @@ const BYTES_PER_UNIT = 128;
  * the protobuf library refuses a message that is nested too deeply.
  */
 const MAX_SLICED_DEPTH = 6;
-/**
- * The longest list of messages that is decoded, which bounds the memory that one list takes. Every list has a much lower
- * limit of its own, which is checked after decoding.
- */
-const MAX_LIST_ITEMS = 100_000;
+/** About how many fields can be sorted in the time that it takes to decode a job or a step. */
+const FIELDS_PER_UNIT = 16;
 
 function decodeAtOnce(message: string, bytes: Uint8Array): Values {
   const codec = codecOf(message);
@@ -40,20 +37,17 @@ export function* decodeMessage(message: string, bytes: Uint8Array, depth = 0): S
     yield Math.max(1, bytes.length / BYTES_PER_UNIT);
     return decoded;
   }
-  const { outer, nested } = split(message, bytes);
+  const { outer, nested } = yield* split(message, bytes);
   const decoded = { ...decodeAtOnce(message, outer) };
   for (const [{ name, type, repeated }, parts] of nested) {
-    if (repeated) decoded[name] = yield* decodeList(name, type, parts, depth + 1);
+    if (repeated) decoded[name] = yield* decodeList(type, parts, depth + 1);
     // If a field that is no list occurs several times, the last occurrence counts.
     else if (decoded[name]) decoded[name] = yield* decodeMessage(type, parts.at(-1) as Uint8Array, depth + 1);
   }
   return decoded;
 }
 
-function* decodeList(name: string, type: string, parts: readonly Uint8Array[], depth: number): SlicedWork<Values[]> {
-  if (parts.length > MAX_LIST_ITEMS) {
-    throw invalidArgument([{ field: name, description: `has ${parts.length} items, which is too many: send fewer` }]);
-  }
+function* decodeList(type: string, parts: readonly Uint8Array[], depth: number): SlicedWork<Values[]> {
   const items: Values[] = [];
   for (const part of parts) items.push(yield* decodeMessage(type, part, depth));
   return items;
@@ -63,19 +57,26 @@ function* decodeList(name: string, type: string, parts: readonly Uint8Array[], d
  * Takes the nested messages out of an encoded message. In `outer`, the lists of messages are empty. Each other nested
  * message is replaced by an empty message, so that the decoder still notes which field of a `oneof` is set.
  */
-function split(message: string, bytes: Uint8Array) {
+function* split(message: string, bytes: Uint8Array) {
   const nestedFields = nestedFieldsOf(message);
-  const outer: Uint8Array[] = [];
+  // A placeholder is never longer than the field that it replaces.
+  const outer = Buffer.allocUnsafe(bytes.length);
+  let outerLength = 0;
+  const keep = (encoded: Uint8Array): void => {
+    outer.set(encoded, outerLength);
+    outerLength += encoded.length;
+  };
   const nested = new Map<FieldShape, Uint8Array[]>();
   for (const encoded of messageFields(bytes)) {
+    yield 1 / FIELDS_PER_UNIT;
     const field = nestedFields.find(({ number }) => messageIn(encoded, number) !== undefined);
     if (field === undefined) {
-      outer.push(encoded);
+      keep(encoded);
       continue;
     }
-    if (!field.repeated) outer.push(nestedFieldHeader(field.number, 0));
+    if (!field.repeated) keep(nestedFieldHeader(field.number, 0));
     if (!nested.has(field)) nested.set(field, []);
     nested.get(field)?.push(messageIn(encoded, field.number) as Uint8Array);
   }
-  return { outer: Buffer.concat(outer), nested };
+  return { outer: Buffer.from(outer.subarray(0, outerLength)), nested };
 }

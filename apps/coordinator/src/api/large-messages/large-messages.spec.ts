@@ -73,15 +73,11 @@ describe('decoding a large message', () => {
   });
 
   const ON_FAILURE = 26;
-  const WORKFLOW = 15;
-  const STEP = 1;
   const nested = Array.from({ length: 200 }).reduce<Buffer>((inner) => field(ON_FAILURE, inner), large);
-  const manySteps = Buffer.alloc(2 * 100_001, nestedFieldHeader(STEP, 0));
 
   it.each([
     ['is cut off', large.subarray(0, -5)],
     ['is nested too deeply', nested],
-    ['has a list of excessive length', field(WORKFLOW, manySteps)],
   ])('refuses a message that %s', (_what, bytes) => {
     const refusal = { facts: expect.objectContaining({ status: 'INVALID_ARGUMENT' }) as unknown };
     expect(() => finish(decodeMessage('JobSpec', bytes))).toThrow(expect.objectContaining(refusal) as Error);

@@ -48,6 +48,7 @@ async function start(level: number): Promise<void> {
     reads: { pass: () => Promise.resolve() },
     propose: (command: Command) => Promise.resolve(state.apply(command).replies[0] as CommandReply),
     notificationWarnings: () => [],
+    maxWorkflowBytes: 2 ** 20,
   });
   server.addService(services.DefinitionService, handlersFor(services.DefinitionService, rpcs));
   address = await server.listen('127.0.0.1:0');
@@ -79,6 +80,14 @@ it('a plan needs feature level 10', async () => {
 
 describe('a plan', () => {
   beforeEach(() => start(10));
+
+  it('is refused as soon as its workflows take too much memory with what their steps inherit', async () => {
+    const steps = ['a', 'b', 'c'].map((name) => ({ name, job: { exec: { command: 'true', env: { SHARD: name } } } }));
+    const job = { workflow: { env: { CONFIG: 'x'.repeat(30_000) }, steps } };
+    expect(await plan([schedule('a', { job })])).toHaveLength(1);
+    const invalid = schedule('c', { cron: 'never' });
+    await expect(plan([schedule('a', { job }), schedule('b', { job }), invalid])).rejects.toThrow('send it in parts');
+  });
 
   it('creates what schedules refer to first, and deletes it last', async () => {
     const all = [schedule('s', { workdays: 'de' }), alertTo('mailto:ops'), QUEUE, DAYS];

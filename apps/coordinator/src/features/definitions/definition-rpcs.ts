@@ -6,14 +6,12 @@ import { READ, SUBMIT } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import type { NotificationWarnings } from '../notifications/index.js';
 import { checkMayChange } from './definition-access.js';
 import { generatedKeyOf, prepareDefinition } from './definition-command.js';
 import { planDefinitions } from './plan-definitions.js';
+import type { PlanModules } from './plan-definitions.js';
 
-export interface DefinitionRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'> {
-  readonly notificationWarnings: NotificationWarnings;
-}
+export type DefinitionRpcModules = PlanModules & Pick<RpcContext, 'view' | 'reads' | 'propose'>;
 
 const EXAMPLE = {
   name: 'backup',

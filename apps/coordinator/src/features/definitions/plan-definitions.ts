@@ -1,4 +1,4 @@
-import { boundOf, CommandRefusedError, conflictText, deletionOf, specBytesBound } from '@synod/contracts';
+import { boundOf, CommandRefusedError, conflictText, deletionOf, specBytes, specBytesBound } from '@synod/contracts';
 import type { GivenDefinition } from '@synod/contracts';
 import {
   bundlesOf,
@@ -9,9 +9,11 @@ import {
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '@synod/jobs';
 import type { DefinitionCommand, DefinitionId, JobsView, Judgement, SetDefinition } from '@synod/jobs';
+import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireDefinitionChangeInput, WireDefinitionInput } from '@synod/wire';
 import { callerOf } from '../../api/access/caller.js';
+import { MAX_DECODED_BYTES, tooLargeToDecode } from '../../api/large-messages/decoded-size.js';
 import type { NotificationWarnings } from '../notifications/index.js';
 import { checkMaySee, denialOf } from './definition-access.js';
 import { prepareDefinition } from './definition-command.js';
@@ -23,10 +25,14 @@ import { changesSecret, lookAlike, shownDefinition, storedDefinition } from './s
 const DEFINITIONS_PER_TURN = 20;
 /** The most bytes of definitions in one response. The rest of a message's 8 MiB is left for the other fields. */
 const MAX_SHOWN_BYTES = 5 * 2 ** 20;
+/** About how much memory a workflow takes for each byte that it is stored in, if its steps inherit many variables. */
+const MEMORY_PER_STORED_BYTE = 8;
 
-interface PlanModules {
+export interface PlanModules {
   readonly view: JobsView;
   readonly notificationWarnings: NotificationWarnings;
+  /** The most memory that the workflows of one plan may take, with what their steps inherit. */
+  readonly maxWorkflowBytes?: number;
 }
 
 /**
@@ -34,7 +40,7 @@ interface PlanModules {
  * is set before those that may refer to it, and deleted after them. `view` must be up to date.
  */
 export async function planDefinitions(
-  { view, notificationWarnings }: PlanModules,
+  { view, notificationWarnings, maxWorkflowBytes = MAX_DECODED_BYTES }: PlanModules,
   { definitions, pruneSet }: { readonly definitions: readonly GivenDefinition[]; readonly pruneSet: string },
   call: CallContext,
 ): Promise<WireDefinitionChangeInput[]> {
@@ -43,10 +49,16 @@ export async function planDefinitions(
     throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: WORKFLOW_CORRECTIONS_LEVEL, level });
   }
   const planned: PlannedCommand[] = [];
+  let workflowBytes = 0;
   for await (const definition of inTurns(inCreationOrder(definitions))) {
     const { set, paused } = definition.wire;
     const { command } = await prepareDefinition(view, definition, '', call);
     planned.push({ command, set, paused });
+    if (command.type !== 'setSchedule' || command.spec.job.task.kind !== 'workflow') continue;
+    workflowBytes += MEMORY_PER_STORED_BYTE * specBytes(command.spec.job);
+    if (workflowBytes > maxWorkflowBytes) {
+      throw invalidArgument([{ field: 'request', description: tooLargeToDecode(maxWorkflowBytes) }]);
+    }
   }
   for (const id of inCreationOrder(leftOver(view, definitions, pruneSet)).reverse()) {
     planned.push({ command: deletionOf(id), set: pruneSet, paused: false });

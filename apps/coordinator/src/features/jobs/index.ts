@@ -55,6 +55,7 @@ export function jobsFeature(
       findJob: reportingLosses(findJob, kernel.history),
       jobChanges,
       pacing,
+      memoryCheck,
       workingMemory,
       failed,
       describe: errorDescriber(kernel),

@@ -18,16 +18,13 @@ import type {
   WireJobSpecInput,
   WireListJobsRequest,
   WireListJobsResponseInput,
-  WireSubmission,
   WireSubmissionAnswerInput,
-  WireSubmitStreamRequest,
   WireSubmitStreamResponseInput,
 } from '@synod/wire';
 import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/access/caller.js';
 import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/permissions.js';
 import { answerEach } from '../../api/grpc/answer-each.js';
 import { duration } from '../../api/http/query-time.js';
-import { decodeMessage } from '../../api/large-messages/decode-message.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { leaderWaitMs, readableBy } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
@@ -35,10 +32,10 @@ import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
+import type { MemoryCheck } from '../../kernel/memory/memory-check.js';
 import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { Pacing } from '../../kernel/pacing.js';
-import { runInSlices } from '../../kernel/slices.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import type { LivenessReader } from '../workers/index.js';
 import { checkStepsInSlices, listChildren, withPendingReasons } from '../workflows/index.js';
@@ -52,12 +49,15 @@ import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { historyIncomplete } from './matching-jobs.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission, readSubmission } from './read-submission.js';
+import { roomFor, submissionsIn } from './stream-submissions.js';
+import type { StreamedSubmission } from './stream-submissions.js';
 import type { Submissions } from './submissions.js';
 import { submitRoute } from './submit-route.js';
 import { untilEnded } from './until-ended.js';
 
 export interface JobRpcModules extends RpcContext {
   readonly submissions: Submissions;
+  readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly workingMemory: Pick<WorkingMemory, 'enter' | 'waitForCheckpoint'>;
   readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
@@ -119,16 +119,18 @@ export function jobRpcs(modules: JobRpcModules) {
 
     submitStream: {
       permission: SUBMIT_MANY,
-      handler: encodedBidi((stream, call) =>
-        answerEach(stream, call, {
+      handler: encodedBidi((stream, call) => {
+        const read = streamReader(modules);
+        return answerEach(stream, call, {
           maxInFlight: MAX_STREAM_IN_FLIGHT,
           admit: ({ length }) =>
             length < LARGE_REQUEST_BYTES ? undefined : modules.workingMemory.enter(length, call.signal),
+          makeRoom: (message) => roomFor(message, call.signal),
           requestsOf: submissionsIn,
-          answer: (submission) => answerOnStream(modules, submission, call),
+          answer: (submission) => answerOnStream(modules, submission, read, call),
           repliesOf: bundles,
-        }),
-      ),
+        });
+      }),
     },
 
     getJob: {
@@ -321,19 +323,36 @@ function singleAnswer({ jobIds, replayed, duplicates }: SubmitAnswer) {
   return { jobId: jobIds[0] ?? '', replayed, ...(duplicates && { duplicate: true }) };
 }
 
-async function submissionsIn(message: Uint8Array): Promise<readonly WireSubmission[]> {
-  const request = await runInSlices(decodeMessage('SubmitStreamRequest', message));
-  return (request as unknown as WireSubmitStreamRequest).submissions;
+type ReadSubmission = (submission: StreamedSubmission) => Promise<SubmitJobs>;
+
+/**
+ * Returns a function that validates the submissions of one stream. Those with workflows take turns, because each may
+ * grow to megabytes with what its steps inherit, and one message can hold hundreds of them.
+ */
+function streamReader({ view, pacing }: JobRpcModules): ReadSubmission {
+  let lastTurn: Promise<unknown> = Promise.resolve();
+  return (submission) => {
+    const read = () => readSubmission(submission, queueDefaults(view), pacing.begin());
+    if (!submission.specs.some(({ workflow }) => workflow)) return read();
+    const command = lastTurn.then(read);
+    lastTurn = command.then(
+      () => undefined,
+      () => undefined,
+    );
+    return command;
+  };
 }
 
 async function answerOnStream(
   modules: JobRpcModules,
-  submission: WireSubmission,
+  submission: StreamedSubmission,
+  read: ReadSubmission,
   call: CallContext,
 ): Promise<WireSubmissionAnswerInput> {
   const { requestId } = submission;
   try {
-    const command = await readSubmission(submission, queueDefaults(modules.view), modules.pacing.begin());
+    if (submission.refusal !== undefined) throw submission.refusal;
+    const command = await read(submission);
     return { requestId, ...(await submit(modules, command, call)) };
   } catch (error) {
     const status = modules.describe(error) ?? toRpcError(error).facts;

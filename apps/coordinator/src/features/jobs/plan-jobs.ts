@@ -1,14 +1,15 @@
-import { ContractError, PAGE_MAX_BYTES } from '@synod/contracts';
-import { estimateBytes, stepsOf } from '@synod/jobs';
-import type { JobSpec, JobsView } from '@synod/jobs';
+import { CommandRefusedError, ContractError, describeError, PAGE_MAX_BYTES } from '@synod/contracts';
+import { estimateBytes } from '@synod/jobs';
+import type { CommandRefusal, JobSpec, JobsView } from '@synod/jobs';
 import { invalidArgument, unary } from '@synod/rpc';
 import { SubmissionPlan } from '@synod/scheduling';
 import { STEPS_MAX } from '@synod/wire';
-import type { WirePlannedJobInput } from '@synod/wire';
+import type { WireJobSpec, WirePlannedJobInput } from '@synod/wire';
 import { checkSpec } from '../../api/access/caller.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RpcHandlers } from '../../api/rpc.js';
+import type { MemoryCheck } from '../../kernel/memory/memory-check.js';
 import type { Pacing } from '../../kernel/pacing.js';
 import { queueDefaults } from './explain-job.js';
 import { readSubmission } from './read-submission.js';
@@ -16,25 +17,25 @@ import { readSubmission } from './read-submission.js';
 /** How many jobs or steps are checked against all workers before yielding to the event loop. */
 const CHECKS_PER_TURN = 50;
 
+export interface PlanModules extends Pick<RpcContext, 'view' | 'reads'> {
+  readonly pacing: Pick<Pacing, 'begin'>;
+  readonly memoryCheck: Pick<MemoryCheck, 'check'>;
+}
+
 /** Reports what a submission would do, without submitting it. The request is validated like a real submission. */
-export function planJobsHandler({
-  view,
-  reads,
-  pacing,
-}: Pick<RpcContext, 'view' | 'reads'> & { readonly pacing: Pick<Pacing, 'begin'> }): RpcHandlers['planJobs'] {
+export function planJobsHandler({ view, reads, pacing, memoryCheck }: PlanModules): RpcHandlers['planJobs'] {
   return unary(async (request, call) => {
-    const { specs } = await readSubmission(
+    checkStepCount(request.specs);
+    const submission = await readSubmission(
       { specs: request.specs, idempotencyKey: '' },
       queueDefaults(view),
       pacing.begin(),
     );
+    const { specs } = submission;
     for (const spec of specs) checkSpec(call, spec);
-    if (specs.reduce((sum, spec) => sum + (stepsOf(spec).length || 1), 0) > STEPS_MAX) {
-      throw invalidArgument([
-        { field: 'specs', description: `have more than ${STEPS_MAX} jobs and steps: plan them in several requests` },
-      ]);
-    }
     await reads.pass(leaderWaitMs(call.remainingMs));
+    const refusal =
+      (await memoryCheck.check(submission, leaderWaitMs(call.remainingMs))) ?? view.submissionRefusal(specs);
     const plan = new SubmissionPlan(view);
     const jobs: WirePlannedJobInput[] = [];
     let rejectionBytes = 0;
@@ -46,7 +47,29 @@ export function planJobsHandler({
         if (jobs.push({ index, workers, ...planned }) % CHECKS_PER_TURN === 0) await yieldToEventLoop();
       }
     }
-    return { jobs };
+    return { jobs: refusal === undefined ? jobs : allRefused(jobs, refusal) };
+  });
+}
+
+/** A single workflow is left to the validation of its steps, whose message fits it better. */
+function checkStepCount(specs: readonly WireJobSpec[]): void {
+  const count = specs.reduce((sum, { workflow }) => sum + (workflow?.steps.length || 1), 0);
+  if (specs.length === 1 || count <= STEPS_MAX) return;
+  throw invalidArgument([
+    { field: 'specs', description: `have more than ${STEPS_MAX} jobs and steps: plan them in several requests` },
+  ]);
+}
+
+/**
+ * A submission that there is no room for is refused as a whole. The cause is given once, because thousands of copies
+ * might fit no message. A job that is refused for a cause of its own keeps that cause.
+ */
+function allRefused(jobs: readonly WirePlannedJobInput[], refusal: CommandRefusal): WirePlannedJobInput[] {
+  const cause = describeError(new CommandRefusedError(refusal))?.message;
+  const first = jobs.find(({ outcome }) => outcome !== 'refused');
+  return jobs.map((job) => {
+    if (job.outcome === 'refused') return job;
+    return { ...job, outcome: 'refused', message: job === first ? cause : 'there is no room for the whole submission' };
   });
 }
 

@@ -56,7 +56,7 @@ describe('a submission', () => {
     [
       'more bytes than are allowed',
       Array.from({ length: 40 }, (_, at) => ({ handler: { handler: `h${at}`, payload: Buffer.alloc(100_000) } })),
-      'bytes as stored; at most',
+      'bytes as stored, counting only the first 32; at most',
     ],
   ])('with %s is refused', async (_what, specs, message) => {
     for (const { result } of (await readBothWays(specs)).results) expect(result).toContain(message);
@@ -83,4 +83,27 @@ it('many small workflows share their slices, so that together they let the event
   const steps = Array.from({ length: 100 }, (_, at) => ({ name: `s${at}`, job: { exec: { command: 'true' } } }));
   const specs = Array.from({ length: 20 }, (_, at) => ({ queue: `q${at}`, workflow: { steps } }));
   for (const { turns } of (await readBothWays(specs)).results) expect(turns).toBeGreaterThanOrEqual(10);
+});
+
+it('a submission is refused at the first workflow that makes it too large, and the others are not expanded', async () => {
+  const steps = Array.from({ length: 30 }, (_, at) => ({
+    name: `s${at}`,
+    job: { exec: { command: 'true', env: { SHARD: `${at}` } } },
+  }));
+  const workflow = { env: { CONFIG: 'x'.repeat(100_000) }, steps };
+  const specs = Array.from({ length: 8 }, (_, at) => ({ queue: `q${at}`, workflow }));
+  for (const [first, message] of [
+    [same(1), 'counting only the first 3;'],
+    [[{}], 'specs[0]: one of exec, http and handler'],
+  ] as const) {
+    const request = codec.serialize({ specs: [...first, ...specs] });
+    const queues = new Set<string>();
+    const notingQueues = (queue: string) => {
+      queues.add(queue);
+      return defaults();
+    };
+    await expect(readEncodedSubmission(request, notingQueues, pacer)).rejects.toThrow(message);
+    await expect(readSubmission(codec.deserialize(request), notingQueues, pacer)).rejects.toThrow(message);
+    expect(queues).not.toContain('q5');
+  }
 });

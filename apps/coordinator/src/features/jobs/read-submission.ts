@@ -1,4 +1,4 @@
-import { SubmissionReader, submitJobsFromWire } from '@synod/contracts';
+import { SubmissionReader } from '@synod/contracts';
 import type { SpecDefaults, WireSubmissionChunk } from '@synod/contracts';
 import type { SubmitJobs } from '@synod/jobs';
 import { messageFields } from '@synod/wire';
@@ -38,7 +38,7 @@ export async function readEncodedSubmission(
     read += 1;
     if (read % SLICE_JOBS === 0) await pauseAfter(read, pacer);
     const chunk = (await slicer.run(decodeMessage('SubmitJobsRequest', bytes))) as unknown as WireSubmissionChunk;
-    if (chunk.specs[0]?.workflow) await checkStepsInSlices(chunk.specs[0], defaults, slicer);
+    if (chunk.specs[0]?.workflow && !reader.isFull) await checkStepsInSlices(chunk.specs[0], defaults, slicer);
     last = chunk.specs.length === 1 ? bytes : undefined;
     reader.add(chunk);
   }
@@ -55,12 +55,12 @@ export async function readSubmission(
   pacer: Pacer,
 ): Promise<SubmitJobs> {
   const slicer = new Slicer();
-  for (const spec of submission.specs) if (spec.workflow) await checkStepsInSlices(spec, defaults, slicer);
-  if (submission.specs.length <= SLICE_JOBS) return submitJobsFromWire(submission, defaults);
   const reader = new SubmissionReader(defaults);
-  for (let from = 0; from < submission.specs.length; from += SLICE_JOBS) {
-    if (from > 0) await pauseAfter(from, pacer);
-    reader.add({ ...submission, specs: submission.specs.slice(from, from + SLICE_JOBS) });
+  reader.add({ ...submission, specs: [] });
+  for (const [index, spec] of submission.specs.entries()) {
+    if (index > 0 && index % SLICE_JOBS === 0) await pauseAfter(index, pacer);
+    if (spec.workflow && !reader.isFull) await checkStepsInSlices(spec, defaults, slicer);
+    reader.add({ specs: [spec], idempotencyKey: '' });
   }
   return reader.finish();
 }

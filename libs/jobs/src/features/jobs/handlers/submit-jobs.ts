@@ -6,7 +6,7 @@ import { refuseSubmittedBundles } from '../../bundles/check-bundles.js';
 import { refuseOverCaps } from '../../queues/unfinished-cap.js';
 import type { EntryContext } from '../../../state-machine/entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../../../state-machine/feature-levels.js';
-import type { StoredReply } from '../../../state-machine/replies.js';
+import type { CommandRefusal, StoredReply } from '../../../state-machine/replies.js';
 import { SpecsHasher } from '../specs-hash.js';
 import type { SpecsHash } from '../specs-hash.js';
 import type { JobsState } from '../../../state-machine/jobs-state.js';
@@ -61,6 +61,16 @@ export function submitJobs(
     state.keys.add(lifetimeMs === undefined ? keyed : Object.assign(keyed, { lifetimeMs }));
   }
   return { type: 'submittedRange', ...range, replayed: false };
+}
+
+/** Returns why the backlog or a queue has no room for these jobs, or undefined if they fit. Changes nothing. */
+export function submissionRefusal(state: JobsState, specs: SubmitJobs['specs']): CommandRefusal | undefined {
+  const newSpecs = withoutDuplicates(state, specs);
+  const reply =
+    refuseOverJobLimit(state, newSpecs.length) ??
+    refusalByBudget(state, specs, []) ??
+    refusalByCaps(state, newSpecs, []);
+  return reply?.type === 'refused' ? reply.refusal : undefined;
 }
 
 /**
