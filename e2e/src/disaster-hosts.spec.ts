@@ -79,7 +79,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       // Crash all members, and recover a new cluster from the disk of host `a` alone. The other two old members are
       // then restarted, and must exit.
       await hosts.crash('a', 'c', 'd');
-      await hosts.start('a', commandOf(DISASTER, 'synod cluster recover'));
+      await hosts.start('a', commandOf(DISASTER, 'synod cluster recover', 'One coordinator is left'));
       await servesAgain();
       const old = await Promise.all([startAgain('c', 'c3'), startAgain('d', 'c4')]);
       expect(await Promise.all(old.map(({ ended }) => ended))).toEqual([3, 3]);
@@ -109,7 +109,7 @@ if (noNamespaces !== undefined) process.stderr.write(`skipped: disasters on five
       expect(await hosts.run('synod cluster status')).toContain('restored from a backup');
       const found = await Promise.all(backedUp.map((jobId) => client.get(jobId)));
       expect(found.map(({ jobId }) => jobId)).toEqual(backedUp);
-      expect(await hosts.run(commandOf(DISASTER, 'synod cluster release'))).toContain('released');
+      expect(await hosts.run(commandOf(DISASTER, 'synod cluster release', 'None is left'))).toContain('released');
       await servesAgain();
       // The agents find the restored cluster without being restarted.
       await hasRun(load.jobIds.at(-1) ?? '');

@@ -2,7 +2,7 @@ import { cpSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:f
 import { join } from 'node:path';
 import type { JobSpec } from '@synod/client';
 import { AppProcess, ROOT } from './harness/processes.js';
-import { snippetsOf } from './harness/snippets.js';
+import { commandOf } from './harness/snippets.js';
 import { createWorkDirectory, releaseWorkDirectory } from './harness/work-directory.js';
 import { LocalCluster, until } from './index.js';
 
@@ -34,15 +34,8 @@ function buildFaultyPrograms(apps: string): void {
 
 /** Returns the words of the command on the disaster page that starts with `start`, with its examples replaced. */
 function commandOnPage(start: string, replacements: Readonly<Record<string, string>> = {}): string[] {
-  const line = snippetsOf(readFileSync(join(ROOT, 'docs/operating/disaster.md'), 'utf8'))
-    .filter(({ heading }) => heading === 'An entry stops every coordinator')
-    .flatMap(({ text }) => text.split('\n'))
-    .find((text) => text.startsWith(`synod ${start}`));
-  if (line === undefined) throw new Error(`the page has no command synod ${start}`);
-  const words = line
-    .replace(/\s+#.*/, '')
-    .split(' ')
-    .slice(1);
+  const line = commandOf('docs/operating/disaster.md', `synod ${start}`, 'An entry stops every coordinator');
+  const words = line.split(' ').slice(1);
   return words.map((word) => replacements[word] ?? word);
 }
 

@@ -50,11 +50,11 @@ export function snippetsOf(markdown: string): Snippet[] {
   return snippets;
 }
 
-/** Returns the page's only command that starts with `beginning`, without its trailing comment. */
-export function commandOf(page: string, beginning: string): string {
-  const lines = snippetsOf(readFileSync(join(ROOT, page), 'utf8')).flatMap(({ text }) =>
-    text.replaceAll(/\\\n */g, '').split('\n'),
-  );
+/** Returns the only command of a page, or of one section, that starts with `beginning`, without its trailing comment. */
+export function commandOf(page: string, beginning: string, section?: string): string {
+  const lines = snippetsOf(readFileSync(join(ROOT, page), 'utf8'))
+    .filter(({ heading }) => section === undefined || heading === section)
+    .flatMap(({ text }) => text.replaceAll(/\\\n */g, '').split('\n'));
   const found = lines.filter((line) => line.startsWith(beginning));
   if (found.length !== 1) throw new Error(`${page} has ${String(found.length)} commands that begin with ${beginning}`);
   return (found[0] ?? '').replace(/ +# .*/, '');

@@ -21,7 +21,7 @@ export const setMemoryLimitsCommand = record({ type: only('setMemoryLimits'), li
 /** Replaces the limits that follow from the voters' memory. It removes no job. Available since feature level 13. */
 export type SetMemoryLimits = ValueOf<typeof setMemoryLimitsCommand>;
 
-/** What is left for the reports of attempts, on the voter that has the least room. */
+/** The memory that is reserved for the reports of attempts, on the voter with the least room. */
 export interface AttemptReserve {
   readonly kind: MemoryKind;
   readonly memberId: string;
