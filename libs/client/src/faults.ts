@@ -89,7 +89,8 @@ export function mayHaveTakenEffect({ code, facts, message }: SynodClientError): 
   if (facts.idempotencyKey !== undefined) return true;
   if (code !== 'unavailable' && code !== 'deadlineExceeded') return false;
   return (
-    !['NO_LEADER', 'SHUTTING_DOWN', 'DISK_FULL', 'CATCHING_UP', 'CONNECT_TIMEOUT'].includes(facts.reason) &&
-    !NEVER_SENT.test(message)
+    !['NO_LEADER', 'SHUTTING_DOWN', 'DISK_FULL', 'CHECKPOINT_FAILING', 'CATCHING_UP', 'CONNECT_TIMEOUT'].includes(
+      facts.reason,
+    ) && !NEVER_SENT.test(message)
   );
 }

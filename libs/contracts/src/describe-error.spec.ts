@@ -36,6 +36,7 @@ const requests: [RequestRefusal, string][] = [
   [{ code: 'outcomeUnknown' }, 'UNAVAILABLE OUTCOME_UNKNOWN'],
   [{ code: 'shuttingDown' }, 'UNAVAILABLE SHUTTING_DOWN'],
   [{ code: 'catchingUp' }, 'UNAVAILABLE CATCHING_UP'],
+  [{ code: 'checkpointFailing', cause: 'EIO' }, 'UNAVAILABLE CHECKPOINT_FAILING'],
   [{ code: 'diskFull' }, 'UNAVAILABLE DISK_FULL'],
   [{ code: 'deadlineExceeded' }, 'DEADLINE_EXCEEDED DEADLINE_EXCEEDED'],
   [{ code: 'jobUnknown', jobId: 'j' }, 'NOT_FOUND JOB_UNKNOWN'],

@@ -393,6 +393,12 @@ function describeUnready(refusal: Unready): StatusDescription {
         'DISK_FULL',
         'The disk of this coordinator is full: ask another one, and free some space there.',
       );
+    case 'checkpointFailing':
+      return status(
+        'UNAVAILABLE',
+        'CHECKPOINT_FAILING',
+        `This coordinator refuses large requests until it can write checkpoints again (${refusal.cause}): ask another one, and run synod cluster status.`,
+      );
     case 'deadlineExceeded':
       return status(
         'DEADLINE_EXCEEDED',

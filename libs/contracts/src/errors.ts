@@ -62,6 +62,8 @@ export type RequestRefusal =
   | { readonly code: 'shuttingDown' }
   /** This coordinator's disk is full, so it refuses requests. Other coordinators may still serve them. */
   | { readonly code: 'diskFull' }
+  /** This coordinator can't write checkpoints, and has no memory for more large requests until it can. */
+  | { readonly code: 'checkpointFailing'; readonly cause: string }
   /** This coordinator has just joined the cluster, and hasn't received a copy of the replicated state yet. */
   | { readonly code: 'catchingUp' }
   | { readonly code: 'deadlineExceeded' }

@@ -4,6 +4,7 @@ import type { Command, CommandReply, JobsView, SetSchedule, SubmitJobs } from '@
 import type { CallContext } from '@synod/rpc';
 import type { ProposeOptions } from '../kernel/commands/gateway-options.js';
 import type { ReadGate } from '../kernel/leadership/read-gate.js';
+import type { Patience } from '../kernel/memory/room.js';
 import type { FindJob } from '../kernel/state/job-lookup.js';
 
 /** Proposes a command to the replicated log on behalf of the user or process that made the RPC `call`. */
@@ -29,6 +30,11 @@ const DEFAULT_WAIT_MS = 30_000;
  */
 export function leaderWaitMs(remainingMs: number): number {
   return Math.max(1, Math.min(DEFAULT_WAIT_MS, remainingMs - 100));
+}
+
+/** How long a call may wait for working memory: as long as for a leader. */
+export function patienceOf({ signal, remainingMs }: CallContext): Patience {
+  return { signal, timeoutMs: leaderWaitMs(remainingMs) };
 }
 
 /** Returns the reply, narrowed to the expected type. Throws if the command was refused. */

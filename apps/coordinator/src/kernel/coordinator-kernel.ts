@@ -162,7 +162,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.memoryLimits = limits;
     this.memoryCheck = new MemoryCheck({ view, limits, roster, reads, propose: replication.propose });
     const pendingBytes = () => replication.gateway.depth.bytes;
-    this.workingMemory = new WorkingMemory({ view, limits, pendingBytes, timers });
+    const checkpointSetback = () => replication.checkpointWriter.setback;
+    this.workingMemory = new WorkingMemory({ view, limits, pendingBytes, checkpointSetback, timers });
     this.propose = (command, proposeOptions) => this.memoryCheck.propose(command, proposeOptions);
     this.proposeAsLeader = (command) => this.propose(command, { sheddable: false, once: true });
     this.jobChanges = new JobChanges(timers);

@@ -1,6 +1,7 @@
 import type { AnyHandler, UnaryHandler } from '@synod/rpc';
 import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
+import { patienceOf } from '../rpc-context.js';
 import { carriesJobSpecs, shapeOfRpc } from '../rpc-shape.js';
 import type { RpcName } from '../rpc.js';
 
@@ -16,7 +17,7 @@ export function admittedHandler(
   if (handler.kind !== 'unary' || !handler.takesBytes || !carriesJobSpecs(shapeOfRpc(rpc).request)) return handler;
   const { handle } = handler as UnaryHandler<Uint8Array, unknown>;
   const handleLarge: typeof handle = async (bytes, call) => {
-    const release = await memory.enterOrRefuse(bytes.length, call.signal);
+    const release = await memory.enterOrRefuse(bytes.length, patienceOf(call));
     try {
       return await handle(bytes, call);
     } finally {

@@ -1,16 +1,18 @@
 import { Readable } from 'node:stream';
 import type { Server as TlsServer } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
-import type { Histogram, Logger, Timers } from '@synod/base';
+import type { Histogram, Logger } from '@synod/base';
 import type { ExposedMetrics } from '@synod/observability';
 import { httpsCredentials, onHandshakeRefused, onHttpsRenewed } from '@synod/rpc';
 import type { CallContext, RpcSecurity } from '@synod/rpc';
-import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
-import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
+import { LARGE_READ_BYTES } from '../../kernel/memory/read-memory.js';
 import { runInSlices } from '../../kernel/slices.js';
 import type { Gate } from '../access/gate.js';
 import type { Permissions } from '../access/permissions.js';
 import { jsonLine } from '../large-messages/json-line.js';
+import { patienceOf } from '../rpc-context.js';
+import { admittedBody } from './admitted-body.js';
+import type { AdmissionModules } from './admitted-body.js';
 import { allowConsoleOrigins, askForCertificates, isBrowserWithProxyLogin } from './browsers.js';
 import { addConsole } from './console.js';
 import { addDocs } from './docs.js';
@@ -36,19 +38,17 @@ import { addWebhookRoute, WEBHOOK_PATH_PREFIX } from './webhook-route.js';
 import type { WebhookRouteModules } from './webhook-route.js';
 import fastify from 'fastify';
 
-export interface HttpServerModules extends WebhookRouteModules {
+export interface HttpServerModules extends WebhookRouteModules, AdmissionModules {
   readonly routes: readonly Route[];
   readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
   /** The permission that a caller needs for each route, keyed by the route's OpenAPI `operationId`. */
   readonly permissions: Permissions;
-  readonly workingMemory: Pick<WorkingMemory, 'enter'>;
   readonly clusterId: string;
   readonly origins: MemberOrigins;
   readonly publicUrl: PublicUrl | undefined;
   readonly handshakeRefused: (address: string, reason: string) => void;
   readonly document: OpenApiDocument;
   readonly metrics: ExposedMetrics;
-  readonly timers: Timers;
   readonly logger: Logger;
   readonly security: RpcSecurity;
   /**
@@ -199,16 +199,28 @@ function addRoute(
       try {
         if (!isPublic && modules.starting()) throw stillStarting();
         await guard(call);
-        if (carriesJobs) await waitForMemory(modules, request, gone.signal);
         admitted.set(request, call);
       } catch (error) {
         call.fail(error);
         await reply;
       }
     },
+    preParsing: async (request, reply, body) => {
+      const call = admitted.get(request);
+      if (!carriesJobs || call === undefined) return body;
+      try {
+        return await admittedBody(modules, request.headers, body, () => patienceOf(call));
+      } catch (error) {
+        admitted.delete(request);
+        // A client that has disconnected is no failure to report.
+        if (!request.socket.destroyed) call.fail(error);
+        await reply;
+        return body;
+      }
+    },
     handler: async (request, reply) => {
       const call = admitted.get(request);
-      // `call` is undefined if the `onRequest` hook refused this request. Fastify normally skips the handler then, but
+      // `call` is undefined if a hook refused this request. Fastify normally skips the handler then, but
       // still runs it if the client has disconnected.
       if (call === undefined) return reply;
       try {
@@ -232,20 +244,6 @@ function addRoute(
       return reply;
     },
   });
-}
-
-/** Makes a large body wait for working memory before it is read. The request keeps its room until `ended` aborts. */
-async function waitForMemory(
-  { workingMemory }: HttpServerModules,
-  { headers }: FastifyRequest,
-  ended: AbortSignal,
-): Promise<void> {
-  // A chunked body doesn't announce its size.
-  const bytes = Number(headers['content-length'] ?? (headers['transfer-encoding'] === undefined ? 0 : BODY_MAX_BYTES));
-  if (bytes < LARGE_REQUEST_BYTES || bytes > JOBS_BODY_MAX_BYTES) return;
-  const release = await workingMemory.enter(bytes, ended);
-  if (ended.aborted) release();
-  else ended.addEventListener('abort', release, { once: true });
 }
 
 /**
@@ -292,6 +290,8 @@ function sendAnswer(reply: FastifyReply, answer: SerializedAnswer, basePath: str
   if ('line' in answer) {
     const { location, ...headers } = answer.headers ?? {};
     if (location !== undefined) reply.header('location', `${basePath}${location}`);
+    // A large reply takes working memory until it is sent, so a client that stops reading is disconnected.
+    if (answer.line.length >= LARGE_READ_BYTES) reply.raw.setTimeout(REQUEST_TIMEOUT_MS, () => reply.raw.destroy());
     return reply.headers(headers).type('application/json; charset=utf-8').send(answer.line);
   }
   if ('text' in answer) return reply.type(answer.contentType).send(answer.text);

@@ -1,13 +1,16 @@
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import {
+  estimateShownJob,
   jobIdFromWire,
   jobToWire,
   listJobsFromWire,
+  PAGE_MAX_BYTES,
   RequestRefusedError,
   resubmitJobFromWire,
   submitJobFromWire,
 } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
-import { bundlesOf } from '@synod/jobs';
+import { bundlesOf, estimateBytes } from '@synod/jobs';
 import type { JobRecord, SubmitJobs } from '@synod/jobs';
 import { callUnary, encodedBidi, encodedUnary, encodeStatus, RpcError, toRpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -26,13 +29,14 @@ import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/
 import { answerEach } from '../../api/grpc/answer-each.js';
 import { duration } from '../../api/http/query-time.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
-import { leaderWaitMs, readableBy } from '../../api/rpc-context.js';
+import { leaderWaitMs, patienceOf, readableBy } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import type { MemoryCheck } from '../../kernel/memory/memory-check.js';
+import type { CountLoaded, ReadMemory } from '../../kernel/memory/read-memory.js';
 import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { Pacing } from '../../kernel/pacing.js';
@@ -58,7 +62,7 @@ import { untilEnded } from './until-ended.js';
 export interface JobRpcModules extends RpcContext {
   readonly submissions: Submissions;
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
-  readonly workingMemory: Pick<WorkingMemory, 'enter' | 'waitForCheckpoint'>;
+  readonly workingMemory: Pick<WorkingMemory, 'enter' | 'beginRead' | 'waitForCheckpoint'>;
   readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list'>;
@@ -124,7 +128,7 @@ export function jobRpcs(modules: JobRpcModules) {
         return answerEach(stream, call, {
           maxInFlight: MAX_STREAM_IN_FLIGHT,
           admit: ({ length }) =>
-            length < LARGE_REQUEST_BYTES ? undefined : modules.workingMemory.enter(length, call.signal),
+            length < LARGE_REQUEST_BYTES ? undefined : modules.workingMemory.enter(length, { signal: call.signal }),
           makeRoom: (message) => roomFor(message, call.signal),
           requestsOf: submissionsIn,
           answer: (submission) => answerOnStream(modules, submission, read, call),
@@ -149,7 +153,10 @@ export function jobRpcs(modules: JobRpcModules) {
         const jobId = jobIdFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         if (request.waitMs > 0) await untilEnded(modules, jobId, call, request.waitMs);
-        const [job] = await withPendingReasons(modules.view, [jobToWire(await knownJob(modules, jobId, call))]);
+        const memory = await beginRead(modules, call);
+        const record = await knownJob(modules, jobId, call);
+        await memory.count(estimateShownJob(record));
+        const [job] = await withPendingReasons(modules.view, [jobToWire(record)]);
         return { job: job ?? null };
       }),
     },
@@ -234,6 +241,12 @@ export function jobRpcs(modules: JobRpcModules) {
   });
 }
 
+/** Reads pass the read gate together. This gives each its own turn, so that it is counted before the next loads jobs. */
+async function beginRead({ workingMemory }: JobRpcModules, call: CallContext, expectedBytes = 0): Promise<ReadMemory> {
+  await nextTurn();
+  return workingMemory.beginRead(() => patienceOf(call), expectedBytes);
+}
+
 async function knownJob({ findJob }: JobRpcModules, jobId: string, call: CallContext): Promise<JobRecord> {
   const job = await findJobFor(call, findJob)(jobId);
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
@@ -253,16 +266,30 @@ async function listVisible(
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const others = modules.relayedElsewhere();
   const { jobs = [], nextPageToken } =
-    others === undefined
-      ? await pageOf(modules, query, call).then((page) => ({ ...page, jobs: page.jobs.map(jobToWire) }))
-      : await listElsewhere(others, request, call);
+    others === undefined ? await listHere(modules, query, call) : await listElsewhere(others, request, call);
   const isVisible = (spec: WireJobSpecInput | null | undefined): boolean =>
     maySee(call, spec?.queue ?? '') && (spec?.workflow?.steps ?? []).every(({ job }) => isVisible(job));
   const visible = jobs.filter(({ spec }) => isVisible(spec));
   return { jobs: await withPendingReasons(modules.view, visible), nextPageToken };
 }
 
-async function pageOf(modules: JobRpcModules, query: ListJobsQuery, call: CallContext): Promise<JobsPage> {
+async function listHere(
+  modules: JobRpcModules,
+  query: ListJobsQuery,
+  call: CallContext,
+): Promise<WireListJobsResponseInput> {
+  const memory = await beginRead(modules, call, PAGE_MAX_BYTES);
+  const { jobs, nextPageToken } = await pageOf(modules, query, call, memory.count);
+  memory.keepOnly(estimateBytes(jobs));
+  return { jobs: jobs.map(jobToWire), nextPageToken };
+}
+
+async function pageOf(
+  modules: JobRpcModules,
+  query: ListJobsQuery,
+  call: CallContext,
+  countLoaded: CountLoaded,
+): Promise<JobsPage> {
   const { parent: jobId } = query.filter;
   if (jobId === undefined) {
     // Searching millions of jobs takes longer than a client waits, so a page gets half of the time to the deadline.
@@ -270,11 +297,17 @@ async function pageOf(modules: JobRpcModules, query: ListJobsQuery, call: CallCo
     return listJobs(modules, query, {
       isVisible: ({ spec }) => maySeeSpec(call, spec),
       isOutOfTime: () => call.signal.aborted || call.remainingMs < reservedMs,
+      countLoaded,
     });
   }
   const parent = await findJobFor(call, modules.findJob)(jobId);
   if (parent === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
-  return listChildren({ view: modules.view, findJob: modules.findJob, history: modules.ownHistory }, parent, query);
+  return listChildren(
+    { view: modules.view, findJob: modules.findJob, history: modules.ownHistory },
+    parent,
+    query,
+    countLoaded,
+  );
 }
 
 /**

@@ -15,6 +15,7 @@ import { anArray, aStep, aWorkflow, TestParent } from '../../testing/workflows.s
 import { listAudit } from '../access/list-audit.js';
 import { scheduleRpcs } from '../schedules/schedule-rpcs.js';
 import { listStuckJobs } from '../workflows/stuck-jobs.js';
+import { aWorkingMemory } from '../../testing/working-memory.spec-support.js';
 import { bulkRpcs } from './bulk-actions.js';
 
 const MIB = 2 ** 20;
@@ -162,7 +163,8 @@ describe('a schedule that is too large for a reply', () => {
     state.apply({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
     const spec = aSchedule(repeating(100, aScript(100_000)));
     state.apply({ type: 'setSchedule', scheduleId: 'old', spec, paused: false });
-    const { listSchedules } = scheduleRpcs({ view: state.machine, reads, wallMs: () => 1 } as never);
+    const { workingMemory } = aWorkingMemory();
+    const { listSchedules } = scheduleRpcs({ view: state.machine, reads, workingMemory, wallMs: () => 1 } as never);
     const { handle } = listSchedules.handler as unknown as UnaryHandler<object, object>;
     const page = await handle({ pageSize: 0, pageToken: '' }, call);
     expect(messages.ListSchedulesResponse.serialize(page).length).toBeLessThan(MAX_MESSAGE_BYTES);

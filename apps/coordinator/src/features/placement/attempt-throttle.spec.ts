@@ -5,7 +5,8 @@ const SIZE_BYTES = 64 * 2 ** 20;
 function throttleWith(roomBytes: number) {
   const clock = { nowMs: 0, monotonicMs: () => clock.nowMs };
   const reserve = { kind: 'memory', memberId: 'c1', sizeBytes: SIZE_BYTES, roomBytes } as const;
-  return { clock, throttle: new AttemptThrottle(() => reserve, clock) };
+  const memory = { isCheckpointBehind: false };
+  return { clock, memory, throttle: new AttemptThrottle(() => reserve, memory, clock) };
 }
 
 describe('the throttle for new attempts', () => {
@@ -14,6 +15,18 @@ describe('the throttle for new attempts', () => {
     expect(throttle.allowed(0)).toBe(79);
     expect(throttle.allowed(70)).toBe(9);
     expect(throttle.allowed(100)).toBe(0);
+  });
+
+  it('starts single attempts while the checkpoint is behind, although the reserve has room', () => {
+    const { clock, memory, throttle } = throttleWith(SIZE_BYTES);
+    memory.isCheckpointBehind = true;
+    throttle.started();
+    clock.nowMs = 499;
+    expect(throttle.allowed(0)).toBe(0);
+    clock.nowMs = 500;
+    expect(throttle.allowed(0)).toBe(1);
+    memory.isCheckpointBehind = false;
+    expect(throttle.allowed(0)).toBe(79);
   });
 
   it.each([

@@ -26,7 +26,11 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
       holds,
       failed: (error, jobId) => kernel.component.fail(error, `could not place the job ${jobId}`),
     }),
-    throttle: new AttemptThrottle(() => view.memory.attemptReserve(kernel.memoryLimits.current), clock),
+    throttle: new AttemptThrottle(
+      () => view.memory.attemptReserve(kernel.memoryLimits.current),
+      kernel.workingMemory,
+      clock,
+    ),
     liveness: workers.liveness,
     declarer: workers.declarer,
     evictor: workers.evictor,

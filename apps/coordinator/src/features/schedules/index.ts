@@ -39,7 +39,14 @@ export function schedulesFeature(kernel: Kernel, { propose, findJob, finishedJob
   kernel.onReplaced(() => loop.recomputeAll());
   return {
     rpcs: defineRpcs({
-      ...scheduleRpcs({ view, reads, propose, findJob, wallMs: () => clock.wallMs() }),
+      ...scheduleRpcs({
+        view,
+        reads,
+        propose,
+        findJob,
+        workingMemory: kernel.workingMemory,
+        wallMs: () => clock.wallMs(),
+      }),
       ...runRpcs({ view, reads, findJob, history: finishedJobs }),
     }),
     leaderTasks: [loop],

@@ -7,6 +7,7 @@ import type { WireScheduleSpecInput } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { callPatiently, handlersFor } from '../../testing/calls.spec-support.js';
+import { aWorkingMemory } from '../../testing/working-memory.spec-support.js';
 import { scheduleRpcs } from './schedule-rpcs.js';
 
 const SECURITY = { insecure: true } as never;
@@ -42,7 +43,8 @@ describe('the schedule service', () => {
       commands.push(command);
       return Promise.resolve(state.apply(command).replies[0] as CommandReply);
     };
-    const context = { view: state.machine, reads, propose, wallMs: () => state.nowMs };
+    const { workingMemory } = aWorkingMemory();
+    const context = { view: state.machine, reads, workingMemory, propose, wallMs: () => state.nowMs };
     server.addService(services.ScheduleService, handlersFor(services.ScheduleService, scheduleRpcs(context as never)));
     address = await server.listen('127.0.0.1:0');
     pool = new ClientPool(services.ScheduleService, SECURITY);

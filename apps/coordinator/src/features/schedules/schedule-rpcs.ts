@@ -22,9 +22,10 @@ import type { WireScheduleInput } from '@synod/wire';
 import { checkRole, checkSpec, maySeeSpec } from '../../api/access/caller.js';
 import { READ, SUBMIT, TRIGGER } from '../../api/access/permissions.js';
 import { time } from '../../api/http/query-time.js';
-import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
+import { expectReply, leaderWaitMs, patienceOf } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
 import { refuseDroppedFields } from './older-edits.js';
@@ -41,13 +42,22 @@ interface Modules extends ScheduleRpcModules {
 
 export interface ScheduleRpcModules extends RpcContext {
   readonly wallMs: () => number;
+  readonly workingMemory: Pick<WorkingMemory, 'beginRead'>;
 }
 
 const SCHEDULES_PER_TURN = 20;
 
 /** The RPCs of ScheduleService. */
-export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs }: ScheduleRpcModules) {
-  const modules: Modules = { view, reads, propose: proposeFor, findJob, wallMs, times: new ScheduleTimes(view) };
+export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs, workingMemory }: ScheduleRpcModules) {
+  const modules: Modules = {
+    view,
+    reads,
+    propose: proposeFor,
+    findJob,
+    wallMs,
+    workingMemory,
+    times: new ScheduleTimes(view),
+  };
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
     modules.propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   const change = async (command: Command, call: CallContext) =>
@@ -96,6 +106,7 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         await reads.pass(leaderWaitMs(call.remainingMs));
         const record = requireSchedule(modules, scheduleId);
         checkSpec(call, record.spec.job);
+        await workingMemory.beginRead(() => patienceOf(call)).count(estimateBytes(record));
         return { schedule: toWire(modules, record, view.scheduleJobs(scheduleId)) };
       }),
     },
@@ -116,6 +127,9 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         const records = leadingPage(page.slice(0, limit), estimateListed);
         const nextPageToken = page.length > records.length ? (records.at(-1)?.scheduleId ?? '') : '';
         const visible = records.filter(({ spec }) => maySeeSpec(call, spec.job));
+        await workingMemory
+          .beginRead(() => patienceOf(call))
+          .count(visible.reduce((sum, it) => sum + estimateListed(it), 0));
         return { schedules: await allToWire(modules, visible), nextPageToken };
       }),
     },

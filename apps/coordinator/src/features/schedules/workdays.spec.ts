@@ -6,6 +6,7 @@ import { DueSchedules } from '@synod/scheduling';
 import { services } from '@synod/wire';
 import { codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { callPatiently, handlersFor } from '../../testing/calls.spec-support.js';
+import { aWorkingMemory } from '../../testing/working-memory.spec-support.js';
 import { scheduleRpcs } from './schedule-rpcs.js';
 import { ScheduleTimes } from './schedule-times.js';
 
@@ -49,7 +50,15 @@ describe('a schedule with working days', () => {
     server = createRpcServer({ security: SECURITY, logger: quiet, describe: describeError });
     const propose = (command: Command) => Promise.resolve(state.apply(command).replies[0] as CommandReply);
     const reads = { pass: () => Promise.resolve() };
-    const context = { view: state.machine, reads, propose, findJob: () => undefined, wallMs: () => state.nowMs };
+    const { workingMemory } = aWorkingMemory();
+    const context = {
+      view: state.machine,
+      reads,
+      workingMemory,
+      propose,
+      findJob: () => undefined,
+      wallMs: () => state.nowMs,
+    };
     server.addService(services.ScheduleService, handlersFor(services.ScheduleService, scheduleRpcs(context as never)));
     address = await server.listen('127.0.0.1:0');
     pool = new ClientPool(services.ScheduleService, SECURITY);

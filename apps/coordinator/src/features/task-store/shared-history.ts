@@ -1,11 +1,12 @@
 import type { Logger } from '@synod/base';
-import { decodeJobJson } from '@synod/contracts';
+import { decodeJobJson, RequestRefusedError } from '@synod/contracts';
 import { estimateBytes, matchesFilter } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { TaskStore } from '@synod/task-store';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
 import { MAX_HELD_BYTES, READ_BYTES_PER_TURN } from '../../kernel/history/read-sizes.js';
+import type { CountLoaded } from '../../kernel/memory/read-memory.js';
 
 export interface SharedHistoryModules {
   /** This coordinator's local history. */
@@ -41,10 +42,15 @@ export class SharedHistory {
   }
 
   /** Like {@link History.list}, over both the local history and the task store. */
-  async list(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
+  async list(
+    filter: JobFilter,
+    beforeJobId: JobId | undefined,
+    limit: number,
+    countLoaded?: CountLoaded,
+  ): Promise<HistoryPage> {
     const [own, stored] = await Promise.all([
-      this.modules.own.list(filter, beforeJobId, limit),
-      this.listStored(filter, beforeJobId, limit),
+      this.modules.own.list(filter, beforeJobId, limit, countLoaded),
+      this.listStored(filter, beforeJobId, limit, countLoaded),
     ]);
     return mergePages(own, stored, limit);
   }
@@ -53,14 +59,20 @@ export class SharedHistory {
    * Lists one page of matching jobs from the task store. The store has no index for filters, so this scans a limited
    * number of jobs in id order. A page can therefore have fewer than `limit` jobs even though more pages follow.
    */
-  private async listStored(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
+  private async listStored(
+    filter: JobFilter,
+    beforeJobId: JobId | undefined,
+    limit: number,
+    countLoaded?: CountLoaded,
+  ): Promise<HistoryPage> {
     try {
       const records: JobRecord[] = [];
       let from = beforeJobId;
       let scanned = 0;
       let scannedBytes = 0;
       let heldBytes = 0;
-      const isFull = (): boolean => records.length >= limit || heldBytes >= MAX_HELD_BYTES;
+      let hasRoom = true;
+      const isFull = (): boolean => records.length >= limit || heldBytes >= MAX_HELD_BYTES || !hasRoom;
       while (scanned < MAX_SCANNED_RECORDS && scannedBytes < MAX_SCANNED_BYTES && !isFull()) {
         const before = from === undefined ? {} : { beforeJobId: from };
         const listed = await this.modules.store.listRecords({
@@ -74,7 +86,9 @@ export class SharedHistory {
         records.push(...matching);
         scanned += listed.length;
         scannedBytes += listedBytes;
-        heldBytes += estimateBytes(matching);
+        const matchingBytes = estimateBytes(matching);
+        heldBytes += matchingBytes;
+        hasRoom = (await countLoaded?.(matchingBytes)) ?? true;
         const isPast = (decoded.at(-1)?.submittedAtMs ?? Infinity) < (filter.sinceMs ?? 0);
         const isLast = listed.length < LIST_BATCH_SIZE && listedBytes < READ_BYTES_PER_TURN;
         from = isPast || isLast ? undefined : listed.at(-1)?.jobId;
@@ -82,6 +96,7 @@ export class SharedHistory {
       }
       return { records, nextBeforeJobId: from };
     } catch (error) {
+      if (error instanceof RequestRefusedError) throw error;
       this.modules.logger.warn({ error }, 'finished jobs of the task store could not be listed');
       return EMPTY_PAGE;
     }

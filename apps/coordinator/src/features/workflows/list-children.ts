@@ -3,6 +3,7 @@ import type { ListJobsQuery } from '@synod/contracts';
 import { matchesFilter } from '@synod/jobs';
 import type { JobRecord, JobState, ChildStates } from '@synod/jobs';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
+import type { CountLoaded } from '../../kernel/memory/read-memory.js';
 import { JOB_STATES, ChildReader } from './child-reader.js';
 import type { ChildReaderModules } from './child-reader.js';
 
@@ -15,6 +16,7 @@ export async function listChildren(
   modules: ChildReaderModules,
   parent: JobRecord,
   query: ListJobsQuery,
+  countLoaded?: CountLoaded,
 ): Promise<JobsPage> {
   if (parent.parts === undefined) return { jobs: [], nextPageToken: '' };
   const reader = new ChildReader(modules, parent, parent.parts);
@@ -32,7 +34,9 @@ export async function listChildren(
     if (matchesFilter(job, filter)) {
       const shown = query.summary ? summaryOf(job) : job;
       found.push(shown);
-      bytes += estimateShownJob(shown);
+      const shownBytes = estimateShownJob(shown);
+      bytes += shownBytes;
+      await countLoaded?.(shownBytes);
     }
     scanned += 1;
     if (scanned % SCANNED_PER_TURN === 0) await new Promise((resolve) => setImmediate(resolve));

@@ -106,7 +106,8 @@ export class Component {
   }
 }
 
-function reasonOf(error: unknown, what: string | undefined): string {
+/** Describes an error in one short line. */
+export function reasonOf(error: unknown, what?: string): string {
   const message = error instanceof Error ? error.message : typeof error === 'string' ? error : 'unknown error';
   const reason = what === undefined ? message : `${what}: ${message}`;
   return reason.slice(0, MAX_REASON_CHARACTERS).replace(/\s+/g, ' ');

@@ -1,6 +1,7 @@
 import { estimateBytes, matchesFilter, parseJobId, textSearchCost } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { BlockKey, HistoryStore, JobPlace, JobTerms } from '@synod/storage';
+import type { CountLoaded } from '../memory/read-memory.js';
 import { termsOfFilter } from './history-terms.js';
 import { MAX_HELD_BYTES, READ_BYTES_PER_TURN } from './read-sizes.js';
 
@@ -45,6 +46,7 @@ export async function searchHistory(
   filter: JobFilter,
   beforeJobId: JobId | undefined,
   limit: number,
+  countLoaded?: CountLoaded,
 ): Promise<HistoryPage> {
   const { store, idOf, recordOf } = history;
   const before = beforeJobId === undefined ? undefined : parseJobId(beforeJobId);
@@ -53,6 +55,7 @@ export async function searchHistory(
   const places = terms.length > 0 && store.isIndexed ? placesWith(store, terms, below) : allPlaces(store, below);
   const records: JobRecord[] = [];
   let bytes = 0;
+  let hasRoom = true;
   let scanned = 0;
   let work = 0;
   for await (const place of places) {
@@ -61,10 +64,12 @@ export async function searchHistory(
     if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
     if (record !== undefined && matchesFilter(record, filter)) {
       records.push(record);
-      bytes += estimateBytes(record);
+      const recordBytes = estimateBytes(record);
+      bytes += recordBytes;
+      if (countLoaded !== undefined) hasRoom = await countLoaded(recordBytes);
     }
     scanned += 1;
-    const isFull = records.length >= limit || bytes >= MAX_HELD_BYTES;
+    const isFull = records.length >= limit || bytes >= MAX_HELD_BYTES || !hasRoom;
     if (isFull || scanned >= MAX_SCANNED_PER_PAGE) return { records, nextBeforeJobId: jobId };
     if ((work += costOf(record, filter)) < SCANNED_AT_ONCE) continue;
     work = 0;

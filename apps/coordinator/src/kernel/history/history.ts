@@ -14,6 +14,7 @@ import type {
   SlotRange,
 } from '@synod/storage';
 import { Component } from '../components/component.js';
+import type { CountLoaded } from '../memory/read-memory.js';
 import { DecodedBlocks } from './decoded-blocks.js';
 import { repairAndSelect } from './fetched-blocks.js';
 import { describeBlock } from './history-blocks.js';
@@ -148,10 +149,15 @@ export class History {
    * Returns a page of matching jobs with ids below `beforeJobId`, newest first. Only a limited number of jobs is
    * examined for each page. So a page may have fewer than `limit` jobs even though more pages follow.
    */
-  async list(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
+  async list(
+    filter: JobFilter,
+    beforeJobId: JobId | undefined,
+    limit: number,
+    countLoaded?: CountLoaded,
+  ): Promise<HistoryPage> {
     await this.writeWaiting();
     const checkDamage = this.damageCheck();
-    const page = await searchHistory(this.searched(), filter, beforeJobId, limit);
+    const page = await searchHistory(this.searched(), filter, beforeJobId, limit, countLoaded);
     checkDamage();
     return page;
   }

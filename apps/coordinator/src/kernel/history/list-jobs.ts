@@ -1,7 +1,8 @@
-import { estimateShownJob, leadingPage, pageTokenToWire, summaryOf } from '@synod/contracts';
+import { estimateShownJob, leadingPage, PAGE_MAX_BYTES, pageTokenToWire, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import { estimateBytes } from '@synod/jobs';
 import type { FoundJobs, JobRecord, JobsView } from '@synod/jobs';
+import type { CountLoaded } from '../memory/read-memory.js';
 import type { History } from './history.js';
 import { MAX_HELD_BYTES } from './read-sizes.js';
 
@@ -12,11 +13,14 @@ export interface ListJobsModules {
 
 /** How many active jobs are scanned before yielding to the event loop: a few milliseconds of work. */
 const SCANNED_AT_ONCE = 10_000;
+/** The first batch is smaller, so that a list of large jobs holds little while it waits for working memory. */
+const SCANNED_FIRST = 250;
 
 export interface ListJobsOptions {
   readonly isVisible?: (job: JobRecord) => boolean;
   /** Ends the search of the active jobs early. The next page goes on from there. */
   readonly isOutOfTime?: () => boolean;
+  readonly countLoaded?: CountLoaded;
 }
 
 export interface JobsPage {
@@ -31,13 +35,13 @@ export interface JobsPage {
 export async function listJobs(
   modules: ListJobsModules,
   query: ListJobsQuery,
-  { isVisible = () => true, isOutOfTime = () => false }: ListJobsOptions = {},
+  { isVisible = () => true, isOutOfTime = () => false, countLoaded }: ListJobsOptions = {},
 ): Promise<JobsPage> {
   const { filter, limit, beforeJobId, summary } = query;
   // Read the active jobs before the history. A job that moves to the history between the two reads then appears in both
   // results. In the opposite order, it would appear in neither.
-  const active = await activeJobs(modules.view, query, isOutOfTime);
-  const { records, nextBeforeJobId } = await modules.history.list(filter, beforeJobId, limit);
+  const active = await activeJobs(modules.view, query, isOutOfTime, countLoaded);
+  const { records, nextBeforeJobId } = await modules.history.list(filter, beforeJobId, limit, countLoaded);
   // Either search may have stopped early. The page may only have jobs from the range that both have covered.
   const seenThrough = [active.next, nextBeforeJobId]
     .filter((jobId) => jobId !== undefined)
@@ -64,15 +68,20 @@ async function activeJobs(
   view: ListJobsModules['view'],
   query: ListJobsQuery,
   isOutOfTime: () => boolean,
+  countLoaded: CountLoaded | undefined,
 ): Promise<FoundJobs> {
   const found: JobRecord[] = [];
   let before = query.beforeJobId;
   let bytes = 0;
-  for (;;) {
-    const { jobs, next } = view.findJobs(query.filter, before, query.limit - found.length, SCANNED_AT_ONCE);
+  // A page holds more summaries than whole jobs.
+  const maxBytes = query.summary ? MAX_HELD_BYTES : PAGE_MAX_BYTES;
+  for (let maxScanned = SCANNED_FIRST; ; maxScanned = SCANNED_AT_ONCE) {
+    const { jobs, next } = view.findJobs(query.filter, before, query.limit - found.length, maxScanned);
     found.push(...jobs);
-    bytes += estimateBytes(jobs);
-    const isFull = found.length >= query.limit || bytes >= MAX_HELD_BYTES;
+    const loadedBytes = estimateBytes(jobs);
+    bytes += loadedBytes;
+    const hasRoom = (await countLoaded?.(loadedBytes)) ?? true;
+    const isFull = found.length >= query.limit || bytes >= maxBytes || !hasRoom;
     if (next === undefined || isFull || isOutOfTime()) return { jobs: found, next };
     before = next;
     await new Promise((resolve) => setImmediate(resolve));

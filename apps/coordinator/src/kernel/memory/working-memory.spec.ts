@@ -1,5 +1,4 @@
-import { VirtualClock } from '@synod/testkit';
-import { WorkingMemory } from './working-memory.js';
+import { aWorkingMemory } from '../../testing/working-memory.spec-support.js';
 import type { Release } from './working-memory.js';
 
 const OPEN = new AbortController().signal;
@@ -9,17 +8,10 @@ const settled = () => new Promise((resolve) => setImmediate(resolve));
 
 /** Working memory with room for requests of 100 bytes. */
 function smallMemory() {
-  const clock = new VirtualClock();
-  const view = { changedBytes: 0, pendingBytes: 0 };
-  const memory = new WorkingMemory({
-    view,
-    limits: { lowestBytes: 1_600 },
-    pendingBytes: () => view.pendingBytes,
-    timers: clock,
-  });
+  const { clock, load: view, workingMemory: memory } = aWorkingMemory(1_600);
   const admitted = new Map<string, Release>();
   const enter = (name: string, bytes: number, signal = OPEN) =>
-    memory.enter(bytes, signal).then((release) => admitted.set(name, release));
+    memory.enter(bytes, { signal }).then((release) => admitted.set(name, release));
   const admittedNames = async () => {
     await settled();
     return [...admitted.keys()];
@@ -55,7 +47,32 @@ describe('the working memory for large requests', () => {
     const { memory, enter } = smallMemory();
     void enter('first', 100);
     void enter('second', 401);
-    await expect(memory.enterOrRefuse(1, OPEN)).rejects.toMatchObject(OVERLOADED);
+    await expect(memory.enterOrRefuse(1, { signal: OPEN })).rejects.toMatchObject(OVERLOADED);
+  });
+
+  it('refuses a request that has waited until its timeout', async () => {
+    const { clock, memory, enter } = smallMemory();
+    void enter('first', 100);
+    const late = memory.enter(10, { signal: OPEN, timeoutMs: 5_000 });
+    clock.advance(5_000);
+    await expect(late).rejects.toMatchObject(OVERLOADED);
+  });
+
+  it('admits requests while checkpoints fail, until much is unwritten, and then refuses them with the cause', async () => {
+    const { clock, view, memory, enter } = smallMemory();
+    const failing = { facts: { code: 'checkpointFailing', cause: 'EIO' } };
+    view.setback = { cause: 'EIO', postponedBytes: 10 };
+    await enter('first', 10);
+    view.setback = { cause: 'EIO', postponedBytes: 2 ** 30 };
+    await expect(enter('second', 10)).rejects.toMatchObject(failing);
+
+    view.setback = undefined;
+    view.changedBytes = 2 ** 30;
+    const waiting = enter('third', 10);
+    view.setback = { cause: 'EIO', postponedBytes: 0 };
+    clock.advance(100);
+    await expect(waiting).rejects.toMatchObject(failing);
+    expect(memory.isCheckpointBehind).toBe(false);
   });
 
   it.each(['changedBytes', 'pendingBytes'] as const)('admits nothing while %s is high', async (field) => {

@@ -1,7 +1,12 @@
 import type { Timers } from '@synod/base';
+import { RequestRefusedError } from '@synod/contracts';
 import type { JobsView } from '@synod/jobs';
 import { overloaded } from '../commands/command-gateway.js';
 import { DEFAULT_CHECKPOINT_WRITER_OPTIONS } from '../state/checkpoint-writer.js';
+import type { CheckpointSetback } from '../state/checkpoint-writer.js';
+import { ReadMemory } from './read-memory.js';
+import { RECHECK_MS, Room } from './room.js';
+import type { Patience } from './room.js';
 import type { VoterLimits } from './voter-limits.js';
 
 export interface WorkingMemoryModules {
@@ -9,44 +14,47 @@ export interface WorkingMemoryModules {
   readonly limits: Pick<VoterLimits, 'lowestBytes'>;
   /** The size of this coordinator's commands that are not applied yet. They outlive a request that timed out. */
   readonly pendingBytes: () => number;
+  readonly checkpointSetback: () => CheckpointSetback | undefined;
   readonly timers: Timers;
 }
 
 /** Gives back the room of a request. */
 export type Release = () => void;
 
-interface Waiter {
-  readonly bytes: number;
-  readonly admit: () => void;
-}
-
 /** Smaller requests are not counted. The command gateway bounds them. */
 export const LARGE_REQUEST_BYTES = 16 * 1024;
 /** The requests in progress may total this share of the lowest memory limit. Each is copied several times. */
 const REQUESTS_SHARE = 1 / 16;
-/** Requests that were already received may wait until they total this many times as much. */
-const WAITING_FACTOR = 4;
-const RECHECK_MS = 20;
+const SLOW_UPLOADS_SHARE = 1 / 4;
+const READS_SHARE = 1 / 10;
 const MAX_CHECKPOINT_WAIT_MS = 2_000;
 
 /**
- * Bounds the memory that work takes on its way into the state: large requests while they are decoded and proposed, and
- * jobs until a checkpoint has packed and written them.
+ * Bounds the memory that work takes beside the state: large requests while they are decoded and proposed, jobs until a
+ * checkpoint has packed and written them, and large reads until they are answered.
  */
 export class WorkingMemory {
-  private readonly waiting = new Set<Waiter>();
-  private activeBytes = 0;
-  private waitingBytes = 0;
-  private isRecheckDue = false;
+  /** Holds what has arrived of the requests that arrive too slowly to keep their turn. */
+  readonly slowUploads: Room;
+  private readonly requests: Room;
+  private readonly reads: Room;
 
-  constructor(private readonly modules: WorkingMemoryModules) {}
-
-  /** True while so much waits for the next checkpoint that work which can wait should not add to it. */
-  get isCheckpointBehind(): boolean {
-    return this.modules.view.changedBytes > Math.max(this.capacityBytes, DEFAULT_CHECKPOINT_WRITER_OPTIONS.maxBytes);
+  constructor(private readonly modules: WorkingMemoryModules) {
+    const { limits, timers } = modules;
+    this.requests = new Room({ capacityBytes: () => this.capacityBytes, isOpen: () => this.takesRequests(), timers });
+    this.slowUploads = new Room({ capacityBytes: () => limits.lowestBytes * SLOW_UPLOADS_SHARE, timers });
+    this.reads = new Room({ capacityBytes: () => limits.lowestBytes * READS_SHARE, timers });
   }
 
-  /** Waits while the checkpoint is behind, but not for long: jobs must be cancellable while checkpoints fail. */
+  /**
+   * True while so much waits for the next checkpoint that work which can wait should not add to it. False while
+   * checkpoints fail, because waiting would not help.
+   */
+  get isCheckpointBehind(): boolean {
+    return this.modules.view.changedBytes > this.maxUnwrittenBytes && this.modules.checkpointSetback() === undefined;
+  }
+
+  /** Waits while the checkpoint is behind, but not for long: jobs must be cancellable while the disk is slow. */
   async waitForCheckpoint(): Promise<void> {
     for (let waitedMs = 0; this.isCheckpointBehind && waitedMs < MAX_CHECKPOINT_WAIT_MS; waitedMs += RECHECK_MS) {
       await new Promise<void>((resolve) => this.modules.timers.after(RECHECK_MS, resolve));
@@ -54,63 +62,37 @@ export class WorkingMemory {
   }
 
   /**
-   * Waits for room for a request of this size, in the order of arrival. A request that is larger than all the room runs
-   * alone. Rejects with `overloaded` if `signal` aborts first.
+   * Waits for room for a request of this size. Rejects with `overloaded` when its patience ends, and with
+   * `checkpointFailing` if no room is in sight.
    */
-  enter(bytes: number, signal: AbortSignal): Promise<Release> {
-    if (signal.aborted) return Promise.reject(overloaded());
-    return new Promise((resolve, reject) => {
-      const giveUp = (): void => {
-        this.stopWaiting(waiter);
-        reject(overloaded());
-        this.admitWaiting();
-      };
-      const admit = (): void => {
-        signal.removeEventListener('abort', giveUp);
-        resolve(() => {
-          this.activeBytes -= bytes;
-          this.admitWaiting();
-        });
-      };
-      const waiter = { bytes, admit };
-      signal.addEventListener('abort', giveUp, { once: true });
-      this.waiting.add(waiter);
-      this.waitingBytes += bytes;
-      this.admitWaiting();
-    });
+  async enter(bytes: number, patience: Patience): Promise<Release> {
+    return (await this.requests.enter(bytes, bytes, patience)).release;
   }
 
   /** Like `enter`, but rejects with `overloaded` if many requests wait. Use it for a request that is already in memory. */
-  enterOrRefuse(bytes: number, signal: AbortSignal): Promise<Release> {
-    const isFull = this.waitingBytes > WAITING_FACTOR * this.capacityBytes;
-    return isFull ? Promise.reject(overloaded()) : this.enter(bytes, signal);
+  enterOrRefuse(bytes: number, patience: Patience): Promise<Release> {
+    return this.requests.isCrowded ? Promise.reject(overloaded()) : this.enter(bytes, patience);
+  }
+
+  /** Starts to count the memory of a read, until its call ends. See {@link ReadMemory}. */
+  beginRead(patience: () => Patience, expectedBytes = 0): ReadMemory {
+    return new ReadMemory(this.reads, patience, expectedBytes);
   }
 
   private get capacityBytes(): number {
     return this.modules.limits.lowestBytes * REQUESTS_SHARE;
   }
 
-  private admitWaiting(): void {
-    for (const waiter of this.waiting) {
-      if (this.activeBytes > 0 && this.activeBytes + waiter.bytes > this.capacityBytes) return;
-      if (this.isCheckpointBehind || this.modules.pendingBytes() > this.capacityBytes) return this.recheckLater();
-      this.stopWaiting(waiter);
-      this.activeBytes += waiter.bytes;
-      waiter.admit();
-    }
+  private get maxUnwrittenBytes(): number {
+    return Math.max(this.capacityBytes, DEFAULT_CHECKPOINT_WRITER_OPTIONS.maxBytes);
   }
 
-  private stopWaiting(waiter: Waiter): void {
-    this.waiting.delete(waiter);
-    this.waitingBytes -= waiter.bytes;
-  }
-
-  private recheckLater(): void {
-    if (this.isRecheckDue) return;
-    this.isRecheckDue = true;
-    this.modules.timers.after(RECHECK_MS, () => {
-      this.isRecheckDue = false;
-      this.admitWaiting();
-    });
+  private takesRequests(): boolean {
+    const { view, pendingBytes, checkpointSetback } = this.modules;
+    const setback = checkpointSetback();
+    // The first checkpoint that succeeds again holds several copies of everything that has piled up.
+    if (setback !== undefined && setback.postponedBytes + view.changedBytes > this.maxUnwrittenBytes)
+      throw new RequestRefusedError({ code: 'checkpointFailing', cause: setback.cause });
+    return !this.isCheckpointBehind && pendingBytes() <= this.capacityBytes;
   }
 }

@@ -275,6 +275,20 @@ describe('checkpoint writer', () => {
     expect(harness.component.degradation).toBeUndefined();
   });
 
+  it('tells why checkpoints fail and how much they have postponed, until one is written', async () => {
+    const harness = new Harness();
+    harness.changedBytes = 300;
+    for (const key of ['a', 'b']) {
+      harness.apply(key);
+      harness.history = Promise.reject(new Error('not written'));
+      await harness.writer.flush();
+    }
+    expect(harness.writer.setback).toEqual({ cause: 'not written', postponedBytes: 600 });
+    harness.history = Promise.resolve();
+    await harness.writer.flush();
+    expect(harness.writer.setback).toBeUndefined();
+  });
+
   it('a checkpoint that the history holds back is written later, even if nothing else changes', async () => {
     const harness = new Harness();
     harness.apply('a');

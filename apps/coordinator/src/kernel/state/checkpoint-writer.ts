@@ -2,6 +2,7 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import type { Slot } from '@synod/consensus';
 import type { StateChange } from '@synod/jobs';
 import type { CheckpointChange, CheckpointStore } from '@synod/storage';
+import { reasonOf } from '../components/component.js';
 import type { Component } from '../components/component.js';
 import type { Pacer } from '../pacing.js';
 
@@ -97,6 +98,13 @@ export interface CheckpointWriterStats {
   readonly longestCutMs: number;
 }
 
+/** Why no checkpoint can be written at the moment. */
+export interface CheckpointSetback {
+  readonly cause: string;
+  /** About how many bytes of jobs the postponed checkpoints hold. The state's `changedBytes` no longer counts them. */
+  readonly postponedBytes: number;
+}
+
 const POSTPONED = 'the checkpoint is postponed, so the log is not trimmed';
 const SLICE_GROWTH = 0.02;
 /** Encoding also pauses after this many bytes, because the record of one large workflow can take megabytes. */
@@ -107,6 +115,7 @@ interface Cut {
   readonly slot: Slot;
   readonly stateHash: string;
   readonly taken: readonly StateChange[];
+  readonly changedBytes: number;
   /** How long collecting the changes blocked the event loop. */
   readonly cutMs: number;
 }
@@ -131,6 +140,7 @@ export class CheckpointWriter {
   private readonly postponed = new Map<string, StateChange>();
   /** True if collecting the changes has failed halfway. Some may be lost, so no later checkpoint would be exact. */
   private hasLostChanges = false;
+  private failure: CheckpointSetback | undefined;
   private batches = 0;
   private records = 0;
   private lastBatchRecords = 0;
@@ -144,6 +154,11 @@ export class CheckpointWriter {
   get stats(): CheckpointWriterStats {
     const { batches, records, lastBatchRecords, longestCutMs } = this;
     return { batches, records, lastBatchRecords, longestCutMs };
+  }
+
+  /** Undefined unless the last write has failed, or the disk is too full for the next. */
+  get setback(): CheckpointSetback | undefined {
+    return this.failure ?? (this.modules.mayWrite() ? undefined : { cause: 'its disk is full', postponedBytes: 0 });
   }
 
   /**
@@ -194,6 +209,7 @@ export class CheckpointWriter {
     if (this.phase !== 'paused') return;
     this.postponed.clear();
     this.hasLostChanges = false;
+    this.failure = undefined;
     this.phase = 'idle';
     this.applied();
   }
@@ -256,14 +272,16 @@ export class CheckpointWriter {
       cut = this.cut();
     } catch (error) {
       this.hasLostChanges = true;
+      this.recordFailure(error, 0);
       return component.failUntilRestart(error, 'no checkpoint is written, so the log is not trimmed');
     }
-    const { slot, stateHash, taken, cutMs } = cut;
+    const { slot, stateHash, taken, changedBytes, cutMs } = cut;
     let changes: CheckpointChange[];
     try {
       [, changes] = await Promise.all([prepared(slot), this.encodeAll(taken, pacer)]);
     } catch (error) {
       for (const change of taken) this.postponed.set(change.key, change);
+      this.recordFailure(error, changedBytes);
       return component.fail(error, POSTPONED);
     }
     try {
@@ -271,6 +289,7 @@ export class CheckpointWriter {
     } catch (error) {
       return failed(error);
     }
+    this.failure = undefined;
     component.succeed(POSTPONED);
     this.batches += 1;
     this.records += taken.length;
@@ -279,12 +298,17 @@ export class CheckpointWriter {
     flushed(slot);
   }
 
+  private recordFailure(error: unknown, changedBytes: number): void {
+    const postponedBytes = (this.failure?.postponedBytes ?? 0) + changedBytes;
+    this.failure = { cause: reasonOf(error), postponedBytes };
+  }
+
   /** Collects all changes since the last checkpoint that was written. */
   private cut(): Cut {
     const { clock, source } = this.modules;
     const startedMs = clock.monotonicMs();
     const state = source();
-    const slot = state.appliedSlot;
+    const { appliedSlot: slot, changedBytes } = state;
     const stateHash = state.stateHash();
     const taken = this.withPostponed(state.takeChanges());
     // Another write may have been requested while `prepare` ran. Drop that request, because this write already includes
@@ -292,7 +316,7 @@ export class CheckpointWriter {
     this.due = false;
     const cutMs = clock.monotonicMs() - startedMs;
     this.longestCutMs = Math.max(this.longestCutMs, cutMs);
-    return { slot, stateHash, taken, cutMs };
+    return { slot, stateHash, taken, changedBytes, cutMs };
   }
 
   /** Adds the changes of postponed checkpoints, unless `taken` has a newer change of the same record. */

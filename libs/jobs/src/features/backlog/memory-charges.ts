@@ -5,12 +5,18 @@ import type { JobEntry } from '../jobs/state/job-entry.js';
 import { payloadOf } from '../jobs/storage/payloads.js';
 import type { ScheduleRules } from '../schedules/schedule.js';
 import { isParent } from '../workflows/children-entry.js';
-import { attemptCharge, HEAP_WEIGHT, specCharge, valueBytes } from './charges.js';
+import { attemptCharge, attemptsCharge, HEAP_WEIGHT, specCharge, valueBytes } from './charges.js';
 
 /** A schedule and its ledger on the heap, without the schedule's job. */
 const SCHEDULE_BYTES = 2_000;
 /** The room that a running attempt sets aside for its report, which is more than two full tails of output. */
 export const REPORT_RESERVE_BYTES = 64 * 1024;
+
+/**
+ * The reports of a packed job count this many times. Every retry changes such a job, so a single checkpoint may have to
+ * hold copies of them all.
+ */
+const REWRITE_WEIGHT = 2;
 
 /** Matches a character that takes more than one byte in JSON. */
 const WIDE_CHARACTER = /[^ !#-[\]-~]/;
@@ -38,13 +44,13 @@ export function textSurcharge(spec: JobSpec): number {
 export function reportsCharge(job: JobEntry): number {
   let bytes = 0;
   for (const { end } of job.attempts) if (end !== undefined) bytes += attemptCharge(end) + 2 * end.message.length;
-  return staysOnHeap(job) ? HEAP_WEIGHT * bytes : bytes;
+  return (staysOnHeap(job) ? HEAP_WEIGHT : REWRITE_WEIGHT) * bytes;
 }
 
-/** Returns what a job takes only while it runs: room for the attempt's report, and its unpacked payload. */
+/** Returns what a job takes only while it runs: room for the attempt's report, and its unpacked payload and reports. */
 export function runningCharge(job: JobEntry): number {
   if (job.activeAttempt === undefined) return 0;
-  return REPORT_RESERVE_BYTES + 2 * payloadOf(job.spec).length;
+  return REPORT_RESERVE_BYTES + 2 * payloadOf(job.spec).length + (staysOnHeap(job) ? 0 : attemptsCharge(job));
 }
 
 export function scheduleCharge(job: JobSpec, rules: Pick<ScheduleRules, 'params'>): number {

@@ -188,6 +188,17 @@ describe('the reserve for reports', () => {
     expect(reserve()?.roomBytes).toBe(5 * KIB);
   });
 
+  it('charges the reports of a job twice, and once more while the job runs again', () => {
+    const jobId = driver.submitOne(aSpec({ retry: { ...RETRY, initialMs: 0 } }));
+    setLimits(1_000 * KIB);
+    const before = reserve()?.roomBytes ?? 0;
+    const takenKib = () => Math.round((before - (reserve()?.roomBytes ?? 0)) / KIB);
+    driver.finish('w1', driver.assign(jobId, 'w1'), { ...anEnd('failed'), stderrTail: 'A'.repeat(20 * KIB) });
+    expect(takenKib()).toBe(40);
+    driver.assign(jobId, 'w1');
+    expect(takenKib()).toBe(60 + REPORT_RESERVE_BYTES / KIB);
+  });
+
   it('stays whole when the backlog is over a limit because the limit has fallen', () => {
     submit(withPayload(100 * KIB));
     setLimits(4 * KIB);
