@@ -109,13 +109,14 @@ export class Planner {
    * {@link settled}. A short job for which no worker has free capacity may go to a full worker, which prefetches it.
    *
    * `shouldContinue` is called every few assignments. If it returns false, planning ends early, and the next call picks
-   * up the remaining jobs.
+   * up the remaining jobs. The same goes for `hasRoomAfter`, which is called for every assignment.
    */
   plan(
     view: PlannerView,
     eligible: (workerId: string) => boolean,
     limit: number,
     shouldContinue: () => boolean = () => true,
+    hasRoomAfter: (assignment: ProposedAssignment) => boolean = () => true,
   ): ProposedAssignment[] {
     const plan: ProposedAssignment[] = [];
     if (limit <= 0 || view.readyCount() === 0) return plan;
@@ -157,6 +158,7 @@ export class Planner {
         continue;
       }
       plan.push(proposed);
+      if (!hasRoomAfter(proposed)) break;
       if (plan.length % ASSIGNMENTS_PER_CHECK === 0 && !shouldContinue()) break;
       merge.advance();
     }

@@ -6,7 +6,7 @@ import { aWorker, quiet, settled, TestState } from '../../testing/basics.spec-su
 import { LostDeclarer } from '../workers/lost-declarer.js';
 import { WorkerEvictor } from '../workers/worker-evictor.js';
 import { WorkerLiveness } from '../workers/worker-liveness.js';
-import { PlannerLoop } from './planner-loop.js';
+import { MAX_PASS_BYTES, PlannerLoop } from './planner-loop.js';
 
 interface Proposed {
   readonly command: Command;
@@ -171,6 +171,19 @@ describe('planner loop', () => {
     for (let count = 0; count < 10; count += 1) await test.applyNext();
     expect(test.proposed).toEqual([]);
     expect(test.state.machine.counts()).toMatchObject({ ready: 0, assigned: 300 });
+  });
+
+  it('a pass takes only a few large jobs, and later passes take the rest', async () => {
+    const test = new TestLoop();
+    startLeaderTask(test.loop);
+    test.open('w1', 100);
+    const payload = (fill: number) => Buffer.alloc(MAX_PASS_BYTES / 10, fill).toString('base64');
+    for (let job = 0; job < 25; job += 1)
+      test.state.submit(1, { task: { kind: 'handler', handler: 'noop', payload: payload(job) } });
+    test.state.machine.prepareChanges(Infinity);
+    test.loop.wake();
+    for (let turn = 0; turn < 5; turn += 1) await settled();
+    expect(test.assigned).toEqual([10, 10, 5]);
   });
 
   it('a plan that was refused is planned again', async () => {

@@ -27,6 +27,11 @@ export interface PlannerLoopModules {
 /** The most assignments in one run of the planner. This bounds the run's duration and the size of its command. */
 const MAX_ASSIGNMENTS_PER_PASS = 1_000;
 /**
+ * A run of the planner also ends at this many bytes of packed jobs. Each has to be unpacked and checkpointed again, and
+ * the throttle notices that only when the assignments are applied.
+ */
+export const MAX_PASS_BYTES = 2 * 2 ** 20;
+/**
  * The time limit for one run of the planner. When the time is up, the planner yields to the event loop, and later
  * continues in a new run. A garbage collection pause can make a run exceed the limit.
  */
@@ -94,11 +99,13 @@ export class PlannerLoop implements LeaderTask {
     if (allowed === 0) return Infinity;
     const startedMs = clock.monotonicMs();
     let isOutOfTime = false;
+    let bytes = 0;
     const assignments = planner.plan(
       view,
       (workerId) => liveness.eligible(workerId, view.worker(workerId)?.incarnation ?? 0),
       Math.min(allowed, MAX_ASSIGNMENTS_PER_PASS),
       () => !(isOutOfTime = clock.monotonicMs() >= startedMs + MAX_PASS_MS),
+      ({ jobId }) => (bytes += view.memory.packedBytesOf(jobId)) < MAX_PASS_BYTES,
     );
     this.modules.planned?.(assignments.length, clock.monotonicMs() - startedMs);
     if (assignments.length === 0) return Infinity;
@@ -114,7 +121,8 @@ export class PlannerLoop implements LeaderTask {
     this.inFlight += 1;
     this.assignmentsInFlight += assignments.length;
     throttle.started();
-    return isOutOfTime || assignments.length === MAX_ASSIGNMENTS_PER_PASS ? 0 : Infinity;
+    const isCut = isOutOfTime || bytes >= MAX_PASS_BYTES || assignments.length === MAX_ASSIGNMENTS_PER_PASS;
+    return isCut ? 0 : Infinity;
   }
 
   private checkWorkers(): number {

@@ -15,6 +15,8 @@ export interface ListJobsModules {
 const SCANNED_AT_ONCE = 10_000;
 /** The first batch is smaller, so that a list of large jobs holds little while it waits for working memory. */
 const SCANNED_FIRST = 250;
+/** About how many bytes of jobs a later batch loads, judging by the jobs found so far. */
+const LOADED_AT_ONCE_BYTES = 256 * 1024;
 
 export interface ListJobsOptions {
   readonly isVisible?: (job: JobRecord) => boolean;
@@ -76,7 +78,9 @@ async function activeJobs(
   // A page holds more summaries than whole jobs.
   const maxBytes = query.summary ? MAX_HELD_BYTES : PAGE_MAX_BYTES;
   for (let maxScanned = SCANNED_FIRST; ; maxScanned = SCANNED_AT_ONCE) {
-    const { jobs, next } = view.findJobs(query.filter, before, query.limit - found.length, maxScanned);
+    const fitting = found.length === 0 ? Infinity : Math.ceil((LOADED_AT_ONCE_BYTES * found.length) / bytes);
+    const limit = Math.min(fitting, query.limit - found.length);
+    const { jobs, next } = view.findJobs(query.filter, before, limit, maxScanned);
     found.push(...jobs);
     const loadedBytes = estimateBytes(jobs);
     bytes += loadedBytes;

@@ -25,7 +25,7 @@ export interface Lease {
 interface Waiter {
   readonly bytes: number;
   readonly admit: () => void;
-  readonly refuse: (error: unknown) => void;
+  readonly refuse: (error: Error) => void;
 }
 
 export const RECHECK_MS = 20;
@@ -79,7 +79,7 @@ export class Room {
         },
         refuse: (error) => {
           stopWaiting();
-          reject(error as Error);
+          reject(error);
         },
       };
       signal.addEventListener('abort', giveUp);
@@ -115,7 +115,7 @@ export class Room {
         if (!isOpen()) return this.recheckLater();
         waiter.admit();
       } catch (error) {
-        waiter.refuse(error);
+        waiter.refuse(error as Error);
       }
     }
   }

@@ -3,6 +3,7 @@ import { MEMORY_LIMITS_LEVEL } from '../../state-machine/feature-levels.js';
 import type { JobsState } from '../../state-machine/jobs-state.js';
 import type { CommandRefusal } from '../../state-machine/replies.js';
 import { FINAL_JOB_STATES } from '../jobs/job.js';
+import type { JobId } from '../jobs/job.js';
 import { isKnownTrigger } from '../schedules/trigger-keys.js';
 import { specCharge, specsCharge, valueBytes } from './charges.js';
 import { bundleGrowth, reopeningGrowth, scheduleGrowth, submissionGrowth } from './limits.js';
@@ -23,6 +24,8 @@ export interface MemoryView {
     inFlightBytes: number,
   ): CommandRefusal | undefined;
   attemptReserve(limits: readonly MemoryLimit[]): AttemptReserve | undefined;
+  /** The job's share of the packed jobs that a checkpoint writes again if it changes. It differs between replicas. */
+  packedBytesOf(jobId: JobId): number;
 }
 
 /** `current` is a function, because a snapshot replaces the state. */
@@ -36,6 +39,7 @@ export function memoryView(current: () => JobsState): MemoryView {
       return reply?.type === 'refused' ? reply.refusal : undefined;
     },
     attemptReserve: (limits) => attemptReserve(current(), limits),
+    packedBytesOf: (jobId) => current().jobs.packedBytesOf(jobId),
   };
 }
 

@@ -20,7 +20,9 @@ _SHORTEST_TRY_SECONDS = 0.05
 _FIRST_PAUSE_SECONDS = 0.025
 _LONGEST_PAUSE_SECONDS = 1.0
 
-_REFUSED_REASONS = frozenset({"NO_LEADER", "STARTING", "SHUTTING_DOWN", "DISK_FULL", "CHECKPOINT_FAILING", "CATCHING_UP"})
+_REFUSED_REASONS = frozenset(
+    {"NO_LEADER", "STARTING", "SHUTTING_DOWN", "DISK_FULL", "CHECKPOINT_FAILING", "CATCHING_UP"}
+)
 """The reasons with which an unavailable coordinator says that it did nothing."""
 
 

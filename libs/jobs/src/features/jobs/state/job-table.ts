@@ -105,6 +105,14 @@ export class JobTable {
     return handle === undefined ? undefined : this.store.peek(handle);
   }
 
+  /** Estimates a job's size as its share of its page's pack, without unpacking it. Returns 0 if there is no pack. */
+  packedBytesOf(jobId: JobId): number {
+    const handle = this.handleOf(jobId);
+    if (handle === undefined) return 0;
+    const { pack, size } = this.store.pageOf(handle);
+    return (pack?.length ?? 0) / size;
+  }
+
   /** Returns the job with up to `count` older and `count` newer ones, in order of creation. */
   neighboursOf(job: JobEntry, count: number): JobHandle[] {
     const key = keyOfId(job);
