@@ -68,7 +68,7 @@ for (const [index, { name, targets }] of stages.entries()) {
 }
 if (!interrupted) {
   await killLeftoverProcesses();
-  process.stdout.write(`\n${results}`);
+  process.stdout.write(`\n${results.timings()}\n${results}`);
   process.exitCode = results.ok ? 0 : 1;
 }
 

@@ -7,7 +7,7 @@ const RESULTS_MODULE = `file://${join(__dirname, '../test/results.mjs')}`;
  * Summarizes the test results of one CI stage. Returns the summary's lines, followed by its `ok` flag. The summarizing
  * code runs in a child process, because it is an ES module, which jest can't load.
  */
-function summarize(testResults: readonly unknown[], stageSucceeded: boolean): string[] {
+function summarize(testResults: readonly unknown[], stageSucceeded: boolean, shown = 'results'): string[] {
   const code = `
     const { Results } = await import(${JSON.stringify(RESULTS_MODULE)});
     const results = new Results();
@@ -15,7 +15,7 @@ function summarize(testResults: readonly unknown[], stageSucceeded: boolean): st
       results.addJestReport(${JSON.stringify({ testResults })});
       return ${String(stageSucceeded)};
     });
-    process.stdout.write(results + String(results.ok));`;
+    process.stdout.write(${shown} + String(results.ok));`;
   return execFileSync(process.execPath, ['--input-type=module', '-e', code], { encoding: 'utf8' }).split('\n');
 }
 
@@ -44,6 +44,21 @@ describe('the summary of a test run', () => {
 
   it('has a failure for a stage that failed although its tests passed', () => {
     expect(summarize([specFile('passed', passedTest)], false)[0]).toBe('FAILED   unit tests (see its output above)');
+  });
+
+  it('lists the 20 slowest files, slowest first, and then the stages', () => {
+    const files = Array.from({ length: 25 }, (_none, index) => ({
+      ...specFile('passed'),
+      startTime: 500,
+      endTime: 500 + index * 1_000,
+    }));
+    const lines = summarize(files, true, 'results.timings()');
+    expect(lines.slice(0, 2)).toEqual(['Slowest files:', '    24 s  tools/src/a.spec.ts']);
+    expect(lines.slice(20, 23)).toEqual([
+      '     5 s  tools/src/a.spec.ts',
+      'Stages:',
+      expect.stringMatching(/ s {2}unit tests$/),
+    ]);
   });
 
   it('is only the totals when everything passed', () => {

@@ -7,17 +7,21 @@ import { ROOT } from '../lib/workspace.mjs';
  * the end of a long run's output.
  */
 const ERROR_LINES = 12;
+const SLOWEST_FILES = 20;
 
 /** The summary of a run: jest's results for all projects, and the stages that failed. */
 export class Results {
   #passed = 0;
   #failures = [];
   #skips = [];
+  #stageTimes = [];
+  #fileTimes = [];
 
   /** Adds the report that `jest --json` wrote. */
   addJestReport({ testResults }) {
-    for (const { name, status, assertionResults } of testResults) {
+    for (const { name, status, assertionResults, startTime, endTime } of testResults) {
       const file = relative(ROOT, name);
+      this.#fileTimes.push({ name: file, ms: endTime - startTime });
       if (status === 'failed' && !assertionResults.some((test) => test.status === 'failed')) {
         this.#failures.push(`${file} (failed outside its tests)`);
       }
@@ -31,7 +35,9 @@ export class Results {
    */
   async addStage(name, runStage) {
     const failuresBefore = this.#failures.length;
+    const startMs = performance.now();
     const succeeded = await runStage();
+    this.#stageTimes.push({ name, ms: performance.now() - startMs });
     if (!succeeded && this.#failures.length === failuresBefore) this.#failures.push(`${name} (see its output above)`);
   }
 
@@ -39,6 +45,12 @@ export class Results {
     if (status === 'passed') this.#passed += 1;
     else if (status === 'failed') this.#failures.push([name, ...errorLines(failureMessages)].join('\n         '));
     else this.#skips.push(name);
+  }
+
+  /** Lists the slowest test files and the time of each stage. A file that nx replayed shows its earlier time. */
+  timings() {
+    const slowest = this.#fileTimes.toSorted((left, right) => right.ms - left.ms).slice(0, SLOWEST_FILES);
+    return ['Slowest files:\n', ...slowest.map(timeLine), 'Stages:\n', ...this.#stageTimes.map(timeLine)].join('');
   }
 
   /** Lists the skipped and failed tests. The last line has the totals. */
@@ -52,6 +64,10 @@ export class Results {
   get ok() {
     return this.#failures.length === 0;
   }
+}
+
+function timeLine({ name, ms }) {
+  return `${(ms / 1_000).toFixed(0).padStart(6)} s  ${name}\n`;
 }
 
 /** The start of a test's first error, without colours and stack frames. */
