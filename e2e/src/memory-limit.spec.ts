@@ -45,14 +45,13 @@ describeWithCgroups('a cluster of three coordinators with 1 GiB of memory each',
     const client = new SynodClient({ addresses: [cluster.addressOf(id)], deadlineMs: 3_000 });
     try {
       while (stopped().length === 0) {
-        const error = await client.submit(nextSpec()).then(
-          () => undefined,
-          (thrown: unknown) => thrown,
-        );
-        if (error === undefined) continue;
-        if (!(error instanceof SynodClientError) || error.facts.code === 'invalidArgument') throw error;
-        // Any other error comes from the overload, and the flood goes on.
-        if (error.facts.reason === 'TOO_MANY_JOBS') return error.message;
+        try {
+          await client.submit(nextSpec());
+        } catch (error) {
+          if (!(error instanceof SynodClientError) || error.facts.code === 'invalidArgument') throw error;
+          // Any other error comes from the overload, and the flood goes on.
+          if (error.facts.reason === 'TOO_MANY_JOBS') return error.message;
+        }
       }
       return `${stopped().join()} stopped`;
     } finally {

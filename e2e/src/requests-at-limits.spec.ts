@@ -33,7 +33,7 @@ describe(`requests at several limits at once (seed ${SEED})`, () => {
     await cluster.startCoordinator('c1', ['--feature-level-max', '12']);
     connect('c1');
     await untilLevel(12);
-    // A leader applies its own commands without decoding them, so only a second member reads the log.
+    // The second member receives every entry, so each request must also fit the messages between members.
     await cluster.joinCoordinator('c2');
   });
 

@@ -7,11 +7,12 @@ type Intersection<Union> = (Union extends unknown ? (value: Union) => void : nev
   ? All
   : never;
 
-type Definitions = Intersection<(typeof services)[keyof typeof services]['service']>;
+type AllServices = Intersection<(typeof services)[keyof typeof services]['service']>;
+/** The RPCs by name, without the index signature that each service's type has. */
+type Definitions = { [Name in keyof AllServices as string extends Name ? never : Name]: AllServices[Name] };
 
 /** The name of an RPC, as the protos spell it. */
-export type Method = keyof { [Name in keyof Definitions as string extends Name ? never : Name]: true } &
-  keyof Definitions;
+export type Method = keyof Definitions;
 export type RequestOf<Name extends Method> = Parameters<Definitions[Name]['requestSerialize']>[0];
 export type ResponseOf<Name extends Method> = ReturnType<Definitions[Name]['responseDeserialize']>;
 
