@@ -1,5 +1,6 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import type { StateRecord } from '../checkpoints/state-record.js';
 import { isNotificationCommand } from '../features/notifications/commands.js';
 import { COMMANDS, unstampedEnvelope } from './commands.js';
 import type { CommandEnvelope } from './commands.js';
@@ -16,6 +17,8 @@ interface RecordedLog {
     /** State hash after the entry. */
     readonly stateHash: string;
   }[];
+  /** The checkpoint that the same version wrote after `slot`. */
+  readonly checkpoint?: { readonly slot: number; readonly records: readonly StateRecord[] };
 }
 
 /**
@@ -45,6 +48,8 @@ describe.each([
   ['a log of all basic commands', 'recorded-log.json', 1],
   // The hashes of this log were computed by version 0.2. It submits, cancels, changes and retries workflows and arrays.
   ['a log of workflows at feature level 9', 'recorded-log-0.2.json', 40],
+  // Commit fc2a7088 computed the hashes of this random log, in which every type of command is accepted.
+  ['a log of all commands at feature level 12', 'recorded-log-level-12.json', 40],
 ])('%s', (_name, file, checkpointEverySlots) => {
   const { recorded, options, hashes, entries } = readLog(file);
 
@@ -72,6 +77,15 @@ describe.each([
       .map(({ stampMs: _, ...envelope }) => JSON.stringify(writeOne(unstampedEnvelope, envelope)));
     expect(texts).toEqual(recorded.entries.flatMap(({ commands }) => commands.map(({ envelope }) => envelope)));
   });
+});
+
+it('a checkpoint of feature level 12 is restored, and the rest of its log replays to the same hashes', () => {
+  const { recorded, options, hashes, entries } = readLog('recorded-log-level-12.json');
+  const { slot, records } = recorded.checkpoint as NonNullable<RecordedLog['checkpoint']>;
+  const restored = restoreJobsStateMachine(options, slot, records, hashes[slot - 1]);
+  restored.checkInvariants();
+  expect(restored.featureLevel).toBe(12);
+  expect(replay(restored, entries)).toEqual(hashes.slice(slot));
 });
 
 describe('the log of all basic commands', () => {

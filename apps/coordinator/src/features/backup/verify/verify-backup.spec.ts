@@ -1,3 +1,5 @@
+import { createReadStream } from 'node:fs';
+import { join } from 'node:path';
 import { systemClock } from '@synod/observability';
 import { openBackup } from '../backup-content.js';
 import type { BackupContent } from '../backup-content.js';
@@ -20,6 +22,16 @@ describe('verifying a backup', () => {
       unfinishedJobs: 3,
       historyRecords: 2,
       lostJobRecords: 0,
+    });
+  });
+
+  it('a backup that commit fc2a7088 made at feature level 12 passes both checks', async () => {
+    const released = () => openBackup(createReadStream(join(__dirname, '../../../../testdata/level-12.backup')), '');
+    await expect(verifyAsStream(await released())).resolves.toBeUndefined();
+    await expect(verifyByRestoring(await released(), systemClock)).resolves.toMatchObject({
+      stateHash: '2:b0b8a3374db8175e',
+      unfinishedJobs: 3,
+      historyRecords: 3,
     });
   });
 
