@@ -1,4 +1,10 @@
-export { COMMAND_TYPES, COMMAND_VERSION, isCommandType, unstampedEnvelope } from './state-machine/commands.js';
+export {
+  COMMAND_TYPES,
+  COMMAND_VERSION,
+  isCommandType,
+  neededFeatureLevel,
+  unstampedEnvelope,
+} from './state-machine/commands.js';
 export type {
   AdvanceTime,
   AssignJobs,
@@ -56,7 +62,6 @@ export {
   MEMORY_LIMITS_LEVEL,
   SHARING_LEVEL,
   STAGING_LEVEL,
-  neededFeatureLevel,
 } from './state-machine/feature-levels.js';
 export type { Omission } from './features/backup/begin-hold.js';
 export type { AssignedJob, Hold } from './features/backup/hold-row.js';

@@ -1,11 +1,12 @@
 import fc from 'fast-check';
 import type * as Cells from './cells.js';
 import type * as Records from './records.js';
+import type * as Since from './since.js';
 import type { Shape } from './shape.js';
 
 /**
  * Maps each declared data type (a `Shape`) to a generator of random values of that type. A test fills this map by
- * mocking the modules `cells.js` and `records.js` with `notedCells` and `notedRecords`.
+ * mocking the modules `cells.js`, `records.js` and `since.js` with the functions below.
  */
 const known = new WeakMap<object, fc.Arbitrary<unknown>>();
 
@@ -61,5 +62,15 @@ export function notedRecords(records: typeof Records): typeof Records {
     hashedOnce: (shape) => note(records.hashedOnce(shape), anyOf(shape)),
     encodedOnce: (shape) => note(records.encodedOnce(shape), anyOf(shape)),
     list: (item) => note(records.list(item), fc.array(anyOf(item), small)),
+  };
+}
+
+/** Wraps the module `since.js`, so that a type keeps its generator when it gets a feature level. */
+export function notedSince(levels: typeof Since): typeof Since {
+  return {
+    since: (level, shape) => note(levels.since(level, shape), anyOf(shape)),
+    sinceWords: (added, shape) => note(levels.sinceWords(added, shape), anyOf(shape)),
+    sinceIf: (level, isNew, shape) => note(levels.sinceIf(level, isNew, shape), anyOf(shape)),
+    fromCluster: (shape) => note(levels.fromCluster(shape), anyOf(shape)),
   };
 }

@@ -1,6 +1,7 @@
 import { ABSENT, areEqual, damaged } from './shape.js';
 import type { OptionalShape, Shape } from './shape.js';
 import type { HashLanes } from './hash-lanes.js';
+import { NO_LEVELS } from './levels.js';
 
 interface Kind<Value> {
   /** The name of this type of value, as shown in error messages. */
@@ -26,6 +27,7 @@ function cells<Value>({ name, is, mix, equal = isSame }: Kind<Value>): Shape<Val
     },
     mix,
     equal,
+    levels: NO_LEVELS,
   };
 }
 
@@ -61,11 +63,12 @@ export const flag = cells<boolean>({
 /** A string that must be one of the given values. */
 export function word<const Word extends string>(...words: readonly Word[]): Shape<Word> {
   const known: ReadonlySet<unknown> = new Set(words);
-  return cells<Word>({
+  const shape = cells<Word>({
     name: `one of ${words.join(', ')}`,
     is: (value) => known.has(value),
     mix: (lanes, value) => void lanes.text(value),
   });
+  return { ...shape, levels: { members: Object.fromEntries(words.map((name) => [name, NO_LEVELS])) } };
 }
 
 export const texts = cells<readonly string[]>({
@@ -128,6 +131,7 @@ export function only<const Word extends string | true>(value: Word): Shape<Word>
     },
     mix: () => undefined,
     equal: () => true,
+    levels: NO_LEVELS,
   };
 }
 
@@ -152,6 +156,8 @@ export function orUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined
       if (value !== undefined) shape.mix(lanes, value);
     },
     equal: (left, right) => left === right || (left !== undefined && right !== undefined && shape.equal(left, right)),
+    // A record doesn't ask for the level of a field that is undefined.
+    levels: shape.levels,
   };
 }
 
@@ -215,6 +221,7 @@ export function secretMark<Value>(shape: Shape<Value>): Shape<Value> {
   return {
     mix: (lanes, value) => shape.mix(lanes, value),
     equal: (left, right) => shape.equal(left, right),
+    levels: shape.levels,
     write: (values) => ({ secret: [shape.write(values)] }),
     read(column, count) {
       const inner = (column as { readonly secret?: unknown } | null | undefined)?.secret;

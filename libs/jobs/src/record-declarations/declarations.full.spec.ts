@@ -1,6 +1,7 @@
 import fc from 'fast-check';
 import type * as Cells from './cells.js';
 import type * as Records from './records.js';
+import type * as Since from './since.js';
 import type * as Arbitraries from './arbitraries.spec-support.js';
 import { unstampedEnvelope } from '../state-machine/commands.js';
 import { jobRecord } from '../features/jobs/job.js';
@@ -31,6 +32,11 @@ jest.mock('./records.js', () =>
   jest
     .requireActual<typeof Arbitraries>('./arbitraries.spec-support.js')
     .notedRecords(jest.requireActual<typeof Records>('./records.js')),
+);
+jest.mock('./since.js', () =>
+  jest
+    .requireActual<typeof Arbitraries>('./arbitraries.spec-support.js')
+    .notedSince(jest.requireActual<typeof Since>('./since.js')),
 );
 
 const DECLARED: Readonly<Record<string, Shape<unknown>>> = {

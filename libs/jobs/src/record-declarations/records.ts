@@ -2,8 +2,10 @@ import { assert } from '@synod/base';
 import { ABSENT, areEqual, damaged, spread } from './shape.js';
 import type { OptionalShape, Shape, ValueOf } from './shape.js';
 import { HashLanes } from './hash-lanes.js';
+import { choiceLevels, listLevels, recordLevels } from './levels.js';
+import type { Levels } from './levels.js';
 
-/** The fields of a record, in their order on disk. A new field must be optional and go at the end. */
+/** The fields of a record, in their order on disk. A new field must be optional and go at the end (ADR 0004). */
 export type Fields = Readonly<Record<string, Shape<unknown>>>;
 
 type OptionalNames<Declared extends Fields> = {
@@ -35,10 +37,12 @@ export function record<const Declared extends Fields>(fields: Declared): RecordS
  * because a program needs only a few of them, and generating all would slow its start.
  */
 class DeclaredRecord implements Shape<AnyRecord> {
+  readonly levels: Levels<AnyRecord>;
   private readonly fieldCount: number;
   private readColumns: ColumnsReader | undefined;
 
   constructor(readonly fields: Fields) {
+    this.levels = recordLevels(fields);
     this.fieldCount = Object.keys(fields).length;
   }
 
@@ -190,6 +194,7 @@ export function choice<Tag extends string, const Kinds extends Readonly<Record<s
       shapeOf(kind).mix(lanes.text(kind), value);
     },
     equal: (left, right) => left === right || (left[tag] === right[tag] && shapeOf(left[tag]).equal(left, right)),
+    levels: choiceLevels(tag, kinds),
   };
   return declared as unknown as Shape<ValueOf<Kinds[keyof Kinds]>>;
 }
@@ -235,6 +240,7 @@ export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
       for (const it of value) item.mix(lanes, it);
     },
     equal,
+    levels: listLevels(item.levels),
   };
 }
 
@@ -265,6 +271,7 @@ export function hashedOnce<Value extends object>(shape: Shape<Value>): Shape<Val
   return {
     write: (values) => shape.write(values),
     read: (column, count) => shape.read(column, count),
+    levels: shape.levels,
     equal: (left, right) => shape.equal(left, right),
     mix(lanes, value) {
       let own = known.get(value);
@@ -289,6 +296,7 @@ export const LONG_LIST_ITEMS = 500;
 export function encodedOnce<Item>(shape: Shape<readonly Item[]>): Shape<readonly Item[]> {
   const columns = new WeakMap<readonly Item[], unknown>();
   return {
+    levels: shape.levels,
     mix: (lanes, value) => shape.mix(lanes, value),
     equal: (left, right) => shape.equal(left, right),
     write(values) {

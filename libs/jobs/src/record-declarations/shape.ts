@@ -1,9 +1,10 @@
 import { JobsError } from '../state-machine/jobs-error.js';
 import type { HashLanes } from './hash-lanes.js';
+import type { Levels } from './levels.js';
 
 /**
  * Describes one type of stored value. From this one declaration come the value's TypeScript type ({@link ValueOf}), its
- * encoding, its validation, its hash and its equality. The log, checkpoints and the job history all use that encoding.
+ * encoding, its validation, its hash, its equality and the feature level that it needs. The log, checkpoints and the job history all use that encoding.
  * `cells.ts` has the shapes of simple values, and `records.ts` those of composite values.
  *
  * A list of records is encoded field by field. For a list of jobs, first come all their queue names, then all their
@@ -22,6 +23,7 @@ export interface Shape<Value> {
   /** Feeds the value into a running hash. Two different values of this type never feed it the same data. */
   mix(lanes: HashLanes, value: Value): void;
   equal(left: Value, right: Value): boolean;
+  readonly levels: Levels<Value>;
 }
 
 /** Describes how to encode, decode and hash a record field that may be absent. */

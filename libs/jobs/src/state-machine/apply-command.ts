@@ -3,9 +3,10 @@ import { checkCaller } from '../features/access/check-caller.js';
 import { recordAuditEvent } from '../features/access/record-audit-event.js';
 import { isDefinitionCommand } from '../features/definitions/definition-commands.js';
 import { changeDefinition } from '../features/definitions/handlers.js';
+import { neededFeatureLevel } from './commands.js';
 import type { CommandEnvelope } from './commands.js';
 import type { EntryContext } from './entry-context.js';
-import { neededFeatureLevel } from './feature-levels.js';
+import { MAX_FEATURE_LEVEL } from './feature-levels.js';
 import { createToken, revokeToken, setAccess } from '../features/access/handlers.js';
 import { advanceTime } from './advance-time.js';
 import { assignJobs } from '../features/placement/assign-jobs.js';
@@ -47,7 +48,8 @@ import type { StoredReply } from './replies.js';
  */
 export function applyCommand(state: JobsState, entry: EntryContext, envelope: CommandEnvelope): StoredReply {
   const { body } = envelope;
-  const needed = neededFeatureLevel(body);
+  // No command needs more than the newest level, so a cluster at that level spares itself the search.
+  const needed = state.featureLevel < MAX_FEATURE_LEVEL ? neededFeatureLevel(body) : MAX_FEATURE_LEVEL;
   if (needed > state.featureLevel) {
     return { type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level: state.featureLevel } };
   }

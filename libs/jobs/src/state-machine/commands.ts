@@ -20,6 +20,9 @@ import {
 } from '../record-declarations/cells.js';
 import { choice, list, record } from '../record-declarations/records.js';
 import type { ValueOf } from '../record-declarations/shape.js';
+import { fromCluster, since } from '../record-declarations/since.js';
+import { neededLevel } from '../record-declarations/levels.js';
+import { FIRST_FEATURE_LEVEL } from './feature-levels.js';
 import { overlapPolicy, scheduleSpec } from '../features/schedules/schedule.js';
 import { deliverWebhookCommand } from '../features/webhooks/webhook.js';
 import { signalJobCommand } from '../features/signals/records.js';
@@ -28,7 +31,8 @@ import { setWorkerHoldsCommand } from '../features/worker-holds/records.js';
 import { deleteWorkdaysCommand, setWorkdaysCommand } from '../features/workdays/workdays.js';
 import { nodeRecord, workerDescription, workerScheduling } from '../features/workers/worker.js';
 
-// All commands, as they are stored in the log. A new field must be optional and go at the end of its record.
+// All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
+// declare its feature level with `since`.
 
 const submitJobs = record({
   type: only('submitJobs'),
@@ -41,20 +45,18 @@ const submitJobs = record({
   idempotencyKey: text,
   /** How long the idempotency key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
   idempotencyKeyLifetimeMs: optional(count),
-  /** Who submitted these jobs, and from which job file. Available since feature level 7. */
-  source: optional(jobSource),
+  /** Who submitted these jobs, and from which job file. */
+  source: optional(since(7, jobSource)),
   /**
    * Set for a submission that is too large for one command. Refers to the jobs that earlier `stageJobs` commands
    * uploaded, which follow the jobs in `specs`. The two hash fields together hash all jobs of the submission. With that
-   * hash and the idempotency key, a repeated submission is recognized without a second upload. Available since feature
-   * level 9.
+   * hash and the idempotency key, a repeated submission is recognized without a second upload.
    */
-  staged: optional(record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer })),
+  staged: optional(since(9, record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer }))),
   /**
    * Set if the job is an exact copy of an earlier job that has bundles. The caller then need not have uploaded them.
-   * Available since feature level 10.
    */
-  isCopy: optional(only(true)),
+  isCopy: optional(since(10, only(true))),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;
 
@@ -73,9 +75,9 @@ const cancelJob = record({
   ifRevision: optional(count),
   /**
    * If set, only one child job of this workflow or array is cancelled: the child with this index. The child need not
-   * have been created yet. Available since feature level 8.
+   * have been created yet.
    */
-  part: optional(count),
+  part: optional(since(8, count)),
 });
 export type CancelJob = ValueOf<typeof cancelJob>;
 
@@ -85,25 +87,22 @@ const retryJob = record({
   ifRevision: orUndefined(count),
   /**
    * A copy of the finished job's record, read from the job history. The state machine may already have dropped the job,
-   * and then recreates the job from this copy. Available since feature level 4.
+   * and then recreates the job from this copy.
    */
-  ended: optional(jobRecord),
+  ended: optional(since(4, fromCluster(jobRecord))),
   /**
    * If set, only one child job of this workflow or array is retried, along with the steps that depend on that child.
-   * The value is the child's index. Available since feature level 8.
+   * The value is the child's index.
    */
-  part: optional(count),
-  /**
-   * If set, the step `part` leaves out the items or array tasks that succeeded. This field and the following ones are
-   * available since feature level 10.
-   */
-  failedItemsOnly: optional(only(true)),
+  part: optional(since(8, count)),
+  /** If set, the step `part` leaves out the items or array tasks that succeeded. */
+  failedItemsOnly: optional(since(10, only(true))),
   /** If set, the step `part` retries only the item or array task with this index. */
-  item: optional(count),
+  item: optional(since(10, count)),
   /** A spec that replaces the workflow's own. It must have the same steps, in the same order, and the same queue. */
-  corrected: optional(jobSpec),
+  corrected: optional(since(10, jobSpec)),
   /** Who wrote the `corrected` spec, and in which job file. */
-  source: optional(jobSource),
+  source: optional(since(7, jobSource)),
 });
 /**
  * Runs a finished job again under the same job id. Attempt numbers continue from the job's last attempt. If the job is
@@ -117,13 +116,13 @@ const changeJob = record({
   ifRevision: orUndefined(count),
   priority: orUndefined(integer),
   queue: orUndefined(text),
-  /** The job's new delay, counted from the time of this command. Available since feature level 10. */
-  delayMs: optional(count),
+  /** The job's new delay, counted from the time of this command. */
+  delayMs: optional(since(10, count)),
   /**
    * The index of a step that has no job yet. If set, `jobId` names a workflow, and only this step's priority or queue
-   * is changed. Available since feature level 10.
+   * is changed.
    */
-  part: optional(count),
+  part: optional(since(10, count)),
 });
 /**
  * Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. Only a job that
@@ -215,8 +214,8 @@ const proposedAssignment = record({
   workerId: text,
   workerIncarnation: count,
   choice: optional(workerChoice),
-  /** If true, the job may be assigned even though the worker is full. Available since feature level 10. */
-  prefetch: optional(only(true)),
+  /** If true, the job may be assigned even though the worker is full. */
+  prefetch: optional(since(10, only(true))),
 });
 /**
  * A proposal to run one job on one worker. The state machine checks the proposal when applying it, and may refuse it.
@@ -231,8 +230,8 @@ const attemptReport = record({
   startedAtMs: orUndefined(integer),
   finishedAtMs: orUndefined(integer),
   end: orUndefined(attemptEnd),
-  /** The digest of the container image that the attempt runs in. Available since feature level 10. */
-  imageDigest: added(text),
+  /** The digest of the container image that the attempt runs in. */
+  imageDigest: added(since(10, text)),
 });
 /**
  * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single
@@ -315,11 +314,8 @@ const setSchedule = record({
   paused: flag,
   /** If set, the command is refused unless the schedule has this revision. With 0, the schedule must not exist yet. */
   ifRevision: optional(count),
-  /**
-   * Who defined the schedule, and from which file. Also recorded on each job that the schedule submits. Available since
-   * feature level 7.
-   */
-  source: optional(jobSource),
+  /** Who defined the schedule, and from which file. Also recorded on each job that the schedule submits. */
+  source: optional(since(7, jobSource)),
   apply: optional(applyTerms),
 });
 /** Creates a schedule, or replaces its definition. */
@@ -351,19 +347,19 @@ const triggerSchedule = record({
    * of the schedule is unfinished.
    */
   overlap: optional(overlapPolicy),
-  /** If the schedule has already submitted a job for this key, none is submitted. Available since feature level 10. */
-  idempotencyKey: added(text),
+  /** If the schedule has already submitted a job for this key, none is submitted. */
+  idempotencyKey: added(since(10, text)),
   /**
    * The revision of the schedule against which `params` were checked and `today` was computed. The command is refused
-   * if the schedule has changed since. This field and the next three are available since feature level 10.
+   * if the schedule has changed since.
    */
-  revision: added(count),
+  revision: added(since(10, count)),
   /** The values that the caller gave for the schedule's parameters. The others get their defaults. */
-  params: added(labels),
+  params: added(since(10, labels)),
   /** The day to run for, if the caller gave one. */
-  date: added(text),
+  date: added(since(10, text)),
   /** The current day in the schedule's time zone, which the run is for unless it has a `date`. */
-  today: added(text),
+  today: added(since(10, text)),
 });
 /** Submits a schedule's job right now, in addition to the schedule's regular runs. */
 export type TriggerSchedule = ValueOf<typeof triggerSchedule>;
@@ -376,12 +372,12 @@ const backfillSchedule = record({
   /** The scheduled times to run the job for, in this order. At most `MAX_FIRINGS_PER_COMMAND`. */
   nominalMs: list(integer),
   overlap: overlapPolicy,
-  /** Those times in `nominalMs` that fall on days off, and are skipped. Available since feature level 10. */
-  dayOffMs: optional(list(integer)),
-  /** The day of each time in `nominalMs`, in the schedule's time zone. Available since feature level 10. */
-  dates: added(texts),
-  /** The values that the caller gave for the schedule's parameters. Available since feature level 10. */
-  params: added(labels),
+  /** Those times in `nominalMs` that fall on days off, and are skipped. */
+  dayOffMs: optional(since(10, list(integer))),
+  /** The day of each time in `nominalMs`, in the schedule's time zone. */
+  dates: added(since(10, texts)),
+  /** The values that the caller gave for the schedule's parameters. */
+  params: added(since(10, labels)),
 });
 /** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;
@@ -398,10 +394,10 @@ const dueSchedule = record({
   nominalMs: list(integer),
   /** True if more scheduled times are due than fit into this command. Times on days off don't count. */
   more: flag,
-  /** Those times in `nominalMs` that fall on days off, and are skipped. Available since feature level 10. */
-  dayOffMs: optional(list(integer)),
-  /** The day of each time in `nominalMs`, in the schedule's time zone. Available since feature level 10. */
-  dates: added(texts),
+  /** Those times in `nominalMs` that fall on days off, and are skipped. */
+  dayOffMs: optional(since(10, list(integer))),
+  /** The day of each time in `nominalMs`, in the schedule's time zone. */
+  dates: added(since(10, texts)),
 });
 /** The runs of one schedule that are due, as the leader computed them from its view of the state. */
 export type DueSchedule = ValueOf<typeof dueSchedule>;
@@ -449,7 +445,7 @@ const noteRequest = record({ type: only('noteRequest'), request: text, target: t
 
 export const COMMANDS = {
   submitJobs,
-  stageJobs,
+  stageJobs: since(9, stageJobs),
   cancelJob,
   retryJob,
   changeJob,
@@ -468,27 +464,27 @@ export const COMMANDS = {
   deregisterNode,
   setFeatureLevel,
   advanceTime,
-  release,
+  release: since(5, release),
   setSchedule,
   deleteSchedule,
   pauseSchedule,
   triggerSchedule,
   backfillSchedule,
   fireSchedules,
-  setAccess,
-  createToken,
-  revokeToken,
-  noteRequest,
+  setAccess: since(7, setAccess),
+  createToken: since(7, createToken),
+  revokeToken: since(7, revokeToken),
+  noteRequest: since(7, noteRequest),
   ...NOTIFICATION_COMMANDS,
-  setWorkdays: setWorkdaysCommand,
-  deleteWorkdays: deleteWorkdaysCommand,
-  stageBundle: stageBundleCommand,
-  commitBundle: commitBundleCommand,
-  deliverWebhook: deliverWebhookCommand,
-  signalJob: signalJobCommand,
-  setWorkerHolds: setWorkerHoldsCommand,
-  setBacklogBudget: setBacklogBudgetCommand,
-  setMemoryLimits: setMemoryLimitsCommand,
+  setWorkdays: since(10, setWorkdaysCommand),
+  deleteWorkdays: since(10, deleteWorkdaysCommand),
+  stageBundle: since(10, stageBundleCommand),
+  commitBundle: since(10, commitBundleCommand),
+  deliverWebhook: since(10, deliverWebhookCommand),
+  signalJob: since(10, signalJobCommand),
+  setWorkerHolds: since(11, setWorkerHoldsCommand),
+  setBacklogBudget: since(12, setBacklogBudgetCommand),
+  setMemoryLimits: since(13, setMemoryLimitsCommand),
 };
 
 export const command = choice('type', COMMANDS);
@@ -499,6 +495,14 @@ export const COMMAND_TYPES = Object.keys(COMMANDS) as readonly CommandType[];
 
 export function isCommandType(type: unknown): type is CommandType {
   return typeof type === 'string' && Object.hasOwn(COMMANDS, type);
+}
+
+/**
+ * Returns the feature level that a command needs. Below that level the command is refused, and it should not even be
+ * proposed, because an older member cannot decode it.
+ */
+export function neededFeatureLevel(body: Command): number {
+  return Math.max(FIRST_FEATURE_LEVEL, neededLevel(command.levels, body));
 }
 
 const commandOrigin = record({

@@ -2,7 +2,7 @@ import type { Clock, Logger, Timers } from '@synod/base';
 import { createReplica, DEFAULT_REPLICA_OPTIONS, memberSet } from '@synod/consensus';
 import type { Message, NodeId, Slot } from '@synod/consensus';
 import { decodeCommand, encodeCommand, encodeStateChange, RequestRefusedError, stampCommand } from '@synod/contracts';
-import { createJobsStateMachine, neededFeatureLevel } from '@synod/jobs';
+import { createJobsStateMachine, MAX_FEATURE_LEVEL, neededFeatureLevel } from '@synod/jobs';
 import type { Command, CommandReply, JobsStateMachine, JobsView } from '@synod/jobs';
 import type { DiskLevel, CheckpointStore, LogStore, RecoveredLog } from '@synod/storage';
 import { CommandGateway } from '../commands/command-gateway.js';
@@ -250,8 +250,8 @@ function proposer(gateway: CommandGateway, state: ReplicatedState, refusal: Refu
     // every command. In the other cases, refuse only job submissions (`sheddable`), and let other commands wait,
     // because those include this node's own commands.
     if (code === 'diskFull' || (code && options.sheddable)) return Promise.reject(new RequestRefusedError({ code }));
-    const needed = neededFeatureLevel(command);
     const level = state.view.featureLevel;
+    const needed = level < MAX_FEATURE_LEVEL ? neededFeatureLevel(command) : level;
     if (needed <= level) return gateway.propose(command, options);
     return Promise.resolve({ type: 'refused', refusal: { code: 'featureLevelTooLow', needed, level } });
   };

@@ -1,12 +1,13 @@
 import { count, flag, orUndefined, text, texts, word } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { sinceWords } from '../../record-declarations/since.js';
 
 export const accessMode = word('open', 'tokens');
 /** With `open`, anyone who can connect may do everything. With `tokens`, users and programs need an access token. */
 export type AccessMode = ValueOf<typeof accessMode>;
 
-const tokenRole = word('reader', 'submitter', 'worker', 'operator', 'admin', 'runner');
+const tokenRole = sinceWords({ runner: 10 }, word('reader', 'submitter', 'worker', 'operator', 'admin', 'runner'));
 export type TokenRole = ValueOf<typeof tokenRole>;
 
 export const newToken = record({

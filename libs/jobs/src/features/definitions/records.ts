@@ -1,6 +1,7 @@
 import { count, flag, optional, text, word } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since } from '../../record-declarations/since.js';
 
 /** The kinds of definition, in the order in which to create them: a schedule may rely on all the others. */
 export const DEFINITION_KINDS = ['workdays', 'queue', 'notification', 'schedule'] as const;
@@ -17,16 +18,19 @@ export function definitionKey({ kind, name }: DefinitionId): string {
   return `${kind} ${name}`;
 }
 
-export const applyTerms = record({
-  /** The set to apply the definition under, or to prune it from. Empty leaves an applied definition in its set. */
-  set: text,
-  /** If set, the command is refused unless the definition still has the revision that a plan returned. */
-  ifRevision: optional(count),
-  /** If true, the command overrides a conflict. */
-  force: flag,
-  /** If true, a queue starts paused when it is created. */
-  pausesQueue: flag,
-});
+export const applyTerms = since(
+  10,
+  record({
+    /** The set to apply the definition under, or to prune it from. Empty leaves an applied definition in its set. */
+    set: text,
+    /** If set, the command is refused unless the definition still has the revision that a plan returned. */
+    ifRevision: optional(count),
+    /** If true, the command overrides a conflict. */
+    force: flag,
+    /** If true, a queue starts paused when it is created. */
+    pausesQueue: flag,
+  }),
+);
 /** Marks a command that sets or deletes a definition as part of an apply. Available since feature level 10. */
 export type ApplyTerms = ValueOf<typeof applyTerms>;
 

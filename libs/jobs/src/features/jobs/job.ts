@@ -19,6 +19,8 @@ import {
 } from '../../record-declarations/cells.js';
 import { choice, encodedOnce, hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since, sinceIf } from '../../record-declarations/since.js';
+import { isSimpleCondition } from '../workflows/conditions.js';
 import { duplicatePolicy } from '../unique-jobs/records.js';
 
 /** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
@@ -126,35 +128,32 @@ const execTask = record({
   limits: optional(execLimits),
   /**
    * Maps the name of an environment variable to the name of a secret file on the worker. The worker reads the
-   * variable's value from that file. Available since feature level 7.
+   * variable's value from that file.
    */
-  secrets: added(labels),
+  secrets: added(since(7, labels)),
   /**
    * The variables in `env` whose values are secret, so API responses hide them. If present, the list is sorted and not
    * empty.
    */
-  secretEnv: added(secretMark(texts)),
-  secretStdin: added(secretMark(only(true))),
-  /** The text of a script that runs in place of `command`, which is then empty. Available since feature level 10. */
-  script: added(text),
-  /**
-   * The bundles to unpack into the attempt's directory, in this order. If present, the list is not empty. Available
-   * since feature level 10.
-   */
-  files: added(list(bundleRef)),
-  /** The files to download into the working directory. If present, not empty. Available since feature level 10. */
-  fetch: added(list(remoteFile)),
+  secretEnv: added(since(7, secretMark(texts))),
+  secretStdin: added(since(7, secretMark(only(true)))),
+  /** The text of a script that runs in place of `command`, which is then empty. */
+  script: added(since(10, text)),
+  /** The bundles to unpack into the attempt's directory, in this order. If present, the list is not empty. */
+  files: added(since(10, list(bundleRef))),
+  /** The files to download into the working directory. If present, not empty. */
+  fetch: added(since(10, list(remoteFile))),
   /**
    * The container image to run in. `command` or `script` replaces the image's entrypoint, and the task may have
-   * neither. Available since feature level 10, like the next three fields, which are present only with an image.
+   * neither. The next three fields are present only with an image.
    */
-  image: added(text),
+  image: added(since(10, text)),
   /** Defaults to `missing`. */
-  pull: added(pullPolicy),
+  pull: added(since(10, pullPolicy)),
   /** If present, the list is not empty. */
-  mounts: added(list(mount)),
+  mounts: added(since(10, list(mount))),
   /** Defaults to `bridge`. */
-  network: added(containerNetwork),
+  network: added(since(10, containerNetwork)),
 });
 /** A task that runs a command. The worker starts the command in a new process group. */
 export type ExecTask = ValueOf<typeof execTask>;
@@ -178,14 +177,14 @@ const httpTask = record({
   maxRedirects: count,
   /**
    * Maps the name of an HTTP header to the name of a secret file on the worker. The worker reads the header's value
-   * from that file. Available since feature level 7.
+   * from that file.
    */
-  secrets: added(labels),
+  secrets: added(since(7, labels)),
   /** The headers whose values are secret, so API responses hide them. If present, the list is sorted and not empty. */
-  secretHeaders: added(secretMark(texts)),
-  secretBody: added(secretMark(only(true))),
-  /** How many times a 429 response with `Retry-After` may snooze the job. Available since feature level 11. */
-  maxSnoozes: added(count),
+  secretHeaders: added(since(7, secretMark(texts))),
+  secretBody: added(since(7, secretMark(only(true)))),
+  /** How many times a 429 response with `Retry-After` may snooze the job. */
+  maxSnoozes: added(since(11, count)),
 });
 /** A task in which the worker sends an HTTP request. It fails unless the response has one of the expected statuses. */
 export type HttpTask = ValueOf<typeof httpTask>;
@@ -194,13 +193,13 @@ const handlerTask = record({
   kind: only('handler'),
   handler: text,
   payload: base64,
-  /** True if the payload is secret, so API responses hide it. Available since feature level 7. */
-  secretPayload: added(secretMark(only(true))),
+  /** True if the payload is secret, so API responses hide it. */
+  secretPayload: added(since(7, secretMark(only(true)))),
 });
 /** A task that calls a function, which a worker has registered under a name. */
 export type HandlerTask = ValueOf<typeof handlerTask>;
 
-const STEP_TASKS = { exec: execTask, handler: handlerTask, http: httpTask, wait: waitTask };
+const STEP_TASKS = { exec: execTask, handler: handlerTask, http: httpTask, wait: since(10, waitTask) };
 
 const executionMode = word('oneLiveHolder', 'atLeastOnce', 'atMostOnce');
 /** Decides what happens to a job's running attempt when the cluster can't reach the attempt's worker. */
@@ -299,18 +298,18 @@ const releasedSpec = record({
 
 /** The fields of a job spec that are available only since feature level 8. */
 const laterFields = {
-  array: added(arraySpec),
+  array: added(since(8, arraySpec)),
   /**
    * If true, the job is a broadcast. When a broadcast starts, it creates one child job for each worker that meets the
    * job's requirements.
    */
-  broadcast: added(only(true)),
+  broadcast: added(since(8, only(true))),
   /** The amount of each named resource that an attempt reserves on its worker. If present, the map is not empty. */
-  resources: added(amounts),
+  resources: added(since(8, amounts)),
   /** Constraints on worker labels, in the syntax of `parseConstraint`. If present, the list is not empty. */
-  constraints: added(texts),
+  constraints: added(since(8, texts)),
   /** If true, the job is accepted even when no known worker could run it. The job then waits for a suitable worker. */
-  waitForWorker: added(flag),
+  waitForWorker: added(since(8, flag)),
 };
 
 const innerSpec = record({ ...releasedSpec.fields, ...laterFields });
@@ -324,17 +323,17 @@ export const workflowStep = record({
    * The steps that this step depends on, each mapped to the outcome that it must have: `succeeded`, `failed`,
    * `finished` or, since feature level 10, `ran`. Steps that are mentioned in `when` or `forEach` are listed too.
    */
-  needs: labels,
+  needs: sinceIf(10, (needs) => Object.values(needs).includes('ran'), labels),
   /** The condition under which the step runs, in the syntax of `parseCondition`. */
-  when: optional(text),
+  when: optional(sinceIf(10, (when) => when !== '' && !isSimpleCondition(when), text)),
   /**
    * Makes this workflow step run once for each element of a list in an earlier step's result. The value is the path to
    * that list, in the syntax of `parseResultPath`. Cannot be combined with `items`.
    */
   forEach: optional(text),
   items: optional(texts),
-  /** If true, the step also runs after its workflow was cancelled or timed out. Available since feature level 10. */
-  always: added(only(true)),
+  /** If true, the step also runs after its workflow was cancelled or timed out. */
+  always: added(since(10, only(true))),
 });
 export type Step = ValueOf<typeof workflowStep>;
 
@@ -347,7 +346,7 @@ const workflowTask = record({ kind: only('workflow'), steps: stepList });
  */
 export type WorkflowTask = ValueOf<typeof workflowTask>;
 
-const task = choice('kind', { ...STEP_TASKS, workflow: workflowTask });
+const task = choice('kind', { ...STEP_TASKS, workflow: since(8, workflowTask) });
 export type Task = ValueOf<typeof task>;
 
 export const jobSpec = record({
@@ -357,16 +356,16 @@ export const jobSpec = record({
   onFailure: optional(record({ ...innerSpec.fields, task })),
   ...laterFields,
   /** The inputs of this run. A child job has none of its own, and gets those of its outermost parent. */
-  inputs: added(runInputs),
+  inputs: added(since(10, runInputs)),
   /**
    * Among a queue's unfinished jobs with this key, at most one has started and at most one has not. Available since
    * feature level 11, like the next two fields, which are present only with a key.
    */
-  uniqueKey: added(text),
+  uniqueKey: added(since(11, text)),
   /** Defaults to `keep`. */
-  onDuplicate: added(duplicatePolicy),
+  onDuplicate: added(since(11, duplicatePolicy)),
   /** A replacement delays the job until at most this long after the job's first submission. */
-  maxDelayMs: added(count),
+  maxDelayMs: added(since(11, count)),
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
@@ -407,9 +406,9 @@ export const attemptEnd = record({
   errorType: optional(text),
   /**
    * How long the attempt asked its job to snooze. Workers report this with the outcome `failed`, and the state machine
-   * decides whether the attempt becomes `snoozed`. Available since feature level 11.
+   * decides whether the attempt becomes `snoozed`.
    */
-  snoozeMs: added(count),
+  snoozeMs: added(since(11, count)),
 });
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;

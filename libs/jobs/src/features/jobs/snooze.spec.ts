@@ -1,4 +1,5 @@
-import { neededFeatureLevel, SHARING_LEVEL } from '../../state-machine/feature-levels.js';
+import { neededFeatureLevel } from '../../state-machine/commands.js';
+import { SHARING_LEVEL } from '../../state-machine/feature-levels.js';
 import { anEnd, anHttpTask, aScheduleSpec, aSpec, reported } from '../../testing/machine.spec-support.js';
 import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';

@@ -1,6 +1,7 @@
 import { added, count, flag, integer, only, optional, text, texts } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since } from '../../record-declarations/since.js';
 import { applyTerms } from '../definitions/records.js';
 import { notificationSpec } from './records.js';
 
@@ -26,13 +27,13 @@ const reviewIncidents = record({
   membersAway: texts,
   membersBack: texts,
   membersRemoved: texts,
-  /** Raises the alert about the backlog, or clears it if there are no warnings. Available since feature level 12. */
-  backlog: added(record({ warnings: texts })),
+  /** Raises the alert about the backlog, or clears it if there are no warnings. */
+  backlog: added(since(12, record({ warnings: texts }))),
   /**
    * Raises and clears the alerts about degraded components. An id is a member's id and a component's name, such as
-   * `c2/history`. Available since feature level 13.
+   * `c2/history`.
    */
-  components: added(record({ degraded: list(record({ id: text, reason: text })), recovered: texts })),
+  components: added(since(13, record({ degraded: list(record({ id: text, reason: text })), recovered: texts }))),
 });
 /**
  * A log command in which the leader reports late schedules and absent coordinators, which the state machine can't
@@ -48,17 +49,17 @@ const reportMessage = record({
   error: text,
   /** True if the receiver rejected the message permanently, so that retrying is pointless. */
   isRefused: flag,
-  /** The shortest wait before the next try, if the receiver asked for one. Available since feature level 10. */
-  retryAfterMs: added(count),
+  /** The shortest wait before the next try, if the receiver asked for one. */
+  retryAfterMs: added(since(10, count)),
 });
 export type ReportMessage = ValueOf<typeof reportMessage>;
 
 export const NOTIFICATION_COMMANDS = {
-  setNotification,
-  deleteNotification,
-  redriveNotification,
-  reviewIncidents,
-  reportMessage,
+  setNotification: since(8, setNotification),
+  deleteNotification: since(8, deleteNotification),
+  redriveNotification: since(8, redriveNotification),
+  reviewIncidents: since(8, reviewIncidents),
+  reportMessage: since(8, reportMessage),
 };
 export type NotificationCommand = ValueOf<(typeof NOTIFICATION_COMMANDS)[keyof typeof NOTIFICATION_COMMANDS]>;
 

@@ -14,13 +14,14 @@ import {
 } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { sinceIf, sinceWords } from '../../record-declarations/since.js';
 
 export const ALERTS = ['failed', 'late', 'workerLost', 'cluster', 'signal'] as const;
-const alert = word(...ALERTS);
+const alert = sinceWords({ signal: 10 }, word(...ALERTS));
 export type Alert = ValueOf<typeof alert>;
 
 export const notificationSpec = record({
-  to: texts,
+  to: sinceIf(10, (receivers) => receivers.some((to) => /^(teams|discord|mattermost):/.test(to)), texts),
   on: list(alert),
   /** `queue`, `schedule` and `labels` filter the jobs and schedules to watch. An empty filter matches all. */
   queue: text,

@@ -1,4 +1,4 @@
-import { neededFeatureLevel } from '../../state-machine/feature-levels.js';
+import { neededFeatureLevel } from '../../state-machine/commands.js';
 import { CheckpointedReplica } from '../../testing/checkpoint-replicas.spec-support.js';
 import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
 import type { InnerSpec, JobId, JobSpec } from '../jobs/job.js';

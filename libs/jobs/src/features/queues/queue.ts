@@ -3,6 +3,7 @@ import { placement } from '../placement/placement.js';
 import { added, count, integer, only, orUndefined } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since } from '../../record-declarations/since.js';
 
 const rateLimit = record({
   /** How many jobs may start in each period of `perMs` milliseconds. The range is 1 to 1,000,000. */
@@ -35,18 +36,18 @@ export const queueSettings = record({
    */
   lostAfterMs: count,
   /**
-   * The queue's claim on shared workers, relative to other queues: 1 to 1,000, default 1. Weights decide the order
-   * only once some queue has one. Available since feature level 11, like the fields below.
+   * The queue's claim on shared workers, relative to other queues: 1 to 1,000, default 1. Weights decide the order only
+   * once some queue has one.
    */
-  weight: added(count, 'weight'),
+  weight: added(since(11, count), 'weight'),
   /** If true, the queue's limit keys take turns. */
-  fair: added(only(true), 'fair'),
+  fair: added(since(11, only(true)), 'fair'),
   /** A rate limit that applies to each limit key separately. Jobs without a key are not limited. */
-  ratePerKey: added(rateLimit, 'ratePerKey'),
+  ratePerKey: added(since(11, rateLimit), 'ratePerKey'),
   /** The number of unfinished jobs at which the queue refuses submissions. */
-  maxUnfinished: added(count, 'maxUnfinished'),
+  maxUnfinished: added(since(11, count), 'maxUnfinished'),
   /** The highest priority with which the queue's jobs compete against other queues, and against other keys. */
-  maxPriority: added(integer, 'maxPriority'),
+  maxPriority: added(since(11, integer), 'maxPriority'),
 });
 /** A queue's limits, and the default values for its jobs. */
 export type QueueSettings = ValueOf<typeof queueSettings>;

@@ -4,6 +4,7 @@ import { parameter } from '../parameters/records.js';
 import { added, count, integer, optional, orUndefined, text, word } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since, sinceIf } from '../../record-declarations/since.js';
 import { webhookSpec } from '../webhooks/webhook.js';
 import type { PreviousWebhookKey } from '../webhooks/webhook.js';
 
@@ -55,7 +56,7 @@ const firingRules = record({
    * The leader computes the scheduled times, and writes only those times to the log. That keeps calendars and time zone
    * data out of the replicated state.
    */
-  timing: text,
+  timing: sinceIf(10, (timing) => timing === ON_REQUEST_TIMING, text),
   overlap: overlapPolicy,
   catchUp: catchUpPolicy,
   /**
@@ -76,17 +77,17 @@ const firingRules = record({
 
 /**
  * The deadline for one of the schedule's jobs to succeed, in milliseconds after a run was due. If no job has succeeded
- * by then, the schedule counts as late. Available since feature level 8.
+ * by then, the schedule counts as late.
  */
-const lateMs = added(count);
+const lateMs = added(since(8, count));
 
-/** The name of a set of working days. Runs on other days are skipped. Available since feature level 10. */
-const workdays = added(text);
+/** The name of a set of working days. Runs on other days are skipped. */
+const workdays = added(since(10, text));
 
-/** The parameters of the schedule's job. If present, the list is not empty. Available since feature level 10. */
-const params = added(list(parameter));
+/** The parameters of the schedule's job. If present, the list is not empty. */
+const params = added(since(10, list(parameter)));
 
-const webhook = added(webhookSpec);
+const webhook = added(since(10, webhookSpec));
 
 export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params, webhook });
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */

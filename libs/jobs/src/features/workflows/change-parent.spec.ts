@@ -1,4 +1,4 @@
-import { neededFeatureLevel } from '../../state-machine/feature-levels.js';
+import { neededFeatureLevel } from '../../state-machine/commands.js';
 import { aSpec, Driver } from '../../testing/machine.spec-support.js';
 import type { InnerSpec, JobId, JobSpec } from '../jobs/job.js';
 import { stepsOf } from './step-graph.js';

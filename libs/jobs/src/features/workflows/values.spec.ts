@@ -1,4 +1,4 @@
-import { neededFeatureLevel } from '../../state-machine/feature-levels.js';
+import { neededFeatureLevel } from '../../state-machine/commands.js';
 import { anHttpTask, aScheduleSpec, aSpec, refused } from '../../testing/machine.spec-support.js';
 import type { InnerSpec, Step } from '../jobs/job.js';
 import { resultWarning } from './altered-results.js';
