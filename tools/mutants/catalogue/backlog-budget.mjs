@@ -2,7 +2,7 @@
 import { edit, mutant } from '../mutant.mjs';
 import { testsNamed, tests } from '../places.mjs';
 
-const feature = (file) => `libs/jobs/src/features/${file}`;
+const jobs = (file) => `libs/jobs/src/${file}`;
 
 const BUDGET = {
   quietBecause: 'the budget is not reached',
@@ -14,19 +14,21 @@ export const BACKLOG_BUDGET_MUTANTS = [
   mutant({
     id: 'p22-budget-ignores-staged',
     title: 'only the first slice of a large submission has to fit the budget',
-    edits: [edit(feature('jobs/handlers/submit-jobs.ts'), ' + stagedBytes', '')],
+    edits: [edit(jobs('features/jobs/submit-jobs.ts'), ' + stagedBytes', '')],
     ...BUDGET,
   }),
   mutant({
     id: 'p22-budget-ignores-replacement',
     title: 'a replacement may enlarge a unique job beyond the budget',
-    edits: [edit(feature('backlog/limits.ts'), " && spec.onDuplicate !== 'replace'", '')],
+    edits: [edit(jobs('features/backlog/limits.ts'), " && spec.onDuplicate !== 'replace'", '')],
     ...BUDGET,
   }),
   mutant({
     id: 'p22-budget-stalls-arrays',
     title: 'an array in a full cluster creates no task, and never finishes',
-    edits: [edit(feature('workflows/create-children.ts'), 'counts.ready > 0 && throttlesArrays', 'throttlesArrays')],
+    edits: [
+      edit(jobs('features/workflows/create-children.ts'), 'counts.ready > 0 && throttlesArrays', 'throttlesArrays'),
+    ],
     ...BUDGET,
   }),
 ];

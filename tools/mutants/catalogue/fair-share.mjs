@@ -3,7 +3,7 @@ import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
 const order = (file) => `libs/scheduling/src/order/${file}`;
-const queues = (file) => `libs/jobs/src/features/queues/${file}`;
+const queues = (file) => `libs/jobs/src/model/tables/queues/${file}`;
 
 const ORDER = {
   dies: [tests('libs/scheduling', 'order.spec')],

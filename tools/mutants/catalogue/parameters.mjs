@@ -2,7 +2,7 @@
 import { edit, mutant } from '../mutant.mjs';
 import { PARAMETERS, testsNamed } from '../places.mjs';
 
-const features = (file) => `libs/jobs/src/features/${file}`;
+const jobs = (file) => `libs/jobs/src/${file}`;
 const PLACES = {
   dies: [PARAMETERS],
   quiet: [testsNamed('libs/jobs', 'gets the values that were given, and the defaults', 'parameters.spec')],
@@ -14,7 +14,7 @@ export const PARAMETER_MUTANTS = [
     title: 'a trigger runs with values that were checked against an earlier definition',
     quietBecause: 'no schedule is edited during a trigger',
     edits: [
-      edit(features('schedules/handlers.ts'), 'revision !== undefined && revision !== schedule.revision', 'false'),
+      edit(jobs('features/schedules/handlers.ts'), 'revision !== undefined && revision !== schedule.revision', 'false'),
     ],
     ...PLACES,
   }),
@@ -29,7 +29,7 @@ export const PARAMETER_MUTANTS = [
     id: 'p28-text-compared-as-number',
     title: 'a condition takes the text 007 for 7',
     quietBecause: 'no text looks like a number',
-    edits: [edit(features('parameters/read-parameter.ts'), "?.type === 'string'", "?.type === 'date'")],
+    edits: [edit(jobs('features/workflows/read-parameter.ts'), "?.type === 'string'", "?.type === 'date'")],
     ...PLACES,
   }),
   mutant({
@@ -45,7 +45,7 @@ export const PARAMETER_MUTANTS = [
     id: 'p28-older-worker-gets-parameters',
     title: 'a job with parameters goes to a worker that drops them',
     quietBecause: 'all workers are up to date',
-    edits: [edit(features('parameters/run-inputs.ts'), "if (params !== undefined) features.push('params');", '')],
+    edits: [edit(jobs('features/parameters/run-inputs.ts'), "if (params !== undefined) features.push('params');", '')],
     ...PLACES,
   }),
 ];

@@ -25,7 +25,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'no attempt is lost',
     edits: [
       edit(
-        jobs('features/jobs/state/job-entry.ts'),
+        jobs('model/storage/job-entry.ts'),
         'for (const attempt of this.attempts) if (attempt.startedAtMs !== undefined) return undefined;',
         '',
       ),
@@ -38,7 +38,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'the log’s time advances promptly, unless there was no leader for a while',
     edits: [
       edit(
-        jobs('features/jobs/transitions.ts'),
+        jobs('life-cycle/transitions.ts'),
         'if (expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(',
         "if (job.state !== 'waiting' && expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(",
       ),
@@ -51,7 +51,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'the log expires the job within milliseconds',
     edits: [
       edit(
-        jobs('features/placement/assign-jobs.ts'),
+        jobs('features/jobs/assign-jobs.ts'),
         "if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';",
         '',
       ),
@@ -64,7 +64,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'no job uses up its attempts',
     edits: [
       edit(
-        jobs('features/jobs/transitions.ts'),
+        jobs('life-cycle/transitions.ts'),
         'job.failedAttempts >= retry.maxAttempts',
         'job.failedAttempts > retry.maxAttempts',
       ),
@@ -77,7 +77,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'a cancelled attempt ends as cancelled, unless it fails by itself at that moment',
     edits: [
       edit(
-        jobs('features/jobs/transitions.ts'),
+        jobs('life-cycle/transitions.ts'),
         "if (job.cancelRequested || mode === 'atMostOnce' ||",
         "if (mode === 'atMostOnce' ||",
       ),
@@ -88,7 +88,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     id: 'p21-jitter-beyond-the-longest-wait',
     title: 'jitter is added to a backoff instead of subtracted, which exceeds the maximum delay',
     quietBecause: 'ordinary tests do not measure delays that precisely',
-    edits: [edit(jobs('features/jobs/job-times.ts'), 'return waitMs - ((a >>> 0)', 'return waitMs + ((a >>> 0)')],
+    edits: [edit(jobs('model/records/job-times.ts'), 'return waitMs - ((a >>> 0)', 'return waitMs + ((a >>> 0)')],
     ...TIME,
   }),
   mutant({
@@ -97,7 +97,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'the stale timer has no effect until it is due',
     edits: [
       edit(
-        jobs('features/jobs/state/job-table.ts'),
+        jobs('model/tables/jobs/job-table.ts'),
         'job.revision += 1; this.timers.update(job);',
         'job.revision += 1; if (job.nextDueMs !== undefined) this.timers.update(job);',
       ),
@@ -111,7 +111,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'a queue is rarely full, and one extra job goes unnoticed',
     edits: [
       edit(
-        jobs('features/queues/queue-entry.ts'),
+        jobs('model/tables/queues/queue-entry.ts'),
         'Math.max(0, maxRunning - this.running)',
         'Math.max(0, maxRunning + 1 - this.running)',
       ),
@@ -124,7 +124,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'no attempt is lost',
     edits: [
       edit(
-        jobs('features/queues/queue-entry.ts'),
+        jobs('model/tables/queues/queue-entry.ts'),
         'else this.keys.release(key);',
         "else if (to !== 'ready') this.keys.release(key);",
       ),
@@ -137,7 +137,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'rates divide seconds evenly',
     edits: [
       edit(
-        jobs('features/queues/token-bucket.ts'),
+        jobs('model/tables/queues/token-bucket.ts'),
         'Math.ceil((rate.burst * rate.perMs',
         'Math.floor((rate.burst * rate.perMs',
       ),
@@ -150,7 +150,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'rates are set once',
     edits: [
       edit(
-        jobs('features/queues/queue-setup.ts'),
+        jobs('model/tables/queues/queue-setup.ts'),
         'else this.bucket = rebased(before, after, refilled(before, this.bucket, timeMs));',
         'else this.bucket = fullBucket(after, timeMs);',
       ),
@@ -163,7 +163,7 @@ export const SCHEDULER_RULE_MUTANTS = [
     quietBecause: 'all jobs of a key have the same priority',
     edits: [
       edit(
-        jobs('features/queues/key-groups.ts'),
+        jobs('model/tables/queues/key-groups.ts'),
         'if (last === undefined || !isAssignedFirst(first, last)) break;',
         'if (last === undefined || this.limit > 0) break;',
       ),

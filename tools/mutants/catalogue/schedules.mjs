@@ -45,7 +45,7 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'no job fails',
     edits: [
       edit(
-        jobs('features/schedules/schedule-table.ts'),
+        jobs('model/tables/schedules/schedule-table.ts'),
         "job.waitReason === 'overlap'",
         'job.waitReason !== undefined',
       ),
@@ -56,7 +56,7 @@ export const SCHEDULE_MUTANTS = [
     id: 'p23-next-beside-another',
     title: 'a buffered job starts when any job of its schedule finishes, although another is still running',
     quietBecause: 'only one job runs at a time, unless a second is triggered by hand',
-    edits: [edit(jobs('features/jobs/transitions.ts'), ' || state.schedules.activeCount(firing.scheduleId) > 0', '')],
+    edits: [edit(jobs('life-cycle/transitions.ts'), ' || state.schedules.activeCount(firing.scheduleId) > 0', '')],
     ...IN_JOBS,
   }),
   mutant({

@@ -2,7 +2,7 @@
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
-const SESSIONS = 'libs/jobs/src/state-machine/client-sessions.ts';
+const SESSIONS = 'libs/jobs/src/model/tables/client-sessions.ts';
 const IN_JOBS = [tests('libs/jobs', 'client-sessions.spec', 'model.spec', 'checkpoint.full.spec', 'recorded-log.spec')];
 const QUIET_JOBS = [tests('libs/jobs', 'submit-jobs.spec', 'assign-jobs.spec', 'report-attempts.spec')];
 

@@ -3,7 +3,7 @@
 import { edit, mutant } from '../mutant.mjs';
 import { SIGNALS, tests, testsNamed } from '../places.mjs';
 
-const features = (file) => `libs/jobs/src/features/${file}`;
+const jobs = (file) => `libs/jobs/src/${file}`;
 const UNIT = tests('libs/jobs', 'signals.spec');
 const quiet = [testsNamed('libs/jobs', 'is listed until its signal comes', 'signals.spec')];
 
@@ -12,7 +12,7 @@ export const SIGNAL_MUTANTS = [
     id: 'p25-early-signal-forgotten',
     title: 'a step waits although its signal was kept',
     quietBecause: 'no signal comes early',
-    edits: [edit(features('signals/wait-step.ts'), 'if (signal !== undefined) return', 'if (false) return')],
+    edits: [edit(jobs('features/signals/wait-step.ts'), 'if (signal !== undefined) return', 'if (false) return')],
     dies: [SIGNALS, UNIT],
     quiet,
   }),
@@ -22,7 +22,7 @@ export const SIGNAL_MUTANTS = [
     quietBecause: 'no workflow is retried',
     edits: [
       edit(
-        features('workflows/children-entry.ts'),
+        jobs('model/storage/children-entry.ts'),
         'signalKeys && { signalKeys }',
         'signalKeys && { signalKeys, signal: this.noteOf(index).signal }',
       ),
@@ -34,7 +34,7 @@ export const SIGNAL_MUTANTS = [
     id: 'p25-resent-signal-reaches-retry',
     title: 'a request that is sent again after a retry signals the new run',
     quietBecause: 'no request is repeated',
-    edits: [edit(features('signals/signal-job.ts'), 'signalKeys.includes(key)', 'false')],
+    edits: [edit(jobs('features/signals/signal-job.ts'), 'signalKeys.includes(key)', 'false')],
     dies: [SIGNALS, UNIT],
     quiet,
   }),
@@ -42,7 +42,7 @@ export const SIGNAL_MUTANTS = [
     id: 'p25-second-signal-replaces-first',
     title: 'a second early signal replaces the first',
     quietBecause: 'each step gets one signal',
-    edits: [edit(features('signals/signal-job.ts'), 'if (kept !== undefined) return', 'if (false) return')],
+    edits: [edit(jobs('features/signals/signal-job.ts'), 'if (kept !== undefined) return', 'if (false) return')],
     dies: [SIGNALS, UNIT],
     quiet,
   }),
@@ -52,7 +52,7 @@ export const SIGNAL_MUTANTS = [
     quietBecause: 'every signal comes in time',
     edits: [
       edit(
-        features('jobs/transitions.ts'),
+        jobs('life-cycle/transitions.ts'),
         'failJob(state, entry, job, `timed out: no signal came within ${timeout}`)',
         "finishJob(state, entry, job, 'succeeded')",
       ),

@@ -2,7 +2,7 @@
 import { edit, mutant } from '../mutant.mjs';
 import { tests } from '../places.mjs';
 
-const SNOOZE = 'libs/jobs/src/features/jobs/snooze.ts';
+const SNOOZE = 'libs/jobs/src/life-cycle/snooze.ts';
 const dies = [tests('libs/jobs', 'snooze.spec')];
 const quiet = [tests('libs/jobs', 'change-delay.spec')];
 

@@ -2,9 +2,9 @@
 import { edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
-const FEATURES = 'libs/jobs/src/features';
-const DUPLICATES = `${FEATURES}/unique-jobs/duplicates.ts`;
-const TRANSITIONS = `${FEATURES}/jobs/transitions.ts`;
+const jobs = (file) => `libs/jobs/src/${file}`;
+const DUPLICATES = jobs('features/unique-jobs/duplicates.ts');
+const TRANSITIONS = jobs('life-cycle/transitions.ts');
 
 const IN_STATE = {
   dies: [tests('libs/jobs', 'unique-jobs.spec')],
@@ -18,7 +18,7 @@ export const UNIQUE_JOB_MUTANTS = [
     quietBecause: 'no duplicate arrives after a restart',
     edits: [
       edit(
-        `${FEATURES}/jobs/state/job-table.ts`,
+        jobs('model/tables/jobs/job-table.ts'),
         'this.unique.update(job);\n    this.index.add(job);',
         'this.index.add(job);',
       ),
@@ -30,7 +30,7 @@ export const UNIQUE_JOB_MUTANTS = [
     title: 'a job between two attempts counts as pending',
     quietBecause: 'no attempt fails or is lost',
     edits: [
-      edit(`${FEATURES}/unique-jobs/unique-keys.ts`, 'job.attempts.length > 0', 'job.activeAttempt !== undefined'),
+      edit(jobs('model/tables/jobs/unique-keys.ts'), 'job.attempts.length > 0', 'job.activeAttempt !== undefined'),
     ],
     ...IN_STATE,
   }),
@@ -66,14 +66,14 @@ export const UNIQUE_JOB_MUTANTS = [
     id: 'p22-replacement-voids-assignment',
     title: 'each replacement voids the assignment in flight, so the job starves',
     quietBecause: 'replacements are rare',
-    edits: [edit(`${FEATURES}/placement/assign-jobs.ts`, ' && !acceptsEarlierPlan(job)', '')],
+    edits: [edit(jobs('features/jobs/assign-jobs.ts'), ' && !acceptsEarlierPlan(job)', '')],
     ...IN_STATE,
   }),
   mutant({
     id: 'p22-replay-forgets-duplicates',
     title: 'a repeated submission is answered with ids of jobs that were never created',
     quietBecause: 'no answer is lost',
-    edits: [edit(`${FEATURES}/jobs/handlers/submit-jobs.ts`, ', ...(duplicates && { duplicates })', '')],
+    edits: [edit(jobs('features/jobs/submit-jobs.ts'), ', ...(duplicates && { duplicates })', '')],
     ...IN_STATE,
   }),
   mutant({
@@ -81,11 +81,7 @@ export const UNIQUE_JOB_MUTANTS = [
     title: 'a job from the history is retried although its key is taken',
     quietBecause: 'nobody retries a job',
     edits: [
-      edit(
-        `${FEATURES}/jobs/handlers/change-job.ts`,
-        'refuseTakenKey(state, command.corrected ?? ended.spec)',
-        'undefined',
-      ),
+      edit(jobs('features/jobs/change-job.ts'), 'refuseTakenKey(state, command.corrected ?? ended.spec)', 'undefined'),
     ],
     ...IN_STATE,
   }),
@@ -93,16 +89,14 @@ export const UNIQUE_JOB_MUTANTS = [
     id: 'p22-redrive-doubles-key',
     title: 'a redrive retries two dead letters with the same key',
     quietBecause: 'no job fails',
-    edits: [edit(`${FEATURES}/queues/handlers.ts`, 'foundKeys.has(uniqueKey) || ', '')],
+    edits: [edit(jobs('features/queues/handlers.ts'), 'foundKeys.has(uniqueKey) || ', '')],
     ...IN_STATE,
   }),
   mutant({
     id: 'p22-duplicate-counts-against-cap',
     title: 'a full queue refuses a duplicate',
     quietBecause: 'no queue is full',
-    edits: [
-      edit(`${FEATURES}/jobs/handlers/submit-jobs.ts`, 'withoutDuplicates(state, command.specs)', 'command.specs'),
-    ],
+    edits: [edit(jobs('features/jobs/submit-jobs.ts'), 'withoutDuplicates(state, command.specs)', 'command.specs')],
     ...IN_STATE,
   }),
 ];

@@ -14,7 +14,7 @@ export const WORKFLOW_MUTANTS = [
     quietBecause: 'in a chain each step has one dependency',
     edits: [
       edit(
-        jobs('features/workflows/children-entry.ts'),
+        jobs('model/storage/children-entry.ts'),
         'before.map(({ length }) => length)',
         'before.map(({ length }) => Math.min(1, length))',
       ),
@@ -48,7 +48,7 @@ export const WORKFLOW_MUTANTS = [
     id: 'p25-retry-leaves-steps-behind',
     title: 'a retry does not run the steps that depend on the failed steps',
     quietBecause: 'no workflow is retried',
-    edits: [edit(jobs('features/workflows/retry-children.ts'), 'reachable(behind, chosen)', 'new Set(chosen)')],
+    edits: [edit(jobs('life-cycle/retry-children.ts'), 'reachable(behind, chosen)', 'new Set(chosen)')],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
@@ -58,7 +58,7 @@ export const WORKFLOW_MUTANTS = [
     quietBecause: 'no coordinator restarts',
     edits: [
       edit(
-        jobs('features/workflows/children-entry.ts'),
+        jobs('model/storage/children-entry.ts'),
         'for (const note of record?.notes ?? []) this.note(note.index, note);',
         "for (const note of record?.notes ?? []) this.note(note.index, { ...note, result: '' });",
       ),
@@ -81,7 +81,7 @@ export const WORKFLOW_MUTANTS = [
     title: 'the planner does not reserve resources for proposed assignments, and apply trusts the planner',
     quietBecause: 'one job is planned at a time',
     edits: [
-      edit(jobs('features/placement/assign-jobs.ts'), ', worker.held)', ')'),
+      edit(jobs('features/jobs/assign-jobs.ts'), ', worker.held)', ')'),
       edit('libs/scheduling/src/planner.ts', 'add(proposed, queue, resources)', 'add(proposed, queue)'),
     ],
     dies: [WORKFLOWS, UNIT],
@@ -93,7 +93,7 @@ export const WORKFLOW_MUTANTS = [
     quietBecause: 'no coordinator restarts',
     edits: [
       edit(
-        jobs('features/workers/worker-entry.ts'),
+        jobs('model/tables/workers/worker-entry.ts'),
         'this.held = withResources(this.held, job.spec.resources, 1); this.allowance',
         'this.allowance',
       ),
@@ -105,7 +105,7 @@ export const WORKFLOW_MUTANTS = [
     id: 'p26-gpus-by-count',
     title: 'an attempt’s GPU index is the number of GPUs in use, whether or not that GPU is free',
     quietBecause: 'attempts end in the reverse order of their starts',
-    edits: [edit(jobs('features/workers/worker-entry.ts'), 'if (!taken.has(index))', 'if (index >= taken.size)')],
+    edits: [edit(jobs('model/tables/workers/worker-entry.ts'), 'if (!taken.has(index))', 'if (index >= taken.size)')],
     dies: [WORKFLOWS, UNIT],
     quiet,
   }),
@@ -113,7 +113,7 @@ export const WORKFLOW_MUTANTS = [
     id: 'p26-apply-trusts-planner',
     title: 'apply does not check resources again',
     quietBecause: 'the planner sees all assignments',
-    edits: [edit(jobs('features/placement/assign-jobs.ts'), ', worker.held)', ')')],
+    edits: [edit(jobs('features/jobs/assign-jobs.ts'), ', worker.held)', ')')],
     dies: [UNIT],
     quiet,
   }),

@@ -1,13 +1,13 @@
 import { checkpointOf, CheckpointedReplica, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
 import { aNode, anEnd, aSpec, aWorker, DriverWithoutCheckpoints, START_MS } from '../testing/machine.spec-support.js';
-import { MAX_CLIENT_SESSIONS, MAX_KEPT_ATTEMPTS } from '../state-machine/options.js';
-import type { JobsOptions } from '../state-machine/options.js';
-import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
+import { MAX_CLIENT_SESSIONS, MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
+import type { JobsOptions } from '../model/records/options.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
 import { readOne } from '../record-declarations/shape.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
 import { createJobsStateMachine, restoreJobsStateMachine } from '../state-machine/state-machine.js';
-import { checkpointKey } from './checkpoint-keys.js';
-import { stateCounters } from '../state-machine/jobs-state.js';
+import { checkpointKey } from '../model/rows/checkpoint-keys.js';
+import { stateCounters } from '../model/jobs-state.js';
 
 /**
  * Takes the checkpoint records that changed since the last call, and returns their values by key. A deleted record has

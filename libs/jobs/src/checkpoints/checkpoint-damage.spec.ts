@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { checkpointOf, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
 import { CommandGenerator, TIGHT_OPTIONS } from '../testing/random-log.spec-support.js';
-import type { StateRecord } from './state-record.js';
-import type { AttemptRecord, ExecTask } from '../features/jobs/job.js';
-import { JobsError } from '../state-machine/jobs-error.js';
+import type { StateRecord } from '../model/rows/state-record.js';
+import type { AttemptRecord, ExecTask } from '../model/records/job.js';
+import { JobsError } from '../record-declarations/jobs-error.js';
 import {
   aNode,
   anEnd,
@@ -15,13 +15,13 @@ import {
   someLimits,
   START_MS,
 } from '../testing/machine.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
 import { readAll } from '../record-declarations/shape.js';
 import { beginJobsRestore, restoreJobsStateMachine } from '../state-machine/state-machine.js';
-import { SESSION_ROWS } from '../state-machine/client-sessions.js';
-import { checkpointKey } from './checkpoint-keys.js';
-import { JOB_ROWS } from '../features/jobs/state/job-entry.js';
-import type { JobRow } from '../features/jobs/state/job-entry.js';
+import { SESSION_ROWS } from '../model/tables/client-sessions.js';
+import { checkpointKey } from '../model/rows/checkpoint-keys.js';
+import { JOB_ROWS } from '../model/storage/job-entry.js';
+import type { JobRow } from '../model/storage/job-entry.js';
 
 /** Builds a state that has records of many kinds. */
 function richState(): Driver {

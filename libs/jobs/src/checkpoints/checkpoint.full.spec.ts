@@ -3,13 +3,13 @@ import { applyToAll, CheckpointedReplica, viewOf } from '../testing/checkpoint-r
 import { NODES, QUEUES, SCHEDULES, WORKERS } from '../testing/generators/situation.spec-support.js';
 import { CommandGenerator, TIGHT_OPTIONS, WEIGHTED_TYPES } from '../testing/random-log.spec-support.js';
 import type { Choice } from '../testing/random-log.spec-support.js';
-import type { Command, CommandEnvelope } from '../state-machine/commands.js';
-import type { StateRecord } from './state-record.js';
-import type { JobRecord, JobSpec } from '../features/jobs/job.js';
-import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
+import type { Command, CommandEnvelope } from '../model/commands/commands.js';
+import type { StateRecord } from '../model/rows/state-record.js';
+import type { JobRecord, JobSpec } from '../model/records/job.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
 import { aNode, aSpec, aWorker } from '../testing/machine.spec-support.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
-import { FEATURE_LEVELS, LARGE_BACKLOG_LEVEL } from '../state-machine/feature-levels.js';
+import { FEATURE_LEVELS, LARGE_BACKLOG_LEVEL } from '../model/records/feature-levels.js';
 
 type Step =
   | { readonly do: 'apply'; readonly entry: readonly Choice[] }

@@ -1,9 +1,9 @@
-import type { JobSpec } from '../features/jobs/job.js';
+import type { JobSpec } from '../model/records/job.js';
 import { anArray, aStep, aWorkflow } from '../features/workflows/workflows.spec-support.js';
 import { restoreJobsStateMachine } from '../state-machine/state-machine.js';
 import { encoded, recordsOf } from '../testing/checkpoint-replicas.spec-support.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, DriverWithoutCheckpoints } from '../testing/machine.spec-support.js';
-import { MAX_PAGE_BYTES } from './page-records.js';
+import { MAX_PAGE_BYTES } from '../model/rows/page-records.js';
 
 /** Keeps a checkpoint of its state machine. */
 class CheckpointDriver extends DriverWithoutCheckpoints {

@@ -1,24 +1,24 @@
 import { assert } from '@synod/base';
-import { scheduleCharge } from '../features/backlog/memory-charges.js';
-import { FINAL_JOB_STATES } from '../features/jobs/job.js';
-import { parseJobId } from '../features/jobs/job-id.js';
-import { JobsError, levelUnsupported } from '../state-machine/jobs-error.js';
-import { sweepKey } from '../features/sweeps/records.js';
-import { KeyBucket } from '../features/queues/key-rates.js';
-import type { StateRecord } from './state-record.js';
-import { MAX_KEPT_ATTEMPTS } from '../state-machine/options.js';
-import type { JobsOptions } from '../state-machine/options.js';
-import { hasChildren } from '../features/workflows/parents.js';
-import { MAX_KEPT_DECISIONS } from '../features/schedules/schedule.js';
+import { scheduleCharge } from '../model/tables/backlog/memory-charges.js';
+import { FINAL_JOB_STATES } from '../model/records/job.js';
+import { parseJobId } from '../model/records/job-id.js';
+import { JobsError, levelUnsupported } from '../record-declarations/jobs-error.js';
+import { sweepKey } from '../model/records/sweep.js';
+import { KeyBucket } from '../model/tables/queues/key-rates.js';
+import type { StateRecord } from '../model/rows/state-record.js';
+import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
+import type { JobsOptions } from '../model/records/options.js';
+import { hasChildren } from '../model/tables/jobs/parents.js';
+import { MAX_KEPT_DECISIONS } from '../model/records/schedule.js';
 import { damaged, readOne } from '../record-declarations/shape.js';
-import { areDifferentStates } from '../state-machine/state-hash.js';
-import type { AttemptEntry } from '../features/jobs/state/attempt-entry.js';
-import { COUNTERS_KEY, parseCheckpointKey } from './checkpoint-keys.js';
-import { isPackable } from '../features/jobs/state/job-entry.js';
-import type { JobEntry, JobRow } from '../features/jobs/state/job-entry.js';
-import { JobsState, stateCounters } from '../state-machine/jobs-state.js';
-import type { StateCounters } from '../state-machine/jobs-state.js';
-import type { WorkerEntry, WorkerRow } from '../features/workers/worker-entry.js';
+import { areDifferentStates } from '../model/rows/state-hash.js';
+import type { AttemptEntry } from '../model/storage/attempt-entry.js';
+import { COUNTERS_KEY, parseCheckpointKey } from '../model/rows/checkpoint-keys.js';
+import { isPackable } from '../model/storage/job-entry.js';
+import type { JobEntry, JobRow } from '../model/storage/job-entry.js';
+import { JobsState, stateCounters } from '../model/jobs-state.js';
+import type { StateCounters } from '../model/jobs-state.js';
+import type { WorkerEntry, WorkerRow } from '../model/tables/workers/worker-entry.js';
 
 /**
  * Rebuilds the state from checkpoint records, which may arrive in any order. Once all have arrived, `finish` links the

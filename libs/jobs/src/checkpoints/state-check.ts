@@ -1,15 +1,15 @@
-import { JOB_ROWS } from '../features/jobs/state/job-entry.js';
+import { JOB_ROWS } from '../model/storage/job-entry.js';
 import { damaged, readOne } from '../record-declarations/shape.js';
-import { HashSum } from '../state-machine/hash-sum.js';
-import { JobsState, stateCounters } from '../state-machine/jobs-state.js';
-import type { StateCounters } from '../state-machine/jobs-state.js';
-import { resolveJobsOptions } from '../state-machine/options.js';
-import { areDifferentStates } from '../state-machine/state-hash.js';
-import { COUNTERS_KEY, parseCheckpointKey } from './checkpoint-keys.js';
-import { readPage } from './page-records.js';
+import { HashSum } from '../model/rows/hash-sum.js';
+import { JobsState, stateCounters } from '../model/jobs-state.js';
+import type { StateCounters } from '../model/jobs-state.js';
+import { resolveJobsOptions } from '../model/records/options.js';
+import { areDifferentStates } from '../model/rows/state-hash.js';
+import { COUNTERS_KEY, parseCheckpointKey } from '../model/rows/checkpoint-keys.js';
+import { readPage } from '../model/rows/page-records.js';
 import { asCheckpointDamage, checkpointDamaged } from './restore-state.js';
-import type { RowKind } from './rows.js';
-import type { StateRecord } from './state-record.js';
+import type { RowKind } from '../model/rows/rows.js';
+import type { StateRecord } from '../model/rows/state-record.js';
 
 type PageKind = Pick<RowKind<never, unknown>, 'letter' | 'shape'>;
 

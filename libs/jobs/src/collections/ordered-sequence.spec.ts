@@ -1,6 +1,6 @@
 import fc from 'fast-check';
-import { isOlder } from '../features/jobs/state/ordered-jobs.js';
-import type { JobOrder } from '../features/jobs/state/ordered-jobs.js';
+import { isOlder } from '../model/storage/ordered-jobs.js';
+import type { JobOrder } from '../model/storage/ordered-jobs.js';
 import { OrderedSequence } from './ordered-sequence.js';
 
 const byOrder = (left: JobOrder, right: JobOrder) => left.slot - right.slot || left.index - right.index;

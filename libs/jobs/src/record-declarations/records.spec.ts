@@ -1,4 +1,4 @@
-import { JobsError } from '../state-machine/jobs-error.js';
+import { JobsError } from './jobs-error.js';
 import { count, flag, integer, labels, only, optional, orUndefined, text, texts, word } from './cells.js';
 import { HashLanes } from './hash-lanes.js';
 import { choice, encodedOnce, list, LONG_LIST_ITEMS, record } from './records.js';

@@ -1,4 +1,4 @@
-import { JobsError } from '../state-machine/jobs-error.js';
+import { JobsError } from './jobs-error.js';
 import type { HashLanes } from './hash-lanes.js';
 import type { Levels } from './levels.js';
 

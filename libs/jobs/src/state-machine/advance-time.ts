@@ -1,9 +1,9 @@
-import type { EntryContext } from './entry-context.js';
+import type { EntryContext } from '../model/entry-context.js';
 import { fireTimers } from './fire-timers.js';
-import type { JobsState } from './jobs-state.js';
-import type { StoredReply } from './replies.js';
-import { endSlice } from '../features/jobs/handlers/staged-jobs.js';
-import { advanceSweep } from '../features/sweeps/advance-sweep.js';
+import type { JobsState } from '../model/jobs-state.js';
+import type { StoredReply } from '../model/commands/replies.js';
+import { endSlice } from '../features/jobs/staged-jobs.js';
+import { advanceSweep } from './advance-sweep.js';
 
 /**
  * Applies the `advanceTime` command. It fires the timers that are due at the command's timestamp, earliest first. If a

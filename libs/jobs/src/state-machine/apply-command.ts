@@ -3,27 +3,27 @@ import { checkCaller } from '../features/access/check-caller.js';
 import { recordAuditEvent } from '../features/access/record-audit-event.js';
 import { isDefinitionCommand } from '../features/definitions/definition-commands.js';
 import { changeDefinition } from '../features/definitions/handlers.js';
-import { neededFeatureLevel } from './commands.js';
-import type { CommandEnvelope } from './commands.js';
-import type { EntryContext } from './entry-context.js';
-import { MAX_FEATURE_LEVEL } from './feature-levels.js';
+import { neededFeatureLevel } from '../model/commands/commands.js';
+import type { CommandEnvelope } from '../model/commands/commands.js';
+import type { EntryContext } from '../model/entry-context.js';
+import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
 import { createToken, revokeToken, setAccess } from '../features/access/handlers.js';
 import { advanceTime } from './advance-time.js';
-import { assignJobs } from '../features/placement/assign-jobs.js';
+import { assignJobs } from '../features/jobs/assign-jobs.js';
 import { commitBundle, stageBundle } from '../features/bundles/handlers.js';
-import { cancelJob } from '../features/jobs/handlers/cancel-job.js';
-import { changeJob, retryJob } from '../features/jobs/handlers/change-job.js';
+import { cancelJob } from '../features/jobs/cancel-job.js';
+import { changeJob, retryJob } from '../features/jobs/change-job.js';
 import { pauseQueue, redriveQueue, resetQueue, setQueue } from '../features/queues/handlers.js';
 import { closeWorker } from '../features/workers/close-worker.js';
 import { deregisterNode } from '../features/workers/deregister-node.js';
 import { evictWorker } from '../features/workers/evict-worker.js';
 import { fireSchedules } from '../features/schedules/fire-schedules.js';
-import { loseAttempts } from '../features/jobs/handlers/lose-attempts.js';
+import { loseAttempts } from '../features/jobs/lose-attempts.js';
 import { applyNotificationCommand } from '../features/notifications/handlers.js';
 import { openAgentSession } from '../features/workers/open-agent-session.js';
 import { registerNode } from '../features/workers/register-node.js';
 import { isRefusedWhileHeld, release } from '../features/backup/release.js';
-import { reportAttempts } from '../features/jobs/handlers/report-attempts.js';
+import { reportAttempts } from '../features/jobs/report-attempts.js';
 import {
   backfillSchedule,
   deleteSchedule,
@@ -33,15 +33,15 @@ import {
 } from '../features/schedules/handlers.js';
 import { deliverWebhook } from '../features/webhooks/deliver-webhook.js';
 import { deleteWorkdays, setWorkdays } from '../features/workdays/handlers.js';
-import { setFeatureLevel } from './set-feature-level.js';
+import { setFeatureLevel } from '../features/feature-levels/set-feature-level.js';
 import { setWorkerHolds } from '../features/worker-holds/set-worker-holds.js';
 import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
 import { signalJob } from '../features/signals/signal-job.js';
-import { stageJobs } from '../features/jobs/handlers/staged-jobs.js';
-import { submitJobs } from '../features/jobs/handlers/submit-jobs.js';
-import { isNotificationCommand } from '../features/notifications/commands.js';
-import type { JobsState } from './jobs-state.js';
-import type { StoredReply } from './replies.js';
+import { stageJobs } from '../features/jobs/staged-jobs.js';
+import { submitJobs } from '../features/jobs/submit-jobs.js';
+import { isNotificationCommand } from '../model/commands/notification-commands.js';
+import type { JobsState } from '../model/jobs-state.js';
+import type { StoredReply } from '../model/commands/replies.js';
 
 /**
  * Checks and applies one command. The caller must already have filtered out resent commands that were applied before.

@@ -1,13 +1,13 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { Timed } from '../collections/timer-index.js';
-import type { JobEntry } from '../features/jobs/state/job-entry.js';
-import { fireJobTimer } from '../features/jobs/transitions.js';
-import type { KeyBucket } from '../features/queues/key-rates.js';
-import type { QueueSetup } from '../features/queues/queue-setup.js';
-import type { EntryContext } from './entry-context.js';
-import { LARGE_BACKLOG_LEVEL } from './feature-levels.js';
-import type { JobsState } from './jobs-state.js';
-import { WorkBudget } from './work-budget.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { fireJobTimer } from '../life-cycle/transitions.js';
+import type { KeyBucket } from '../model/tables/queues/key-rates.js';
+import type { QueueSetup } from '../model/tables/queues/queue-setup.js';
+import type { EntryContext } from '../model/entry-context.js';
+import { LARGE_BACKLOG_LEVEL } from '../model/records/feature-levels.js';
+import type { JobsState } from '../model/jobs-state.js';
+import { WorkBudget } from '../model/tables/backlog/work-budget.js';
 
 // Changing any of these figures needs a new feature level.
 

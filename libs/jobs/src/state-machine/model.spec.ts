@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import type { AttemptRef, Command, CommandEnvelope } from './commands.js';
-import { MAX_FEATURE_LEVEL } from './feature-levels.js';
-import type { CommandReply } from './replies.js';
-import type { AttemptOutcome, JobSpec } from '../features/jobs/job.js';
+import type { AttemptRef, Command, CommandEnvelope } from '../model/commands/commands.js';
+import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
+import type { CommandReply } from '../model/commands/replies.js';
+import type { AttemptOutcome, JobSpec } from '../model/records/job.js';
 import { aNode, anEnd, anHttpTask, aSpec, aWorker, Driver, START_MS } from '../testing/machine.spec-support.js';
 import { Model } from './model.spec-support.js';
 import { createJobsStateMachine } from './state-machine.js';

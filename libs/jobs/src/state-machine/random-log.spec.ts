@@ -1,7 +1,7 @@
 import { RandomRun } from '../testing/random-run.spec-support.js';
 import { GENERATORS } from '../testing/random-log.spec-support.js';
-import { COMMAND_TYPES } from './commands.js';
-import { MAX_FEATURE_LEVEL } from './feature-levels.js';
+import { COMMAND_TYPES } from '../model/commands/commands.js';
+import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
 
 it('every type of command has a generator', () => {
   expect(Object.keys(GENERATORS).sort()).toEqual([...COMMAND_TYPES].sort());

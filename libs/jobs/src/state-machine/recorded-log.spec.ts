@@ -1,10 +1,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { StateRecord } from '../checkpoints/state-record.js';
-import { isNotificationCommand } from '../features/notifications/commands.js';
-import { COMMANDS, unstampedEnvelope } from './commands.js';
-import type { CommandEnvelope } from './commands.js';
-import type { JobsOptions } from './options.js';
+import type { StateRecord } from '../model/rows/state-record.js';
+import { isNotificationCommand } from '../model/commands/notification-commands.js';
+import { COMMANDS, unstampedEnvelope } from '../model/commands/commands.js';
+import type { CommandEnvelope } from '../model/commands/commands.js';
+import type { JobsOptions } from '../model/records/options.js';
 import { readOne, writeOne } from '../record-declarations/shape.js';
 import type { CheckedJobsStateMachine } from './state-machine.js';
 import { createJobsStateMachine, restoreJobsStateMachine } from './state-machine.js';

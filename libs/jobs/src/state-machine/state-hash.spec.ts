@@ -1,5 +1,5 @@
-import type { Command } from './commands.js';
-import type { WorkerScheduling } from '../features/workers/worker.js';
+import type { Command } from '../model/commands/commands.js';
+import type { WorkerScheduling } from '../model/records/worker.js';
 import {
   aNode,
   aSpec,

@@ -1,28 +1,31 @@
-import type { BundlesView } from '../features/bundles/records.js';
+import type { BundlesView } from '../features/bundles/bundles-view.js';
 import type { AccessView } from '../features/access/access-view.js';
-import type { AttemptRef, CommandEnvelope } from './commands.js';
+import type { CommandEnvelope } from '../model/commands/commands.js';
 import type { PartInput } from '../features/workflows/child-input.js';
-import type { ChildPlace } from '../features/workflows/records.js';
-import type { CommandRefusal, CommandReply } from './replies.js';
-import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
-import type { JobEvent } from './events.js';
-import type { FencingToken, Firing, JobId, JobRecord, JobSpec, JobState } from '../features/jobs/job.js';
-import type { GroupMembers } from './members.js';
-import type { NotificationsView } from '../features/notifications/records.js';
-import type { Placement, PlacementRequest } from '../features/placement/placement.js';
-import type { QueueRecord } from '../features/queues/queue.js';
-import type { SharingView, TurnPlace } from '../features/queues/sharing.js';
-import type { Resources } from '../features/placement/resources.js';
+import type { ChildPlace } from '../model/records/workflow.js';
+import type { CommandRefusal, CommandReply } from '../model/commands/replies.js';
+import type { StateChange, StateRecord } from '../model/rows/state-record.js';
+import type { JobEvent } from '../model/commands/events.js';
+import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from '../model/records/job.js';
+import type { GroupMembers } from '../model/records/members.js';
+import type { NotificationsView } from '../model/records/notification.js';
+import type { Placement } from '../model/records/placement.js';
+import type { QueueRecord } from '../model/records/queue.js';
+import type { SharingView } from '../model/tables/queues/sharing.js';
 import type { DefinitionsView } from '../features/definitions/definitions-view.js';
 import type { Omission } from '../features/backup/begin-hold.js';
-import type { Hold } from '../features/backup/hold-row.js';
-import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
+import type { Hold } from '../model/tables/hold-row.js';
+import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedule.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
-import type { MemoryView } from '../features/backlog/memory-view.js';
-import type { BacklogUsage, MemoryLimit } from '../features/backlog/records.js';
-import type { WorkdaySet } from '../features/workdays/workdays.js';
-import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
-import type { KeyInQueue } from '../features/unique-jobs/unique-keys.js';
+import type { MemoryView } from './memory-view.js';
+import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
+import type { WorkdaySet } from '../model/records/workdays.js';
+import type { NodeRecord, WorkerRecord } from '../model/records/worker.js';
+import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
+import type { ReadyClass, ReadyPlace } from '../model/tables/queues/ready-view.js';
+import type { JobFilter } from '../model/records/job-filter.js';
+import type { FoundJobs } from '../model/tables/jobs/job-index.js';
+import type { ActiveAttempt } from '../model/storage/attempt-entry.js';
 
 /**
  * The result of applying one log entry. It has one reply for each of the entry's commands, and the events that the
@@ -39,34 +42,6 @@ export interface AppliedEntry {
    * history.
    */
   readonly retired: readonly JobRecord[];
-}
-
-/**
- * A group of ready jobs that have the same requirements for a worker. The planner looks only at the first few jobs of
- * each group, so planning doesn't get slower as more jobs wait.
- */
-export interface ReadyClass {
-  readonly classKey: string;
-  readonly queue: string;
-  readonly task:
-    | { readonly kind: 'exec' }
-    | { readonly kind: 'http' | 'workflow' | 'wait' }
-    | { readonly kind: 'handler'; readonly handler: string };
-  readonly workerLabels: Readonly<Record<string, string>>;
-  readonly resources?: Resources | undefined;
-  readonly constraints?: readonly string[] | undefined;
-  first(): ReadyJob;
-  /** The jobs with higher priorities first, then by job id. */
-  jobs(): IterableIterator<ReadyJob>;
-}
-
-export interface ReadyJob extends PlacementRequest {
-  readonly jobId: JobId;
-  readonly revision: number;
-  readonly priority: number;
-  readonly placementKey: string;
-  /** The ids of the workers on which an earlier attempt of this job was lost. Absent if there are none. */
-  readonly lostOn?: readonly string[];
 }
 
 /** Read-only access to the state machine. Results are valid only until the next log entry is applied. */
@@ -196,118 +171,6 @@ export interface JobsView {
   scheduleJobs(scheduleId: string): ScheduleJobs;
   /** The nodes registered for service discovery, sorted by nodeId. */
   nodes(): readonly NodeRecord[];
-}
-
-/**
- * A job's position in the line of jobs that are ready to run. Computing the position is expensive, so use it only to
- * answer users' queries.
- */
-export interface ReadyPlace {
-  /** The number of jobs in the same queue that are ready to be assigned and come before this job. */
-  readonly jobsBefore: number;
-  /**
-   * The ready jobs, from all queues, that will be assigned before this job. They are grouped by what they require of a
-   * worker. Empty groups are left out.
-   */
-  readonly classesBefore: readonly ReadyBefore[];
-  /** The ready jobs of other queues that have this job's priority, and compete with it by weight. */
-  readonly classesSharing: readonly ReadyBefore[];
-  /** Undefined unless the job's queue is fair. */
-  readonly turn: TurnPlace | undefined;
-  /**
-   * Describes how the limits for the job's `limitKey` block the job. Undefined if those limits don't block
-   * the job. A job that isn't ready yet is treated as if it were.
-   */
-  readonly key: KeyPlace | undefined;
-}
-
-export interface ReadyBefore extends Pick<ReadyClass, 'queue' | 'task' | 'workerLabels' | 'resources' | 'constraints'> {
-  readonly count: number;
-  /** The highest priority among the ready jobs in this group. */
-  readonly highestPriority: number;
-}
-
-export interface KeyPlace {
-  readonly limitKey: string;
-  /** The most jobs with this key that may run at once, or Infinity. */
-  readonly limit: number;
-  /** When the key gets its next token. Set only while its rate allows no start. */
-  readonly nextTokenMs: number | undefined;
-  /** The number of unfinished attempts of jobs that have this `limitKey`. */
-  readonly active: number;
-  /** The number of ready jobs that have the same `limitKey` and will be assigned before this job. */
-  readonly before: number;
-  /**
-   * The highest priority among the ready jobs that have the same `limitKey` and are ahead of this job. Undefined if
-   * there are no such jobs.
-   */
-  readonly highestPriority: number | undefined;
-  /**
-   * The number of other `limitKey` values that have a blocked job ahead of this job. All keys in a queue share one
-   * concurrency limit setting. So raising the limit to unblock this job would unblock those other jobs too.
-   */
-  readonly otherKeys: number;
-  /**
-   * The highest priority among the jobs that are ahead of this job and blocked under a different `limitKey` (see
-   * `otherKeys`). Undefined if there are no such jobs.
-   */
-  readonly othersHighestPriority: number | undefined;
-}
-
-export interface ActiveAttempt extends AttemptRef {
-  readonly workerIncarnation: number;
-  readonly spec: JobSpec;
-  readonly started: boolean;
-  readonly cancelRequested: boolean;
-  /**
-   * True if the attempt must stop because its worker is being drained (emptied of jobs). The attempt's outcome will be
-   * `lost`.
-   */
-  readonly evicting: boolean;
-  /** True if the attempt was cancelled and must stop immediately, without a grace period. */
-  readonly terminated?: true;
-  /** The schedule and the scheduled time that the job was submitted for, if any. */
-  readonly firing?: Firing;
-  readonly part?: ChildPlace;
-  readonly gpus?: readonly number[];
-  /** True if the worker was full when it got the attempt. */
-  readonly prefetched?: true;
-}
-
-/** One page of matching jobs. To get the next page, pass `next` as `beforeJobId`. It is undefined on the last page. */
-export interface FoundJobs {
-  readonly jobs: readonly JobRecord[];
-  readonly next: JobId | undefined;
-}
-
-export interface JobFilter {
-  /** The states to match. Empty matches all states. */
-  readonly states: readonly JobState[];
-  /** The queue to match. Empty matches all queues. */
-  readonly queue: string;
-  /** Labels that the job must have, with exactly these values. */
-  readonly labels?: Readonly<Record<string, string>>;
-  /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
-  readonly text?: string;
-  /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
-  readonly schedule?: string;
-  /** Matches jobs whose record lists an attempt on this worker. Empty or absent matches any job. */
-  readonly worker?: string;
-  /** Matches the children of this job. Child jobs are only listed if `parent`, `worker` or `childJobs` is set. */
-  readonly parent?: string;
-  /** Matches the child jobs that workers run, in place of their workflows and arrays. */
-  readonly childJobs?: boolean;
-  /** Matches the workflow steps that are waiting for a signal. */
-  readonly awaitingSignal?: boolean;
-  /**
-   * Restricts the `parent` filter to one block of 64 consecutive child jobs. The value is the block's index, as
-   * returned by `childGroupOf`.
-   */
-  readonly partGroup?: number;
-  /** Matches jobs that were submitted at this time or later. */
-  readonly sinceMs?: number;
-  /** Matches jobs that were submitted before this time. */
-  readonly untilMs?: number;
 }
 
 /** How far the state machine got with a log entry that threw. */

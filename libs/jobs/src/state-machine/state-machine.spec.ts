@@ -1,7 +1,7 @@
 import { InvariantViolation } from '@synod/base';
-import type { Command } from './commands.js';
+import type { Command } from '../model/commands/commands.js';
 import { aSpec, aWorker, anEnd, Driver, START_MS } from '../testing/machine.spec-support.js';
-import { resolveJobsOptions } from './options.js';
+import { resolveJobsOptions } from '../model/records/options.js';
 import { createJobsStateMachine } from './state-machine.js';
 
 describe('state machine: entries', () => {

@@ -3,54 +3,49 @@ import { accessView } from '../features/access/access-view.js';
 import { bundlesView } from '../features/bundles/bundles-view.js';
 import { definitionsView } from '../features/definitions/definitions-view.js';
 import { applyCommand } from './apply-command.js';
-import type { CommandEnvelope } from './commands.js';
+import type { CommandEnvelope } from '../model/commands/commands.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
 import { partInput } from '../features/workflows/child-input.js';
 import type { PartInput } from '../features/workflows/child-input.js';
-import type { ChildPlace } from '../features/workflows/records.js';
-import type { CommandRefusal, CommandReply, StoredReply } from './replies.js';
-import { COMMAND_VERSION, isCommandType } from './commands.js';
-import type { EntryContext } from './entry-context.js';
-import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
+import type { ChildPlace } from '../model/records/workflow.js';
+import type { CommandRefusal, CommandReply, StoredReply } from '../model/commands/replies.js';
+import { COMMAND_VERSION, isCommandType } from '../model/commands/commands.js';
+import type { EntryContext } from '../model/entry-context.js';
+import type { StateChange, StateRecord } from '../model/rows/state-record.js';
 import { StateRestore } from '../checkpoints/restore-state.js';
 import { checkInvariants } from './invariants.js';
-import { parseJobId } from '../features/jobs/job-id.js';
-import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from '../features/jobs/job.js';
-import { levelUnsupported } from './jobs-error.js';
-import type { GroupMembers } from './members.js';
-import type { NotificationsView } from '../features/notifications/records.js';
-import type { JobsOptions } from './options.js';
-import { resolveJobsOptions } from './options.js';
+import { parseJobId } from '../model/records/job-id.js';
+import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from '../model/records/job.js';
+import { levelUnsupported } from '../record-declarations/jobs-error.js';
+import type { GroupMembers } from '../model/records/members.js';
+import type { NotificationsView } from '../model/records/notification.js';
+import type { JobsOptions } from '../model/records/options.js';
+import { resolveJobsOptions } from '../model/records/options.js';
 import { mayPrefetch } from '../features/placement/prefetch.js';
-import type { Placement } from '../features/placement/placement.js';
-import type { QueueRecord } from '../features/queues/queue.js';
+import type { Placement } from '../model/records/placement.js';
+import type { QueueRecord } from '../model/records/queue.js';
 import { readyPlace } from '../features/queues/ready-place.js';
-import type { SharingView } from '../features/queues/sharing.js';
-import type { ScheduleJobs, ScheduleRecord } from '../features/schedules/schedule.js';
+import type { SharingView } from '../model/tables/queues/sharing.js';
+import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedule.js';
 import { workerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import { backlogUsage } from '../features/backlog/limits.js';
 import { finishedBounds } from '../features/backlog/memory-limits.js';
-import { memoryView } from '../features/backlog/memory-view.js';
-import type { BacklogUsage, MemoryLimit } from '../features/backlog/records.js';
-import { submissionRefusal } from '../features/jobs/handlers/submit-jobs.js';
-import type { WorkdaySet } from '../features/workdays/workdays.js';
-import type {
-  ActiveAttempt,
-  AppliedEntry,
-  FoundJobs,
-  Interruption,
-  JobFilter,
-  JobsStateMachine,
-  ReadyClass,
-  ReadyPlace,
-} from './state-machine-port.js';
-import { JobsState } from './jobs-state.js';
+import { memoryView } from './memory-view.js';
+import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
+import { submissionRefusal } from '../features/jobs/submit-jobs.js';
+import type { WorkdaySet } from '../model/records/workdays.js';
+import type { AppliedEntry, Interruption, JobsStateMachine } from './state-machine-port.js';
+import type { ActiveAttempt } from '../model/storage/attempt-entry.js';
+import type { FoundJobs } from '../model/tables/jobs/job-index.js';
+import type { JobFilter } from '../model/records/job-filter.js';
+import type { ReadyClass, ReadyPlace } from '../model/tables/queues/ready-view.js';
+import { JobsState } from '../model/jobs-state.js';
 import { holdAfterRecovery, holdAfterRestore } from '../features/backup/begin-hold.js';
 import type { Omission } from '../features/backup/begin-hold.js';
-import type { Hold } from '../features/backup/hold-row.js';
-import type { NodeRecord, WorkerRecord } from '../features/workers/worker.js';
+import type { Hold } from '../model/tables/hold-row.js';
+import type { NodeRecord, WorkerRecord } from '../model/records/worker.js';
 import { submittedJobs } from '../features/jobs/submitted-jobs.js';
-import type { KeyInQueue } from '../features/unique-jobs/unique-keys.js';
+import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {

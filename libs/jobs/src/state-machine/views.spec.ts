@@ -1,7 +1,8 @@
-import type { JobFilter, ReadyClass } from './state-machine-port.js';
-import { matchesFilter } from '../features/jobs/job-filter.js';
+import type { JobFilter } from '../model/records/job-filter.js';
+import type { ReadyClass } from '../model/tables/queues/ready-view.js';
+import { matchesFilter } from '../model/records/job-filter.js';
 import { aScheduleSpec, aSpec, aWorker, anEnd, Driver, START_MS } from '../testing/machine.spec-support.js';
-import { MAX_KEPT_ATTEMPTS } from './options.js';
+import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
 
 const ALL: JobFilter = { states: [], queue: '' };
 const RETRIES = {

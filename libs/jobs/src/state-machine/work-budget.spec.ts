@@ -1,9 +1,9 @@
-import type { ExecTask, InnerSpec, JobId, JobSpec } from '../features/jobs/job.js';
-import { NO_QUEUE_SETTINGS } from '../features/queues/queue.js';
-import type { OverlapPolicy } from '../features/schedules/schedule.js';
+import type { ExecTask, InnerSpec, JobId, JobSpec } from '../model/records/job.js';
+import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
+import type { OverlapPolicy } from '../model/records/schedule.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
 import { aScheduleSpec, aSpec } from '../testing/machine.spec-support.js';
-import { LARGE_BACKLOG_LEVEL } from './feature-levels.js';
+import { LARGE_BACKLOG_LEVEL } from '../model/records/feature-levels.js';
 import type { AppliedEntry } from './state-machine-port.js';
 
 const LARGE_BYTES = 10_000;

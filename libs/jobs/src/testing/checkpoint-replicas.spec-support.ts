@@ -1,8 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
-import type { CommandEnvelope } from '../state-machine/commands.js';
+import type { CommandEnvelope } from '../model/commands/commands.js';
 import { StateCheck } from '../checkpoints/state-check.js';
-import type { StateChange, StateRecord } from '../checkpoints/state-record.js';
-import type { JobsOptions } from '../state-machine/options.js';
+import type { StateChange, StateRecord } from '../model/rows/state-record.js';
+import type { JobsOptions } from '../model/records/options.js';
 import type { AppliedEntry } from '../state-machine/state-machine-port.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
 import { restoreJobsStateMachine } from '../state-machine/state-machine.js';

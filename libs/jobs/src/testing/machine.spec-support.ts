@@ -5,10 +5,10 @@ import type {
   CommandEnvelope,
   CommandOrigin,
   ProposedAssignment,
-} from '../state-machine/commands.js';
-import type { CommandReply } from '../state-machine/replies.js';
-import type { JobEvent } from '../state-machine/events.js';
-import { MAX_FEATURE_LEVEL } from '../state-machine/feature-levels.js';
+} from '../model/commands/commands.js';
+import type { CommandReply } from '../model/commands/replies.js';
+import type { JobEvent } from '../model/commands/events.js';
+import { MAX_FEATURE_LEVEL } from '../model/records/feature-levels.js';
 import type {
   AttemptEnd,
   AttemptOutcome,
@@ -17,13 +17,13 @@ import type {
   JobId,
   JobRecord,
   JobSpec,
-} from '../features/jobs/job.js';
-import type { JobsOptions } from '../state-machine/options.js';
-import type { ScheduleSpec } from '../features/schedules/schedule.js';
+} from '../model/records/job.js';
+import type { JobsOptions } from '../model/records/options.js';
+import type { ScheduleSpec } from '../model/records/schedule.js';
 import type { AppliedEntry } from '../state-machine/state-machine-port.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
-import type { NodeRecord, WorkerDescription, WorkerScheduling } from '../features/workers/worker.js';
+import type { NodeRecord, WorkerDescription, WorkerScheduling } from '../model/records/worker.js';
 
 export const START_MS = 1_700_000_000_000;
 

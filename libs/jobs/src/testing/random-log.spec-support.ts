@@ -1,9 +1,9 @@
-import type { JobRecord, JobSpec } from '../features/jobs/job.js';
-import { COMMAND_TYPES } from '../state-machine/commands.js';
-import type { Command, CommandEnvelope, CommandOrigin, CommandType } from '../state-machine/commands.js';
-import { ACCESS_LEVEL } from '../state-machine/feature-levels.js';
-import { CLIENT_SESSION_WINDOW } from '../state-machine/options.js';
-import type { JobsOptions } from '../state-machine/options.js';
+import type { JobRecord, JobSpec } from '../model/records/job.js';
+import { COMMAND_TYPES } from '../model/commands/commands.js';
+import type { Command, CommandEnvelope, CommandOrigin, CommandType } from '../model/commands/commands.js';
+import { ACCESS_LEVEL } from '../model/records/feature-levels.js';
+import { CLIENT_SESSION_WINDOW } from '../model/records/options.js';
+import type { JobsOptions } from '../model/records/options.js';
 import type { JobsView } from '../state-machine/state-machine-port.js';
 import { ACCESS_GENERATORS, someCaller } from './generators/access.spec-support.js';
 import { BUNDLE_GENERATORS } from './generators/bundles.spec-support.js';

@@ -1,11 +1,11 @@
 import type { Omission } from '../features/backup/begin-hold.js';
-import type { Hold } from '../features/backup/hold-row.js';
-import type { JobRecord } from '../features/jobs/job.js';
-import { isSchedulable } from '../features/workers/worker.js';
-import { COMMAND_TYPES } from '../state-machine/commands.js';
-import type { CommandEnvelope, CommandType } from '../state-machine/commands.js';
-import { FEATURE_LEVELS, MAX_FEATURE_LEVEL, MEMBERS_CHANGE_LEVEL } from '../state-machine/feature-levels.js';
-import type { JobsOptions } from '../state-machine/options.js';
+import type { Hold } from '../model/tables/hold-row.js';
+import type { JobRecord } from '../model/records/job.js';
+import { isSchedulable } from '../model/records/worker.js';
+import { COMMAND_TYPES } from '../model/commands/commands.js';
+import type { CommandEnvelope, CommandType } from '../model/commands/commands.js';
+import { FEATURE_LEVELS, MAX_FEATURE_LEVEL, MEMBERS_CHANGE_LEVEL } from '../model/records/feature-levels.js';
+import type { JobsOptions } from '../model/records/options.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
 import { applyToAll, CheckpointedReplica, checkpointOf, textOf, viewOf } from './checkpoint-replicas.spec-support.js';

@@ -1,13 +1,13 @@
 // How version 0.2 decided the feature level that a command needs. Logs must replay alike, so the levels that commands
 // declare today have to give the same answers. Don't change this file.
-import type { Command } from '../state-machine/commands.js';
-import { isNotificationCommand } from '../features/notifications/commands.js';
-import type { JobSpec, Step } from '../features/jobs/job.js';
-import { isParent } from '../features/workflows/children-entry.js';
-import { isSimpleCondition } from '../features/workflows/conditions.js';
-import { ON_REQUEST_TIMING } from '../features/schedules/schedule.js';
-import { usesSecrets } from '../features/jobs/secrets.js';
-import { hasUniqueKey } from '../features/unique-jobs/unique-keys.js';
+import type { Command } from '../model/commands/commands.js';
+import { isNotificationCommand } from '../model/commands/notification-commands.js';
+import type { JobSpec, Step } from '../model/records/job.js';
+import { isParent } from '../model/storage/children-entry.js';
+import { isSimpleCondition } from '../model/records/conditions.js';
+import { ON_REQUEST_TIMING } from '../model/records/schedule.js';
+import { usesSecrets } from '../model/records/secrets.js';
+import { hasUniqueKey } from '../model/tables/jobs/unique-keys.js';
 
 const ACCESS_COMMANDS: ReadonlySet<Command['type']> = new Set([
   'setAccess',

@@ -1,4 +1,4 @@
-import { FIRST_FEATURE_LEVEL } from '../../state-machine/feature-levels.js';
+import { FIRST_FEATURE_LEVEL } from '../../model/records/feature-levels.js';
 import { named } from './positions.js';
 import type { Fields } from './positions.js';
 

@@ -1,9 +1,9 @@
-import type { Command } from '../../state-machine/commands.js';
-import { MAX_FEATURE_LEVEL } from '../../state-machine/feature-levels.js';
+import type { Command } from '../../model/commands/commands.js';
+import { MAX_FEATURE_LEVEL } from '../../model/records/feature-levels.js';
 import { aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
-import { MAX_AUDIT_RECORDS } from './audit-table.js';
-import type { NewToken } from './tokens.js';
+import { MAX_AUDIT_RECORDS } from '../../model/tables/audit-table.js';
+import type { NewToken } from '../../model/records/tokens.js';
 
 const submit = (...specs: Parameters<typeof aSpec>[0][]): Command => ({
   type: 'submitJobs',

@@ -1,12 +1,12 @@
-import type { Command } from '../../state-machine/commands.js';
-import type { JobSpec } from '../jobs/job.js';
-import { stepsOf } from '../workflows/step-graph.js';
-import type { CommandRefusal } from '../../state-machine/replies.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { auditEventOf } from './audit.js';
-import { coversQueue, tokenState } from './tokens.js';
-import type { CommandCaller, TokenRecord } from './tokens.js';
-import { hasUniqueKey } from '../unique-jobs/unique-keys.js';
+import type { Command } from '../../model/commands/commands.js';
+import type { JobSpec } from '../../model/records/job.js';
+import { stepsOf } from '../../model/records/step-graph.js';
+import type { CommandRefusal } from '../../model/commands/replies.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { auditEventOf } from './audit-event.js';
+import { coversQueue, tokenState } from '../../model/records/tokens.js';
+import type { CommandCaller, TokenRecord } from '../../model/records/tokens.js';
+import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 
 /**
  * Returns why this caller may not run this command, or undefined if it may.

@@ -1,7 +1,7 @@
-import { MAX_TOKENS, tokenState } from './tokens.js';
-import type { CommandEnvelope, CreateToken, RevokeToken, SetAccess } from '../../state-machine/commands.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
+import { MAX_TOKENS, tokenState } from '../../model/records/tokens.js';
+import type { CommandEnvelope, CreateToken, RevokeToken, SetAccess } from '../../model/commands/commands.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import type { JobsState } from '../../model/jobs-state.js';
 
 export function setAccess({ access }: JobsState, { mode, unlessSet }: SetAccess): StoredReply {
   const changed = unlessSet ? access.mode === undefined : access.mode !== mode;

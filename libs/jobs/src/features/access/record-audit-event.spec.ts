@@ -1,4 +1,4 @@
-import type { Command } from '../../state-machine/commands.js';
+import type { Command } from '../../model/commands/commands.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 
 const TWO_STEPS = aWorkflow(aStep('extract'), aStep('load', { extract: 'succeeded' }));

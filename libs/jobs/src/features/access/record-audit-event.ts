@@ -1,13 +1,13 @@
-import type { Command, CommandEnvelope } from '../../state-machine/commands.js';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { withoutSecrets } from '../jobs/secrets.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { withoutWebhookKey } from '../webhooks/webhook-keys.js';
+import type { Command, CommandEnvelope } from '../../model/commands/commands.js';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { withoutSecrets } from '../../model/records/secrets.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { withoutWebhookKey } from '../../model/records/webhook-keys.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
-import { stepsOf } from '../workflows/step-graph.js';
-import { auditEventOf } from './audit.js';
-import type { AuditRecord } from './audit.js';
+import { stepsOf } from '../../model/records/step-graph.js';
+import { auditEventOf } from './audit-event.js';
+import type { AuditRecord } from '../../model/records/audit.js';
 
 /** Applies a command, and writes an audit record if the command came from a user and changed something. */
 export function recordAuditEvent(

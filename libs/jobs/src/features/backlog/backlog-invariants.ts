@@ -1,11 +1,11 @@
 import { assert } from '@synod/base';
-import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { FINAL_JOB_STATES } from '../jobs/job.js';
-import { jobCharge, specsCharge } from './charges.js';
-import { MemoryAccount } from './memory-account.js';
-import { scheduleCharge } from './memory-charges.js';
-import { SharedCharges } from './shared-charges.js';
+import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { jobCharge, specsCharge } from '../../model/storage/charges.js';
+import { MemoryAccount } from '../../model/tables/backlog/memory-account.js';
+import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
+import { SharedCharges } from '../../model/tables/backlog/shared-charges.js';
 import { maxUnfinishedJobs } from './limits.js';
 
 export function checkBacklog(state: JobsState): void {

@@ -1,8 +1,8 @@
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, refused } from '../../testing/machine.spec-support.js';
-import type { JobId, JobSpec } from '../jobs/job.js';
+import type { JobId, JobSpec } from '../../model/records/job.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
-import { specCharge, specsCharge } from './charges.js';
+import { specCharge, specsCharge } from '../../model/storage/charges.js';
 
 const OVER_BUDGET = { refusal: { code: 'backlogOverBudget' } };
 const ACCEPTED = { type: 'jobsSubmitted' };

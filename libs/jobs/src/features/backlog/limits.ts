@@ -1,18 +1,18 @@
 // The backlog's limits are checked when work enters the cluster: by a submission, a run of a schedule or a manual retry.
 // What follows from an accepted job (a new limit key, child jobs, results and failed attempts) counts, but is never
 // refused. Otherwise a full cluster could not finish the jobs that fill it.
-import type { SetSchedule } from '../../state-machine/commands.js';
-import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { chargedBytes } from '../bundles/records.js';
-import type { StageBundle } from '../bundles/records.js';
-import type { JobRecord, JobSpec } from '../jobs/job.js';
-import { scopedKey } from '../unique-jobs/unique-keys.js';
-import { attemptsCharge, resultsCharge, specCharge } from './charges.js';
-import { bundlesCharge, scheduleCharge } from './memory-charges.js';
+import type { SetSchedule } from '../../model/commands/commands.js';
+import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { chargedBytes } from '../../model/records/bundle.js';
+import type { StageBundle } from '../../model/records/bundle.js';
+import type { JobRecord, JobSpec } from '../../model/records/job.js';
+import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { attemptsCharge, resultsCharge, specCharge } from '../../model/storage/charges.js';
+import { bundlesCharge, scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { attemptReserve, memoryBudget, refuseOverMemory } from './memory-limits.js';
-import type { BacklogUsage } from './records.js';
+import type { BacklogUsage } from '../../model/records/backlog.js';
 
 /** The limit of unfinished jobs below feature level 12. */
 const EARLIER_MAX_JOBS = 2_000_000;

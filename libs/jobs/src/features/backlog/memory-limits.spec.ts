@@ -1,10 +1,10 @@
-import type { Command } from '../../state-machine/commands.js';
+import type { Command } from '../../model/commands/commands.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, refused } from '../../testing/machine.spec-support.js';
-import type { JobSpec, RetryPolicy } from '../jobs/job.js';
+import type { JobSpec, RetryPolicy } from '../../model/records/job.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
-import { specCharge } from './charges.js';
-import { REPORT_RESERVE_BYTES } from './memory-charges.js';
+import { specCharge } from '../../model/storage/charges.js';
+import { REPORT_RESERVE_BYTES } from '../../model/tables/backlog/memory-charges.js';
 
 const KIB = 1024;
 const PLENTY = 2 ** 40;

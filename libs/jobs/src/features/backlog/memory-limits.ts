@@ -1,9 +1,9 @@
 // Compares the state's estimated memory with what the voters have (ADR 0041). The state machine uses the limits that the
 // leader has put into the log. A coordinator also checks with the limits that it knows, before it proposes a command.
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { bundlesCharge } from './memory-charges.js';
-import type { AttemptReserve, MemoryKind, MemoryLimit } from './records.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { bundlesCharge } from '../../model/tables/backlog/memory-charges.js';
+import type { AttemptReserve, MemoryKind, MemoryLimit } from '../../model/records/backlog.js';
 
 /** A packed job counts against the heap with this fraction of its charge, for its page and its places in indexes. */
 const PACKED_HEAP_SHARE = 1 / 4;

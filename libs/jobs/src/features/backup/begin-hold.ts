@@ -1,10 +1,10 @@
-import { RECOVERY_HOLD_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { setFeatureLevel } from '../../state-machine/set-feature-level.js';
-import { FINAL_JOB_STATES } from '../jobs/job.js';
-import type { JobSpec } from '../jobs/job.js';
-import { stepsOf } from '../workflows/step-graph.js';
-import type { Recovery } from './hold-row.js';
+import { RECOVERY_HOLD_LEVEL } from '../../model/records/feature-levels.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { setFeatureLevel } from '../feature-levels/set-feature-level.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/job.js';
+import { stepsOf } from '../../model/records/step-graph.js';
+import type { Recovery } from '../../model/tables/hold-row.js';
 
 /** What a recovery before a slot has found out about the entries that it leaves out. */
 export interface Omission extends Recovery {

@@ -1,8 +1,8 @@
 import { compareText } from '../../collections/compare.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { WorkBudget } from '../../state-machine/work-budget.js';
-import { loseAttempt, lostEnd, requestCancel } from '../jobs/transitions.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
+import { loseAttempt, lostEnd, requestCancel } from '../../life-cycle/transitions.js';
 
 const MESSAGE = 'its report was not awaited, because the cluster was recovered';
 

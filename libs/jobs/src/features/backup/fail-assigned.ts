@@ -1,10 +1,10 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { FINAL_JOB_STATES } from '../jobs/job.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import { failJob } from '../jobs/transitions.js';
-import { hasChildren } from '../workflows/parents.js';
-import type { AssignedJob } from './hold-row.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { failJob } from '../../life-cycle/transitions.js';
+import { hasChildren } from '../../model/tables/jobs/parents.js';
+import type { AssignedJob } from '../../model/tables/hold-row.js';
 
 export const RECOVERED =
   'recovered: an omitted log entry may have started it, and mode atMostOnce forbids to run it again';

@@ -1,10 +1,10 @@
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { aScheduleSpec, aSpec, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
-import { RECOVERY_HOLD_LEVEL } from '../../state-machine/feature-levels.js';
+import { RECOVERY_HOLD_LEVEL } from '../../model/records/feature-levels.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
-import type { InnerSpec } from '../jobs/job.js';
+import type { InnerSpec } from '../../model/records/job.js';
 import { aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
-import type { OmittedAssignments } from './hold-row.js';
+import type { OmittedAssignments } from '../../model/tables/hold-row.js';
 
 const HOUR = 3_600_000;
 const ONCE = { mode: 'atMostOnce' } as const;

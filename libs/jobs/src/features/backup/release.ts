@@ -1,23 +1,23 @@
-import type { CommandType, Release } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { FINAL_JOB_STATES } from '../jobs/job.js';
-import type { JobSpec } from '../jobs/job.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import { hasChildren } from '../workflows/parents.js';
-import type { ParentEntry } from '../workflows/parents.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { WorkBudget } from '../../state-machine/work-budget.js';
-import { finishJob } from '../jobs/transitions.js';
+import type { CommandType, Release } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/job.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { hasChildren } from '../../model/tables/jobs/parents.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
+import { finishJob } from '../../life-cycle/transitions.js';
 import { passOver } from '../schedules/handlers.js';
-import { endSlice } from '../jobs/handlers/staged-jobs.js';
-import { isOlder } from '../jobs/state/ordered-jobs.js';
-import type { JobOrder } from '../jobs/state/ordered-jobs.js';
+import { endSlice } from '../jobs/staged-jobs.js';
+import { isOlder } from '../../model/storage/ordered-jobs.js';
+import type { JobOrder } from '../../model/storage/ordered-jobs.js';
 import { sliceSize } from '../sweeps/progress.js';
-import { stepsOf } from '../workflows/step-graph.js';
+import { stepsOf } from '../../model/records/step-graph.js';
 import { endCancelledAttempts } from './end-cancelled-attempts.js';
 import { failAssigned, RECOVERED } from './fail-assigned.js';
-import type { Hold, Recovery, ReleaseProgress } from './hold-row.js';
+import type { Hold, Recovery, ReleaseProgress } from '../../model/tables/hold-row.js';
 
 /**
  * The commands that a cluster refuses after it was restored from a backup, until an operator runs `synod cluster

@@ -1,6 +1,20 @@
-import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { JobsState } from '../../model/jobs-state.js';
 import { refuseExpiredBundles } from './check-bundles.js';
-import type { BundlesView } from './records.js';
+import type { CommandRefusal } from '../../model/commands/replies.js';
+import type { JobSpec } from '../../model/records/job.js';
+
+/** Read access to the stored bundles. */
+export interface BundlesView {
+  has(sha256: string): boolean;
+  /** Whether the bundle is stored, and was uploaded with this token. The id is empty for a caller without a token. */
+  isUploadedBy(sha256: string, tokenId: string): boolean;
+  /** Returns the refusal that a retry of a finished job with this spec would get, if a bundle has expired. */
+  refusalOfRetry(spec: JobSpec): CommandRefusal | undefined;
+  /** Returns the chunks of a bundle's archive in order, each in base64. */
+  chunks(sha256: string): readonly string[] | undefined;
+  /** Counts the bundles, and the bytes that they and the incomplete uploads take from the budget. */
+  usage(): { readonly count: number; readonly usedBytes: number };
+}
 
 /** `current` is a function, because a snapshot replaces the state. */
 export function bundlesView(current: () => JobsState): BundlesView {

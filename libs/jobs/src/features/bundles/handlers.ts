@@ -1,10 +1,10 @@
-import type { CommandEnvelope } from '../../state-machine/commands.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
+import type { CommandEnvelope } from '../../model/commands/commands.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
 import { bundleGrowth } from '../backlog/limits.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
-import { chargedBytes, chunkBytes, MAX_UPLOADERS, UPLOAD_LIFETIME_MS } from './records.js';
-import type { ArchiveRecord, CommitBundle, StageBundle } from './records.js';
+import { chargedBytes, chunkBytes, MAX_UPLOADERS, UPLOAD_LIFETIME_MS } from '../../model/records/bundle.js';
+import type { ArchiveRecord, CommitBundle, StageBundle } from '../../model/records/bundle.js';
 
 const UPLOAD_LOST: StoredReply = { type: 'refused', refusal: { code: 'bundleUploadLost' } };
 

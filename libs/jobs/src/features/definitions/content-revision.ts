@@ -1,13 +1,13 @@
 import { unreachable } from '@synod/base';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { jobSpec } from '../jobs/job.js';
-import { notificationSpec } from '../notifications/records.js';
-import { queueSettings } from '../queues/queue.js';
-import { scheduleRules } from '../schedules/schedule.js';
-import { workdaysSpec } from '../workdays/workdays.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { jobSpec } from '../../model/records/job.js';
+import { notificationSpec } from '../../model/records/notification.js';
+import { queueSettings } from '../../model/records/queue.js';
+import { scheduleRules } from '../../model/records/schedule.js';
+import { workdaysSpec } from '../../model/records/workdays.js';
 import { settingsOf } from './definition-commands.js';
-import type { DefinitionId } from './records.js';
+import type { DefinitionId } from '../../model/records/definition.js';
 
 /**
  * Stands in for the revision of a definition that was never applied, and so has no record. It is a hash of the stored

@@ -1,12 +1,12 @@
 import { unreachable } from '@synod/base';
-import type { Command } from '../../state-machine/commands.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { Command } from '../../model/commands/commands.js';
+import type { JobsState } from '../../model/jobs-state.js';
 import { isSameNotification } from '../notifications/handlers.js';
-import { NO_QUEUE_SETTINGS, queueSettings } from '../queues/queue.js';
+import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queue.js';
 import { isSameSchedule } from '../schedules/handlers.js';
-import { workdaysSpec } from '../workdays/workdays.js';
-import { definitionKey } from './records.js';
-import type { DefinitionId } from './records.js';
+import { workdaysSpec } from '../../model/records/workdays.js';
+import { definitionKey } from '../../model/records/definition.js';
+import type { DefinitionId } from '../../model/records/definition.js';
 
 const SETTERS = ['setWorkdays', 'setQueue', 'setNotification', 'setSchedule'] as const;
 const DELETERS = ['deleteWorkdays', 'resetQueue', 'deleteNotification', 'deleteSchedule'] as const;

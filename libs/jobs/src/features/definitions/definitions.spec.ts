@@ -1,10 +1,10 @@
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, Driver } from '../../testing/machine.spec-support.js';
-import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
-import type { WebhookSpec } from '../webhooks/webhook.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import type { WebhookSpec } from '../../model/records/webhook.js';
 import type { DeleteDefinition, SetDefinition } from './definition-commands.js';
-import { DEFINITION_KINDS } from './records.js';
-import type { ApplyTerms, DefinitionKind } from './records.js';
+import { DEFINITION_KINDS } from '../../model/records/definition.js';
+import type { ApplyTerms, DefinitionKind } from '../../model/records/definition.js';
 
 const CALLER = { address: '127.0.0.1', tokenId: '', trusted: true };
 

@@ -1,5 +1,5 @@
-import { ChildStates } from '../workflows/child-states.js';
-import type { JobRecord } from './job.js';
+import { ChildStates } from '../../model/records/child-states.js';
+import type { JobRecord } from '../../model/records/job.js';
 
 /** The time from which the job was allowed to run: its submission, its delayed start time, or its manual retry. */
 export function dueAtMs({ spec, submittedAtMs, retriedAtMs }: JobRecord): number {

@@ -1,6 +1,6 @@
 import { anEnd, aWorker, Driver, refused, reported, START_MS } from '../../testing/machine.spec-support.js';
-import type { JobRecord } from './job.js';
-import type { JobsOptions } from '../../state-machine/options.js';
+import type { JobRecord } from '../../model/records/job.js';
+import type { JobsOptions } from '../../model/records/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
 /** Creates a test state machine with one worker, at the feature level `level`. */

@@ -1,10 +1,10 @@
-import { NOTIFICATIONS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobRecord, JobSpec, JobState } from '../jobs/job.js';
-import { signalText } from '../signals/records.js';
-import { successOwedAfterMs } from '../schedules/schedule.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { ReviewIncidents } from './commands.js';
+import { NOTIFICATIONS_LEVEL } from '../../model/records/feature-levels.js';
+import type { JobRecord, JobSpec, JobState } from '../../model/records/job.js';
+import { signalText } from '../../model/records/signal.js';
+import { successOwedAfterMs } from '../../model/records/schedule.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { ReviewIncidents } from '../../model/commands/notification-commands.js';
 import {
   end,
   recordOccurrence,
@@ -14,7 +14,14 @@ import {
   recovered,
   settleDueIncidents,
 } from './incidents.js';
-import type { Facts, FailedJob, IncidentRecord, NotificationSpec, Subject, Alert } from './records.js';
+import type {
+  Facts,
+  FailedJob,
+  IncidentRecord,
+  NotificationSpec,
+  Subject,
+  Alert,
+} from '../../model/records/notification.js';
 
 // Decides what raises an alert and what clears it. An alert is recorded by the same log entry that causes it, so a
 // change of leader can't lose it.

@@ -1,10 +1,10 @@
-import type { NotificationCommand, SetNotification } from './commands.js';
+import type { NotificationCommand, SetNotification } from '../../model/commands/notification-commands.js';
 import { messagesOf, reportMessage, resend } from './outbox.js';
-import { notificationSpec } from './records.js';
-import type { NotificationRecord, NotificationSpec } from './records.js';
+import { notificationSpec } from '../../model/records/notification.js';
+import type { NotificationRecord, NotificationSpec } from '../../model/records/notification.js';
 import { reviewIncidents } from './alerts.js';
-import type { ScheduleChange, StoredReply } from '../../state-machine/replies.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { ScheduleChange, StoredReply } from '../../model/commands/replies.js';
+import type { JobsState } from '../../model/jobs-state.js';
 
 /**
  * The most notification rules that a cluster may have. The number is limited because every finished job is matched

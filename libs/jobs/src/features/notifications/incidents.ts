@@ -1,7 +1,7 @@
-import type { JobsState } from '../../state-machine/jobs-state.js';
+import type { JobsState } from '../../model/jobs-state.js';
 import { post } from './outbox.js';
-import { placeOfIncident } from './records.js';
-import type { Ending, Facts, IncidentRecord, Subject } from './records.js';
+import { placeOfIncident } from '../../model/records/notification.js';
+import type { Ending, Facts, IncidentRecord, Subject } from '../../model/records/notification.js';
 
 // An incident groups repeated alerts about the same problem. It sends one message when it starts, at most one summary
 // per hour, and one message when it ends. The constants below affect the replicated state, so all coordinators must use

@@ -1,6 +1,6 @@
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { ReportMessage } from './commands.js';
-import type { IncidentRecord, OutboxMessage } from './records.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { ReportMessage } from '../../model/commands/notification-commands.js';
+import type { IncidentRecord, OutboxMessage } from '../../model/records/notification.js';
 
 // All replicas must use the same values for these constants, or their states would diverge. So a change needs a new
 // feature level (the cluster-wide version number that switches on new behaviour).

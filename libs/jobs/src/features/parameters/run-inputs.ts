@@ -1,7 +1,7 @@
-import type { Firing, JobSpec } from '../jobs/job.js';
+import type { Firing, JobSpec } from '../../model/records/job.js';
 import { featureLabels } from '../placement/worker-features.js';
 import type { WorkerFeature } from '../placement/worker-features.js';
-import type { Parameter, ParameterValue, RunInputs } from './records.js';
+import type { Parameter, ParameterValue, RunInputs } from '../../model/records/parameter.js';
 
 /**
  * Returns the spec of one run with these inputs. The spec requires a worker that can pass the inputs on, and child jobs

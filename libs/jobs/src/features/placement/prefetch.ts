@@ -1,8 +1,8 @@
-import { HANDLER_PREFETCH_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { WorkerDescription } from '../workers/worker.js';
-import { placementOf } from './placement.js';
+import { HANDLER_PREFETCH_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { WorkerDescription } from '../../model/records/worker.js';
+import { placementOf } from '../../model/records/placement.js';
 import { supportsFeature } from './worker-features.js';
 
 // A prefetched attempt is assigned to a worker that is full, and waits there until another attempt ends. See ADR 0026.

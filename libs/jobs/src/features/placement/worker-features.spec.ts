@@ -1,6 +1,6 @@
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import { aSpec, aWorker, Driver, refused } from '../../testing/machine.spec-support.js';
-import type { ExecTask } from '../jobs/job.js';
+import type { ExecTask } from '../../model/records/job.js';
 import { featureLabels, neededFeatures } from './worker-features.js';
 
 const task: ExecTask = { kind: 'exec', command: '', args: [], env: {}, cwd: '', stdin: '', user: '', script: 'true' };

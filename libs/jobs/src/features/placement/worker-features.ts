@@ -1,4 +1,4 @@
-import type { Task } from '../jobs/job.js';
+import type { Task } from '../../model/records/job.js';
 
 // A worker lists the features that it supports when it connects, and a job that needs a feature runs only on such a
 // worker. Both sides are stored as internal labels, which users can neither set nor see. Labels exist at every feature

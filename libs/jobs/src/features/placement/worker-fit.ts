@@ -1,9 +1,9 @@
 import { unreachable } from '@synod/base';
-import { coversQueue } from '../access/tokens.js';
-import { meetsConstraint } from './constraints.js';
-import { hasResources } from './resources.js';
-import type { ReadyClass } from '../../state-machine/state-machine-port.js';
-import type { WorkerDescription } from '../workers/worker.js';
+import { coversQueue } from '../../model/records/tokens.js';
+import { meetsConstraint } from '../../model/records/constraints.js';
+import { hasResources } from '../../model/records/resources.js';
+import type { ReadyClass } from '../../model/tables/queues/ready-view.js';
+import type { WorkerDescription } from '../../model/records/worker.js';
 
 /** A job's requirements for a worker. Both `ReadyClass` and `JobSpec` satisfy this interface. */
 export interface WorkerNeeds extends Pick<ReadyClass, 'resources' | 'constraints'> {

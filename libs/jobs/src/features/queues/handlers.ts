@@ -1,19 +1,19 @@
-import { coversQueue } from '../access/tokens.js';
+import { coversQueue } from '../../model/records/tokens.js';
 import { refuseExpiredBundles } from '../bundles/check-bundles.js';
-import { queuesOfSpec } from '../workflows/step-graph.js';
-import type { PauseQueue, RedriveQueue, ResetQueue, SetQueue } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { Placement } from '../placement/placement.js';
-import type { QueueSettings, RateLimit } from './queue.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { QueueEntry } from './queue-entry.js';
-import type { StoredReply } from '../../state-machine/replies.js';
+import { queuesOfSpec } from '../../model/records/step-graph.js';
+import type { PauseQueue, RedriveQueue, ResetQueue, SetQueue } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { Placement } from '../../model/records/placement.js';
+import type { QueueSettings, RateLimit } from '../../model/records/queue.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
+import type { StoredReply } from '../../model/commands/replies.js';
 import { refuseOverCaps } from './unfinished-cap.js';
-import { reopenJob } from '../jobs/transitions.js';
+import { reopenJob } from '../../life-cycle/transitions.js';
 import { maxUnfinishedJobs, refuseReopening } from '../backlog/limits.js';
-import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
-import { NO_QUEUE_SETTINGS } from './queue.js';
+import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
 import { reindexIfNeeded } from './reindex.js';
 
 export function setQueue(state: JobsState, entry: EntryContext, command: SetQueue): StoredReply {

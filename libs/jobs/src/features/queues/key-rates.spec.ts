@@ -2,9 +2,9 @@ import fc from 'fast-check';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { checkpointOf, recordsOf, viewOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { aWorker, Driver } from '../../testing/machine.spec-support.js';
-import type { JobId } from '../jobs/job.js';
-import { NO_QUEUE_SETTINGS } from './queue.js';
-import type { QueueSettings } from './queue.js';
+import type { JobId } from '../../model/records/job.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import type { QueueSettings } from '../../model/records/queue.js';
 
 const TWO_A_SECOND = { tokens: 2, perMs: 1_000, burst: 2 };
 

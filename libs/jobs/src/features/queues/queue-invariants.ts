@@ -1,11 +1,11 @@
 import { assert } from '@synod/base';
-import { REVISIONS_RISE_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { isAssignedFirst } from '../jobs/state/ordered-jobs.js';
-import type { QueueEntry } from './queue-entry.js';
-import { isReadyOrActive, stateInQueue } from './queue-entry.js';
-import { sweepKey } from '../sweeps/records.js';
+import { REVISIONS_RISE_LEVEL } from '../../model/records/feature-levels.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { isAssignedFirst } from '../../model/storage/ordered-jobs.js';
+import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
+import { isReadyOrActive, stateInQueue } from '../../model/tables/queues/queue-entry.js';
+import { sweepKey } from '../../model/records/sweep.js';
 
 interface Counted {
   readonly queue: string;

@@ -1,8 +1,8 @@
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { ReadyBefore, ReadyPlace } from '../../state-machine/state-machine-port.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import { endOfPriority } from '../jobs/state/ordered-jobs.js';
-import type { ReadyClassEntry } from './ready-index.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { ReadyBefore, ReadyPlace } from '../../model/tables/queues/ready-view.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { endOfPriority } from '../../model/storage/ordered-jobs.js';
+import type { ReadyClassEntry } from '../../model/tables/queues/ready-index.js';
 
 /** Finds the ready jobs that are ahead of `job`, which itself need not be ready. */
 export function readyPlace({ ready, queues }: JobsState, job: JobEntry): ReadyPlace {

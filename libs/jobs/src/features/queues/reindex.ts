@@ -2,12 +2,12 @@
 // its indexes and fills new ones, oldest job first. The range of jobs that is left is part of the replicated state, so
 // a replica that loads a checkpoint meanwhile indexes the same jobs as the others. Until the range is empty, the queue
 // starts nothing: it knows neither its first job, nor how many jobs of each key are running.
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { WorkBudget } from '../../state-machine/work-budget.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
-import type { QueueEntry } from './queue-entry.js';
-import type { QueueSettings } from './queue.js';
-import { NO_QUEUE_SETTINGS, queueSettings } from './queue.js';
+import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
+import type { QueueSettings } from '../../model/records/queue.js';
+import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queue.js';
 
 /** Starts re-indexing a queue if its settings, which have just replaced `before`, need other indexes. */
 export function reindexIfNeeded(state: JobsState, queue: QueueEntry, before: QueueSettings): void {

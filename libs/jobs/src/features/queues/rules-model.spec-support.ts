@@ -1,4 +1,4 @@
-import type { JobState } from '../jobs/job.js';
+import type { JobState } from '../../model/records/job.js';
 
 export interface ModelLimits {
   readonly maxRunning: number;

@@ -1,11 +1,11 @@
 // A queue's `maxUnfinished` is checked when work enters the queue: by a submission, a run of a schedule, a manual retry
 // or a move. Work that follows from an accepted job (steps, array tasks and on-failure jobs) counts once it exists, but
 // is never refused or held back. Otherwise workflows could fill a queue, and wait forever for room for their own steps.
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import type { JobSpec } from '../jobs/job.js';
-import { queuesOfSpec } from '../workflows/step-graph.js';
-import type { QueueEntry } from './queue-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import type { JobSpec } from '../../model/records/job.js';
+import { queuesOfSpec } from '../../model/records/step-graph.js';
+import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
 
 // Replies are part of the replicated state, so changing these bounds needs a new feature level.
 const MIN_RETRY_AFTER_MS = 1_000;

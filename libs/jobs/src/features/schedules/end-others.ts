@@ -1,15 +1,15 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { SIZE_BOUNDS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { WorkBudget } from '../../state-machine/work-budget.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import { isOlder } from '../jobs/state/ordered-jobs.js';
-import type { JobOrder } from '../jobs/state/ordered-jobs.js';
-import { cancelUnfinished } from '../jobs/transitions.js';
-import { joinRanges, rangeOf, visitSlice } from '../sweeps/job-range.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { isOlder } from '../../model/storage/ordered-jobs.js';
+import type { JobOrder } from '../../model/storage/ordered-jobs.js';
+import { cancelUnfinished } from '../../life-cycle/transitions.js';
+import { joinRanges, rangeOf, visitSlice } from '../../model/storage/job-range.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
-import { sweepKey } from '../sweeps/records.js';
-import type { JobRange, SweepTask } from '../sweeps/records.js';
+import { sweepKey } from '../../model/records/sweep.js';
+import type { JobRange, SweepTask } from '../../model/records/sweep.js';
 
 const REASON = 'a newer firing of its schedule takes its place';
 

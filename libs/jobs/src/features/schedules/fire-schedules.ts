@@ -1,13 +1,13 @@
 import { unreachable } from '@synod/base';
-import type { DueSchedule, FireSchedules } from '../../state-machine/commands.js';
-import type { FireRefusal, StoredReply } from '../../state-machine/replies.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { DueSchedule, FireSchedules } from '../../model/commands/commands.js';
+import type { FireRefusal, StoredReply } from '../../model/commands/replies.js';
+import type { EntryContext } from '../../model/entry-context.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { firingTimeMs } from './schedule-times.js';
-import type { FiringReason } from './schedule.js';
-import { ON_TIME_MS } from './schedule.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { ScheduleEntry } from './schedule-entry.js';
+import type { FiringReason } from '../../model/records/schedule.js';
+import { ON_TIME_MS } from '../../model/records/schedule.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
 /**
  * Starts or skips the scheduled runs that the leader found to be due. For each schedule, the command includes the time

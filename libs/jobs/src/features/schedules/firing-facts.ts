@@ -1,5 +1,5 @@
 import { unreachable } from '@synod/base';
-import type { Firing, JobSpec, Task } from '../jobs/job.js';
+import type { Firing, JobSpec, Task } from '../../model/records/job.js';
 
 /**
  * The names of the environment variables and HTTP headers that tell a job which schedule started it, and for which

@@ -1,7 +1,7 @@
-import { DEFAULT_JOBS_OPTIONS } from '../../state-machine/options.js';
-import { specCharge } from '../backlog/charges.js';
-import type { JobSpec } from '../jobs/job.js';
-import { MAX_FIRINGS_PER_COMMAND } from './schedule.js';
+import { DEFAULT_JOBS_OPTIONS } from '../../model/records/options.js';
+import { specCharge } from '../../model/storage/charges.js';
+import type { JobSpec } from '../../model/records/job.js';
+import { MAX_FIRINGS_PER_COMMAND } from '../../model/records/schedule.js';
 
 const BYTES_PER_FIRING = DEFAULT_JOBS_OPTIONS.maxBytesPerSlice / MAX_FIRINGS_PER_COMMAND;
 

@@ -5,24 +5,24 @@ import type {
   PauseSchedule,
   SetSchedule,
   TriggerSchedule,
-} from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
+} from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
 import { scheduleGrowth } from '../backlog/limits.js';
-import { scheduleCharge } from '../backlog/memory-charges.js';
+import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../bundles/check-bundles.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
-import { jobSpec } from '../jobs/job.js';
+import { jobSpec } from '../../model/records/job.js';
 import { clearAlert } from '../notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
 import { rememberTriggerKey, replayOfTrigger } from './trigger-keys.js';
-import { previousKeyAfterChange } from '../webhooks/webhook-keys.js';
-import { workdaysUnknown } from '../workdays/workdays-unknown.js';
-import { scheduleRules } from './schedule.js';
-import type { FiringReason, ScheduleRules, ScheduleSpec } from './schedule.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { ScheduleEntry } from './schedule-entry.js';
+import { previousKeyAfterChange } from '../../model/records/webhook-keys.js';
+import { workdaysUnknown } from './workdays-unknown.js';
+import { scheduleRules } from '../../model/records/schedule.js';
+import type { FiringReason, ScheduleRules, ScheduleSpec } from '../../model/records/schedule.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
 /** Creates or updates a schedule. Setting the same definition again changes nothing, not even the revision. */
 export function setSchedule(

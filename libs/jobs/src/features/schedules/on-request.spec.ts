@@ -1,7 +1,7 @@
-import type { Command } from '../../state-machine/commands.js';
+import type { Command } from '../../model/commands/commands.js';
 import { aScheduleSpec, Driver, refused, aSpec } from '../../testing/machine.spec-support.js';
-import { ON_REQUEST_TIMING } from './schedule.js';
-import type { OverlapPolicy } from './schedule.js';
+import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
+import type { OverlapPolicy } from '../../model/records/schedule.js';
 
 const DAY_MS = 86_400_000;
 

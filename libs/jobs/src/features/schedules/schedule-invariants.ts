@@ -1,8 +1,8 @@
 import { assert } from '@synod/base';
-import { FINAL_JOB_STATES } from '../jobs/job.js';
-import { isReplaced } from './replaced-jobs.js';
-import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from './schedule.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { isReplaced } from '../sweeps/replaced-jobs.js';
+import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
+import type { JobsState } from '../../model/jobs-state.js';
 
 /**
  * Checks the invariants of schedules:

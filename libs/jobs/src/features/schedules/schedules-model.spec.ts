@@ -1,8 +1,8 @@
 import fc from 'fast-check';
-import type { DueSchedule } from '../../state-machine/commands.js';
-import type { JobEvent } from '../../state-machine/events.js';
+import type { DueSchedule } from '../../model/commands/commands.js';
+import type { JobEvent } from '../../model/commands/events.js';
 import { anEnd, aScheduleSpec, aWorker, Driver, START_MS } from '../../testing/machine.spec-support.js';
-import type { CatchUpPolicy, OverlapPolicy } from './schedule.js';
+import type { CatchUpPolicy, OverlapPolicy } from '../../model/records/schedule.js';
 
 // A randomized test of the rules for schedules. Every schedule is due once a second, and the test checks the emitted
 // events against those due times. Simulated leaders propose the runs late, repeatedly and out of order, and the rules

@@ -1,12 +1,12 @@
 import { assert } from '@synod/base';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
-import type { TriggerSchedule } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { mintJobId, parseJobId } from '../jobs/job-id.js';
-import type { JobId } from '../jobs/job.js';
-import type { SpecsHash } from '../jobs/specs-hash.js';
+import type { TriggerSchedule } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { mintJobId, parseJobId } from '../../model/records/job-id.js';
+import type { JobId } from '../../model/records/job.js';
+import type { SpecsHash } from '../../model/records/specs-hash.js';
 
 /**
  * Answers a trigger whose idempotency key is known: with the job of the earlier trigger, or with a refusal if that

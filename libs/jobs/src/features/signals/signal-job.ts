@@ -1,15 +1,15 @@
-import type { CommandEnvelope } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { emitJobEvent } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { SignalOutcome, StoredReply } from '../../state-machine/replies.js';
-import { FINAL_JOB_STATES } from '../jobs/job.js';
-import { fireJobTimer } from '../jobs/transitions.js';
-import { hasEnded } from '../workflows/child-states.js';
-import { hasChildren } from '../workflows/parents.js';
-import type { ParentEntry } from '../workflows/parents.js';
-import { isSameSignal } from './records.js';
-import type { Signal, SignalJob } from './records.js';
+import type { CommandEnvelope } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { emitJobEvent } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { SignalOutcome, StoredReply } from '../../model/commands/replies.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { fireJobTimer } from '../../life-cycle/transitions.js';
+import { hasEnded } from '../../model/records/child-states.js';
+import { hasChildren } from '../../model/tables/jobs/parents.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import { isSameSignal } from '../../model/records/signal.js';
+import type { Signal, SignalJob } from '../../model/records/signal.js';
 import { deliverSignal } from './wait-step.js';
 
 // The limits below affect what log commands do, so changing one needs a new feature level.

@@ -1,12 +1,12 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { emitJobEvent } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import { failJob, finishJob } from '../jobs/transitions.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { emitJobEvent } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { failJob, finishJob } from '../../life-cycle/transitions.js';
 import { noteSignalWanted } from '../notifications/alerts.js';
-import type { ParentEntry } from '../workflows/parents.js';
-import { signalText } from './records.js';
-import type { Signal, WaitTask } from './records.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import { signalText } from '../../model/records/signal.js';
+import type { Signal, WaitTask } from '../../model/records/signal.js';
 
 // The job of a `wait` step goes from the state `waiting` straight to a final state. It is never ready, so the planner
 // never sees it, and it counts against no limit of its queue.

@@ -1,14 +1,14 @@
-import type { Command } from '../../state-machine/commands.js';
-import { LARGE_BACKLOG_LEVEL } from '../../state-machine/feature-levels.js';
-import type { CommandReply } from '../../state-machine/replies.js';
+import type { Command } from '../../model/commands/commands.js';
+import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
+import type { CommandReply } from '../../model/commands/replies.js';
 import { beginJobsRestore, restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { checkpointOf, recordsOf, viewOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { aScheduleSpec, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
-import type { JobId, JobSpec } from '../jobs/job.js';
-import { JobStore } from '../jobs/storage/job-store.js';
-import { NO_QUEUE_SETTINGS } from '../queues/queue.js';
-import type { QueueSettings } from '../queues/queue.js';
-import type { OverlapPolicy } from '../schedules/schedule.js';
+import type { JobId, JobSpec } from '../../model/records/job.js';
+import { JobStore } from '../../model/storage/job-store.js';
+import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
+import type { QueueSettings } from '../../model/records/queue.js';
+import type { OverlapPolicy } from '../../model/records/schedule.js';
 import { anArray } from '../workflows/workflows.spec-support.js';
 
 const SLICE = 3;

@@ -1,16 +1,16 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { emitJobEvent } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { createJob } from '../jobs/create-job.js';
-import { notBeforeMs } from '../jobs/job-times.js';
-import type { JobId, JobSpec } from '../jobs/job.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { JobOrigin } from '../jobs/state/job-origins.js';
-import type { SharedSpec } from '../jobs/state/shared-specs.js';
-import { beginJob, endWait, waitUntil } from '../jobs/transitions.js';
-import { ChildrenEntry, isParent } from '../workflows/children-entry.js';
-import type { DuplicateJobs } from './records.js';
-import { hasUniqueKey, scopedKey } from './unique-keys.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { emitJobEvent } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { createJob } from '../../life-cycle/create-job.js';
+import { notBeforeMs } from '../../model/records/job-times.js';
+import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { JobOrigin } from '../../model/storage/job-origins.js';
+import type { SharedSpec } from '../../model/storage/shared-specs.js';
+import { beginJob, endWait, waitUntil } from '../../life-cycle/transitions.js';
+import { ChildrenEntry, isParent } from '../../model/storage/children-entry.js';
+import type { DuplicateJobs } from '../../model/records/unique-job.js';
+import { hasUniqueKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 
 /** Returns the specs for which {@link createOrMergeJobs} would create a job. Only these count against limits. */
 export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): readonly JobSpec[] {

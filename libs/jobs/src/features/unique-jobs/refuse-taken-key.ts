@@ -1,6 +1,6 @@
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import type { KeyInQueue } from './unique-keys.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import type { KeyInQueue } from '../../model/tables/jobs/unique-keys.js';
 
 /**
  * Returns a refusal if an unfinished job has this unique key. A job that is retried or moved has its own id and past,

@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { FINAL_JOB_STATES } from '../jobs/job.js';
-import { hasStarted, hasUniqueKey } from './unique-keys.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { hasStarted, hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
 
 /**
  * Checks the invariants of unique jobs.

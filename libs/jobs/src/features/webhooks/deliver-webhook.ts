@@ -1,8 +1,8 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
 import { DecisionWriter, fire, scheduledInputs } from '../schedules/firing.js';
-import type { DeliverWebhook } from './webhook.js';
+import type { DeliverWebhook } from '../../model/records/webhook.js';
 
 /**
  * While a schedule has this many unfinished jobs, its webhook refuses deliveries. Each job holds a request's body in

@@ -1,13 +1,13 @@
-import { RowTable } from '../../checkpoints/rows.js';
-import type { Command } from '../../state-machine/commands.js';
-import { HashSum } from '../../state-machine/hash-sum.js';
+import { RowTable } from '../../model/rows/rows.js';
+import type { Command } from '../../model/commands/commands.js';
+import { HashSum } from '../../model/rows/hash-sum.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
-import { ON_REQUEST_TIMING } from '../schedules/schedule.js';
-import type { ScheduleSpec } from '../schedules/schedule.js';
+import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
+import type { ScheduleSpec } from '../../model/records/schedule.js';
 import { MAX_UNFINISHED_WEBHOOK_JOBS } from './deliver-webhook.js';
-import { DELIVERY_LIFETIME_MS, DELIVERY_ROWS, DeliveryTable } from './delivery-table.js';
-import type { WebhookSpec } from './webhook.js';
+import { DELIVERY_LIFETIME_MS, DELIVERY_ROWS, DeliveryTable } from '../../model/tables/delivery-table.js';
+import type { WebhookSpec } from '../../model/records/webhook.js';
 
 const WEBHOOK: WebhookSpec = { verify: 'github', key: 'the-first-key-of-the-hook' };
 const DELIVERY = { body: 'e30=', deliveryId: 'd1', event: 'push', contentType: 'application/json' };

@@ -1,11 +1,11 @@
 import { compareText } from '../../collections/compare.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
 import { reviseForWorkdays } from '../schedules/handlers.js';
-import { workdaysUnknown } from './workdays-unknown.js';
-import { MAX_WORKDAY_SETS, workdaysSpec } from './workdays.js';
-import type { DeleteWorkdays, SetWorkdays } from './workdays.js';
+import { workdaysUnknown } from '../schedules/workdays-unknown.js';
+import { MAX_WORKDAY_SETS, workdaysSpec } from '../../model/records/workdays.js';
+import type { DeleteWorkdays, SetWorkdays } from '../../model/records/workdays.js';
 
 /** How many of the schedules that use a set are named when its deletion is refused. */
 const MAX_NAMED_SCHEDULES = 10;

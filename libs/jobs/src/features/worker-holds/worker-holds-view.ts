@@ -1,8 +1,8 @@
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { JobId, JobSpec } from '../jobs/job.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { JobId, JobSpec } from '../../model/records/job.js';
 import { workerFits } from '../placement/worker-fit.js';
-import { isSchedulable } from '../workers/worker.js';
-import type { WorkerHold } from './records.js';
+import { isSchedulable } from '../../model/records/worker.js';
+import type { WorkerHold } from '../../model/records/worker-hold.js';
 
 /** A ready job that competes for workers. */
 export interface Contender {

@@ -1,11 +1,11 @@
-import type { CloseWorker } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { CloseWorker } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
 import { noteWorkerLost } from '../notifications/alerts.js';
 import { failBroadcastsTo } from '../workflows/create-children.js';
-import type { AttemptEntry } from '../jobs/state/attempt-entry.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { loseAttemptsOf } from '../jobs/transitions.js';
+import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { loseAttemptsOf } from '../../life-cycle/transitions.js';
 import { recordLoss } from './record-loss.js';
 
 const MESSAGES: Readonly<Record<CloseWorker['cause'], (workerId: string) => string>> = {

@@ -1,7 +1,7 @@
-import type { DeregisterNode } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
+import type { DeregisterNode } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
 
 /**
  * Removes a node from the node store. Does nothing if the node is unknown, or has since restarted and registered again.

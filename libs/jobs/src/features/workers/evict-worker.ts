@@ -1,8 +1,8 @@
-import type { EvictWorker } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { evictAttempt } from '../jobs/transitions.js';
+import type { EvictWorker } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { evictAttempt } from '../../life-cycle/transitions.js';
 
 /**
  * Asks a draining worker to stop its attempts, if the drain deadline has passed by the state machine's clock. Skips

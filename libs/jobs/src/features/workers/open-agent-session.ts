@@ -1,14 +1,14 @@
-import type { AttemptRef, CommandEnvelope, OpenAgentSession } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
+import type { AttemptRef, CommandEnvelope, OpenAgentSession } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
 import { noteWorkerBack } from '../notifications/alerts.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { AttemptEntry } from '../jobs/state/attempt-entry.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { ACTIVE_SCHEDULING } from './worker-entry.js';
-import type { WorkerEntry } from './worker-entry.js';
-import { loseAttemptsOf } from '../jobs/transitions.js';
-import { refersTo } from '../jobs/handlers/attempt-ref.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { ACTIVE_SCHEDULING } from '../../model/tables/workers/worker-entry.js';
+import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
+import { loseAttemptsOf } from '../../life-cycle/transitions.js';
+import { refersTo } from '../../life-cycle/attempt-ref.js';
 
 /**
  * Brings a new or reconnecting worker online. If the worker has restarted, it keeps only the attempts that it says it

@@ -1,8 +1,8 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { WORKER_LOSS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { WorkerEntry } from './worker-entry.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { WORKER_LOSS_LEVEL } from '../../model/records/feature-levels.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 
 /**
  * Records that these jobs were lost because their worker became unreachable, and how many of them will run elsewhere.

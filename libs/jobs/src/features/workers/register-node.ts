@@ -1,7 +1,7 @@
-import type { RegisterNode } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
+import type { RegisterNode } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
 
 /**
  * Adds a node to the node store, or replaces its record. Refused if the node's restart number (`incarnation`) is lower

@@ -1,9 +1,9 @@
-import type { SetWorkerScheduling } from '../../state-machine/commands.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { StoredReply } from '../../state-machine/replies.js';
-import { ACTIVE_SCHEDULING } from './worker-entry.js';
-import type { SchedulingEntry, WorkerEntry } from './worker-entry.js';
+import type { SetWorkerScheduling } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { ACTIVE_SCHEDULING } from '../../model/tables/workers/worker-entry.js';
+import type { SchedulingEntry, WorkerEntry } from '../../model/tables/workers/worker-entry.js';
 
 /**
  * Sets whether a worker receives new jobs. An operator's request always applies. A worker's request about itself

@@ -1,13 +1,13 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { emitJobEvent } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { cancelUnfinished, finishJob } from '../jobs/transitions.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { emitJobEvent } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { cancelUnfinished, finishJob } from '../../life-cycle/transitions.js';
 import { childBudgetOf } from './child-budget.js';
 import { runCleanUp } from './clean-up.js';
 import { createArrayTasks, createSteps } from './create-children.js';
-import { isStopping } from './parents.js';
-import type { ParentEntry } from './parents.js';
-import type { ChildrenEntry } from './children-entry.js';
+import { isStopping } from '../../model/tables/jobs/parents.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 
 /**
  * Updates each workflow or array job (a "parent") whose child jobs were affected by the last command. The parent

@@ -1,7 +1,7 @@
-import type { Step } from '../jobs/job.js';
-import { SECRET_MASK } from '../jobs/secrets.js';
-import { isParent } from './children-entry.js';
-import { valueAt } from './result-values.js';
+import type { Step } from '../../model/records/job.js';
+import { SECRET_MASK } from '../../model/records/secrets.js';
+import { isParent } from '../../model/storage/children-entry.js';
+import { valueAt } from '../../model/records/result-values.js';
 
 // An agent alters a result in two ways: it masks secrets, and it truncates the body of a long HTTP response.
 

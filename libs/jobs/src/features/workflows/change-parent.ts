@@ -1,14 +1,14 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { emitJobEvent } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { respecifyJob } from '../jobs/respecify-job.js';
-import { changedSpec } from '../jobs/changed-spec.js';
-import type { SpecChange } from '../jobs/changed-spec.js';
-import type { JobSpec, Step } from '../jobs/job.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import type { SharedSpec } from '../jobs/state/shared-specs.js';
-import { hasChildren } from './parents.js';
-import type { ParentEntry } from './parents.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { emitJobEvent } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { respecifyJob } from '../../life-cycle/respecify-job.js';
+import { changedSpec } from '../../life-cycle/changed-spec.js';
+import type { SpecChange } from '../../life-cycle/changed-spec.js';
+import type { JobSpec, Step } from '../../model/records/job.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { SharedSpec } from '../../model/storage/shared-specs.js';
+import { hasChildren } from '../../model/tables/jobs/parents.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 
 /** Whether the workflow or array has a child job, created or not, that has yet to be assigned to a worker. */
 export function hasPendingChildren({ parts }: ParentEntry): boolean {

@@ -1,10 +1,10 @@
-import type { Firing, Step } from '../jobs/job.js';
-import type { RunInputs } from '../parameters/records.js';
+import type { Firing, Step } from '../../model/records/job.js';
+import type { RunInputs } from '../../model/records/parameter.js';
 import { inputsOf } from '../parameters/run-inputs.js';
-import type { Parents } from './parents.js';
-import type { ChildrenEntry } from './children-entry.js';
-import type { ChildPlace } from './records.js';
-import { graphOf, reachable } from './step-graph.js';
+import type { Parents } from '../../model/tables/jobs/parents.js';
+import type { ChildrenEntry } from '../../model/storage/children-entry.js';
+import type { ChildPlace } from '../../model/records/workflow.js';
+import { graphOf, reachable } from '../../model/records/step-graph.js';
 
 /** The input that a child job of a workflow or job array receives, in addition to its job spec. */
 export interface PartInput {

@@ -1,9 +1,9 @@
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import { cancelUnfinished } from '../jobs/transitions.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { cancelUnfinished } from '../../life-cycle/transitions.js';
 import { createSteps } from './create-children.js';
-import type { ParentEntry } from './parents.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 
 /**
  * How long a stopped workflow waits for a clean-up step that has no timeout of its own, or that no worker takes. The

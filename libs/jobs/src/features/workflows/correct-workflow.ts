@@ -1,11 +1,11 @@
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { JobSpec, Step } from '../jobs/job.js';
-import type { JobOrigin } from '../jobs/state/job-origins.js';
-import { stepSpec } from './child-specs.js';
-import { ChildrenEntry } from './children-entry.js';
-import type { ParentEntry } from './parents.js';
-import { arraySpec } from './records.js';
-import { stepsOf } from './step-graph.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { JobSpec, Step } from '../../model/records/job.js';
+import type { JobOrigin } from '../../model/storage/job-origins.js';
+import { stepSpec } from '../../model/records/child-specs.js';
+import { ChildrenEntry } from '../../model/storage/children-entry.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import { arraySpec } from '../../model/records/workflow.js';
+import { stepsOf } from '../../model/records/step-graph.js';
 
 /**
  * Whether `corrected` may replace the spec of a workflow that has run. The states and results of steps are stored by

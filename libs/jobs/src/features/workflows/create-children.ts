@@ -1,25 +1,25 @@
 import { maxUnfinishedJobs, throttlesArrays } from '../backlog/limits.js';
-import { createJob } from '../jobs/create-job.js';
-import type { EntryContext } from '../../state-machine/entry-context.js';
-import { LARGE_BACKLOG_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
-import { scheduleIdOf } from '../jobs/job-filter.js';
-import type { JobSpec, Step } from '../jobs/job.js';
-import type { JobEntry } from '../jobs/state/job-entry.js';
-import { isOlder } from '../jobs/state/ordered-jobs.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import type { SharedSpec } from '../jobs/state/shared-specs.js';
-import { beginJob, failJob } from '../jobs/transitions.js';
+import { createJob } from '../../life-cycle/create-job.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { LARGE_BACKLOG_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { scheduleIdOf } from '../../model/records/job-filter.js';
+import type { JobSpec, Step } from '../../model/records/job.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { isOlder } from '../../model/storage/ordered-jobs.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { SharedSpec } from '../../model/storage/shared-specs.js';
+import { beginJob, failJob } from '../../life-cycle/transitions.js';
 import { workerFits } from '../placement/worker-fit.js';
-import { isSchedulable } from '../workers/worker.js';
+import { isSchedulable } from '../../model/records/worker.js';
 import { beginWait } from '../signals/wait-step.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
-import type { ParentEntry } from './parents.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { childBudgetOf } from './child-budget.js';
-import { arrayTaskSpec, pinnedSpec, stepSpec } from './child-specs.js';
-import type { ChildStates } from './child-states.js';
-import type { ChildrenEntry } from './children-entry.js';
-import type { ChildPlace } from './records.js';
-import { MAX_ITEMS } from './records.js';
+import { arrayTaskSpec, pinnedSpec, stepSpec } from '../../model/records/child-specs.js';
+import type { ChildStates } from '../../model/records/child-states.js';
+import type { ChildrenEntry } from '../../model/storage/children-entry.js';
+import type { ChildPlace } from '../../model/records/workflow.js';
+import { MAX_ITEMS } from '../../model/records/workflow.js';
 
 // The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one
 // therefore needs a new feature level.

@@ -1,18 +1,18 @@
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../state-machine/feature-levels.js';
-import type { Step } from '../jobs/job.js';
-import { parameterAt, readParameter, readsParameter } from '../parameters/read-parameter.js';
-import type { RunInputs } from '../parameters/records.js';
-import { comparisonsOf, parseResultPath } from './conditions.js';
-import type { ResultPath } from './conditions.js';
-import type { ChildrenEntry } from './children-entry.js';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import type { Step } from '../../model/records/job.js';
+import { parameterAt, readParameter, readsParameter } from './read-parameter.js';
+import type { RunInputs } from '../../model/records/parameter.js';
+import { comparisonsOf, parseResultPath } from '../../model/records/conditions.js';
+import type { ResultPath } from '../../model/records/conditions.js';
+import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import { evaluateCondition } from './evaluate-condition.js';
 import { isMalformedList } from './malformed-lists.js';
 import { parseCondition } from './parse-condition.js';
 import { readResult } from './read-result.js';
 import type { NotRun } from './read-result.js';
-import { MAX_ITEMS } from './records.js';
-import { excerpt, itemsOf, plainText } from './result-values.js';
-import { graphOf } from './step-graph.js';
+import { MAX_ITEMS } from '../../model/records/workflow.js';
+import { excerpt, itemsOf, plainText } from '../../model/records/result-values.js';
+import { graphOf } from '../../model/records/step-graph.js';
 
 type StepDecision = NotRun | { readonly state: 'ready'; readonly items: readonly string[] | undefined };
 

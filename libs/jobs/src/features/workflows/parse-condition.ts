@@ -1,8 +1,8 @@
-import { COMPARISON_SIGNS, isOrdering, literalOf } from '../placement/comparison.js';
-import { parseComparison, parseResultPath } from './conditions.js';
-import type { Comparison, Condition } from './conditions.js';
-import { isDecimal } from './decimals.js';
-import { excerpt } from './result-values.js';
+import { COMPARISON_SIGNS, isOrdering, literalOf } from '../../model/records/comparison.js';
+import { parseComparison, parseResultPath } from '../../model/records/conditions.js';
+import type { Comparison, Condition } from '../../model/records/conditions.js';
+import { isDecimal } from '../../model/records/decimals.js';
+import { excerpt } from '../../model/records/result-values.js';
 
 // The grammar of `when`:
 //

@@ -1,10 +1,10 @@
-import type { Step } from '../jobs/job.js';
+import type { Step } from '../../model/records/job.js';
 import { isMasked, readsTruncatedBody } from './altered-results.js';
-import type { ChildrenEntry } from './children-entry.js';
-import { pathText } from './conditions.js';
-import type { ResultPath } from './conditions.js';
-import { asJson, excerpt, valueAt } from './result-values.js';
-import { graphOf } from './step-graph.js';
+import type { ChildrenEntry } from '../../model/storage/children-entry.js';
+import { pathText } from '../../model/records/conditions.js';
+import type { ResultPath } from '../../model/records/conditions.js';
+import { asJson, excerpt, valueAt } from '../../model/records/result-values.js';
+import { graphOf } from '../../model/records/step-graph.js';
 
 /** The decision that a step doesn't run. */
 export interface NotRun {

@@ -1,8 +1,8 @@
 import { assert } from '@synod/base';
-import { FINAL_JOB_STATES } from '../jobs/job.js';
-import type { JobsState } from '../../state-machine/jobs-state.js';
-import { hasChildren } from './parents.js';
-import type { ParentEntry } from './parents.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { hasChildren } from '../../model/tables/jobs/parents.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 
 /**
  * Checks the invariants of parent jobs (workflows and arrays) and their child jobs:

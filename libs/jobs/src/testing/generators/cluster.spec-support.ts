@@ -1,4 +1,4 @@
-import { MAX_FEATURE_LEVEL } from '../../state-machine/feature-levels.js';
+import { MAX_FEATURE_LEVEL } from '../../model/records/feature-levels.js';
 import { aNode } from '../machine.spec-support.js';
 import { NODES, someLabels } from './situation.spec-support.js';
 import type { Generators } from './situation.spec-support.js';

@@ -1,8 +1,8 @@
-import type { ExecTask, InnerSpec, JobSpec, RetryPolicy, Step } from '../../features/jobs/job.js';
-import { namesSecrets, SECRETS_LABELS } from '../../features/jobs/secrets.js';
-import type { Parameter, RunInputs } from '../../features/parameters/records.js';
+import type { ExecTask, InnerSpec, JobSpec, RetryPolicy, Step } from '../../model/records/job.js';
+import { namesSecrets, SECRETS_LABELS } from '../../model/records/secrets.js';
+import type { Parameter, RunInputs } from '../../model/records/parameter.js';
 import { resolveParameters, withInputs } from '../../features/parameters/run-inputs.js';
-import type { PlacementRequest } from '../../features/placement/placement.js';
+import type { PlacementRequest } from '../../model/records/placement.js';
 import { featureLabels, neededFeatures } from '../../features/placement/worker-features.js';
 import { anHttpTask, aSpec, someLimits } from '../machine.spec-support.js';
 import { BUNDLES, QUEUES, someLabels, uses } from './situation.spec-support.js';

@@ -1,8 +1,8 @@
-import { FINAL_JOB_STATES } from '../../features/jobs/job.js';
-import type { JobRecord } from '../../features/jobs/job.js';
-import { SpecsHasher } from '../../features/jobs/specs-hash.js';
-import { stepsOf } from '../../features/workflows/step-graph.js';
-import type { RetryJob, SubmitJobs } from '../../state-machine/commands.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import type { JobRecord } from '../../model/records/job.js';
+import { SpecsHasher } from '../../model/records/specs-hash.js';
+import { stepsOf } from '../../model/records/step-graph.js';
+import type { RetryJob, SubmitJobs } from '../../model/commands/commands.js';
 import { correctionOf, someSpec, submittedSpec } from './job-specs.spec-support.js';
 import { idOf, QUEUES, seenRevision, someJob, someSource, uses } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';

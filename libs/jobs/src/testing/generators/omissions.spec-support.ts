@@ -1,7 +1,7 @@
 import type { Omission } from '../../features/backup/begin-hold.js';
-import type { AssignedJob } from '../../features/backup/hold-row.js';
-import type { JobRecord } from '../../features/jobs/job.js';
-import { stepsOf } from '../../features/workflows/step-graph.js';
+import type { AssignedJob } from '../../model/tables/hold-row.js';
+import type { JobRecord } from '../../model/records/job.js';
+import { stepsOf } from '../../model/records/step-graph.js';
 import type { JobsView } from '../../state-machine/state-machine-port.js';
 import type { Dice } from './dice.spec-support.js';
 import { SCHEDULES } from './situation.spec-support.js';

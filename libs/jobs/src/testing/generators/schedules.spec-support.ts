@@ -1,6 +1,6 @@
-import { ON_REQUEST_TIMING } from '../../features/schedules/schedule.js';
-import type { OverlapPolicy, ScheduleRecord, ScheduleSpec } from '../../features/schedules/schedule.js';
-import type { DueSchedule } from '../../state-machine/commands.js';
+import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
+import type { OverlapPolicy, ScheduleRecord, ScheduleSpec } from '../../model/records/schedule.js';
+import type { DueSchedule } from '../../model/commands/commands.js';
 import { aScheduleSpec } from '../machine.spec-support.js';
 import { PARAMETERS, someSpec } from './job-specs.spec-support.js';
 import { SCHEDULES, seenRevision, someApplyTerms, someSource, uses, WORKDAY_SETS } from './situation.spec-support.js';

@@ -1,10 +1,10 @@
-import type { AttemptEnd } from '../../features/jobs/job.js';
-import { SECRETS_LABELS } from '../../features/jobs/secrets.js';
-import { offerLabels } from '../../features/placement/resources.js';
+import type { AttemptEnd } from '../../model/records/job.js';
+import { SECRETS_LABELS } from '../../model/records/secrets.js';
+import { offerLabels } from '../../model/records/resources.js';
 import { featureLabels } from '../../features/placement/worker-features.js';
-import type { WorkerRecord } from '../../features/workers/worker.js';
-import { CHILD_JOBS_LABEL } from '../../features/workflows/records.js';
-import type { AttemptRef, AttemptReport, ProposedAssignment } from '../../state-machine/commands.js';
+import type { WorkerRecord } from '../../model/records/worker.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
+import type { AttemptRef, AttemptReport, ProposedAssignment } from '../../model/commands/commands.js';
 import type { JobsView } from '../../state-machine/state-machine-port.js';
 import { anEnd, aWorker } from '../machine.spec-support.js';
 import { idOf, seenRevision, someJob, someLabels, uses, WORKERS } from './situation.spec-support.js';

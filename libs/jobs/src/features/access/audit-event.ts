@@ -1,0 +1,118 @@
+import { unreachable } from '@synod/base';
+import type { Command, TriggerSchedule } from '../../model/commands/commands.js';
+import type { AuditEvent, AuditSubject } from '../../model/records/audit.js';
+import { excerpt } from '../../model/records/result-values.js';
+import { DELIVERY_AUDIT_ACTION } from '../../model/records/webhook.js';
+
+/** Describes a user's command for the audit log. Returns undefined for commands from coordinators and workers. */
+export function auditEventOf(command: Command): AuditEvent | undefined {
+  switch (command.type) {
+    case 'submitJobs':
+    case 'stageJobs':
+      return auditEvent('submission', command.specs[0]?.queue ?? '', 'submitted');
+    case 'stageBundle':
+    case 'commitBundle':
+      return auditEvent('submission', `bundle ${command.sha256}`, 'uploaded');
+    case 'cancelJob':
+      return auditEvent('job', command.jobId, 'cancelled', command.reason);
+    case 'retryJob':
+      return auditEvent('job', command.jobId, 'retried', command.corrected && 'with a corrected workflow');
+    case 'changeJob':
+      return auditEvent(
+        'job',
+        command.jobId,
+        'changed',
+        given({ priority: command.priority, queue: command.queue, delayMs: command.delayMs }),
+      );
+    case 'signalJob':
+      return auditEvent(
+        'job',
+        command.jobId,
+        command.rejected ? 'rejected' : 'signalled',
+        given({ from: command.sender, reason: command.reason }),
+      );
+    case 'setQueue':
+      return auditEvent('queue', command.queue, 'set');
+    case 'pauseQueue':
+      return auditEvent('queue', command.queue, command.paused ? 'paused' : 'resumed', command.reason);
+    case 'resetQueue':
+      return auditEvent('queue', command.queue, 'reset');
+    case 'redriveQueue':
+      return auditEvent('queue', command.queue, 'redriven');
+    case 'setSchedule':
+      return auditEvent('schedule', command.scheduleId, 'set');
+    case 'deleteSchedule':
+      return auditEvent('schedule', command.scheduleId, 'deleted');
+    case 'pauseSchedule':
+      return auditEvent('schedule', command.scheduleId, command.paused ? 'paused' : 'resumed', command.reason);
+    case 'triggerSchedule':
+      return auditEvent('schedule', command.scheduleId, 'triggered', valuesText(command));
+    case 'deliverWebhook':
+      return auditEvent('schedule', command.scheduleId, DELIVERY_AUDIT_ACTION);
+    case 'backfillSchedule':
+      return auditEvent('schedule', command.scheduleId, 'backfilled', valuesText(command));
+    case 'setWorkerScheduling':
+      if (command.incarnation !== undefined) return undefined;
+      return auditEvent('worker', command.workerId, SCHEDULING_ACTIONS[command.scheduling], command.reason);
+    case 'createToken': {
+      const { tokenId, name, role, queues } = command.token;
+      return auditEvent('token', tokenId, 'created', given({ name, role, queues: queues.join(' ') }));
+    }
+    case 'revokeToken':
+      return auditEvent('token', command.tokenId, 'revoked');
+    case 'setAccess':
+      return auditEvent('cluster', 'access', 'set', command.mode);
+    case 'setBacklogBudget':
+      return auditEvent('cluster', 'backlog budget', 'set', `${command.budgetBytes} bytes`);
+    case 'release':
+      return auditEvent('cluster', '', 'released');
+    case 'noteRequest':
+      return auditEvent('cluster', command.target, 'requested', command.request);
+    case 'setNotification':
+    case 'deleteNotification':
+    case 'redriveNotification':
+      return auditEvent('cluster', `notification ${command.name}`, NOTIFICATION_ACTIONS[command.type]);
+    case 'setWorkdays':
+      return auditEvent('cluster', `workdays ${command.name}`, 'set');
+    case 'deleteWorkdays':
+      return auditEvent('cluster', `workdays ${command.name}`, 'deleted');
+    case 'reviewIncidents':
+    case 'reportMessage':
+    case 'openAgentSession':
+    case 'closeWorker':
+    case 'evictWorker':
+    case 'assignJobs':
+    case 'setWorkerHolds':
+    case 'reportAttempts':
+    case 'loseAttempts':
+    case 'registerNode':
+    case 'deregisterNode':
+    case 'setFeatureLevel':
+    case 'setMemoryLimits':
+    case 'advanceTime':
+    case 'fireSchedules':
+      return undefined;
+    default:
+      return unreachable(command);
+  }
+}
+
+const NOTIFICATION_ACTIONS = { setNotification: 'set', deleteNotification: 'deleted', redriveNotification: 'redriven' };
+const SCHEDULING_ACTIONS = { active: 'undrained', cordoned: 'cordoned', draining: 'drained' } as const;
+
+function auditEvent(subject: AuditSubject, target: string, action: string, detail = ''): AuditEvent {
+  return { subject, target, action, detail };
+}
+
+/** Describes the date and the parameters that a caller gave, such as `date 2026-12-20, region="eu"`. */
+function valuesText({ date, params = {} }: Pick<TriggerSchedule, 'date' | 'params'>): string {
+  const values = Object.keys(params)
+    .sort()
+    .map((name) => `${name}=${excerpt(JSON.stringify(params[name]))}`);
+  return [...(date === undefined ? [] : [`date ${date}`]), ...values].join(', ');
+}
+
+function given(values: Readonly<Record<string, string | number | undefined>>): string {
+  const present = Object.entries(values).filter(([, value]) => value !== undefined && value !== '');
+  return present.map(([name, value]) => `${name} ${String(value)}`).join(', ');
+}

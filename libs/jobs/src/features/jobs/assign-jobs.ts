@@ -1,0 +1,42 @@
+import type { AssignJobs, ProposedAssignment } from '../../model/commands/commands.js';
+import type { AssignmentRefusal, StoredReply } from '../../model/commands/replies.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
+import { mayPrefetch, prefetchLimit } from '../placement/prefetch.js';
+import { hasResources } from '../../model/records/resources.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { assignJob } from '../../life-cycle/transitions.js';
+import { workerFits } from '../placement/worker-fit.js';
+import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
+
+/** Applies each proposed assignment that is still valid, and refuses the others individually. */
+export function assignJobs(state: JobsState, entry: EntryContext, command: AssignJobs): StoredReply {
+  const refusals = command.assignments.map((proposed) => assign(state, entry, proposed));
+  return { type: 'jobsAssigned', refusals };
+}
+
+function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignment): AssignmentRefusal | undefined {
+  const job = state.jobs.find(proposed.jobId);
+  if (job === undefined) return 'jobUnknown';
+  entry.subject = job;
+  if (job.state !== 'ready' || (job.revision !== proposed.jobRevision && !acceptsEarlierPlan(job))) return 'jobChanged';
+  if (state.featureLevel >= SIZE_BOUNDS_LEVEL && state.parents.willCancel(job)) return 'jobChanged';
+  const expiryMs = job.expiryMs;
+  if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';
+  if (state.queues.isParked(job)) return 'keyFull';
+  const block = state.queues.block(job.terms.queue, entry.timeMs);
+  if (block !== undefined) return block;
+  const worker = state.workers.get(proposed.workerId);
+  if (worker === undefined || worker.state !== 'online' || worker.incarnation !== proposed.workerIncarnation) {
+    return 'workerGone';
+  }
+  if (worker.scheduled.scheduling !== 'active') return 'workerNotActive';
+  if (!workerFits(worker.description, job.spec)) return 'workerUnfit';
+  const { capacity } = worker.description;
+  const isFull = worker.activeJobs.size >= capacity;
+  if (isFull && !(proposed.prefetch && mayPrefetch(state, job))) return 'workerFull';
+  if (isFull && worker.activeJobs.size >= capacity + prefetchLimit(worker.description)) return 'workerFull';
+  if (!hasResources(worker.description.labels, job.spec.resources, worker.held)) return 'workerFull';
+  assignJob(state, entry, job, worker, proposed.choice);
+  return undefined;
+}

@@ -1,0 +1,65 @@
+import { unreachable } from '@synod/base';
+import type { CancelJob } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { hasChildren } from '../../model/tables/jobs/parents.js';
+import { hasEnded } from '../../model/records/child-states.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { cancelUnfinished, finishJob, requestCancel } from '../../life-cycle/transitions.js';
+
+/**
+ * Cancels a job. A job that has no worker yet is cancelled immediately. For a job that has a worker, the running
+ * attempt is only asked to stop. The job's final state then depends on how that attempt ends.
+ */
+export function cancelJob(state: JobsState, entry: EntryContext, command: CancelJob): StoredReply {
+  const { jobId } = command;
+  const job = state.jobs.find(jobId);
+  if (job === undefined) return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
+  const { ifRevision } = command;
+  if (ifRevision !== undefined && ifRevision !== job.revision) {
+    return { type: 'refused', refusal: { code: 'revisionMismatch', revision: job.revision } };
+  }
+  if (command.part !== undefined) return cancelChild(state, entry, job, command.part, command.reason);
+  switch (job.state) {
+    case 'succeeded':
+    case 'failed':
+    case 'cancelled':
+    case 'expired':
+      return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal: true };
+    case 'waiting':
+    case 'ready':
+      requestCancel(state, entry, job, command.reason);
+      finishJob(state, entry, job, 'cancelled');
+      break;
+    case 'assigned':
+    case 'running':
+      if (!job.cancelRequested) requestCancel(state, entry, job, command.reason);
+      break;
+    default:
+      unreachable(job.state);
+  }
+  return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal: false };
+}
+
+function cancelChild(
+  state: JobsState,
+  entry: EntryContext,
+  parent: JobEntry,
+  index: number,
+  reason: string,
+): StoredReply {
+  const jobId = `${parent.jobId}.${index}`;
+  if (!hasChildren(parent) || index >= parent.parts.states.size)
+    return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
+  const { parts } = parent;
+  const alreadyFinal = hasEnded(parts.states.get(index));
+  const live = parts.live.get(index);
+  if (live !== undefined) cancelUnfinished(state, entry, live, reason, false);
+  else if (!alreadyFinal) {
+    parts.end(index, 'cancelled', reason);
+    state.jobs.touch(parent);
+    state.parents.changed.add(parent);
+  }
+  return { type: 'jobCancelled', jobId, alreadyFinal };
+}

@@ -1,0 +1,202 @@
+import type { ChangeJob, CommandEnvelope, RetryJob } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { emitJobEvent } from '../../model/entry-context.js';
+import { refuseReopening } from '../backlog/limits.js';
+import { refuseExpiredBundles, refuseForeignBundles } from '../bundles/check-bundles.js';
+import { refuseOverCap, refuseOverCaps } from '../queues/unfinished-cap.js';
+import { changeDelay } from '../../life-cycle/change-delay.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import type { JobId, JobRecord, JobSpec } from '../../model/records/job.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { respecifyJob } from '../../life-cycle/respecify-job.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } from '../workflows/change-parent.js';
+import { hasChildren } from '../../model/tables/jobs/parents.js';
+import { changedSpec } from '../../life-cycle/changed-spec.js';
+import { endWait, releaseUniqueKey, reopenJob } from '../../life-cycle/transitions.js';
+import { correctWorkflow, isCorrectionOf } from '../workflows/correct-workflow.js';
+import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
+
+/** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
+export function retryJob(
+  state: JobsState,
+  entry: EntryContext,
+  command: RetryJob,
+  envelope: CommandEnvelope,
+): StoredReply {
+  const { ended } = command;
+  if (ended !== undefined && state.jobs.find(command.jobId) === undefined)
+    return runAgain(state, entry, command, ended, envelope);
+  const job = findJob(state, command);
+  if ('type' in job) return job;
+  if (job.waitReason === 'signal') return awaitsSignal(job);
+  if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
+  if (job.state === 'waiting') {
+    const refused = job.waitReason === 'uniqueKey' ? refuseTakenKey(state, job.terms) : undefined;
+    if (refused !== undefined) return refused;
+    endWait(state, entry, job);
+  } else if (FINAL_JOB_STATES.has(job.state)) {
+    const refused =
+      refuseReopening(state, job.toRecord(), command.corrected) ??
+      refuseByBundles(state, job.spec, command, envelope) ??
+      refuseTakenKey(state, command.corrected ?? job.terms) ??
+      refuseOverCaps(state, [command.corrected ?? job.spec]);
+    if (refused !== undefined) return refused;
+    reopen(state, entry, job, command, envelope.principal);
+  } else {
+    return unfit(job);
+  }
+  return changed(job);
+}
+
+/**
+ * Retries a finished job that has moved to the on-disk history, by adding the job back to the replicated state. `ended`
+ * is the job's record from the history. That record can't be made outdated by an earlier retry: a retried job stays in
+ * the replicated state, and this function is called only for jobs that aren't there.
+ */
+function runAgain(
+  state: JobsState,
+  entry: EntryContext,
+  command: RetryJob,
+  ended: JobRecord,
+  envelope: CommandEnvelope,
+): StoredReply {
+  const { jobId, ifRevision } = command;
+  if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
+  if (ifRevision !== undefined && ifRevision !== ended.revision) return revisionMismatch(ended.revision);
+  if (!mayRunAgain(ended, command)) return unfit(ended);
+  const refused =
+    refuseReopening(state, ended, command.corrected) ??
+    refuseByBundles(state, ended.spec, command, envelope) ??
+    refuseTakenKey(state, command.corrected ?? ended.spec) ??
+    refuseOverCaps(state, [command.corrected ?? ended.spec]);
+  if (refused !== undefined) return refused;
+  const job = state.jobs.bringBack(ended, state.specs.share(ended.spec), state.nextOrder());
+  if (job === undefined) return jobUnknown(jobId);
+  reopen(state, entry, job, command, envelope.principal);
+  return changed(job);
+}
+
+function refuseByBundles(
+  state: JobsState,
+  spec: JobSpec,
+  { corrected }: RetryJob,
+  envelope: CommandEnvelope,
+): StoredReply | undefined {
+  return corrected === undefined
+    ? refuseExpiredBundles(state, spec)
+    : refuseForeignBundles(state, corrected, envelope, spec);
+}
+
+function reopen(state: JobsState, entry: EntryContext, job: JobEntry, command: RetryJob, principal: string): void {
+  const { corrected, source } = command;
+  if (corrected !== undefined && hasChildren(job)) correctWorkflow(state, job, corrected, { principal, source });
+  reopenJob(state, entry, job, command);
+}
+
+/** Changes a job's priority, queue or delay. If one of the changes is refused, nothing changes. */
+export function changeJob(state: JobsState, entry: EntryContext, command: ChangeJob): StoredReply {
+  const job = findJob(state, command);
+  if ('type' in job) return job;
+  const { delayMs } = command;
+  if (delayMs !== undefined && job.waitReason === 'signal') return awaitsSignal(job);
+  if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
+  const { terms: before } = job;
+  const reply =
+    refuseMoveToTakenKey(state, job, command) ??
+    refuseMoveOverCap(state, job, command) ??
+    changePriorityOrQueue(state, entry, job, command);
+  if (reply.type === 'refused') return reply;
+  if (delayMs !== undefined) changeDelay(state, entry, job, delayMs);
+  // A move separates the two jobs of a unique key, and either of them may be the one that was waiting.
+  releaseUniqueKey(state, entry, before);
+  releaseUniqueKey(state, entry, job.terms);
+  return changed(job);
+}
+
+/** Refuses to move a job or a step into a queue that is at its cap. */
+function refuseMoveOverCap(state: JobsState, job: JobEntry, { queue, part }: ChangeJob): StoredReply | undefined {
+  // A job that can't move at all gets a refusal that says so, and no advice to try again.
+  if (FINAL_JOB_STATES.has(job.state) || job.activeAttempt !== undefined) return undefined;
+  const moved = part === undefined ? job.spec : job.parts?.steps[part]?.job;
+  if (queue === undefined || moved === undefined || queue === moved.queue) return undefined;
+  return refuseOverCap(state, queue, 1);
+}
+
+function refuseMoveToTakenKey(
+  state: JobsState,
+  { terms }: JobEntry,
+  { queue, part }: ChangeJob,
+): StoredReply | undefined {
+  const isMove = queue !== undefined && queue !== terms.queue && part === undefined;
+  return isMove ? refuseTakenKey(state, { ...terms, queue }) : undefined;
+}
+
+/**
+ * Changes a job's priority or queue. Refused while an attempt is active, since the attempt counts against the old
+ * queue's limits. A workflow or array can be changed until all of its child jobs have started.
+ */
+function changePriorityOrQueue(state: JobsState, entry: EntryContext, job: JobEntry, command: ChangeJob): StoredReply {
+  if (command.part !== undefined) {
+    if (!hasChildren(job) || !isWaitingStep(job, command.part)) return unfit(job);
+    changeWaitingStep(state, entry, job, command.part, command);
+    return changed(job);
+  }
+  if (hasChildren(job) && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
+    if (FINAL_JOB_STATES.has(job.state) || !hasPendingChildren(job)) return unfit(job);
+    changeParent(state, entry, job, command);
+    return changed(job);
+  }
+  if (job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
+  const { spec } = job;
+  const next = changedSpec(spec, command);
+  if (next === spec) return changed(job);
+  // Below feature level 10, a workflow can't change queues, because its steps would stay in their own queues.
+  if (spec.task.kind === 'workflow' && next.queue !== spec.queue) return unfit(job);
+  respecifyJob(state, job, state.specs.share(next));
+  const { jobId, priority } = job;
+  emitJobEvent(entry, job, { type: 'jobChanged', jobId, priority, queue: next.queue });
+  return changed(job);
+}
+
+function findJob(state: JobsState, { jobId, ifRevision }: RetryJob | ChangeJob): JobEntry | StoredReply {
+  const job = state.jobs.find(jobId);
+  if (job === undefined) return jobUnknown(jobId);
+  return ifRevision === undefined || ifRevision === job.revision ? job : revisionMismatch(job.revision);
+}
+
+function jobUnknown(jobId: JobId): StoredReply {
+  return { type: 'refused', refusal: { code: 'jobUnknown', jobId } };
+}
+
+function revisionMismatch(revision: number): StoredReply {
+  return { type: 'refused', refusal: { code: 'revisionMismatch', revision } };
+}
+
+/**
+ * Whether the retry command is allowed for this job. A finished child of a workflow or array can't be retried directly.
+ * To retry a child, the command must name the finished parent job, and give the child's index in `command.part`.
+ */
+function mayRunAgain({ spec, part, parts, state }: JobRecord, command: RetryJob): boolean {
+  const { item, corrected } = command;
+  if (!FINAL_JOB_STATES.has(state)) return command.part === undefined && corrected === undefined;
+  if (corrected !== undefined && !isCorrectionOf(spec, corrected)) return false;
+  if (item !== undefined && item >= (parts?.notes.find(({ index }) => index === command.part)?.tasks?.size ?? 0)) {
+    return false;
+  }
+  return part === undefined && (command.part === undefined || command.part < (parts?.size ?? 0));
+}
+
+function unfit({ jobId, state }: Pick<JobRecord, 'jobId' | 'state'>): StoredReply {
+  return { type: 'refused', refusal: { code: 'jobStateUnfit', jobId, state } };
+}
+
+function awaitsSignal({ jobId }: JobEntry): StoredReply {
+  return { type: 'refused', refusal: { code: 'jobAwaitsSignal', jobId } };
+}
+
+function changed({ jobId, revision }: JobEntry): StoredReply {
+  return { type: 'jobChanged', jobId, revision };
+}

@@ -1,0 +1,24 @@
+import type { LoseAttempts } from '../../model/commands/commands.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import { loseAttempt, lostEnd } from '../../life-cycle/transitions.js';
+import { refersTo } from '../../life-cycle/attempt-ref.js';
+import { recordLoss } from '../workers/record-loss.js';
+
+/**
+ * Marks attempts as lost after their worker was unreachable for too long. Attempts that have since finished are
+ * skipped.
+ */
+export function loseAttempts(state: JobsState, entry: EntryContext, command: LoseAttempts): StoredReply {
+  let lost = 0;
+  for (const ref of command.attempts) {
+    const job = state.jobs.find(ref.jobId);
+    const attempt = job?.activeAttempt;
+    if (job === undefined || attempt === undefined || !refersTo(ref, attempt)) continue;
+    loseAttempt(state, entry, job, lostEnd(command.reason), undefined);
+    recordLoss(state, entry, state.workers.get(attempt.workerId), [job]);
+    lost += 1;
+  }
+  return { type: 'attemptsLost', lost };
+}

@@ -1,0 +1,103 @@
+import type { AttemptReport, ReportAttempts } from '../../model/commands/commands.js';
+import type { ReportOutcome, StoredReply } from '../../model/commands/replies.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
+import { parseJobId } from '../../model/records/job-id.js';
+import type { AttemptEnd } from '../../model/records/job.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { asksToSnooze, snoozeAttempt } from '../../life-cycle/snooze.js';
+import { finishAttempt, loseAttempt, startAttempt } from '../../life-cycle/transitions.js';
+import { refersTo } from '../../life-cycle/attempt-ref.js';
+
+/**
+ * Applies a worker's reports on its attempts, one by one. A report is accepted if it carries the fencing token of an
+ * active attempt. It doesn't matter whether the worker has restarted since it made the report.
+ */
+export function reportAttempts(state: JobsState, entry: EntryContext, command: ReportAttempts): StoredReply {
+  const { workerId } = command;
+  const outcomes = command.reports.map((report) => {
+    const outcome = applyReport(state, entry, workerId, report);
+    if (outcome === 'stale') {
+      entry.events.push({ type: 'reportRefused', jobId: report.jobId, attempt: report.attempt, workerId });
+    }
+    return outcome;
+  });
+  return { type: 'attemptsReported', outcomes };
+}
+
+function applyReport(state: JobsState, entry: EntryContext, workerId: string, report: AttemptReport): ReportOutcome {
+  entry.subject = report;
+  const job = state.jobs.find(report.jobId);
+  const attempt = job?.attempts.find((candidate) => candidate.workerId === workerId && refersTo(report, candidate));
+  if (job === undefined && hasLeft(state, report)) return 'duplicate';
+  if (job === undefined || attempt === undefined) return 'stale';
+  if (!attempt.isActive) return isRepeated(report, attempt) ? 'duplicate' : 'stale';
+  return applyToActive(state, entry, job, attempt, report);
+}
+
+/**
+ * Whether the report is for a job that has finished and moved from the replicated state to the job history. Such a
+ * report is always a duplicate. A first report can arrive after its job has finished only if the attempt was declared
+ * lost, and jobs with a lost attempt stay in the replicated state.
+ */
+function hasLeft({ featureLevel, options, appliedSlot, lastTokenCounter }: JobsState, report: AttemptReport): boolean {
+  const id = parseJobId(report.jobId);
+  const { generation, counter } = report.fencingToken;
+  return (
+    featureLevel >= SETTLED_JOBS_LEAVE_LEVEL &&
+    id?.groupId === options.groupId &&
+    id.slot <= appliedSlot &&
+    generation === options.generation &&
+    counter <= lastTokenCounter
+  );
+}
+
+function applyToActive(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  attempt: AttemptEntry,
+  report: AttemptReport,
+): ReportOutcome {
+  const { startedAtMs, finishedAtMs, end, imageDigest } = report;
+  // A report that has no `end` announces the start of the attempt, even if it has no start time.
+  const starts = job.state === 'assigned' && (end === undefined || startedAtMs !== undefined);
+  if (imageDigest !== undefined && (starts || end !== undefined)) attempt.imageDigest = imageDigest;
+  if (starts) startAttempt(state, entry, job, attempt, startedAtMs ?? entry.timeMs);
+  if (end === undefined) return starts ? 'applied' : 'duplicate';
+  if (end.outcome === 'lost') {
+    // A worker that is being drained stops the attempts that don't finish in time, and reports them as lost. So tell
+    // `loseAttempt` whether the worker is being drained.
+    const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
+    loseAttempt(state, entry, job, end, finishedAtMs, drained);
+  } else if (asksToSnooze(end)) {
+    snoozeAttempt(state, entry, job, end, finishedAtMs);
+  } else {
+    finishAttempt(state, entry, job, end, finishedAtMs);
+  }
+  return 'applied';
+}
+
+/**
+ * Whether a report on an already finished attempt is a duplicate. A duplicate either says only that the attempt
+ * started, or describes exactly the outcome that is already recorded.
+ */
+function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
+  const known = attempt.end as AttemptEnd;
+  if (end === undefined) return known.outcome !== 'lost';
+  // The outcome and message of a request to snooze are replaced before they are stored.
+  if (asksToSnooze(known)) return end.snoozeMs === known.snoozeMs;
+  return (
+    end.outcome === known.outcome &&
+    end.exitCode === known.exitCode &&
+    end.signal === known.signal &&
+    // The stored message of a lost attempt is the reported message plus a note on what happens to the job next. So for
+    // a lost attempt, compare only the start of the stored message.
+    (known.message === end.message || (end.outcome === 'lost' && known.message.startsWith(`${end.message}; `))) &&
+    end.result === known.result &&
+    end.stdoutTail === known.stdoutTail &&
+    end.stderrTail === known.stderrTail
+  );
+}

@@ -1,0 +1,135 @@
+import type { CommandEnvelope, SubmitJobs } from '../../model/commands/commands.js';
+import { specsCharge } from '../../model/storage/charges.js';
+import { refuseOverBudget, refuseOverJobLimit, submissionGrowth } from '../backlog/limits.js';
+import { refuseOverMemory } from '../backlog/memory-limits.js';
+import { refuseSubmittedBundles } from '../bundles/check-bundles.js';
+import { refuseOverCaps } from '../queues/unfinished-cap.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
+import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
+import { SpecsHasher } from '../../model/records/specs-hash.js';
+import type { SpecsHash } from '../../model/records/specs-hash.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { SharedSpec } from '../../model/storage/shared-specs.js';
+import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
+import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
+
+const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
+
+/**
+ * Accepts all jobs of a submission or none, including those uploaded earlier by `stageJobs` commands. If the
+ * idempotency key is already known, returns the original jobs.
+ */
+export function submitJobs(
+  state: JobsState,
+  entry: EntryContext,
+  command: SubmitJobs,
+  { principal, caller }: CommandEnvelope,
+): StoredReply {
+  const { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs, source, staged } = command;
+  if (command.specs.length > state.options.maxJobsPerCommand) return tooManyJobs(state.options.maxJobsPerCommand);
+  const slices = staged === undefined ? [] : state.staged.unclaimed(staged.stagingId);
+  const own = command.specs.map((spec) => state.specs.share(spec));
+  const { specsHashA, specsHashB } = staged ?? hashOf(state, own);
+  const count = own.length + (staged?.jobCount ?? 0);
+  const isWhole = slices.reduce((sum, { specs }) => sum + specs.length, own.length) === count;
+  const newSpecs = withoutDuplicates(state, command.specs);
+  const newCount = newSpecs.length + (staged?.jobCount ?? 0);
+  const answer =
+    answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
+    refuseSubmittedBundles(state, command, { caller }) ??
+    (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
+    refusalByBudget(state, command.specs, slices) ??
+    refusalByCaps(state, newSpecs, slices);
+  if (answer !== undefined) {
+    for (const slice of slices) state.staged.delete(slice);
+    return answer;
+  }
+
+  const { slot, timeMs: atMs } = entry;
+  const range = { slot, firstIndex: entry.nextJobIndex, count };
+  const origin = state.jobs.origins.of(principal, source);
+  const duplicates = createOrMergeJobs(state, entry, own, origin);
+  if (duplicates !== undefined) Object.assign(range, { duplicates });
+  for (const slice of slices) {
+    const accepted = { slot, firstIndex: entry.nextJobIndex, principal, ...(source && { source }) };
+    state.staged.set({ ...slice, atMs, accepted });
+    entry.nextJobIndex += slice.specs.length;
+  }
+  if (idempotencyKey !== '') {
+    const keyed = { key: idempotencyKey, specsHashA, specsHashB, ...range, atMs, order: state.nextOrder() };
+    state.keys.add(lifetimeMs === undefined ? keyed : Object.assign(keyed, { lifetimeMs }));
+  }
+  return { type: 'submittedRange', ...range, replayed: false };
+}
+
+/** Returns why the backlog or a queue has no room for these jobs, or undefined if they fit. Changes nothing. */
+export function submissionRefusal(state: JobsState, specs: SubmitJobs['specs']): CommandRefusal | undefined {
+  const newSpecs = withoutDuplicates(state, specs);
+  const reply =
+    refuseOverJobLimit(state, newSpecs.length) ??
+    refusalByBudget(state, specs, []) ??
+    refusalByCaps(state, newSpecs, []);
+  return reply?.type === 'refused' ? reply.refusal : undefined;
+}
+
+/**
+ * Looks up a submission's idempotency key. If the key was used for the same jobs, returns the original reply. If it was
+ * used for different jobs, returns a refusal. If it is new, returns undefined.
+ */
+function answerOfKey(
+  state: JobsState,
+  entry: EntryContext,
+  idempotencyKey: string,
+  { specsHashA, specsHashB, count }: SpecsHash & { readonly count: number },
+): StoredReply | undefined {
+  const known = idempotencyKey === '' ? undefined : state.keys.find(idempotencyKey, entry.timeMs);
+  if (known === undefined) return undefined;
+  const isFromBefore = known.specsHashA === 0 && known.specsHashB === 0;
+  const isEqual = isFromBefore || (known.specsHashA === specsHashA && known.specsHashB === specsHashB);
+  if (!isEqual || known.count !== count) {
+    return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey } };
+  }
+  const { slot, firstIndex, duplicates } = known;
+  return { type: 'submittedRange', slot, firstIndex, count, replayed: true, ...(duplicates && { duplicates }) };
+}
+
+function refusalByLimits(state: JobsState, entry: EntryContext, count: number): StoredReply | undefined {
+  const { options } = state;
+  if (count > options.maxJobsPerCommand) return tooManyJobs(options.maxJobsPerCommand);
+  const refusal = refuseOverJobLimit(state, count);
+  if (refusal !== undefined) return refusal;
+  if (entry.nextJobIndex + count > options.maxJobsPerEntry) return tooManyJobs(options.maxJobsPerEntry);
+  return undefined;
+}
+
+function refusalByBudget(
+  state: JobsState,
+  ownSpecs: SubmitJobs['specs'],
+  slices: readonly StagedSlice[],
+): StoredReply | undefined {
+  const stagedBytes = slices.reduce((sum, { specs }) => sum + specsCharge(specs), 0);
+  const ownBytes = submissionGrowth(state, ownSpecs);
+  // The slices have counted against the memory limits since they were staged.
+  return refuseOverBudget(state, ownBytes + stagedBytes) ?? refuseOverMemory(state, ownBytes);
+}
+
+function refusalByCaps(
+  state: JobsState,
+  newSpecs: SubmitJobs['specs'],
+  slices: readonly StagedSlice[],
+): StoredReply | undefined {
+  if (!state.queues.hasCaps) return undefined;
+  return refuseOverCaps(state, [...newSpecs, ...slices.flatMap(({ specs }) => specs)]);
+}
+
+function hashOf({ featureLevel }: JobsState, specs: readonly SharedSpec[]): SpecsHash {
+  if (featureLevel < SETTLED_JOBS_LEAVE_LEVEL) return { specsHashA: 0, specsHashB: 0 };
+  const hasher = new SpecsHasher();
+  for (const { hashA, hashB } of specs) hasher.addHashed(hashA, hashB);
+  return hasher.finish();
+}
+
+function tooManyJobs(limit: number): StoredReply {
+  return { type: 'refused', refusal: { code: 'tooManyJobs', limit } };
+}

@@ -1,0 +1,22 @@
+import type { EntryContext } from '../model/entry-context.js';
+import { emitJobEvent } from '../model/entry-context.js';
+import type { JobsState } from '../model/jobs-state.js';
+import { respecifyJob } from './respecify-job.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { endWait, waitUntil } from './transitions.js';
+
+/**
+ * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay or the wait for its next retry.
+ * A job that waits for earlier jobs of its schedule or unique key keeps waiting for them too.
+ */
+export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry, delayMs: number): void {
+  // A spec's `delayMs` counts from the submission, so the new start is stored as a point in time.
+  const { delayMs: _, ...spec } = job.spec;
+  const runAtMs = entry.timeMs + delayMs;
+  respecifyJob(state, job, state.specs.share({ ...spec, runAtMs }));
+  emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
+  if (job.waitReason === 'overlap') return;
+  const reason = job.waitReason === 'uniqueKey' ? undefined : job.waitReason;
+  if (delayMs > 0) waitUntil(state, entry, job, reason ?? 'delay', runAtMs);
+  else if (job.state === 'waiting') endWait(state, entry, job);
+}

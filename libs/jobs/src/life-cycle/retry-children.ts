@@ -1,0 +1,78 @@
+import type { RetryJob } from '../model/commands/commands.js';
+import type { JobSpec, Step } from '../model/records/job.js';
+import { stepSpec } from '../model/records/child-specs.js';
+import type { ChildStates, PartState } from '../model/records/child-states.js';
+import { ChildrenEntry } from '../model/storage/children-entry.js';
+import type { TasksRecord } from '../model/records/workflow.js';
+import { graphOf, reachable } from '../model/records/step-graph.js';
+
+/** The fields of a retry command that choose which child jobs run again. */
+export type ChildSelection = Pick<RetryJob, 'part' | 'item' | 'failedItemsOnly'>;
+
+/** The indexes of the workflow steps that a retry runs again. */
+export interface RetriedSteps {
+  readonly all: ReadonlySet<number>;
+  /** The steps whose input stays the same, because no step upstream of them runs again. */
+  readonly first: ReadonlySet<number>;
+}
+
+/**
+ * Returns the steps that a retry runs again: the step `part` if it is given, and otherwise the unsuccessful steps, or
+ * all steps if none was unsuccessful. The steps downstream of those run again too.
+ */
+export function retriedSteps(steps: readonly Step[], states: ChildStates, part: number | undefined): RetriedSteps {
+  const { behind } = graphOf(steps);
+  const retried = retriedStates(states);
+  const chosen = part === undefined ? [...steps.keys()].filter((index) => retried.includes(states.get(index))) : [part];
+  const all = reachable(behind, chosen);
+  const downstream = new Set([...all].flatMap((index) => behind[index] ?? []));
+  return { all, first: new Set(chosen.filter((index) => !downstream.has(index))) };
+}
+
+/** Whether a retry runs all items of a step, even those that succeeded. Naming a step does that by default. */
+export function retriesAllItems({ part, item, failedItemsOnly }: ChildSelection): boolean {
+  return part !== undefined && item === undefined && !failedItemsOnly;
+}
+
+/** Prepares the retry of a finished workflow or array, by setting the selected child jobs back to `waiting`. */
+export function resetChildren(spec: JobSpec, parts: ChildrenEntry, selection: ChildSelection): void {
+  if (parts.steps.length > 0) resetSteps(spec, parts, selection);
+  else if (selection.part === undefined) resetTasks(parts, retriedStates(parts.states));
+  else parts.resetChild(selection.part);
+  parts.failure = '';
+  parts.stoppedAtMs = 0;
+  parts.failedBefore = parts.states.counts.failed;
+}
+
+function retriedStates({ size, counts }: ChildStates): readonly PartState[] {
+  return counts.succeeded + counts.skipped < size ? ['failed', 'cancelled'] : ['succeeded', 'skipped'];
+}
+
+function resetSteps(spec: JobSpec, parts: ChildrenEntry, selection: ChildSelection): void {
+  const { all, first } = retriedSteps(parts.steps, parts.states, selection.part);
+  for (const index of all) {
+    const { tasks } = parts.noteOf(index);
+    parts.resetChild(index);
+    // A step downstream of another retried step may get other items or other input, so it starts afresh.
+    if (tasks === undefined || !first.has(index)) continue;
+    const kept = tasksAfterReset(stepSpec(spec, parts.steps[index] as Step), tasks, selection);
+    if (kept !== undefined) parts.note(index, { tasks: kept });
+  }
+}
+
+function resetTasks(parts: ChildrenEntry, states: readonly PartState[]): void {
+  for (const state of states) parts.states.replace(state, 'waiting');
+  for (const index of parts.notedIndexes()) if (parts.states.get(index) === 'waiting') parts.resetChild(index);
+}
+
+/** Returns the progress with which the next job of a step starts, or undefined if it starts afresh. */
+function tasksAfterReset(spec: JobSpec, tasks: TasksRecord, selection: ChildSelection): TasksRecord | undefined {
+  const parts = new ChildrenEntry(spec);
+  parts.resume(tasks);
+  if (selection.item !== undefined) parts.resetChild(selection.item);
+  else if (retriesAllItems(selection)) resetTasks(parts, ['succeeded', 'failed', 'cancelled']);
+  else resetTasks(parts, retriedStates(parts.states));
+  // A broadcast that runs again as a whole goes to the workers that match by then.
+  if (spec.broadcast && selection.item === undefined && parts.states.counts.waiting === tasks.size) return undefined;
+  return parts.toTasks(spec);
+}

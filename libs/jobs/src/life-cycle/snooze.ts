@@ -1,0 +1,52 @@
+import type { EntryContext } from '../model/entry-context.js';
+import type { JobsState } from '../model/jobs-state.js';
+import { timeoutText } from '../model/records/timeout-text.js';
+import type { AttemptEnd } from '../model/records/job.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { closeActiveAttempt, endWait, finishAttempt, waitUntil } from './transitions.js';
+
+type SnoozeRequest = AttemptEnd & { readonly snoozeMs: number };
+
+export function asksToSnooze(end: AttemptEnd): end is SnoozeRequest {
+  return end.snoozeMs !== undefined;
+}
+
+/**
+ * Ends the job's active attempt, which asked to run again later. The job waits without using up a try, unless it is
+ * being cancelled. If the job may not snooze, the attempt is an ordinary failure of the type `SnoozeRefused`.
+ */
+export function snoozeAttempt(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  request: SnoozeRequest,
+  finishedAtMs: number | undefined,
+): void {
+  // The reported error is meant for clusters that don't support snoozing.
+  const { errorType: _, ...end } = request;
+  if (job.cancelRequested) {
+    const message = 'it asked to snooze while the job was being cancelled';
+    return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
+  }
+  const refusal = refusalOf(job);
+  if (refusal !== undefined) {
+    const failure = { ...end, outcome: 'failed', errorType: 'SnoozeRefused', message: refusal } as const;
+    return finishAttempt(state, entry, job, failure, finishedAtMs);
+  }
+
+  // Older clients show the state `snoozed` as `unknown`, so the message says what happened.
+  const message = end.snoozeMs === 0 ? 'snoozed without a wait' : `snoozed for ${timeoutText(end.snoozeMs)}`;
+  closeActiveAttempt(state, entry, job, { ...end, outcome: 'snoozed', message }, finishedAtMs ?? entry.timeMs);
+  job.snoozedAttempts += 1;
+  state.parents.childMoved(job, 'ready');
+  if (end.snoozeMs === 0) endWait(state, entry, job);
+  else waitUntil(state, entry, job, 'snooze', entry.timeMs + end.snoozeMs);
+}
+
+/** Returns why the job may not snooze, or undefined if it may. */
+function refusalOf({ spec: { mode, task }, snoozedAttempts }: JobEntry): string | undefined {
+  if (mode === 'atMostOnce') return 'it asked to snooze, but mode atMostOnce forbids running it again';
+  if (task.kind !== 'http') return undefined;
+  const { maxSnoozes = 0 } = task;
+  return snoozedAttempts < maxSnoozes ? undefined : `HTTP status 429, and maxSnoozes (${maxSnoozes}) is used up`;
+}

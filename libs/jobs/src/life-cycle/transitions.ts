@@ -1,0 +1,459 @@
+import { assert, InvariantViolation, unreachable } from '@synod/base';
+import type { EntryContext } from '../model/entry-context.js';
+import { emitJobEvent } from '../model/entry-context.js';
+import type { AttemptEnd, AttemptOutcome, JobState, WaitReason } from '../model/records/job.js';
+import { LOSS_BACK_OFF_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../model/records/feature-levels.js';
+import { backOffMs, lossBackOffMs, notBeforeMs } from '../model/records/job-times.js';
+import { createJob } from './create-job.js';
+import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
+import { onFailureSpec } from './on-failure.js';
+import { isReplaced } from '../features/sweeps/replaced-jobs.js';
+import { timeoutText } from '../model/records/timeout-text.js';
+import { hasChildren } from '../model/tables/jobs/parents.js';
+import type { ParentEntry } from '../model/tables/jobs/parents.js';
+import { rememberRun } from './remember-run.js';
+import { resetChildren } from './retry-children.js';
+import type { ChildSelection } from './retry-children.js';
+import type { WorkerChoice } from '../model/records/placement.js';
+import { prefetchLimit } from '../features/placement/prefetch.js';
+import { AttemptEntry } from '../model/storage/attempt-entry.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import type { JobsState } from '../model/jobs-state.js';
+import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
+import { inputsOf, withInputs } from '../features/parameters/run-inputs.js';
+import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
+
+// This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
+// Each function updates the job and its worker's record together, and emits the matching events.
+
+/** Starts the life cycle of a new job: the job waits for its start time and unique key, or becomes ready at once. */
+export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const startMs = notBeforeMs(job.spec, job.submittedAtMs);
+  if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
+  else if (state.jobs.unique.isBlocked(job)) waitForUniqueKey(state, entry, job);
+  else makeReady(state, entry, job);
+}
+
+/**
+ * Makes a job ready to be assigned to a worker. A workflow, array or broadcast only runs child jobs and needs no worker
+ * itself, so it goes straight to `running`.
+ */
+function makeReady(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (!hasChildren(job)) return state.jobs.move(job, 'ready');
+  const timeoutMs = job.spec.task.kind === 'workflow' ? job.spec.startToCloseTimeoutMs : 0;
+  job.parts.deadlineMs = timeoutMs === 0 ? 0 : entry.timeMs + timeoutMs;
+  if (state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) job.parts.startedAtMs = 0;
+  state.jobs.move(job, 'running');
+  state.parents.running.set(job.jobId, job);
+  state.parents.changed.add(job);
+  state.parents.childMoved(job, 'running');
+}
+
+function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+  const { parts, spec } = parent;
+  const isDue = parts.deadlineMs > 0 && parts.deadlineMs <= entry.timeMs;
+  if (isDue && parts.stoppedAtMs > 0) {
+    // This deadline belongs to a clean-up step. `runCleanUp` cancels that step, and sets the next deadline.
+    parts.deadlineMs = 0;
+  } else if (isDue) {
+    parts.failure = `it ran longer than ${spec.startToCloseTimeoutMs} ms`;
+    parts.stop(entry.timeMs);
+  }
+  parts.resumeAtMs = 0;
+  state.jobs.touch(parent);
+  state.parents.changed.add(parent);
+}
+
+/** Makes a job wait until `untilMs`, when its timer makes it ready. */
+export function waitUntil(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  reason: WaitReason,
+  untilMs: number,
+): void {
+  state.jobs.wait(job, reason, untilMs);
+  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
+}
+
+/**
+ * Handles a job's timer. If the job's deadline for starting has passed, the job expires. Otherwise its delay is over
+ * and it becomes ready. A running workflow or array has its own timer handling, and a `wait` step times out.
+ */
+export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (job.state === 'running' && hasChildren(job)) return fireParentTimer(state, entry, job);
+  if (job.waitReason === 'signal') {
+    const timeout = timeoutText(job.waitsUntilMs - job.submittedAtMs);
+    return failJob(state, entry, job, `timed out: no signal came within ${timeout}`);
+  }
+  const { expiryMs } = job;
+  if (expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(state, entry, job, 'expired');
+  assert(job.state === 'waiting' && job.waitsUntilMs <= entry.timeMs, 'J10 a timer that fires is due', () => job.jobId);
+  endWait(state, entry, job);
+}
+
+/** Makes a waiting job ready, whatever it was waiting for, unless another job with its unique key has started. */
+export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (state.jobs.unique.isBlocked(job)) return waitForUniqueKey(state, entry, job);
+  makeReady(state, entry, job);
+  emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
+}
+
+function waitForUniqueKey(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  state.jobs.waitForUniqueKey(job);
+  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'uniqueKey', untilMs: 0 });
+}
+
+/** Ends the wait of the job that waits for this unique key, if the key no longer has a started job. */
+export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: KeyInQueue): void {
+  const next = state.jobs.unique.pending(key);
+  if (next?.waitReason === 'uniqueKey' && !state.jobs.unique.isBlocked(next)) endWait(state, entry, next);
+}
+
+/** Makes a finished job ready again. Attempt numbers continue, and the failure counts are reset. */
+export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
+  state.jobs.reopen(job, entry.timeMs);
+  state.backlog.add(job);
+  if (job.part === undefined) state.bundles.retain(job.spec);
+  if (hasChildren(job)) {
+    resetChildren(job.spec, job.parts, children);
+    makeReady(state, entry, job);
+  }
+  emitJobEvent(entry, job, { type: 'jobReopened', jobId: job.jobId });
+}
+
+export function assignJob(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  worker: WorkerEntry,
+  choice?: WorkerChoice,
+): void {
+  assert(job.state === 'ready' && job.activeAttempt === undefined, 'J2 one active attempt at a time', () => job.jobId);
+  const fencingToken = state.mintFencingToken();
+  const attempt = job.lastAttemptNumber + 1;
+  const { workerId, incarnation } = worker;
+  const given = new AttemptEntry(attempt, fencingToken, workerId, incarnation, entry.timeMs);
+  given.gpus = worker.freeGpus(job.spec.resources?.['gpu']);
+  given.choice = choice;
+  given.prefetched = worker.activeJobs.size >= worker.description.capacity;
+  // The new attempt may push the oldest one out of the job's record.
+  state.backlog.countAttempts(job, -1);
+  state.jobs.give(job, given);
+  state.backlog.countAttempts(job, 1);
+  state.parents.childMoved(job, 'running');
+  state.parents.childAssigned(job, entry.timeMs);
+  worker.addActive(job);
+  state.activeByQueue.add(job.spec.queue, workerId);
+  const surplus = worker.activeJobs.size - worker.description.capacity;
+  assert(surplus <= 0 || surplus <= prefetchLimit(worker.description), 'J3 capacity is never exceeded', () => workerId);
+  state.queues.charge(job, entry.timeMs);
+  state.jobs.move(job, 'assigned');
+  emitJobEvent(entry, job, {
+    type: 'attemptAssigned',
+    jobId: job.jobId,
+    attempt,
+    fencingToken,
+    workerId,
+    workerIncarnation: incarnation,
+  });
+}
+
+export function startAttempt(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  attempt: AttemptEntry,
+  startedAtMs: number,
+): void {
+  assert(job.state === 'assigned' && attempt.isActive, 'an attempt starts once', () => job.jobId);
+  attempt.state = 'running';
+  attempt.startedAtMs = startedAtMs;
+  state.jobs.move(job, 'running');
+  if (job.part?.quiet) return;
+  const { workerId } = attempt;
+  emitJobEvent(entry, job, { type: 'attemptStarted', jobId: job.jobId, attempt: attempt.attempt, workerId });
+}
+
+/**
+ * Finishes the job's active attempt with the outcome that its worker reported. If the outcome is `lost`, call {@link
+ * loseAttempt} instead.
+ */
+export function finishAttempt(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  end: AttemptEnd,
+  finishedAtMs: number | undefined,
+): void {
+  closeActiveAttempt(state, entry, job, end, finishedAtMs ?? entry.timeMs);
+  if (end.outcome === 'failed' || end.outcome === 'timedOut') {
+    if (isRetried(job, end)) return retryAfterFailure(state, entry, job);
+  }
+  finishJob(state, entry, job, finalStateAfter(end.outcome, job.cancelRequested));
+}
+
+/** Counts the failure, and returns whether the job's retry policy allows another attempt. */
+function isRetried(job: JobEntry, end: AttemptEnd): boolean {
+  const { retry, mode } = job.spec;
+  if (retry === undefined) return false;
+  job.failedAttempts += 1;
+  if (job.cancelRequested || mode === 'atMostOnce' || job.failedAttempts >= retry.maxAttempts) return false;
+  if (end.exitCode !== undefined && retry.notRetriedExitCodes.includes(end.exitCode)) return false;
+  const errorType = end.outcome === 'timedOut' ? 'timedOut' : end.errorType;
+  return errorType === undefined || !retry.notRetriedErrors.includes(errorType);
+}
+
+function retryAfterFailure(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const { retry } = job.spec;
+  assert(retry !== undefined, 'a job without a policy is not retried', () => job.jobId);
+  runAgain(state, entry, job, backOffMs(retry, job.failedAttempts, job));
+}
+
+function runAgain(state: JobsState, entry: EntryContext, job: JobEntry, waitMs: number): void {
+  state.parents.childMoved(job, 'ready');
+  if (waitMs === 0) state.jobs.move(job, 'ready');
+  else state.jobs.wait(job, 'backOff', entry.timeMs + waitMs);
+  emitRetried(entry, job);
+  if (waitMs > 0) {
+    emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason: 'backOff', untilMs: job.waitsUntilMs });
+  }
+}
+
+function emitRetried(entry: EntryContext, job: JobEntry): void {
+  const { jobId, lostAttempts, drainedAttempts, failedAttempts } = job;
+  emitJobEvent(entry, job, { type: 'jobRetried', jobId, lostAttempts, drainedAttempts, failedAttempts });
+}
+
+/**
+ * Marks the job's active attempt as lost, which means that its worker is gone or stopped it without a result. Normally
+ * the job then runs again. It doesn't if it was cancelled, is `atMostOnce`, or has reached `maxLostAttempts`. In those
+ * cases, the reason is appended to the attempt's message.
+ *
+ * Pass `drained` if the attempt was stopped to take its worker out of service. Such a loss doesn't count towards
+ * `maxLostAttempts`.
+ *
+ * Pass `neverBegun` if the attempt certainly never started. The worker's report in `end` can show this too. Running the
+ * job again is then safe even in `atMostOnce` mode. A prefetched attempt that never started doesn't count as a loss.
+ */
+export function loseAttempt(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  end: AttemptEnd,
+  finishedAtMs: number | undefined,
+  drained = false,
+  neverBegun = false,
+): void {
+  assert(end.outcome === 'lost', 'a lost attempt ends lost', () => job.jobId);
+  const isDrained = drained || job.activeAttempt?.evicting === true;
+  const isNewer = state.featureLevel >= LOSS_BACK_OFF_LEVEL;
+  const hasNotStarted = isNewer && end.errorType === 'notStarted' && job.activeAttempt?.startedAtMs === undefined;
+  const isGivenBack = job.activeAttempt?.prefetched === true && (neverBegun || hasNotStarted);
+  if (isDrained) job.drainedAttempts += 1;
+  else if (!isGivenBack) job.lostAttempts += 1;
+  const { next, because } = afterLoss(job, isDrained, neverBegun || hasNotStarted);
+  const message = because === '' ? end.message : `${end.message}; ${because}`;
+  closeActiveAttempt(state, entry, job, { ...end, message }, finishedAtMs ?? entry.timeMs);
+  if (next !== 'ready') return finishJob(state, entry, job, next);
+  runAgain(state, entry, job, isNewer && !isDrained ? lossBackOffMs(job.lostAttempts) : 0);
+}
+
+/**
+ * Marks as lost each of the worker's active attempts for which `isLost` returns true, in the order in which they were
+ * assigned. Returns the number of attempts marked.
+ */
+export function loseAttemptsOf(
+  state: JobsState,
+  entry: EntryContext,
+  worker: WorkerEntry,
+  message: string,
+  isLost: (job: JobEntry, attempt: AttemptEntry) => boolean,
+  drained = false,
+  neverBegun: (attempt: AttemptEntry) => boolean = () => false,
+): number {
+  const lost = [...worker.activeJobs].filter((job) => {
+    const attempt = job.activeAttempt;
+    assert(attempt?.workerId === worker.workerId, 'J2 a worker lists only its own attempts', () => job.jobId);
+    return isLost(job, attempt);
+  });
+  for (const job of lost) {
+    const begun = job.activeAttempt === undefined || !neverBegun(job.activeAttempt);
+    loseAttempt(state, entry, job, lostEnd(message), undefined, drained, !begun);
+  }
+  return lost.length;
+}
+
+/**
+ * Asks a worker that is being drained (taken out of service) to stop this attempt. The attempt stays active until the
+ * worker has stopped it.
+ */
+export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntry, attempt: AttemptEntry): void {
+  assert(attempt.isActive && !attempt.evicting, 'an active attempt is evicted once', () => job.jobId);
+  attempt.evicting = true;
+  state.jobs.touch(job);
+  const { attempt: number, workerId, fencingToken } = attempt;
+  emitJobEvent(entry, job, { type: 'evictionRequested', jobId: job.jobId, attempt: number, workerId, fencingToken });
+}
+
+/**
+ * Marks a job as being cancelled, without finishing it. If the job has an active attempt, its worker is asked to stop
+ * the attempt, and the job finishes when the attempt ends. If the job has no active attempt, the caller must finish the
+ * job.
+ */
+export function requestCancel(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  reason: string,
+  withoutGrace = false,
+): void {
+  job.cancelRequested = true;
+  job.cancelReason = reason;
+  job.terminated ||= withoutGrace;
+  if (hasChildren(job)) state.parents.changed.add(job);
+  state.jobs.touch(job);
+  const attempt = job.activeAttempt;
+  emitJobEvent(entry, job, {
+    type: 'cancelRequested',
+    jobId: job.jobId,
+    attempt: attempt?.attempt,
+    workerId: attempt?.workerId,
+    fencingToken: attempt?.fencingToken,
+    ...(withoutGrace ? { terminate: true } : {}),
+  });
+}
+
+/** Cancels a waiting or ready job immediately, and asks an assigned or running job to stop. */
+export function cancelUnfinished(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  reason: string,
+  withoutGrace: boolean,
+): void {
+  if (job.state === 'waiting' || job.state === 'ready') {
+    requestCancel(state, entry, job, reason);
+    finishJob(state, entry, job, 'cancelled');
+  } else if (!job.cancelRequested || (withoutGrace && !job.terminated)) {
+    requestCancel(state, entry, job, reason, withoutGrace);
+  }
+}
+
+/** Fails a job that has no active attempt. The reason is stored on the job, since no attempt explains the failure. */
+export function failJob(state: JobsState, entry: EntryContext, job: JobEntry, reason: string): void {
+  job.cancelReason = reason;
+  finishJob(state, entry, job, 'failed');
+}
+
+/**
+ * Called when a job finishes, to start the next job of the same schedule. A schedule's new jobs can wait for its
+ * earlier jobs to finish. Once the schedule has no active job left, the oldest waiting job starts.
+ */
+function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobEntry): void {
+  if (firing === undefined || state.schedules.activeCount(firing.scheduleId) > 0) return;
+  const next = state.schedules.firstWaiting(firing.scheduleId);
+  if (next === undefined || isReplaced(state, firing.scheduleId, next)) return;
+  const startMs = notBeforeMs(next.spec, next.submittedAtMs);
+  if (startMs > entry.timeMs) waitUntil(state, entry, next, 'delay', startMs);
+  else endWait(state, entry, next);
+}
+
+export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, wanted: JobState): void {
+  assert(job.activeAttempt === undefined, 'J4 a finished job has no active attempt', () => job.jobId);
+  if (hasChildren(job)) {
+    job.parts.close();
+    state.parents.running.delete(job.jobId);
+  }
+  const final = job.part === undefined ? wanted : state.parents.childEnds(job, job.part, wanted);
+  if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
+    rememberRun(state.parents.of(job.part).parts, job.part.index, job, final);
+  }
+  if (job.waitReason === 'signal') noteWaitEnd(state, job, final);
+  state.backlog.remove(job);
+  state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
+  if (job.part === undefined) state.bundles.release(job.spec);
+  if (job.leavesNoRecord) return;
+  const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
+  emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
+  // Notifications treat a workflow or an array as one job, so child jobs raise no alerts.
+  if (job.part === undefined) noteJobEnd(state, job);
+  beginNextFiring(state, entry, job);
+  releaseUniqueKey(state, entry, job.terms);
+  const { onFailure } = job.spec;
+  const hasFailed = final === 'failed' || final === 'expired';
+  if (onFailure === undefined || !hasFailed || job.cancelRequested) return;
+  const spec = state.specs.share(withInputs(onFailureSpec(onFailure, job.jobId), inputsOf(job)));
+  const { principal, source } = job.submittedBy;
+  beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
+}
+
+/** Builds the outcome record for an attempt that the coordinators declared lost, without a report from its worker. */
+export function lostEnd(message: string): AttemptEnd {
+  return { outcome: 'lost', exitCode: undefined, signal: '', message, result: '', stdoutTail: '', stderrTail: '' };
+}
+
+/** Ends the job's active attempt and frees its worker. The caller must move the job to its next state. */
+export function closeActiveAttempt(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  end: AttemptEnd,
+  finishedAtMs: number,
+): void {
+  const attempt = job.activeAttempt;
+  assert(attempt !== undefined, 'an attempt ends once', () => job.jobId);
+  const { workerId, fencingToken } = attempt;
+  const worker = state.workers.get(workerId);
+  assert(worker?.removeActive(job) === true, 'J2 an active attempt is on its worker', () => job.jobId);
+  state.activeByQueue.remove(job.spec.queue, workerId);
+  state.backlog.countAttempts(job, -1);
+  attempt.close(end, finishedAtMs);
+  state.backlog.countAttempts(job, 1);
+  if (job.leavesNoRecord) return;
+  emitJobEvent(entry, job, {
+    type: 'attemptFinished',
+    jobId: job.jobId,
+    attempt: attempt.attempt,
+    fencingToken,
+    workerId,
+    end,
+  });
+}
+
+function finalStateAfter(outcome: AttemptOutcome, cancelRequested: boolean): JobState {
+  switch (outcome) {
+    case 'succeeded':
+      return 'succeeded';
+    case 'cancelled':
+      return cancelRequested ? 'cancelled' : 'failed';
+    case 'failed':
+    case 'timedOut':
+      return 'failed';
+    case 'lost':
+      throw new InvariantViolation('a lost attempt goes through loseAttempt');
+    case 'snoozed':
+      throw new InvariantViolation('a snoozed attempt goes through snoozeAttempt');
+    default:
+      return unreachable(outcome);
+  }
+}
+
+function afterLoss(
+  job: JobEntry,
+  drained: boolean,
+  neverBegun: boolean,
+): { readonly next: JobState; readonly because: string } {
+  const { mode, maxLostAttempts } = job.spec;
+  if (job.cancelRequested) return { next: 'cancelled', because: 'the job was being cancelled' };
+  if (mode === 'atMostOnce' && !neverBegun) {
+    return { next: 'failed', because: 'it may have run, and mode atMostOnce forbids to run it again' };
+  }
+  if (!drained && job.lostAttempts >= maxLostAttempts) {
+    return {
+      next: 'failed',
+      because: `${job.lostAttempts} attempts were lost, and maxLostAttempts is ${maxLostAttempts}`,
+    };
+  }
+  return { next: 'ready', because: '' };
+}

@@ -1,0 +1,565 @@
+import { accessMode, commandCaller, newToken } from '../records/tokens.js';
+import { commitBundleCommand, stageBundleCommand } from '../records/bundle.js';
+import { applyTerms } from '../records/definition.js';
+import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from '../records/job.js';
+import { NOTIFICATION_COMMANDS } from './notification-commands.js';
+import { workerChoice } from '../records/placement.js';
+import { queueSettings } from '../records/queue.js';
+import {
+  added,
+  count,
+  flag,
+  integer,
+  labels,
+  only,
+  optional,
+  orUndefined,
+  text,
+  texts,
+  word,
+} from '../../record-declarations/cells.js';
+import { choice, list, record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { fromCluster, since } from '../../record-declarations/since.js';
+import { neededLevel } from '../../record-declarations/levels.js';
+import { FIRST_FEATURE_LEVEL } from '../records/feature-levels.js';
+import { overlapPolicy, scheduleSpec } from '../records/schedule.js';
+import { deliverWebhookCommand } from '../records/webhook.js';
+import { signalJobCommand } from '../records/signal.js';
+import { setBacklogBudgetCommand, setMemoryLimitsCommand } from '../records/backlog.js';
+import { setWorkerHoldsCommand } from '../records/worker-hold.js';
+import { deleteWorkdaysCommand, setWorkdaysCommand } from '../records/workdays.js';
+import { nodeRecord, workerDescription, workerScheduling } from '../records/worker.js';
+
+// All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
+// declare its feature level with `since`.
+
+const submitJobs = record({
+  type: only('submitJobs'),
+  /** The jobs to submit, 1 to 10,000. Either all are accepted or none. */
+  specs: list(jobSpec),
+  /**
+   * Makes a submission safe to repeat: a second submission with the same key creates no jobs, and gets the first one's
+   * reply. Empty means no key.
+   */
+  idempotencyKey: text,
+  /** How long the idempotency key is remembered. Defaults to `JobsOptions.idempotencyKeyLifetimeMs`. */
+  idempotencyKeyLifetimeMs: optional(count),
+  /** Who submitted these jobs, and from which job file. */
+  source: optional(since(7, jobSource)),
+  /**
+   * Set for a submission that is too large for one command. Refers to the jobs that earlier `stageJobs` commands
+   * uploaded, which follow the jobs in `specs`. The two hash fields together hash all jobs of the submission. With that
+   * hash and the idempotency key, a repeated submission is recognized without a second upload.
+   */
+  staged: optional(since(9, record({ stagingId: text, jobCount: count, specsHashA: integer, specsHashB: integer }))),
+  /**
+   * Set if the job is an exact copy of an earlier job that has bundles. The caller then need not have uploaded them.
+   */
+  isCopy: optional(since(10, only(true))),
+});
+export type SubmitJobs = ValueOf<typeof submitJobs>;
+
+const stageJobs = record({ type: only('stageJobs'), stagingId: text, specs: list(jobSpec) });
+/**
+ * Uploads one chunk of the jobs of a submission that is too large for one command. No job is created until a
+ * `SubmitJobs` command refers to the upload. Available since feature level 9.
+ */
+export type StageJobs = ValueOf<typeof stageJobs>;
+
+const cancelJob = record({
+  type: only('cancelJob'),
+  jobId: text,
+  reason: text,
+  /** If set, the command is refused unless the job has this revision. */
+  ifRevision: optional(count),
+  /**
+   * If set, only one child job of this workflow or array is cancelled: the child with this index. The child need not
+   * have been created yet.
+   */
+  part: optional(since(8, count)),
+});
+export type CancelJob = ValueOf<typeof cancelJob>;
+
+const retryJob = record({
+  type: only('retryJob'),
+  jobId: text,
+  ifRevision: orUndefined(count),
+  /**
+   * A copy of the finished job's record, read from the job history. The state machine may already have dropped the job,
+   * and then recreates the job from this copy.
+   */
+  ended: optional(since(4, fromCluster(jobRecord))),
+  /**
+   * If set, only one child job of this workflow or array is retried, along with the steps that depend on that child.
+   * The value is the child's index.
+   */
+  part: optional(since(8, count)),
+  /** If set, the step `part` leaves out the items or array tasks that succeeded. */
+  failedItemsOnly: optional(since(10, only(true))),
+  /** If set, the step `part` retries only the item or array task with this index. */
+  item: optional(since(10, count)),
+  /** A spec that replaces the workflow's own. It must have the same steps, in the same order, and the same queue. */
+  corrected: optional(since(10, jobSpec)),
+  /** Who wrote the `corrected` spec, and in which job file. */
+  source: optional(since(7, jobSource)),
+});
+/**
+ * Runs a finished job again under the same job id. Attempt numbers continue from the job's last attempt. If the job is
+ * still waiting to run, the command ends that wait instead.
+ */
+export type RetryJob = ValueOf<typeof retryJob>;
+
+const changeJob = record({
+  type: only('changeJob'),
+  jobId: text,
+  ifRevision: orUndefined(count),
+  priority: orUndefined(integer),
+  queue: orUndefined(text),
+  /** The job's new delay, counted from the time of this command. */
+  delayMs: optional(since(10, count)),
+  /**
+   * The index of a step that has no job yet. If set, `jobId` names a workflow, and only this step's priority or queue
+   * is changed.
+   */
+  part: optional(since(10, count)),
+});
+/**
+ * Changes the priority or queue of a job that is waiting or ready, or of an unfinished workflow or array. Only a job that
+ * is waiting or ready can get a new delay.
+ */
+export type ChangeJob = ValueOf<typeof changeJob>;
+
+const setQueue = record({
+  type: only('setQueue'),
+  queue: text,
+  settings: queueSettings,
+  /**
+   * If set, the command is refused unless the queue's settings have this revision. With 0, the queue must have no
+   * settings yet.
+   */
+  ifRevision: orUndefined(count),
+  apply: optional(applyTerms),
+});
+/** Replaces all settings of a queue. Does not change whether the queue is paused. */
+export type SetQueue = ValueOf<typeof setQueue>;
+
+const pauseQueue = record({ type: only('pauseQueue'), queue: text, paused: flag, reason: text });
+export type PauseQueue = ValueOf<typeof pauseQueue>;
+
+const resetQueue = record({
+  type: only('resetQueue'),
+  queue: text,
+  ifRevision: orUndefined(count),
+  apply: optional(applyTerms),
+});
+/** Removes a queue's settings and resumes the queue. Its jobs stay. */
+export type ResetQueue = ValueOf<typeof resetQueue>;
+
+const redriveQueue = record({
+  type: only('redriveQueue'),
+  queue: text,
+  /** The most jobs to retry, 1 to 1,000. */
+  limit: count,
+});
+/**
+ * Retries a queue's failed and expired jobs, in the order in which they finished. Each job is treated as by a
+ * `RetryJob` command.
+ */
+export type RedriveQueue = ValueOf<typeof redriveQueue>;
+
+const attemptRef = record({ jobId: text, attempt: count, fencingToken });
+/**
+ * Identifies one attempt (one run of a job). The fencing token alone is unique. The job id and attempt number are
+ * included so that the attempt can be looked up quickly.
+ */
+export type AttemptRef = ValueOf<typeof attemptRef>;
+
+const openAgentSession = record({
+  type: only('openAgentSession'),
+  worker: workerDescription,
+  /**
+   * The attempts that the worker is running, or has finished but not yet had acknowledged. After a worker restart, any
+   * attempt from before the restart that is missing here is marked as lost. An attempt assigned after the restart is
+   * not marked as lost, because its assignment may still be on its way to the worker.
+   */
+  held: list(attemptRef),
+});
+/**
+ * Records that a worker has connected to the cluster: for the first time, after a lost connection, or after a restart.
+ */
+export type OpenAgentSession = ValueOf<typeof openAgentSession>;
+
+const closeWorker = record({
+  type: only('closeWorker'),
+  workerId: text,
+  incarnation: count,
+  cause: word('left', 'lost', 'guardEnded'),
+});
+/**
+ * Marks a worker as offline. `cause` says why: `left` means an orderly shutdown, and `lost` means that heartbeats
+ * stopped. `guardEnded` means that the worker agent died, and its watchdog process then stopped all attempts.
+ */
+export type CloseWorker = ValueOf<typeof closeWorker>;
+
+const loseAttempts = record({ type: only('loseAttempts'), attempts: list(attemptRef), reason: text });
+/**
+ * Marks attempts as lost. The leader proposes it when their worker has sent no heartbeat for the job's `lostAfterMs`.
+ */
+export type LoseAttempts = ValueOf<typeof loseAttempts>;
+
+const proposedAssignment = record({
+  jobId: text,
+  jobRevision: integer,
+  workerId: text,
+  workerIncarnation: count,
+  choice: optional(workerChoice),
+  /** If true, the job may be assigned even though the worker is full. */
+  prefetch: optional(since(10, only(true))),
+});
+/**
+ * A proposal to run one job on one worker. The state machine checks the proposal when applying it, and may refuse it.
+ */
+export type ProposedAssignment = ValueOf<typeof proposedAssignment>;
+
+const assignJobs = record({ type: only('assignJobs'), assignments: list(proposedAssignment) });
+export type AssignJobs = ValueOf<typeof assignJobs>;
+
+const attemptReport = record({
+  ...attemptRef.fields,
+  startedAtMs: orUndefined(integer),
+  finishedAtMs: orUndefined(integer),
+  end: orUndefined(attemptEnd),
+  /** The digest of the container image that the attempt runs in. */
+  imageDigest: added(since(10, text)),
+});
+/**
+ * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single
+ * report may announce both events.
+ */
+export type AttemptReport = ValueOf<typeof attemptReport>;
+
+const reportAttempts = record({
+  type: only('reportAttempts'),
+  workerId: text,
+  incarnation: count,
+  reports: list(attemptReport),
+});
+export type ReportAttempts = ValueOf<typeof reportAttempts>;
+
+const registerNode = record({ type: only('registerNode'), node: nodeRecord });
+/** Adds or updates the registration of a Synod process in the cluster's built-in service discovery. */
+export type RegisterNode = ValueOf<typeof registerNode>;
+
+const deregisterNode = record({
+  type: only('deregisterNode'),
+  nodeId: text,
+  /**
+   * The restart number of the process to remove. If the node has restarted and registered with a higher number, the new
+   * registration stays.
+   */
+  incarnation: count,
+  cause: word('asked', 'expired'),
+});
+export type DeregisterNode = ValueOf<typeof deregisterNode>;
+
+const setWorkerScheduling = record({
+  type: only('setWorkerScheduling'),
+  workerId: text,
+  scheduling: workerScheduling,
+  /**
+   * When to stop the attempts that still run on a draining worker, so that they can run elsewhere. Undefined means
+   * never. Used only if `scheduling` is `draining`.
+   */
+  evictAtMs: orUndefined(integer),
+  /**
+   * The worker's restart number, if the worker itself asks for the change. Undefined if an operator asks.
+   *
+   * A worker's request is refused if the number is outdated, and never overrides an operator's setting. A worker's
+   * own setting ends when the worker restarts. An operator's setting lasts until it is changed again.
+   */
+  incarnation: orUndefined(count),
+  reason: text,
+});
+/** Sets whether a worker may be given new attempts. */
+export type SetWorkerScheduling = ValueOf<typeof setWorkerScheduling>;
+
+const evictWorker = record({ type: only('evictWorker'), workerId: text });
+/**
+ * Stops the attempts on a worker that is being drained (emptied of jobs), so that they can run elsewhere. The leader
+ * proposes this command when the drain's deadline has passed. Attempts of `atMostOnce` jobs keep running.
+ */
+export type EvictWorker = ValueOf<typeof evictWorker>;
+
+const setFeatureLevel = record({ type: only('setFeatureLevel'), level: count });
+/**
+ * Raises the cluster's feature level, which enables newer commands and fields. The command is proposed once all members
+ * support the new level, and never lowers the level. A coordinator that doesn't support the new level shuts down rather
+ * than apply the command.
+ */
+export type SetFeatureLevel = ValueOf<typeof setFeatureLevel>;
+
+const advanceTime = record({ type: only('advanceTime') });
+/**
+ * Advances the state machine's clock, so that timers that are due fire. The leader proposes this command. The new time
+ * needs no field of its own, because every command carries a timestamp.
+ */
+export type AdvanceTime = ValueOf<typeof advanceTime>;
+
+const setSchedule = record({
+  type: only('setSchedule'),
+  scheduleId: text,
+  spec: scheduleSpec,
+  /** If true, a new schedule starts out paused. Has no effect on a schedule that already exists. */
+  paused: flag,
+  /** If set, the command is refused unless the schedule has this revision. With 0, the schedule must not exist yet. */
+  ifRevision: optional(count),
+  /** Who defined the schedule, and from which file. Also recorded on each job that the schedule submits. */
+  source: optional(since(7, jobSource)),
+  apply: optional(applyTerms),
+});
+/** Creates a schedule, or replaces its definition. */
+export type SetSchedule = ValueOf<typeof setSchedule>;
+
+const deleteSchedule = record({
+  type: only('deleteSchedule'),
+  scheduleId: text,
+  ifRevision: optional(count),
+  apply: optional(applyTerms),
+});
+export type DeleteSchedule = ValueOf<typeof deleteSchedule>;
+
+const pauseSchedule = record({
+  type: only('pauseSchedule'),
+  scheduleId: text,
+  /** True pauses the schedule, and false resumes it. */
+  paused: flag,
+  reason: text,
+  ifRevision: optional(count),
+});
+export type PauseSchedule = ValueOf<typeof pauseSchedule>;
+
+const triggerSchedule = record({
+  type: only('triggerSchedule'),
+  scheduleId: text,
+  /**
+   * If set, replaces the schedule's overlap policy for this run only. That policy says what to do when an earlier job
+   * of the schedule is unfinished.
+   */
+  overlap: optional(overlapPolicy),
+  /** If the schedule has already submitted a job for this key, none is submitted. */
+  idempotencyKey: added(since(10, text)),
+  /**
+   * The revision of the schedule against which `params` were checked and `today` was computed. The command is refused
+   * if the schedule has changed since.
+   */
+  revision: added(since(10, count)),
+  /** The values that the caller gave for the schedule's parameters. The others get their defaults. */
+  params: added(since(10, labels)),
+  /** The day to run for, if the caller gave one. */
+  date: added(since(10, text)),
+  /** The current day in the schedule's time zone, which the run is for unless it has a `date`. */
+  today: added(since(10, text)),
+});
+/** Submits a schedule's job right now, in addition to the schedule's regular runs. */
+export type TriggerSchedule = ValueOf<typeof triggerSchedule>;
+
+const backfillSchedule = record({
+  type: only('backfillSchedule'),
+  scheduleId: text,
+  /** The revision of the schedule's definition that was used to compute the run times in `nominalMs`. */
+  revision: count,
+  /** The scheduled times to run the job for, in this order. At most `MAX_FIRINGS_PER_COMMAND`. */
+  nominalMs: list(integer),
+  overlap: overlapPolicy,
+  /** Those times in `nominalMs` that fall on days off, and are skipped. */
+  dayOffMs: optional(since(10, list(integer))),
+  /** The day of each time in `nominalMs`, in the schedule's time zone. */
+  dates: added(since(10, texts)),
+  /** The values that the caller gave for the schedule's parameters. */
+  params: added(since(10, labels)),
+});
+/** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
+export type BackfillSchedule = ValueOf<typeof backfillSchedule>;
+
+const dueSchedule = record({
+  scheduleId: text,
+  revision: count,
+  /**
+   * The schedule's progress as the leader saw it: all runs scheduled up to this time had been started or skipped.
+   * `nominalMs` lists the run times that follow.
+   */
+  afterMs: integer,
+  /** The scheduled times that are due, in ascending order and with none left out. */
+  nominalMs: list(integer),
+  /** True if more scheduled times are due than fit into this command. Times on days off don't count. */
+  more: flag,
+  /** Those times in `nominalMs` that fall on days off, and are skipped. */
+  dayOffMs: optional(since(10, list(integer))),
+  /** The day of each time in `nominalMs`, in the schedule's time zone. */
+  dates: added(since(10, texts)),
+});
+/** The runs of one schedule that are due, as the leader computed them from its view of the state. */
+export type DueSchedule = ValueOf<typeof dueSchedule>;
+
+const fireSchedules = record({ type: only('fireSchedules'), due: list(dueSchedule) });
+/**
+ * Starts or skips the runs of schedules that have become due. The leader proposes this command. One command covers at
+ * most `MAX_FIRINGS_PER_COMMAND` runs.
+ */
+export type FireSchedules = ValueOf<typeof fireSchedules>;
+
+const release = record({
+  type: only('release'),
+  /**
+   * The leader's wall-clock time when it created this command. The state machine's clock stands still after a restore
+   * from a backup, and continues from this time.
+   */
+  decidedAtMs: count,
+});
+/**
+ * Lets a cluster that was restored from a backup start jobs again. A restored cluster starts no jobs until this command
+ * is applied.
+ */
+export type Release = ValueOf<typeof release>;
+
+const setAccess = record({
+  type: only('setAccess'),
+  mode: accessMode,
+  /**
+   * If true, the command does nothing when the cluster already has an access mode. A new cluster sets its initial mode
+   * with this flag, so that a delayed command can't overwrite a mode that an operator has chosen.
+   */
+  unlessSet: flag,
+});
+export type SetAccess = ValueOf<typeof setAccess>;
+
+const createToken = record({ type: only('createToken'), token: newToken });
+export type CreateToken = ValueOf<typeof createToken>;
+
+const revokeToken = record({ type: only('revokeToken'), tokenId: text });
+export type RevokeToken = ValueOf<typeof revokeToken>;
+
+/** Writes an audit record for a request that is not itself a command, such as a backup. */
+const noteRequest = record({ type: only('noteRequest'), request: text, target: text });
+
+export const COMMANDS = {
+  submitJobs,
+  stageJobs: since(9, stageJobs),
+  cancelJob,
+  retryJob,
+  changeJob,
+  setQueue,
+  pauseQueue,
+  resetQueue,
+  redriveQueue,
+  openAgentSession,
+  closeWorker,
+  setWorkerScheduling,
+  evictWorker,
+  assignJobs,
+  reportAttempts,
+  loseAttempts,
+  registerNode,
+  deregisterNode,
+  setFeatureLevel,
+  advanceTime,
+  release: since(5, release),
+  setSchedule,
+  deleteSchedule,
+  pauseSchedule,
+  triggerSchedule,
+  backfillSchedule,
+  fireSchedules,
+  setAccess: since(7, setAccess),
+  createToken: since(7, createToken),
+  revokeToken: since(7, revokeToken),
+  noteRequest: since(7, noteRequest),
+  ...NOTIFICATION_COMMANDS,
+  setWorkdays: since(10, setWorkdaysCommand),
+  deleteWorkdays: since(10, deleteWorkdaysCommand),
+  stageBundle: since(10, stageBundleCommand),
+  commitBundle: since(10, commitBundleCommand),
+  deliverWebhook: since(10, deliverWebhookCommand),
+  signalJob: since(10, signalJobCommand),
+  setWorkerHolds: since(11, setWorkerHoldsCommand),
+  setBacklogBudget: since(12, setBacklogBudgetCommand),
+  setMemoryLimits: since(13, setMemoryLimitsCommand),
+};
+
+export const command = choice('type', COMMANDS);
+export type Command = ValueOf<typeof command>;
+export type CommandType = Command['type'];
+
+export const COMMAND_TYPES = Object.keys(COMMANDS) as readonly CommandType[];
+
+export function isCommandType(type: unknown): type is CommandType {
+  return typeof type === 'string' && Object.hasOwn(COMMANDS, type);
+}
+
+/**
+ * Returns the feature level that a command needs. Below that level the command is refused, and it should not even be
+ * proposed, because an older member cannot decode it.
+ */
+export function neededFeatureLevel(body: Command): number {
+  return Math.max(FIRST_FEATURE_LEVEL, neededLevel(command.levels, body));
+}
+
+const commandOrigin = record({
+  nodeId: text,
+  incarnation: count,
+  /** The command's sequence number. The sending node counts its commands from 1, and starts over when it restarts. */
+  sequence: count,
+  /**
+   * A sequence number. The sender has received the replies to all its commands numbered below this value, so the state
+   * machine may discard those stored replies.
+   */
+  acknowledgedBelow: count,
+});
+/**
+ * Identifies a command by its sender and sequence number. A command that reaches the log twice, for example after a
+ * retry, is thus applied only once (pitfall P9).
+ */
+export type CommandOrigin = ValueOf<typeof commandOrigin>;
+
+/**
+ * The stored format of a command and its metadata, without the timestamp. The leader adds the timestamp later, when it
+ * proposes the command.
+ */
+export const unstampedEnvelope = record({
+  groupId: count,
+  /**
+   * The format version of the command in `body`, starting at 1. A replica that meets an unknown command type or version
+   * shuts down rather than apply the command.
+   */
+  version: count,
+  /** The name of the authenticated caller. Empty if the caller was not authenticated. */
+  principal: text,
+  /** The caller's W3C `traceparent` value, for distributed tracing. Empty if the caller sent none. */
+  traceContext: text,
+  origin: commandOrigin,
+  body: command,
+  /**
+   * The caller's network address and the id of its access token, used for access checks and the audit log. Available
+   * since feature level 7.
+   */
+  caller: optional(commandCaller),
+});
+
+/**
+ * A command together with its metadata, such as sender and timestamp. Every command is sent and logged in this form.
+ */
+export interface CommandEnvelope<Body extends Command = Command> extends Omit<
+  ValueOf<typeof unstampedEnvelope>,
+  'body'
+> {
+  /**
+   * The leader's wall-clock time when it proposed the command. The state machine uses the highest `stampMs` that it has
+   * applied as its current time.
+   */
+  readonly stampMs: number;
+  readonly body: Body;
+}
+
+/** The format version that this program writes and accepts. It is the same for all command types. */
+export const COMMAND_VERSION = 1;

@@ -1,0 +1,266 @@
+import { definitionConflict } from '../records/definition.js';
+import { memoryKind } from '../records/backlog.js';
+import { jobState } from '../records/job.js';
+import type { JobId } from '../records/job.js';
+import { added, count, flag, integer, only, orUndefined, text, texts, word } from '../../record-declarations/cells.js';
+import { choice, list, record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { firingOutcome, firingReason } from '../records/schedule.js';
+import { duplicateJobs } from '../records/unique-job.js';
+
+const assignmentRefusal = word(
+  'jobChanged',
+  'jobUnknown',
+  'workerGone',
+  'workerFull',
+  'workerUnfit',
+  'workerNotActive',
+  'jobExpired',
+  'keyFull',
+  'queuePaused',
+  'queueFull',
+  'rateLimited',
+  'queueReindexing',
+);
+export type AssignmentRefusal = ValueOf<typeof assignmentRefusal>;
+
+const reportOutcome = word('applied', 'duplicate', 'stale');
+/**
+ * What became of a worker's report about an attempt. The report is refused as `stale` if the attempt has already ended,
+ * or if its fencing token is not the job's current one.
+ */
+export type ReportOutcome = ValueOf<typeof reportOutcome>;
+
+const fireRefusal = word('scheduleUnknown', 'scheduleChanged', 'notDue');
+/**
+ * Why the state machine refused the leader's command to fire a schedule. `scheduleChanged` means that the command was
+ * out of date: after the leader built it, the schedule was edited or fired by another command.
+ */
+export type FireRefusal = ValueOf<typeof fireRefusal>;
+
+const scheduleChange = word('created', 'updated', 'unchanged', 'paused', 'resumed', 'deleted');
+export type ScheduleChange = ValueOf<typeof scheduleChange>;
+
+const signalOutcome = word('delivered', 'kept', 'repeated', 'conflict', 'ended', 'noRoom');
+/**
+ * What became of a signal. Only a `delivered` or `kept` signal was accepted. With `repeated` or `conflict`, the step
+ * already had the same signal or a different one. With `ended`, the step has ended, with or without a signal. With
+ * `noRoom`, the workflow can keep no more data of early signals.
+ */
+export type SignalOutcome = ValueOf<typeof signalOutcome>;
+
+const commandRefusal = choice('code', {
+  jobUnknown: record({ code: only('jobUnknown'), jobId: text }),
+  /** A newer process has registered with this worker's id, so the older process must stop. */
+  incarnationOutdated: record({ code: only('incarnationOutdated'), newest: integer }),
+  workerUnknown: record({ code: only('workerUnknown'), workerId: text }),
+  /** The job, queue or schedule changed after the caller read it. `revision` is the current revision. */
+  revisionMismatch: record({ code: only('revisionMismatch'), revision: count }),
+  /** The job's current state does not allow the requested action. */
+  jobStateUnfit: record({ code: only('jobStateUnfit'), jobId: text, state: jobState }),
+  /** The job is a `wait` step, whose wait can't be ended by a retry or a new delay. */
+  jobAwaitsSignal: record({ code: only('jobAwaitsSignal'), jobId: text }),
+  /** A job can't be retried or moved, because the unfinished job `jobId` has the same unique key in `queue`. */
+  uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
+  /** Applying or pruning the definition would overwrite somebody else's work. */
+  definitionConflict: record({ code: only('definitionConflict'), conflict: definitionConflict }),
+  tooManyQueues: record({ code: only('tooManyQueues'), limit: count }),
+  /** The queue has `unfinished` jobs, and `adding` more would exceed its `maxUnfinished`, which is `limit`. */
+  queueCapReached: record({
+    code: only('queueCapReached'),
+    queue: text,
+    limit: count,
+    unfinished: count,
+    adding: count,
+    retryAfterMs: count,
+  }),
+  /** The submission has more jobs for the queue than its `maxUnfinished`, so it wouldn't fit even an empty queue. */
+  queueCapTooSmall: record({ code: only('queueCapTooSmall'), queue: text, limit: count, adding: count }),
+  /** The state machine no longer remembers whether it already applied this command, so it did not apply it now. */
+  sessionEvicted: record({ code: only('sessionEvicted') }),
+  scheduleUnknown: record({ code: only('scheduleUnknown'), scheduleId: text }),
+  tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
+  tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
+  /** The cluster has `unfinished` jobs, and `adding` more would exceed its `limit`. Available since feature level 12. */
+  backlogFull: record({ code: only('backlogFull'), limit: count, unfinished: count, adding: count }),
+  backlogOverBudget: record({
+    code: only('backlogOverBudget'),
+    budgetBytes: count,
+    usedBytes: count,
+    addingBytes: count,
+  }),
+  /** A voter has no memory for `addingBytes` more. Schedules and bundles take `definitionBytes` of `usedBytes`. */
+  memoryFull: record({
+    code: only('memoryFull'),
+    kind: memoryKind,
+    memberId: text,
+    limitBytes: count,
+    usedBytes: count,
+    definitionBytes: count,
+    addingBytes: count,
+  }),
+  /** Schedules and bundles would exceed their share of a voter's memory. */
+  definitionsFull: record({
+    code: only('definitionsFull'),
+    kind: memoryKind,
+    memberId: text,
+    limitBytes: count,
+    usedBytes: count,
+    addingBytes: count,
+  }),
+  /**
+   * The submission failed, and no job was created. It was a large submission that is uploaded in chunks, and the
+   * cluster discarded the earlier chunks before the upload was complete.
+   */
+  stagedJobsLost: record({ code: only('stagedJobsLost') }),
+  idempotencyKeyReused: record({ code: only('idempotencyKeyReused'), idempotencyKey: text }),
+  /** The command needs a feature level that the group has not reached, because some member runs an older version. */
+  featureLevelTooLow: record({ code: only('featureLevelTooLow'), needed: count, level: count }),
+  /** The cluster was restored from a backup, and starts no jobs until an operator releases it. */
+  held: record({ code: only('held') }),
+  /**
+   * A cluster restored from a backup can't resume before `untilMs`. Until then, workers may still be running attempts
+   * that started after the backup was taken.
+   */
+  heldUntil: record({ code: only('heldUntil'), untilMs: count }),
+  /** The caller's token is missing, expired or revoked. */
+  tokenInvalid: record({ code: only('tokenInvalid') }),
+  wrongQueue: record({ code: only('wrongQueue'), queue: text }),
+  workerIdTaken: record({ code: only('workerIdTaken'), workerId: text }),
+  tokenUnknown: record({ code: only('tokenUnknown'), tokenId: text }),
+  notificationUnknown: record({ code: only('notificationUnknown'), name: text }),
+  tooManyNotifications: record({ code: only('tooManyNotifications'), limit: count }),
+  tooManyTokens: record({ code: only('tooManyTokens'), limit: count }),
+  /** There is no set of working days with this name. `known` names the sets that exist. */
+  workdaysUnknown: record({ code: only('workdaysUnknown'), name: text, known: texts }),
+  /** A set of working days can't be deleted, because `count` schedules use it. `scheduleIds` names the first few. */
+  workdaysInUse: record({ code: only('workdaysInUse'), name: text, scheduleIds: texts, count }),
+  tooManyWorkdays: record({ code: only('tooManyWorkdays'), limit: count }),
+  /** The caller has not uploaded this bundle, or not recently. `paths` are the first paths that the job shows for it. */
+  bundleNotUploaded: record({ code: only('bundleNotUploaded'), sha256: text, paths: texts }),
+  /** A finished job can't run again, because this bundle is no longer stored. */
+  bundleExpired: record({ code: only('bundleExpired'), sha256: text, paths: texts }),
+  /** The earlier chunks of an upload were dropped, because the next one came too late. */
+  bundleUploadLost: record({ code: only('bundleUploadLost') }),
+  bundleBudgetExceeded: record({
+    code: only('bundleBudgetExceeded'),
+    sizeBytes: count,
+    usedBytes: count,
+    budgetBytes: count,
+  }),
+});
+export type CommandRefusal = ValueOf<typeof commandRefusal>;
+
+/**
+ * A command's reply in the compact form in which the state machine keeps it, in case the command is resent. Job ids are
+ * kept as a range and regenerated on demand, because 10,000 ids take 400 KB as strings.
+ */
+export const storedReply = choice('type', {
+  /**
+   * The reply to a submission. It stands for the ids of `count` jobs that the log entry in `slot` created. `firstIndex`
+   * is the index of the first of them among that entry's jobs. `count` includes the `duplicates`, which got no new id.
+   */
+  submittedRange: record({
+    type: only('submittedRange'),
+    slot: count,
+    firstIndex: count,
+    count,
+    replayed: flag,
+    duplicates: added(duplicateJobs),
+  }),
+  jobsStaged: record({ type: only('jobsStaged') }),
+  jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
+  jobSignalled: record({ type: only('jobSignalled'), outcome: signalOutcome }),
+  agentSessionOpened: record({ type: only('agentSessionOpened') }),
+  workerClosed: record({ type: only('workerClosed') }),
+  attemptsLost: record({ type: only('attemptsLost'), lost: count }),
+  /**
+   * The reply to a command that assigns jobs to workers. `refusals` has one element per assignment, in the command's
+   * order: the reason why it was refused, or undefined if the job was assigned.
+   */
+  jobsAssigned: record({ type: only('jobsAssigned'), refusals: list(orUndefined(assignmentRefusal)) }),
+  attemptsReported: record({ type: only('attemptsReported'), outcomes: list(reportOutcome) }),
+  nodeRegistered: record({ type: only('nodeRegistered') }),
+  nodeDeregistered: record({ type: only('nodeDeregistered') }),
+  /** The reply to a command that sets the cluster's feature level. `level` is the feature level after the command. */
+  featureLevelSet: record({ type: only('featureLevelSet'), level: count }),
+  workerSchedulingSet: record({ type: only('workerSchedulingSet') }),
+  /**
+   * The reply to a command that stops a draining worker's attempts after its deadline. `evicting` is the number of
+   * attempts that must stop. It is 0 if the command no longer applies, for example because the drain was cancelled.
+   */
+  workerEvicted: record({ type: only('workerEvicted'), evicting: count }),
+  /**
+   * The reply to an `advanceTime` command. `fired` is the number of timers that fired. If `moreDue` is true, more
+   * timers are due, and the leader should propose another `advanceTime` at once.
+   */
+  timeAdvanced: record({ type: only('timeAdvanced'), fired: count, moreDue: flag }),
+  /** The reply to a command that changed a job. `revision` is the job's revision after the change. */
+  jobChanged: record({ type: only('jobChanged'), jobId: text, revision: count }),
+  /**
+   * The reply to a command that changed a queue. `revision` is the queue's revision after the change, or 0 if the queue
+   * has no settings.
+   */
+  queueChanged: record({ type: only('queueChanged'), revision: count }),
+  /**
+   * The reply to a command that retries a queue's failed jobs. `redriven` is the number of jobs that were retried.
+   * `more` is true if the queue still has such failed jobs. `filesExpired` counts the jobs that were left out because
+   * their bundles are no longer stored, and `duplicates` those whose unique key is taken.
+   */
+  queueRedriven: record({
+    type: only('queueRedriven'),
+    redriven: count,
+    more: flag,
+    filesExpired: added(count),
+    duplicates: added(count),
+  }),
+  scheduleChanged: record({ type: only('scheduleChanged'), revision: count, change: scheduleChange }),
+  scheduleTriggered: record({
+    type: only('scheduleTriggered'),
+    outcome: firingOutcome,
+    reason: firingReason,
+    jobId: orUndefined(text),
+    /** True if an earlier command with the same idempotency key submitted the job. */
+    replayed: added(flag),
+  }),
+  scheduleBackfilled: record({ type: only('scheduleBackfilled'), fired: count, skipped: count }),
+  /**
+   * The reply to a command that starts the due runs of several schedules. `refusals` has one element per schedule, in
+   * the command's order: the reason why the schedule was refused, or undefined if it was not.
+   */
+  schedulesFired: record({ type: only('schedulesFired'), refusals: list(orUndefined(fireRefusal)) }),
+  /**
+   * The reply to the command that resumes a cluster after a restore from a backup. `failedJobs` is the number of
+   * `atMostOnce` jobs that were marked failed, because they may have run after the backup was taken. `schedules` is the
+   * number of schedules that continue from the current time. If `more` is set, the cluster is still on hold, and
+   * another `release` command must continue the work. `failedJobs` includes the jobs of the earlier commands.
+   */
+  released: record({ type: only('released'), failedJobs: count, schedules: count, more: added(only(true)) }),
+  /** The reply to a command that sets or deletes a definition as part of an apply. */
+  definitionApplied: record({
+    type: only('definitionApplied'),
+    change: word('created', 'updated', 'adopted', 'deleted', 'unchanged'),
+  }),
+  accessChanged: record({ type: only('accessChanged'), changed: flag }),
+  notificationChanged: record({ type: only('notificationChanged'), change: scheduleChange }),
+  notificationRedriven: record({ type: only('notificationRedriven'), redriven: count }),
+  backlogBudgetSet: record({ type: only('backlogBudgetSet') }),
+  workdaysChanged: record({ type: only('workdaysChanged'), change: scheduleChange }),
+  /** The reply to a chunk of a bundle's archive. The upload continues at the offset `receivedBytes`. */
+  bundleStaged: record({ type: only('bundleStaged'), receivedBytes: count }),
+  bundleCommitted: record({ type: only('bundleCommitted'), keptUntilMs: count }),
+  workerHoldsSet: record({ type: only('workerHoldsSet') }),
+  requestNoted: record({ type: only('requestNoted') }),
+  refused: record({ type: only('refused'), refusal: commandRefusal }),
+});
+export type StoredReply = ValueOf<typeof storedReply>;
+
+export type CommandReply =
+  | Exclude<StoredReply, { readonly type: 'submittedRange' }>
+  | {
+      readonly type: 'jobsSubmitted';
+      readonly jobIds: readonly JobId[];
+      readonly replayed: boolean;
+      /** The positions of the specs that were duplicates, in ascending order. Absent if there were none. */
+      readonly duplicates?: readonly number[];
+    };

@@ -1,0 +1,40 @@
+import type { JobEvent } from './commands/events.js';
+import type { ChildPlace } from './records/workflow.js';
+import type { WorkBudget } from './tables/backlog/work-budget.js';
+
+/** Temporary state that exists while one log entry is applied. It collects the entry's events and other results. */
+export interface EntryContext {
+  readonly slot: number;
+  /** The state machine's clock at the current command: the highest command timestamp so far. */
+  timeMs: number;
+  readonly events: JobEvent[];
+  /** Index of the next job that this entry creates, counted across all of its commands. */
+  nextJobIndex: number;
+  /**
+   * How many characters of workflow step results were read while applying this log entry, to evaluate `when` and
+   * `forEach`. Used to limit the work done per entry. Absent means 0.
+   */
+  readUnits?: number;
+  /** How many workflow steps got their jobs in this log entry. Used to limit the work done per entry. Absent means 0. */
+  createdSteps?: number;
+  /** Bounds the child jobs that this log entry creates and cancels. Absent until the first of them. */
+  childBudget?: WorkBudget;
+  /**
+   * What the current command has last worked on: a job, or a text such as `schedule nightly`. It is only reported if the
+   * command throws, because a command such as `advanceTime` doesn't name what it acts on.
+   */
+  subject?: { readonly jobId: string } | string | undefined;
+}
+
+/**
+ * Records an event about a job for the log entry being applied. For a workflow step or array task, the event also says
+ * which step or task it is.
+ */
+export function emitJobEvent(
+  entry: EntryContext,
+  { part }: { readonly part: ChildPlace | undefined },
+  event: JobEvent,
+): void {
+  if (part !== undefined) event.part = part;
+  entry.events.push(event);
+}

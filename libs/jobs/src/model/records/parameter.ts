@@ -1,0 +1,44 @@
+import { added, optional, text, texts, word } from '../../record-declarations/cells.js';
+import { hashedOnce, list, record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { webhookDelivery } from './webhook.js';
+
+const parameterType = word('string', 'integer', 'number', 'boolean', 'date');
+export type ParameterType = ValueOf<typeof parameterType>;
+
+export const parameter = record({
+  name: text,
+  type: parameterType,
+  /** The value of a run that gives none. A parameter without a default is required. */
+  default: optional(text),
+  /** The allowed values. If present, the list is not empty. */
+  enum: optional(texts),
+  /** A regular expression for the whole value. The coordinator checks it, and the state machine never reads it. */
+  pattern: optional(text),
+  description: optional(text),
+});
+/** The declaration of a parameter. Available since feature level 10. */
+export type Parameter = ValueOf<typeof parameter>;
+
+const parameterValue = record({ name: text, type: parameterType, value: text });
+/** The value of a parameter in one run, as the exact text that was given. */
+export type ParameterValue = ValueOf<typeof parameterValue>;
+
+export const runInputs = hashedOnce(
+  record({
+    /** The value of each parameter, in the order of their declarations. If present, the list is not empty. */
+    params: added(list(parameterValue)),
+    /**
+     * The day that the run is for, such as `2026-12-20`. A job that a schedule submitted stores its day in its firing
+     * instead, so that the jobs of a schedule without parameters still share one spec.
+     */
+    date: added(text),
+    /** The request that started the run, if it came through the schedule's webhook. */
+    webhook: added(webhookDelivery),
+  }),
+);
+/**
+ * The values that one run of a job shares with its child jobs and its `onFailure` job. They are stored once, in the
+ * spec of the outermost job. Available since feature level 10.
+ */
+export type RunInputs = ValueOf<typeof runInputs>;

@@ -1,0 +1,165 @@
+import { added, count, only, optional, text, texts } from '../../record-declarations/cells.js';
+import { hashedOnce, list, record } from '../../record-declarations/records.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import { signalRecord } from './signal.js';
+
+// Workflows, arrays and broadcasts are parents: jobs that no worker runs. Their children (steps and array tasks) are
+// ordinary jobs, created when their turn comes. Stored fields call a child a `part`.
+
+/**
+ * An internal label that marks a worker as able to run workflow steps and array tasks. Those jobs require the label, so
+ * they never go to a worker that can't run them. A worker gets the label by declaring this ability when it connects.
+ * Users can't set the label.
+ */
+export const CHILD_JOBS_LABEL = '!parts';
+
+/**
+ * The most items that a `forEach` may iterate over. The same number marks a job array as large. A larger array keeps no
+ * record of every task, and doesn't collect its tasks' results into a list.
+ */
+export const MAX_ITEMS = 10_000;
+
+/**
+ * The most text that one workflow may store as the results of its steps, in UTF-16 code units. A later step receives
+ * these results in its assignment, so they must fit into one message to the worker.
+ */
+export const MAX_RESULT_UNITS = 2 * 2 ** 20;
+
+export const arraySpec = record({
+  /**
+   * The number of tasks in the array. It is 0 if the array uses `forEach` or `broadcast`, because the number is then
+   * known only at run time.
+   */
+  size: count,
+  /** The most tasks that are ready or running at once. 0 means no limit. */
+  maxRunning: count,
+  /** When this many tasks have failed, the remaining tasks are cancelled. 0 means no limit. */
+  maxFailed: count,
+});
+export type ArraySpec = ValueOf<typeof arraySpec>;
+
+/** The job that last ran a workflow step or array task, and the number of its last attempt. */
+const lastRun = record({ jobId: text, lastAttempt: count });
+
+export const childPlace = record({
+  parent: text,
+  /** The child job's index among the tasks of its array, or among the steps of its workflow. */
+  index: count,
+  /** The name of the workflow step. Absent if the child job is a task of an array. */
+  step: optional(text),
+  /**
+   * Set on the tasks of an array that has more than {@link MAX_ITEMS} tasks. Their routine progress is left out of
+   * events and job listings. Otherwise a million tasks would crowd all other jobs out of the event buffer and the job
+   * history.
+   */
+  quiet: optional(only(true)),
+  /**
+   * The job that ran this step or task before its parent was retried. Attempt numbers continue from that job. Available
+   * since feature level 10.
+   */
+  previous: added(lastRun),
+  /**
+   * The schedule that submitted the workflow or array, so that filters can find its child jobs. A child job has no
+   * firing of its own, because it doesn't count as a run of the schedule. Available since feature level 10.
+   */
+  scheduleId: added(text),
+});
+/** Says which workflow or array a child job belongs to, and which step or task it is. */
+export type ChildPlace = ValueOf<typeof childPlace>;
+
+const taskNote = record({
+  index: count,
+  /** The id of the step's job, once the job has been created. */
+  jobId: text,
+  /** Why a step didn't succeed. */
+  reason: text,
+  /** The child job's result. Stored only if a later workflow step may read it. */
+  result: text,
+  /** Kept through a retry, which links the next job of this child to it. Available since feature level 10. */
+  lastRun: added(lastRun),
+});
+
+const tasksRecord = record({
+  size: count,
+  /** The state of each task, in the encoding of the class `ChildStates`. */
+  states: texts,
+  notes: list(taskNote),
+  /** For a broadcast, the worker of each task. Other items are not stored, because the step's spec determines them. */
+  workerIds: texts,
+});
+/** The progress of a step that runs several tasks: one for each item, array index or worker. */
+export type TasksRecord = ValueOf<typeof tasksRecord>;
+
+const childNote = record({
+  ...taskNote.fields,
+  /**
+   * How the tasks of a step ended, so that a retry can leave out those that succeeded. Absent while the step has an
+   * unfinished job, which holds the progress itself. Available since feature level 10.
+   */
+  tasks: added(hashedOnce(tasksRecord)),
+  /**
+   * The signal of a `wait` step. It has its data only until the step's turn. A retry of the step removes it. Available
+   * since feature level 10.
+   */
+  signal: added(signalRecord),
+  /** The keys of a `wait` step's last signals. Kept through a retry. Available since feature level 10. */
+  signalKeys: added(texts),
+});
+export type ChildNote = ValueOf<typeof childNote>;
+
+export const childrenRecord = record({
+  size: count,
+  /** The state of each child job, in the encoding of the class `ChildStates`. */
+  states: texts,
+  /**
+   * Extra details about individual child jobs: job id, failure reason and result. Sorted by child index. A child
+   * without such details has no entry.
+   */
+  notes: list(childNote),
+  /**
+   * For a `forEach`, the item that each child job processes. For a broadcast, the id of the worker that each child job
+   * runs on.
+   */
+  items: texts,
+  /** The reason why the workflow or array has failed. Once this is set, its remaining child jobs are cancelled. */
+  failure: text,
+  /**
+   * When to try again to create child jobs, after a limit or a lack of workers prevented it. 0 if no retry is pending.
+   */
+  resumeAtMs: count,
+  /** When the workflow times out or, once it is stopped, when it next gives up on a clean-up step. 0 means never. */
+  deadlineMs: count,
+  /**
+   * How many child jobs stayed failed when their parent job was last retried. These old failures don't count towards
+   * the array's `maxFailed` limit.
+   */
+  failedBefore: count,
+  /**
+   * When the workflow was cancelled or timed out. Set only if clean-up steps were left to run at that time. Available
+   * since feature level 10.
+   */
+  stoppedAtMs: added(count),
+  /**
+   * When the first child job was assigned to a worker, counting from the parent's last retry. 0 until then. Absent if
+   * the parent started below feature level 10.
+   */
+  startedAtMs: added(count),
+});
+/** The progress of the child jobs of one workflow, array or broadcast. */
+export type ChildrenRecord = ValueOf<typeof childrenRecord>;
+
+/**
+ * Returns which block of 64 consecutive child jobs contains the child with this `index`. The job history's search index
+ * stores block numbers instead of child indexes, so that the search index stays small.
+ */
+export function childGroupOf(index: number): number {
+  return index >> 6;
+}
+
+/**
+ * Returns a child job's name within its parent: the step name or the array index. Users address the child as
+ * `PARENT_ID.NAME`.
+ */
+export function childName({ step, index }: ChildPlace): string {
+  return step ?? String(index);
+}

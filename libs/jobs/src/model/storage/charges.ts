@@ -1,0 +1,183 @@
+// What an unfinished job takes from the backlog's budget. A charge estimates a coordinator's memory, but is computed
+// from the job alone, so that all replicas agree. Changing any figure in this file needs a new feature level.
+//
+// A job's queue, priority and times are not part of its own charge. Changing them therefore needs no room.
+import { unreachable } from '@synod/base';
+import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../records/job.js';
+import type { JobEntry } from './job-entry.js';
+import { isParent } from './children-entry.js';
+
+/**
+ * Memory on the JavaScript heap counts this many times. A full default budget then takes at most 1.4 GiB of a heap that
+ * Node limits to 2 or 4 GiB.
+ */
+export const HEAP_WEIGHT = 3;
+
+/** A packed job without its texts, and its places in the indexes. */
+const JOB_BYTES = 160;
+/** A finished attempt without its texts. */
+const ATTEMPT_BYTES = 96;
+/** What an element of a list or a field of a record takes beside its text. */
+const ELEMENT_BYTES = 8;
+
+/** The measured sizes of objects on the heap, without their texts. */
+const HEAP_BYTES = {
+  parent: 2_400,
+  /** A step's definition, and the child job that will run the step. */
+  step: 1_600,
+  arrayTask: 500,
+  /** A key's place in its queue's turns and limits. */
+  limitKey: 1_400,
+  /** The indexes of the jobs that have the same queue and the same requirements for a worker. */
+  jobClass: 1_700,
+};
+
+/** This many combinations of a queue and requirements for a worker are not charged. Few clusters have more. */
+const FREE_JOB_CLASSES = 1_000;
+
+const chargesOfSteps = new WeakMap<readonly Step[], number>();
+
+/** Returns all that an unfinished job is charged: its spec, its finished attempts and the results of its children. */
+export function jobCharge(job: JobEntry): number {
+  const { spec, part, parts } = job;
+  const own = attemptsCharge(job) + resultsCharge(parts?.keptUnits ?? 0);
+  if (part === undefined) return own + specCharge(spec);
+  // A workflow has paid for the jobs of its steps in advance.
+  if (part.step !== undefined) return own;
+  // The tasks of an array mostly share one copy of their texts, so the texts aren't weighted.
+  return own + HEAP_WEIGHT * HEAP_BYTES.arrayTask + textBytes(spec);
+}
+
+/** Returns the charge of a newly submitted job. It includes the job's steps and its `onFailure` job. */
+export function specCharge(spec: JobSpec): number {
+  const own = isParent(spec) ? parentCharge(spec) : JOB_BYTES + textBytes(spec);
+  return own + (spec.onFailure === undefined ? 0 : specCharge(spec.onFailure));
+}
+
+export function specsCharge(specs: readonly JobSpec[]): number {
+  return specs.reduce((sum, spec) => sum + specCharge(spec), 0);
+}
+
+/** Returns the charge of the finished attempts that a job keeps. */
+export function attemptsCharge({
+  attempts,
+}: {
+  readonly attempts: readonly { readonly end: AttemptEnd | undefined }[];
+}): number {
+  let bytes = 0;
+  for (const { end } of attempts) if (end !== undefined) bytes += attemptCharge(end);
+  return bytes;
+}
+
+export function attemptCharge({ message, result, stdoutTail, stderrTail }: AttemptEnd): number {
+  return ATTEMPT_BYTES + message.length + result.length + stdoutTail.length + stderrTail.length;
+}
+
+/** Returns the charge of the results that a workflow keeps for later steps, from their size in UTF-16 code units. */
+export function resultsCharge(units: number): number {
+  return HEAP_WEIGHT * units;
+}
+
+/** Returns the charge of this many different limit keys. All jobs with one key share its charge. */
+export function limitKeysCharge(keyCount: number): number {
+  return HEAP_WEIGHT * HEAP_BYTES.limitKey * keyCount;
+}
+
+/** Returns the charge of this many different combinations of a queue and requirements for a worker. */
+export function jobClassesCharge(classCount: number): number {
+  return HEAP_WEIGHT * HEAP_BYTES.jobClass * Math.max(0, classCount - FREE_JOB_CLASSES);
+}
+
+function parentCharge(spec: JobSpec): number {
+  const own = heapCharge(HEAP_BYTES.parent, textBytes(spec));
+  if (spec.task.kind !== 'workflow') return own;
+  const { steps } = spec.task;
+  const inheritedBytes = mapBytes(spec.labels) + mapBytes(spec.workerLabels);
+  return own + stepsCharge(steps) + steps.length * heapCharge(0, inheritedBytes);
+}
+
+/** The result is cached, because the runs of a schedule share one list, which may have thousands of steps. */
+function stepsCharge(steps: readonly Step[]): number {
+  let bytes = chargesOfSteps.get(steps);
+  if (bytes === undefined) {
+    bytes = steps.reduce((sum, step) => sum + stepCharge(step), 0);
+    chargesOfSteps.set(steps, bytes);
+  }
+  return bytes;
+}
+
+function stepCharge({ name, job, needs, when, forEach, items }: Step): number {
+  const hasTasks = isParent(job) || forEach !== undefined || items !== undefined;
+  const objectBytes = HEAP_BYTES.step + (hasTasks ? HEAP_BYTES.parent : 0);
+  const bytes = name.length + mapBytes(needs) + valueBytes(when) + valueBytes(items) + textBytes(job);
+  return heapCharge(objectBytes, bytes);
+}
+
+/** Texts count twice on the heap, where bytes are kept in base64 and a child job may hold a copy. */
+function heapCharge(objectBytes: number, bytesOfTexts: number): number {
+  return HEAP_WEIGHT * (objectBytes + 2 * bytesOfTexts);
+}
+
+/** Returns the size of the parts of a spec that a user can make long, except for steps and the `onFailure` job. */
+function textBytes(spec: JobSpec): number {
+  return (
+    taskBytes(spec.task) +
+    mapBytes(spec.labels) +
+    mapBytes(spec.workerLabels) +
+    mapBytes(spec.resources) +
+    spec.placementKey.length +
+    valueBytes(spec.limitKey) +
+    valueBytes(spec.uniqueKey) +
+    valueBytes(spec.constraints) +
+    valueBytes(spec.retry?.notRetriedErrors) +
+    valueBytes(spec.inputs)
+  );
+}
+
+function taskBytes(task: Task): number {
+  switch (task.kind) {
+    case 'handler':
+      return task.handler.length + decodedBytes(task.payload);
+    case 'http':
+      return task.url.length + mapBytes(task.headers) + mapBytes(task.secrets) + decodedBytes(task.body);
+    case 'exec':
+      return (
+        task.command.length +
+        task.cwd.length +
+        valueBytes(task.args) +
+        valueBytes(task.script) +
+        valueBytes(task.image) +
+        valueBytes(task.files) +
+        valueBytes(task.fetch) +
+        valueBytes(task.mounts) +
+        mapBytes(task.env) +
+        mapBytes(task.secrets) +
+        decodedBytes(task.stdin)
+      );
+    case 'wait':
+      return valueBytes(task);
+    case 'workflow':
+      return 0;
+    default:
+      return unreachable(task);
+  }
+}
+
+function decodedBytes({ length }: Base64): number {
+  return Math.floor((length * 3) / 4);
+}
+
+function mapBytes(map: Readonly<Record<string, string | number>> | undefined): number {
+  let bytes = 0;
+  for (const key in map) bytes += ELEMENT_BYTES + key.length + valueBytes(map[key]);
+  return bytes;
+}
+
+/** Adds up the texts in a value. An undefined field counts like an absent one, as it does in a checkpoint. */
+export function valueBytes(value: unknown): number {
+  if (typeof value === 'string') return value.length;
+  if (typeof value !== 'object' || value === null) return 0;
+  let bytes = 0;
+  for (const element of Object.values(value)) if (element !== undefined) bytes += ELEMENT_BYTES + valueBytes(element);
+  return bytes;
+}

@@ -1,0 +1,244 @@
+import { Heap } from '@synod/base';
+import type { JobSpec, Step } from '../records/job.js';
+import type { JobEntry } from './job-entry.js';
+import type { SharedSpec } from './shared-specs.js';
+import { hasEnded, ChildStates } from '../records/child-states.js';
+import type { PartState } from '../records/child-states.js';
+import type { ChildNote, ChildrenRecord, TasksRecord } from '../records/workflow.js';
+import { graphOf, stepsOf } from '../records/step-graph.js';
+
+/** Whether the spec is a workflow, an array or a broadcast: a job that runs child jobs instead of running itself. */
+export function isParent({ task, array, broadcast }: JobSpec): boolean {
+  return task.kind === 'workflow' || array !== undefined || broadcast !== undefined;
+}
+
+/** About what a note takes apart from its result, in UTF-16 code units. */
+const NOTE_UNITS = 64;
+
+/** Estimates the stored size of a step's progress, in UTF-16 code units. */
+export function unitsOfTasks({ states, notes, workerIds }: TasksRecord): number {
+  const textUnits = [...states, ...workerIds].reduce((sum, { length }) => sum + length, 0);
+  return notes.reduce((sum, { result }) => sum + NOTE_UNITS + result.length, textUnits);
+}
+
+interface StepOrder {
+  /**
+   * For each workflow step, the number of its dependencies that are still unfinished. A dependency that was cancelled
+   * early still counts as unfinished until its own dependencies have finished.
+   */
+  readonly unmet: number[];
+  /**
+   * The indexes of the steps that can start now. The lowest comes first, so that all replicas start them in the same
+   * order.
+   */
+  readonly due: Heap<number>;
+}
+
+/**
+ * Tracks the child jobs of one workflow or array. Every field is either saved in {@link ChildrenRecord} or can be
+ * rebuilt after a restart.
+ */
+export class ChildrenEntry {
+  steps: readonly Step[];
+  states: ChildStates;
+  items: readonly string[];
+  failure: string;
+  resumeAtMs: number;
+  deadlineMs: number;
+  failedBefore: number;
+  /** When the workflow was stopped with clean-up steps left to run, or 0. */
+  stoppedAtMs: number;
+  startedAtMs: number | undefined;
+  /** The child jobs that have been created and have not finished, by index. */
+  readonly live = new Map<number, JobEntry>();
+  resultUnits = 0;
+  /** The total size of the notes' `tasks`. See {@link unitsOfTasks}. */
+  taskUnits = 0;
+  /** How many notes have a `lastRun`. */
+  rememberedRuns = 0;
+  /** The spec that all tasks of an array share, cached when the first task is created. */
+  arrayTaskSpec: SharedSpec | undefined = undefined;
+  /** Receives each change of {@link keptUnits}. The backlog sets it while the parent is unfinished. */
+  onResize: ((units: number) => void) | undefined = undefined;
+  private readonly notes = new Map<number, ChildNote>();
+  private order: StepOrder | undefined = undefined;
+
+  constructor(spec: JobSpec, record?: ChildrenRecord) {
+    this.steps = stepsOf(spec);
+    this.states = new ChildStates(record?.size ?? spec.array?.size ?? this.steps.length, record?.states);
+    this.items = record?.items ?? [];
+    this.failure = record?.failure ?? '';
+    this.resumeAtMs = record?.resumeAtMs ?? 0;
+    this.deadlineMs = record?.deadlineMs ?? 0;
+    this.failedBefore = record?.failedBefore ?? 0;
+    this.stoppedAtMs = record?.stoppedAtMs ?? 0;
+    this.startedAtMs = record?.startedAtMs;
+    for (const note of record?.notes ?? []) this.note(note.index, note);
+  }
+
+  /** The size of the results and the progress that are kept for later steps, in UTF-16 code units. */
+  get keptUnits(): number {
+    return this.resultUnits + this.taskUnits;
+  }
+
+  get nextDueMs(): number | undefined {
+    const dueMs = Math.min(this.resumeAtMs || Infinity, this.deadlineMs || Infinity);
+    return dueMs === Infinity ? undefined : dueMs;
+  }
+
+  /** Adopts the parent's new spec, for the child jobs that are created from now on. */
+  respecify(spec: JobSpec): void {
+    this.steps = stepsOf(spec);
+    this.arrayTaskSpec = undefined;
+  }
+
+  /** Sets the list of items that this job iterates over, and adds one child in the state `waiting` for each item. */
+  setItems(items: readonly string[]): void {
+    this.items = items;
+    this.states = new ChildStates(items.length);
+  }
+
+  noteOf(index: number): ChildNote {
+    return this.notes.get(index) ?? { index, jobId: '', reason: '', result: '' };
+  }
+
+  notedIndexes(): readonly number[] {
+    return [...this.notes.keys()];
+  }
+
+  note(index: number, changes: Partial<ChildNote>): void {
+    this.replaceNote(index, Object.assign({}, this.noteOf(index), changes));
+  }
+
+  /**
+   * Records that the child job at `index` has finished or will never run. `reason` is stored for workflow steps, but
+   * not for array tasks.
+   */
+  end(index: number, state: PartState, reason: string): void {
+    this.states.set(index, state);
+    this.live.delete(index);
+    if (reason !== '' && this.steps.length > 0) this.note(index, { reason });
+    if (this.order?.unmet[index] === 0) this.reach(this.order, [index]);
+  }
+
+  /** Returns the index of the first waiting step whose dependencies have all finished. */
+  dueStep(): number | undefined {
+    const { due } = (this.order ??= this.orderOfSteps());
+    while (due.first !== undefined && this.states.get(due.first) !== 'waiting') due.pop();
+    return due.first;
+  }
+
+  /** Whether the child at `index` is a step that runs even after its workflow was cancelled or timed out. */
+  isCleanUp(index: number): boolean {
+    return this.steps[index]?.always === true;
+  }
+
+  /** Like {@link close}, but spares the clean-up steps. Only the first call has an effect on a workflow that has any. */
+  stop(timeMs: number): void {
+    if (this.stoppedAtMs > 0) return;
+    const { states } = this;
+    const indexes = [...this.steps.keys()];
+    if (!indexes.some((index) => this.isCleanUp(index) && !hasEnded(states.get(index)))) return this.close();
+    for (const index of indexes) {
+      if (states.get(index) === 'waiting' && !this.isCleanUp(index)) states.set(index, 'cancelled');
+    }
+    this.stoppedAtMs = Math.max(1, timeMs);
+    this.resumeAtMs = this.deadlineMs = 0;
+    this.order = undefined;
+  }
+
+  /** Cancels the children that have not been created yet, and clears the parent's timers. */
+  close(): void {
+    this.states.replace('waiting', 'cancelled');
+    this.resumeAtMs = this.deadlineMs = 0;
+    this.order = this.arrayTaskSpec = undefined;
+  }
+
+  /**
+   * Sets a finished child back to `waiting`. Everything about it is forgotten, including its signal, except which job
+   * last ran it and the keys of its signals.
+   */
+  resetChild(index: number): void {
+    const { lastRun, signalKeys } = this.noteOf(index);
+    const kept = lastRun ? { lastRun } : signalKeys && { signalKeys };
+    this.states.set(index, 'waiting');
+    this.replaceNote(index, kept && { index, jobId: '', reason: '', result: '', ...kept });
+  }
+
+  forgetTasks(index: number): void {
+    const { tasks, ...note } = this.noteOf(index);
+    if (tasks !== undefined) this.replaceNote(index, note);
+  }
+
+  /** Continues from the progress that an earlier job of the same step made. Call it before any task is created. */
+  resume({ size, states, notes, workerIds }: TasksRecord): void {
+    if (workerIds.length > 0) this.items = workerIds;
+    this.states = new ChildStates(size, states);
+    for (const note of notes) this.note(note.index, note);
+    this.failedBefore = this.states.counts.failed;
+  }
+
+  /** Returns the progress of a step's tasks, in the form that {@link resume} takes. */
+  toTasks({ broadcast }: JobSpec): TasksRecord {
+    const { size, states, notes, items } = this.toRecord();
+    return { size, states, notes, workerIds: broadcast ? items : [] };
+  }
+
+  toRecord(): ChildrenRecord {
+    const { states, items, failure, resumeAtMs, deadlineMs, failedBefore, stoppedAtMs, startedAtMs } = this;
+    const notes = [...this.notes.values()].sort((left, right) => left.index - right.index);
+    return {
+      size: states.size,
+      states: states.write(),
+      notes,
+      items,
+      failure,
+      resumeAtMs,
+      deadlineMs,
+      failedBefore,
+      ...(stoppedAtMs > 0 && { stoppedAtMs }),
+      ...(startedAtMs === undefined ? {} : { startedAtMs }),
+    };
+  }
+
+  private replaceNote(index: number, note: ChildNote | undefined): void {
+    const unitsBefore = this.keptUnits;
+    this.countNote(this.notes.get(index), -1);
+    this.countNote(note, 1);
+    this.onResize?.(this.keptUnits - unitsBefore);
+    if (note === undefined) this.notes.delete(index);
+    else this.notes.set(index, note);
+  }
+
+  private countNote(note: ChildNote | undefined, sign: 1 | -1): void {
+    if (note === undefined) return;
+    this.resultUnits += sign * note.result.length;
+    if (note.tasks !== undefined) this.taskUnits += sign * unitsOfTasks(note.tasks);
+    if (note.lastRun !== undefined) this.rememberedRuns += sign;
+  }
+
+  private orderOfSteps(): StepOrder {
+    const unmet = graphOf(this.steps).before.map(({ length }) => length);
+    const order = { unmet, due: new Heap<number>((left, right) => left < right) };
+    this.reach(
+      order,
+      [...unmet.keys()].filter((index) => unmet[index] === 0),
+    );
+    return order;
+  }
+
+  /**
+   * Processes the workflow steps in `reached`, whose dependencies have all finished. An unfinished step is added to
+   * `due`, the steps that can start. A finished step lowers the count of unfinished dependencies (`unmet`) of each step
+   * that depends on it. A step whose count drops to 0 is processed in turn.
+   */
+  private reach({ unmet, due }: StepOrder, reached: number[]): void {
+    const { behind } = graphOf(this.steps);
+    for (const index of reached) {
+      if (!hasEnded(this.states.get(index))) due.push(index);
+      else
+        for (const next of behind[index] ?? [])
+          if ((unmet[next] = (unmet[next] as number) - 1) === 0) reached.push(next);
+    }
+  }
+}

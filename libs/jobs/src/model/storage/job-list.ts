@@ -1,0 +1,201 @@
+import type { Column } from '../../collections/column.js';
+import type { JobOrder } from './ordered-jobs.js';
+import { CHUNK_CAPACITY, HandleChunk } from './handle-chunk.js';
+import type { JobHandle, JobHandles } from './job-handles.js';
+
+/** A chunk that shrinks to this size is merged with a neighbour, if both fit into half a chunk. */
+const SPARSE_SIZE = CHUNK_CAPACITY / 8;
+
+/** What a list sorts by: the rank first, then the job's id. */
+export interface SortKey extends JobOrder {
+  readonly rank: number;
+}
+
+/** A position in a list. Behind the last job, `chunkAt` is the number of chunks. */
+interface Position {
+  readonly chunkAt: number;
+  readonly offset: number;
+}
+
+const START: Position = { chunkAt: 0, offset: 0 };
+
+/** Returns the sort key of a job id in a list that has no ranks. */
+export function keyOfId({ slot, index }: JobOrder): SortKey {
+  return { rank: 0, slot, index };
+}
+
+/**
+ * A sorted set of jobs that takes four to eight bytes for each job, outside the JavaScript heap. It sorts by the column
+ * `ranks`, if there is one, and then by job id. A job's rank must not change while the job is in the list.
+ *
+ * Iterators are valid until the next insert or removal.
+ */
+export class JobList {
+  /** No chunk is empty. */
+  private chunks: HandleChunk[] = [];
+  private count = 0;
+
+  constructor(
+    private readonly handles: JobHandles,
+    private readonly ranks?: Column,
+  ) {}
+
+  get size(): number {
+    return this.count;
+  }
+
+  first(): JobHandle | undefined {
+    return this.chunks[0]?.at(0);
+  }
+
+  last(): JobHandle | undefined {
+    return this.chunks.at(-1)?.last;
+  }
+
+  has(handle: JobHandle): boolean {
+    return this.find(this.keyOf(handle)) === handle;
+  }
+
+  find(key: SortKey): JobHandle | undefined {
+    const { chunkAt, offset } = this.seek(key);
+    const handle = this.chunks[chunkAt]?.at(offset);
+    return handle !== undefined && this.compare(handle, key) === 0 ? handle : undefined;
+  }
+
+  /** Returns false and changes nothing if the list has a job with the same sort key. */
+  insert(handle: JobHandle): boolean {
+    const key = this.keyOf(handle);
+    const { chunkAt, offset } = this.seek(key);
+    const chunk = this.chunks[chunkAt];
+    if (chunk === undefined) {
+      this.append(handle);
+    } else if (this.compare(chunk.at(offset), key) === 0) {
+      return false;
+    } else if (chunk.size === CHUNK_CAPACITY) {
+      this.split(chunkAt);
+      return this.insert(handle);
+    } else {
+      chunk.insert(offset, handle);
+    }
+    this.count += 1;
+    return true;
+  }
+
+  /** Returns false if the job was not in the list. */
+  remove(handle: JobHandle): boolean {
+    const { chunkAt, offset } = this.seek(this.keyOf(handle));
+    const chunk = this.chunks[chunkAt];
+    if (chunk?.at(offset) !== handle) return false;
+    chunk.remove(offset);
+    this.count -= 1;
+    if (chunk.size === 0) this.chunks.splice(chunkAt, 1);
+    else if (chunk.size <= SPARSE_SIZE && !this.mergeIntoPrevious(chunkAt)) this.mergeIntoPrevious(chunkAt + 1);
+    return true;
+  }
+
+  /** Finds the first job that matches, by binary search. Every later job must match too. */
+  firstThat(matches: (handle: JobHandle) => boolean): JobHandle | undefined {
+    const { chunkAt, offset } = this.search(matches);
+    return this.chunks[chunkAt]?.at(offset);
+  }
+
+  /** Counts the jobs that sort before `key`. Takes time linear in the number of chunks. */
+  countBefore(key: SortKey): number {
+    const { chunkAt, offset } = this.seek(key);
+    let count = offset;
+    for (let at = 0; at < chunkAt; at += 1) count += this.chunk(at).size;
+    return count;
+  }
+
+  /** Yields the jobs in order, from the first that doesn't sort before `from`. */
+  *ascending(from?: SortKey): IterableIterator<JobHandle> {
+    const start = from === undefined ? START : this.seek(from);
+    for (let chunkAt = start.chunkAt; chunkAt < this.chunks.length; chunkAt += 1) {
+      const chunk = this.chunk(chunkAt);
+      for (let at = chunkAt === start.chunkAt ? start.offset : 0; at < chunk.size; at += 1) yield chunk.at(at);
+    }
+  }
+
+  /** Yields the jobs in reverse order, from the last that sorts before `below`. */
+  *descending(below?: SortKey): IterableIterator<JobHandle> {
+    const end = below === undefined ? this.end : this.seek(below);
+    for (let chunkAt = end.chunkAt; chunkAt >= 0; chunkAt -= 1) {
+      const size = chunkAt === end.chunkAt ? end.offset : this.chunk(chunkAt).size;
+      for (let at = size - 1; at >= 0; at -= 1) yield this.chunk(chunkAt).at(at);
+    }
+  }
+
+  private get end(): Position {
+    return { chunkAt: this.chunks.length, offset: 0 };
+  }
+
+  private chunk(chunkAt: number): HandleChunk {
+    return this.chunks[chunkAt] as HandleChunk;
+  }
+
+  private keyOf(handle: JobHandle): SortKey {
+    const { slots, indexes } = this.handles;
+    return { rank: this.ranks?.get(handle) ?? 0, slot: slots.get(handle), index: indexes.get(handle) };
+  }
+
+  /** Returns a negative number if the job sorts before `key`, and 0 if it has that key. */
+  private compare(handle: JobHandle, { rank, slot, index }: SortKey): number {
+    const { slots, indexes } = this.handles;
+    return (this.ranks?.get(handle) ?? 0) - rank || slots.get(handle) - slot || indexes.get(handle) - index;
+  }
+
+  /** Finds the first job that doesn't sort before `key`. Most jobs join at the end and leave at the start. */
+  private seek(key: SortKey): Position {
+    const last = this.last();
+    if (last === undefined || this.compare(last, key) < 0) return this.end;
+    if (this.compare(this.chunk(0).at(0), key) >= 0) return START;
+    return this.search((handle) => this.compare(handle, key) >= 0);
+  }
+
+  private search(matches: (handle: JobHandle) => boolean): Position {
+    const chunkAt = firstIndex(this.chunks.length, (at) => matches(this.chunk(at).last));
+    const chunk = this.chunks[chunkAt];
+    return chunk === undefined ? this.end : { chunkAt, offset: firstIndex(chunk.size, (at) => matches(chunk.at(at))) };
+  }
+
+  private append(handle: JobHandle): void {
+    let chunk = this.chunks.at(-1);
+    if (chunk === undefined) {
+      chunk = new HandleChunk();
+      // A literal has no spare capacity, which `push` would add to each of many small lists.
+      this.chunks = [chunk];
+    } else if (chunk.size === CHUNK_CAPACITY) {
+      chunk = new HandleChunk(CHUNK_CAPACITY);
+      this.chunks.push(chunk);
+    }
+    chunk.insert(chunk.size, handle);
+  }
+
+  private split(chunkAt: number): void {
+    const upperHalf = new HandleChunk(CHUNK_CAPACITY);
+    this.chunk(chunkAt).moveTo(upperHalf, CHUNK_CAPACITY / 2);
+    this.chunks.splice(chunkAt + 1, 0, upperHalf);
+  }
+
+  private mergeIntoPrevious(chunkAt: number): boolean {
+    if (chunkAt === 0 || chunkAt === this.chunks.length) return false;
+    const previous = this.chunk(chunkAt - 1);
+    const chunk = this.chunk(chunkAt);
+    if (previous.size + chunk.size > CHUNK_CAPACITY / 2) return false;
+    chunk.moveTo(previous, 0);
+    this.chunks.splice(chunkAt, 1);
+    return true;
+  }
+}
+
+/** Binary search for the first index that matches. Returns `length` if none does. */
+function firstIndex(length: number, matches: (at: number) => boolean): number {
+  let low = 0;
+  let high = length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (matches(middle)) high = middle;
+    else low = middle + 1;
+  }
+  return low;
+}

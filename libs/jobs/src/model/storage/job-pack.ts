@@ -1,0 +1,94 @@
+import { integer, orUndefined } from '../../record-declarations/cells.js';
+import { record } from '../../record-declarations/records.js';
+import { readAll } from '../../record-declarations/shape.js';
+import { mintJobId } from '../records/job-id.js';
+import type { Base64 } from '../records/job.js';
+import { JOB_ROWS } from './job-entry.js';
+import type { JobEntry, JobRow } from './job-entry.js';
+import type { JobOrder } from './ordered-jobs.js';
+import {
+  decodeBase64Into,
+  decodedLength,
+  encodeBase64,
+  isCanonicalBase64,
+  utf8Decoder,
+  utf8Encoder,
+} from './encodings.js';
+import type { ByteRange } from './encodings.js';
+import { payloadOf, withPayload } from './payloads.js';
+
+/**
+ * The waiting jobs of one page, as immutable bytes outside the JavaScript heap: their rows as JSON columns, a zero byte,
+ * and then their payloads. A pack exists only in memory, so its layout may change freely.
+ */
+export type JobPack = Uint8Array;
+
+export interface PackedJob<Payload = ByteRange> extends JobOrder {
+  /** The job's row without its id and payload. Most of it is equal among neighbours, and is stored once. */
+  readonly fields: JobRow;
+  readonly payload: Payload | undefined;
+}
+
+/** A job that goes into a pack, either from an older pack or from an object. */
+export type JobToPack = PackedJob<ByteRange | Base64>;
+
+/** The jobs of a pack by their place in the page. The places of jobs that are not packed are empty. */
+export type PackedJobs = readonly (PackedJob | undefined)[];
+
+const packedRows = orUndefined(record({ slot: integer, index: integer, fields: JOB_ROWS.shape }));
+/** Stands in place of a payload's length when the previous job has the same payload. */
+const SAME_PAYLOAD = -1;
+
+export function splitJob(job: JobEntry): JobToPack {
+  const { slot, index, spec } = job;
+  const text = payloadOf(spec);
+  const payload = text !== '' && isCanonicalBase64(text) ? text : undefined;
+  const fields = { ...job.toRow(), jobId: '', spec: payload === undefined ? spec : withPayload(spec, '') };
+  return { slot, index, fields, payload };
+}
+
+/** Returns the whole row of a packed job. */
+export function joinRow({ slot, index, fields, payload }: PackedJob, groupId: number): JobRow {
+  const spec = payload === undefined ? fields.spec : withPayload(fields.spec, encodeBase64(payload));
+  return { ...fields, jobId: mintJobId(groupId, slot, index), spec };
+}
+
+export function packJobs(jobs: readonly (JobToPack | undefined)[]): JobPack {
+  const payloads = jobs.map((job) => job?.payload);
+  const lengths = payloads.map((payload, place) => {
+    if (payload === undefined) return 0;
+    if (place > 0 && payload === payloads[place - 1]) return SAME_PAYLOAD;
+    return typeof payload === 'string' ? decodedLength(payload) : payload.end - payload.start;
+  });
+  const columns = [jobs.length, packedRows.write(jobs), integer.write(lengths)];
+  const json = utf8Encoder.encode(JSON.stringify(columns));
+  let offset = json.length + 1;
+  const pack = new Uint8Array(lengths.reduce((sum, length) => sum + Math.max(0, length), offset));
+  pack.set(json);
+  payloads.forEach((payload, place) => {
+    const length = lengths[place] as number;
+    if (payload === undefined || length === SAME_PAYLOAD) return;
+    if (typeof payload === 'string') decodeBase64Into(payload, pack, offset);
+    else pack.set(payload.buffer.subarray(payload.start, payload.end), offset);
+    offset += length;
+  });
+  return pack;
+}
+
+/** Decodes the rows of a pack. The payloads stay in the pack, so their size costs no time. */
+export function unpackJobs(pack: JobPack): PackedJobs {
+  const jsonLength = pack.indexOf(0);
+  const json = utf8Decoder.decode(pack.subarray(0, jsonLength));
+  const [size, rowColumns, lengthColumn] = JSON.parse(json) as [number, unknown, unknown];
+  const lengths = readAll(integer, lengthColumn, size);
+  let offset = jsonLength + 1;
+  let payload: ByteRange | undefined;
+  return readAll(packedRows, rowColumns, size).map((row, place) => {
+    const length = lengths[place] as number;
+    if (length !== SAME_PAYLOAD) {
+      payload = length === 0 ? undefined : { buffer: pack, start: offset, end: offset + length };
+      offset += length;
+    }
+    return row && { slot: row.slot, index: row.index, fields: row.fields, payload };
+  });
+}

@@ -1,0 +1,102 @@
+// What the state takes from a coordinator's memory limit, beyond the charges of the backlog's budget. Like those
+// charges, these figures are computed from the state alone. Changing one needs a new feature level.
+import type { JobSpec, Step } from '../../records/job.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import { payloadOf } from '../../storage/payloads.js';
+import type { ScheduleRules } from '../../records/schedule.js';
+import { isParent } from '../../storage/children-entry.js';
+import { attemptCharge, attemptsCharge, HEAP_WEIGHT, specCharge, valueBytes } from '../../storage/charges.js';
+
+/** A schedule and its ledger on the heap, without the schedule's job. */
+const SCHEDULE_BYTES = 2_000;
+/** The room that a running attempt sets aside for its report, which is more than two full tails of output. */
+export const REPORT_RESERVE_BYTES = 64 * 1024;
+
+/**
+ * The reports of a packed job count this many times. Every retry changes such a job, so a single checkpoint may have to
+ * hold copies of them all.
+ */
+const REWRITE_WEIGHT = 2;
+
+/** Matches a character that takes more than one byte in JSON. */
+const WIDE_CHARACTER = /[^ !#-[\]-~]/;
+const QUOTE = 0x22;
+const BACKSLASH = 0x5c;
+const LINE_FEED = 0x0a;
+
+const surchargesOfSteps = new WeakMap<readonly Step[], number>();
+
+/** Whether the job stays on the JavaScript heap while it waits. Any other job is packed (ADR 0037). */
+export function staysOnHeap({ part, parts }: JobEntry): boolean {
+  return part !== undefined || parts !== undefined;
+}
+
+/** Returns what a job's texts take beyond the one byte per character that the budget charges for them. */
+export function textSurcharge(spec: JobSpec): number {
+  const { task, labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs, onFailure } = spec;
+  const payload = payloadOf(spec);
+  const ofTask = task.kind === 'workflow' ? stepsSurcharge(task.steps) : extraBytes(task, payload);
+  const own = ofTask + extraBytes([labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs], '');
+  return (isParent(spec) ? HEAP_WEIGHT * own : own) + (onFailure === undefined ? 0 : textSurcharge(onFailure));
+}
+
+/** Returns the charge of a job's finished attempts. A character of a message may take three bytes. */
+export function reportsCharge(job: JobEntry): number {
+  let bytes = 0;
+  for (const { end } of job.attempts) if (end !== undefined) bytes += attemptCharge(end) + 2 * end.message.length;
+  return (staysOnHeap(job) ? HEAP_WEIGHT : REWRITE_WEIGHT) * bytes;
+}
+
+/** Returns what a job takes only while it runs: room for the attempt's report, and its unpacked payload and reports. */
+export function runningCharge(job: JobEntry): number {
+  if (job.activeAttempt === undefined) return 0;
+  return REPORT_RESERVE_BYTES + 2 * payloadOf(job.spec).length + (staysOnHeap(job) ? 0 : attemptsCharge(job));
+}
+
+export function scheduleCharge(job: JobSpec, rules: Pick<ScheduleRules, 'params'>): number {
+  // About half of a workflow's charge is for its child jobs, which a schedule doesn't hold.
+  const bytes = specCharge(job) + textSurcharge(job);
+  const ofJob = isParent(job) ? Math.ceil(bytes / 2) : HEAP_WEIGHT * bytes;
+  return ofJob + HEAP_WEIGHT * (SCHEDULE_BYTES + valueBytes(rules.params));
+}
+
+/** Returns the charge of bundles with this size, which are kept on the heap. */
+export function bundlesCharge(sizeBytes: number): number {
+  return HEAP_WEIGHT * sizeBytes;
+}
+
+/** The result is cached, because the runs of a schedule share one list, which may have thousands of steps. */
+function stepsSurcharge(steps: readonly Step[]): number {
+  let bytes = surchargesOfSteps.get(steps);
+  if (bytes === undefined) {
+    bytes = extraBytes(steps, '');
+    surchargesOfSteps.set(steps, bytes);
+  }
+  return bytes;
+}
+
+/** Adds up the extra bytes of the texts in a value. The text `base64` has none, and is not searched. */
+function extraBytes(value: unknown, base64: string): number {
+  if (typeof value === 'string') return value === base64 || !WIDE_CHARACTER.test(value) ? 0 : extraTextBytes(value);
+  if (typeof value !== 'object' || value === null) return 0;
+  let bytes = 0;
+  for (const element of Object.values(value)) bytes += extraBytes(element, base64);
+  return bytes;
+}
+
+/**
+ * Returns the larger of what a text takes extra as JSON in UTF-8, and on the heap. There, one character beyond Latin-1
+ * doubles the size of the whole text.
+ */
+function extraTextBytes(text: string): number {
+  let inJson = 0;
+  let onHeap = 0;
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at);
+    if (code > 0xff) onHeap = text.length;
+    if (code >= 0x800) inJson += 2;
+    else if (code >= 0x80 || code === QUOTE || code === BACKSLASH || code === LINE_FEED) inJson += 1;
+    else if (code < 0x20) inJson += 5;
+  }
+  return Math.max(inJson, onHeap);
+}

@@ -1,0 +1,173 @@
+import { assert } from '@synod/base';
+import { KeyedRow, keyedRowKind } from '../rows/keyed-rows.js';
+import type { RowTable } from '../rows/rows.js';
+import { compareText } from '../../collections/compare.js';
+import type { JobSpec } from '../records/job.js';
+import { bundlesOf } from '../records/bundles-of-spec.js';
+import { archiveChunk, archiveRecord, chargedBytes, chunkBytes } from '../records/bundle.js';
+import type { ArchiveChunk, ArchiveRecord } from '../records/bundle.js';
+
+export const ARCHIVE_ROWS = keyedRowKind('f', archiveRecord);
+/** Each chunk has a checkpoint record of its own, so that it is written only once. */
+export const CHUNK_ROWS = { ...keyedRowKind('g', archiveChunk), rowsPerPage: 1 };
+
+/** The archives of bundles and of incomplete uploads, and how often jobs and schedules use each bundle. */
+export class BundleTable {
+  /** The bytes that all archives take from the budget. */
+  usedBytes = 0;
+  private readonly byArchiveId = new Map<string, KeyedRow<ArchiveRecord>>();
+  /** The committed archives, by the hash of their content. */
+  private readonly bySha256 = new Map<string, KeyedRow<ArchiveRecord>>();
+  /** The chunks of each archive, by its id, in the order of their offsets. */
+  private readonly chunks = new Map<string, KeyedRow<ArchiveChunk>[]>();
+  /**
+   * How often unfinished jobs, staged jobs and schedules name each bundle. Child jobs don't count, because their parent
+   * outlives them. The counts are not stored: they are rebuilt when a checkpoint is loaded.
+   */
+  private readonly uses = new Map<string, number>();
+  /** The earliest time at which an archive expires, or Infinity. Undefined if it has to be computed again. */
+  private cachedDueMs: number | undefined = Infinity;
+
+  constructor(
+    private readonly archiveRows: RowTable<KeyedRow<ArchiveRecord>>,
+    private readonly chunkRows: RowTable<KeyedRow<ArchiveChunk>>,
+    private readonly timeMs: () => number,
+  ) {}
+
+  /** The number of bundles, without incomplete uploads. */
+  get size(): number {
+    return this.bySha256.size;
+  }
+
+  /** The earliest time at which an archive expires, or Infinity if none does. */
+  get nextDueMs(): number {
+    this.cachedDueMs ??= this.archives().reduce((first, it) => Math.min(first, this.dueMsOf(it)), Infinity);
+    return this.cachedDueMs;
+  }
+
+  bundle(sha256: string): ArchiveRecord | undefined {
+    return this.bySha256.get(sha256)?.value;
+  }
+
+  archive(archiveId: string): ArchiveRecord | undefined {
+    return this.byArchiveId.get(archiveId)?.value;
+  }
+
+  archives(): readonly ArchiveRecord[] {
+    return Array.from(this.byArchiveId.values(), ({ value }) => value);
+  }
+
+  chunksOf(archiveId: string): readonly ArchiveChunk[] {
+    return (this.chunks.get(archiveId) ?? []).map(({ value }) => value);
+  }
+
+  useCounts(): ReadonlyMap<string, number> {
+    return this.uses;
+  }
+
+  /** Adds or replaces an archive's record. */
+  set(archive: ArchiveRecord): void {
+    const row = this.byArchiveId.get(archive.archiveId);
+    if (row === undefined) return this.archiveRows.add(this.addArchive(archive));
+    row.value = archive;
+    if (archive.committed) this.bySha256.set(archive.sha256, row);
+    this.archiveRows.change(row);
+    this.cachedDueMs = undefined;
+  }
+
+  /** Appends a chunk, and hashes it at once. Otherwise one later log entry would have to hash whole archives. */
+  append(chunk: ArchiveChunk): void {
+    this.chunkRows.add(this.restoreChunk(chunk));
+    this.chunkRows.settle();
+  }
+
+  delete({ archiveId, sha256, committed, sizeBytes }: ArchiveRecord): void {
+    const row = this.byArchiveId.get(archiveId);
+    assert(row !== undefined, 'an archive is deleted once', () => archiveId);
+    for (const chunk of this.chunks.get(archiveId) ?? []) this.chunkRows.remove(chunk);
+    this.archiveRows.remove(row);
+    this.chunks.delete(archiveId);
+    this.byArchiveId.delete(archiveId);
+    if (committed) this.bySha256.delete(sha256);
+    this.usedBytes -= chargedBytes(sizeBytes);
+    this.cachedDueMs = undefined;
+  }
+
+  /** Deletes the abandoned uploads and the unused bundles whose time is over. */
+  expire(): void {
+    const timeMs = this.timeMs();
+    if (this.nextDueMs > timeMs) return;
+    const expired = this.archives().filter((archive) => this.dueMsOf(archive) <= timeMs);
+    expired.sort((left, right) => compareText(left.archiveId, right.archiveId));
+    for (const archive of expired) this.delete(archive);
+  }
+
+  /** Keeps the bundles of this spec from expiring, until {@link release} is called with the same bundles. */
+  retain(spec: JobSpec): void {
+    for (const { sha256 } of bundlesOf(spec)) {
+      const uses = this.uses.get(sha256) ?? 0;
+      this.uses.set(sha256, uses + 1);
+      if (uses === 0) this.cachedDueMs = undefined;
+    }
+  }
+
+  /** Ends one use of the bundles of this spec. A bundle's retention starts again when its last use ends. */
+  release(spec: JobSpec): void {
+    for (const { sha256 } of bundlesOf(spec)) {
+      const uses = this.uses.get(sha256);
+      const bundle = this.bundle(sha256);
+      assert(uses !== undefined && bundle !== undefined, 'J14 a bundle in use is stored', () => sha256);
+      if (uses > 1) {
+        this.uses.set(sha256, uses - 1);
+      } else {
+        this.uses.delete(sha256);
+        this.set({ ...bundle, usedAtMs: Math.max(bundle.usedAtMs, this.timeMs()) });
+      }
+    }
+  }
+
+  /** Restores an archive's record from a checkpoint. Returns undefined if the archive or its bundle already exists. */
+  restoreArchive(archive: ArchiveRecord): KeyedRow<ArchiveRecord> | undefined {
+    const exists = this.byArchiveId.has(archive.archiveId) || (archive.committed && this.bySha256.has(archive.sha256));
+    return exists ? undefined : this.addArchive(archive);
+  }
+
+  restoreChunk(chunk: ArchiveChunk): KeyedRow<ArchiveChunk> {
+    const row = new KeyedRow(chunk);
+    const rows = [...(this.chunks.get(chunk.archiveId) ?? []), row];
+    rows.sort((left, right) => left.value.offset - right.value.offset);
+    this.chunks.set(chunk.archiveId, rows);
+    return row;
+  }
+
+  /** Whether every archive has exactly the chunks that it has received, and every bundle in use is stored. */
+  isConsistent(): boolean {
+    return (
+      this.archives().every((archive) => this.hasItsChunks(archive)) &&
+      [...this.chunks.keys()].every((archiveId) => this.byArchiveId.has(archiveId)) &&
+      [...this.uses.keys()].every((sha256) => this.bySha256.has(sha256))
+    );
+  }
+
+  private hasItsChunks({ archiveId, receivedBytes, sizeBytes, committed }: ArchiveRecord): boolean {
+    let offset = 0;
+    for (const chunk of this.chunksOf(archiveId)) {
+      if (chunk.offset !== offset) return false;
+      offset += chunkBytes(chunk);
+    }
+    return offset === receivedBytes && (!committed || offset === sizeBytes);
+  }
+
+  private addArchive(archive: ArchiveRecord): KeyedRow<ArchiveRecord> {
+    const row = new KeyedRow(archive);
+    this.byArchiveId.set(archive.archiveId, row);
+    if (archive.committed) this.bySha256.set(archive.sha256, row);
+    this.usedBytes += chargedBytes(archive.sizeBytes);
+    this.cachedDueMs = undefined;
+    return row;
+  }
+
+  private dueMsOf({ committed, sha256, usedAtMs, retentionMs }: ArchiveRecord): number {
+    return committed && this.uses.has(sha256) ? Infinity : usedAtMs + retentionMs;
+  }
+}

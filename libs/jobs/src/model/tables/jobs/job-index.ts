@@ -1,0 +1,182 @@
+import { matchesFilter, scheduleIdOf } from '../../records/job-filter.js';
+import { parseJobId } from '../../records/job-id.js';
+import type { JobId, JobRecord, JobState } from '../../records/job.js';
+import type { JobFilter } from '../../records/job-filter.js';
+import { textSearchCost } from '../../records/text-search.js';
+import type { JobHandles } from '../../storage/job-handles.js';
+import { JobList, keyOfId } from '../../storage/job-list.js';
+import type { JobPack } from '../../storage/job-pack.js';
+import type { JobStore } from '../../storage/job-store.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import { isOlder } from '../../storage/ordered-jobs.js';
+import type { JobOrder } from '../../storage/ordered-jobs.js';
+
+/** One page of matching jobs. To get the next page, pass `next` as `beforeJobId`. It is undefined on the last page. */
+export interface FoundJobs {
+  readonly jobs: readonly JobRecord[];
+  readonly next: JobId | undefined;
+}
+
+/** Lists of jobs, indexed by a string such as a queue name, schedule id or worker id. */
+class JobsByWord {
+  private readonly lists = new Map<string, JobList>();
+
+  constructor(private readonly handles: JobHandles) {}
+
+  of(word: string): JobList {
+    return this.lists.get(word) ?? new JobList(this.handles);
+  }
+
+  /** Adds the job to the list for `word`. Adding a job twice has no effect. */
+  add(word: string, job: JobEntry): void {
+    let list = this.lists.get(word);
+    if (list === undefined) this.lists.set(word, (list = new JobList(this.handles)));
+    list.insert(job.handle);
+  }
+
+  remove(word: string, job: JobEntry): void {
+    const list = this.lists.get(word);
+    if (list?.remove(job.handle) === true && list.size === 0) this.lists.delete(word);
+  }
+
+  /** The total number of entries in all lists, for invariant checks. */
+  get count(): number {
+    let count = 0;
+    for (const { size } of this.lists.values()) count += size;
+    return count;
+  }
+}
+
+/** Decoding a pack of jobs takes about as long as checking this many jobs, plus one for each `BYTES_PER_SCAN`. */
+const UNPACK_SCAN_COST = 100;
+const BYTES_PER_SCAN = 1_024;
+
+/**
+ * Indexes of jobs by queue, schedule and worker, so that listing jobs needs no full scan. They are derived from the
+ * jobs and never affect what a command does. They need little memory: a job that is waiting to run usually costs just
+ * one handle, in the list for its queue.
+ */
+export class JobIndex {
+  readonly queues: JobsByWord;
+  readonly schedules: JobsByWord;
+  /** For each worker id, the jobs whose record lists an attempt on that worker. */
+  readonly workers: JobsByWord;
+  /** The jobs that have been assigned to a worker, are running or have finished. */
+  readonly begun: JobList;
+  /** The jobs of `wait` steps. */
+  readonly waitSteps: JobList;
+  /** The child jobs of workflows and arrays, including those that are in no other index. */
+  readonly children: JobList;
+
+  constructor(
+    private readonly all: JobList,
+    private readonly store: JobStore,
+    private readonly counts: Readonly<Record<JobState, number>>,
+  ) {
+    this.queues = new JobsByWord(store.handles);
+    this.schedules = new JobsByWord(store.handles);
+    this.workers = new JobsByWord(store.handles);
+    this.begun = new JobList(store.handles);
+    this.waitSteps = new JobList(store.handles);
+    this.children = new JobList(store.handles);
+  }
+
+  add(job: JobEntry): void {
+    if (job.part !== undefined) this.children.insert(job.handle);
+    if (!isIndexed(job)) return;
+    this.queues.add(job.terms.queue, job);
+    const scheduleId = scheduleIdOf(job);
+    if (scheduleId !== undefined) this.schedules.add(scheduleId, job);
+    for (const { workerId } of job.attempts) this.workers.add(workerId, job);
+    if (hasBegun(job.state)) this.begun.insert(job.handle);
+    if (isWaitStep(job)) this.waitSteps.insert(job.handle);
+  }
+
+  remove(job: JobEntry): void {
+    if (job.part !== undefined) this.children.remove(job.handle);
+    if (!isIndexed(job)) return;
+    this.queues.remove(job.terms.queue, job);
+    const scheduleId = scheduleIdOf(job);
+    if (scheduleId !== undefined) this.schedules.remove(scheduleId, job);
+    for (const { workerId } of job.attempts) this.workers.remove(workerId, job);
+    if (hasBegun(job.state)) this.begun.remove(job.handle);
+    if (isWaitStep(job)) this.waitSteps.remove(job.handle);
+  }
+
+  /** Updates the indexes after the job's state changed. `from` is the previous state. */
+  moved(job: JobEntry, from: JobState): void {
+    if (job.part?.quiet) return this.add(job);
+    if (hasBegun(from) === hasBegun(job.state)) return;
+    if (hasBegun(job.state)) this.begun.insert(job.handle);
+    else this.begun.remove(job.handle);
+  }
+
+  /** Finds matching jobs, newest first, starting below `beforeJobId`. Scans at most `maxScanned` jobs. */
+  find(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs {
+    const before = beforeJobId === undefined ? undefined : parseJobId(beforeJobId);
+    const found: JobRecord[] = [];
+    if (limit <= 0 || (beforeJobId !== undefined && before === undefined)) return { jobs: found, next: undefined };
+    let scanned = 0;
+    let lastPack: JobPack | undefined;
+    const end = this.endOf(filter, before);
+    for (const handle of this.shortest(filter).descending(end && keyOfId(end))) {
+      const job = filter.text === undefined ? this.store.fieldsOf(handle) : this.store.peek(handle);
+      if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
+      if (matchesFilter(job, filter)) found.push(this.store.peek(handle).toRecord());
+      scanned += filter.text === undefined ? 1 : textSearchCost(job.spec.task);
+      const { pack } = this.store.pageOf(handle);
+      if (pack !== undefined && pack !== lastPack) {
+        scanned += UNPACK_SCAN_COST + Math.floor(pack.length / BYTES_PER_SCAN);
+        lastPack = pack;
+      }
+      if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: this.store.idOf(handle) };
+    }
+    return { jobs: found, next: undefined };
+  }
+
+  /**
+   * Picks the list of jobs to scan for this filter: the shortest index list that is sure to contain every matching job.
+   */
+  private shortest(filter: JobFilter): JobList {
+    const { states, queue, schedule = '', worker = '', parent, childJobs, awaitingSignal } = filter;
+    // A state without jobs needs no search. That shortcut isn't taken for child jobs, of which `begun` lacks some.
+    const isUnused = (state: JobState): boolean => this.counts[state] === 0 && parent === undefined && !childJobs;
+    const lists = [this.all];
+    if (queue !== '') lists.push(this.queues.of(queue));
+    if (schedule !== '') lists.push(this.schedules.of(schedule));
+    if (worker !== '') lists.push(this.workers.of(worker));
+    if (parent !== undefined) lists.push(this.children);
+    if (states.length > 0 && states.every((state) => hasBegun(state) || isUnused(state))) lists.push(this.begun);
+    if (awaitingSignal) lists.push(this.waitSteps);
+    return lists.reduce((shortest, list) => (list.size < shortest.size ? list : shortest));
+  }
+
+  /**
+   * Returns the job position at which a newest-first search starts; only older jobs are searched. There are two limits,
+   * and the older one applies: `before`, and the first job submitted at or after `untilMs`. A time can be turned into a
+   * position because the jobs are sorted by id, and ids grow with submission time.
+   */
+  private endOf({ untilMs }: JobFilter, before: JobOrder | undefined): JobOrder | undefined {
+    if (untilMs === undefined) return before;
+    const firstTooNew = this.all.firstThat((handle) => this.store.fieldsOf(handle).submittedAtMs >= untilMs);
+    const end = firstTooNew === undefined ? undefined : this.store.handles.orderOf(firstTooNew);
+    return end === undefined || (before !== undefined && isOlder(before, end)) ? before : end;
+  }
+}
+
+/**
+ * Whether the job belongs in the indexes. The tasks of very large array jobs (marked `quiet`) are indexed only once
+ * they have finished and their record is kept. Until then they are found through their array job. All other jobs are
+ * always indexed.
+ */
+export function isIndexed(job: JobEntry): boolean {
+  return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);
+}
+
+function isWaitStep(job: JobEntry): boolean {
+  return job.part?.step !== undefined && job.spec.task.kind === 'wait';
+}
+
+function hasBegun(state: JobState): boolean {
+  return state !== 'waiting' && state !== 'ready';
+}

@@ -1,0 +1,440 @@
+import { assert } from '@synod/base';
+import { parseJobId } from '../../records/job-id.js';
+import type { JobId, JobRecord, JobState, WaitReason } from '../../records/job.js';
+import { FINAL_JOB_STATES } from '../../records/job.js';
+import { MAX_KEPT_ATTEMPTS } from '../../records/options.js';
+import type { AttemptEntry } from '../../storage/attempt-entry.js';
+import { FinishedJobs } from './finished-jobs.js';
+import { JobEntry } from '../../storage/job-entry.js';
+import type { JobRow } from '../../storage/job-entry.js';
+import { isIndexed, JobIndex } from './job-index.js';
+import { JobOrigins } from '../../storage/job-origins.js';
+import type { JobOrigin } from '../../storage/job-origins.js';
+import { JobTimers } from './job-timers.js';
+import type { JobHandle } from '../../storage/job-handles.js';
+import { JobList, keyOfId } from '../../storage/job-list.js';
+import type { JobRows } from '../../storage/job-rows.js';
+import type { JobStore } from '../../storage/job-store.js';
+import type { ChildrenEntry } from '../../storage/children-entry.js';
+import type { QueueTable } from '../queues/queue-table.js';
+import type { ReadyIndex } from '../queues/ready-index.js';
+import type { ScheduleTable } from '../schedules/schedule-table.js';
+import type { ClassifiedSpec, SharedSpec } from '../../storage/shared-specs.js';
+import { UniqueKeys } from './unique-keys.js';
+import type { JobOrder } from '../../storage/ordered-jobs.js';
+
+export interface FinishedBounds {
+  readonly maxFinishedJobs: number;
+  readonly maxFinishedTextUnits: number;
+  readonly maxDeadLetters: number;
+  readonly maxDeadLetterTextUnits: number;
+}
+
+/**
+ * All jobs in the replicated state, in order of creation. Also keeps counts by job state and lists of the ready and
+ * finished jobs.
+ */
+export class JobTable {
+  readonly store: JobStore;
+  private readonly jobs: JobList;
+  /** Failed and expired jobs, which users may want to inspect or retry. */
+  private readonly deadLetters = new FinishedJobs();
+  /**
+   * Succeeded and cancelled jobs that are still kept in this table. A job is kept, for example, while a worker that was
+   * presumed lost may still send a report about it.
+   */
+  private readonly finished = new FinishedJobs();
+  /**
+   * If true, a job that finishes and is no longer needed (see `isSettled`) is removed from this table at once. The flag
+   * becomes true when the cluster reaches feature level 4.
+   */
+  private settledLeave = false;
+  /** Finished jobs that will be removed from this table once the current log entry has been applied. */
+  private readonly leaving: JobEntry[] = [];
+  /** How many succeeded jobs and how many cancelled jobs have been removed from this table. */
+  left = { succeeded: 0, cancelled: 0 };
+  /** Whether `left` counts child jobs too, as it does below feature level 10. */
+  leftHasChildren = true;
+  readonly origins = new JobOrigins();
+  readonly index: JobIndex;
+  readonly unique: UniqueKeys;
+  readonly timers: JobTimers;
+  private readonly byState = noJobsByState();
+  private readonly childrenByState = noJobsByState();
+
+  constructor(
+    private readonly groupId: number,
+    private readonly rows: JobRows,
+    readonly ready: ReadyIndex,
+    readonly queues: QueueTable,
+    readonly schedules: ScheduleTable,
+  ) {
+    this.store = rows.store;
+    this.jobs = new JobList(this.store.handles);
+    this.index = new JobIndex(this.jobs, this.store, this.byState);
+    this.unique = new UniqueKeys(this.store);
+    this.timers = new JobTimers(this.store);
+  }
+
+  get size(): number {
+    return this.jobs.size;
+  }
+
+  get unfinishedCount(): number {
+    return this.jobs.size - this.finished.size - this.deadLetters.size - this.leaving.length;
+  }
+
+  /**
+   * The finished jobs in this table: failed and expired jobs in `deadLetters`, all others in `finished`. Each list has
+   * its own size limits.
+   */
+  get finishedJobs(): { readonly finished: FinishedJobs; readonly deadLetters: FinishedJobs } {
+    const { finished, deadLetters } = this;
+    return { finished, deadLetters };
+  }
+
+  /** Returns a job that may be changed. */
+  find(jobId: JobId): JobEntry | undefined {
+    const handle = this.handleOf(jobId);
+    return handle === undefined ? undefined : this.store.load(handle);
+  }
+
+  /** Returns a job for reading. Unlike `find`, this leaves no object behind. */
+  peek(jobId: JobId): JobEntry | undefined {
+    const handle = this.handleOf(jobId);
+    return handle === undefined ? undefined : this.store.peek(handle);
+  }
+
+  /** Estimates a job's size as its share of its page's pack, without unpacking it. Returns 0 if there is no pack. */
+  packedBytesOf(jobId: JobId): number {
+    const handle = this.handleOf(jobId);
+    if (handle === undefined) return 0;
+    const { pack, size } = this.store.pageOf(handle);
+    return (pack?.length ?? 0) / size;
+  }
+
+  /** Returns the job with up to `count` older and `count` newer ones, in order of creation. */
+  neighboursOf(job: JobEntry, count: number): JobHandle[] {
+    const key = keyOfId(job);
+    return [
+      ...takeFirst(this.jobs.descending(key), count).reverse(),
+      ...takeFirst(this.jobs.ascending(key), count + 1),
+    ];
+  }
+
+  private handleOf(jobId: JobId): JobHandle | undefined {
+    const id = parseJobId(jobId);
+    return id?.groupId === this.groupId ? this.jobs.find(keyOfId(id)) : undefined;
+  }
+
+  add(job: JobEntry): void {
+    this.rows.add(job);
+    assert(this.jobs.insert(job.handle), 'job id is minted once', () => job.jobId);
+    this.count(job, job.state, 1);
+    this.queues.of(job).moved(job, undefined, job.state);
+    this.index.add(job);
+    this.unique.update(job);
+  }
+
+  /** Adds a new attempt to the job. The caller then changes the job's state with `move`. */
+  give(job: JobEntry, attempt: AttemptEntry): void {
+    const forgotten = job.addAttempt(attempt, MAX_KEPT_ATTEMPTS)?.workerId;
+    if (!isIndexed(job)) return;
+    this.index.workers.add(attempt.workerId, job);
+    if (forgotten !== undefined && job.attempts.every(({ workerId }) => workerId !== forgotten))
+      this.index.workers.remove(forgotten, job);
+  }
+
+  /** Changes the state of an unfinished job, and updates the counts and indexes. */
+  move(job: JobEntry, state: JobState): void {
+    assert(!FINAL_JOB_STATES.has(job.state), 'J1 a finished job never changes', () => `${job.jobId} to ${state}`);
+    this.shift(job, state);
+  }
+
+  private shift(job: JobEntry, state: JobState): void {
+    const from = job.state;
+    this.count(job, from, -1);
+    this.count(job, state, 1);
+    job.state = state;
+    if (state !== 'waiting') {
+      job.waitReason = undefined;
+      job.waitsUntilMs = 0;
+    }
+    this.queues.of(job).moved(job, from, state);
+    this.index.moved(job, from);
+    this.touch(job);
+  }
+
+  /**
+   * Reopens a finished job for a retry. The job becomes `ready`, or `running` if it has child jobs. It keeps its id,
+   * and therefore its position among the jobs of its queue.
+   */
+  reopen(job: JobEntry, timeMs: number): void {
+    assert(FINAL_JOB_STATES.has(job.state), 'a job is reopened after it has ended', () => job.jobId);
+    const leaves = this.leaving.indexOf(job);
+    if (leaves >= 0) this.leaving.splice(leaves, 1);
+    else this.finishedOf(job).remove(job);
+    // Reset these fields only after removing the job from the list of finished jobs. That list tracks the total size of
+    // its jobs' text. On removal it must subtract the same size that it once added.
+    job.finishedAtMs = undefined;
+    job.finishedOrder = 0;
+    job.failedAttempts = 0;
+    job.snoozedAttempts = 0;
+    job.lostAttempts = 0;
+    job.drainedAttempts = 0;
+    job.cancelRequested = false;
+    job.cancelReason = '';
+    job.retriedAtMs = Math.max(1, timeMs);
+    this.shift(job, job.parts === undefined ? 'ready' : 'running');
+  }
+
+  /**
+   * Replaces the job's spec, which may change its queue, its worker requirements and its priority. Not allowed while an
+   * attempt is active.
+   */
+  respecify(job: JobEntry, { spec, classKey }: SharedSpec): void {
+    assert(job.activeAttempt === undefined, 'limits held by an attempt stay', () => job.jobId);
+    const before = this.queues.of(job);
+    before.moved(job, job.state, undefined);
+    this.index.queues.remove(job.terms.queue, job);
+    this.unique.remove(job);
+    job.spec = spec;
+    job.classKey = classKey;
+    if (isIndexed(job)) this.index.queues.add(spec.queue, job);
+    this.queues.of(job).moved(job, undefined, job.state);
+    this.queues.dropIfEmpty(before);
+    this.touch(job);
+  }
+
+  /** Gives a job that has never started a new definition with the same queue and unique key. */
+  replace(job: JobEntry, shared: SharedSpec, origin: JobOrigin, parts: ChildrenEntry | undefined): void {
+    const { priority = 0, limitKey } = shared.spec;
+    // A job that left its queue with every replacement could lose its key's turn each time.
+    const keepsPlace = shared.classKey === job.classKey && priority === job.priority && limitKey === job.terms.limitKey;
+    const queue = this.queues.of(job);
+    if (!keepsPlace) queue.moved(job, job.state, undefined);
+    job.redefine(shared, origin);
+    job.parts = parts;
+    if (!keepsPlace) queue.moved(job, undefined, job.state);
+    this.touch(job);
+  }
+
+  /** Gives a finished workflow a new definition in the same queue. The caller then reopens the workflow. */
+  redefine(job: JobEntry, shared: SharedSpec, origin: JobOrigin, parts: ChildrenEntry): void {
+    assert(FINAL_JOB_STATES.has(job.state), 'a job is redefined after it has ended', () => job.jobId);
+    // The lists of finished jobs track the size of their jobs' text, which changes here.
+    const list = this.leaving.includes(job) ? undefined : this.finishedOf(job);
+    list?.remove(job);
+    job.redefine(shared, origin);
+    job.parts = parts;
+    list?.add(job);
+  }
+
+  /**
+   * Records that the job has changed by raising its revision. An assignment that was planned for an older revision is
+   * then refused.
+   */
+  touch(job: JobEntry): void {
+    job.revision += 1;
+    this.timers.update(job);
+    this.schedules.file(job);
+    this.unique.update(job);
+    this.rows.change(job);
+  }
+
+  /** Makes the job wait until `untilMs`. */
+  wait(job: JobEntry, reason: WaitReason, untilMs: number): void {
+    assert(untilMs > 0, 'a wait has an end', () => job.jobId);
+    job.waitReason = reason;
+    job.waitsUntilMs = untilMs;
+    this.move(job, 'waiting');
+  }
+
+  /** Makes the job wait until the other active jobs of its schedule have finished. */
+  waitForOthers(job: JobEntry): void {
+    assert(job.firing !== undefined, 'only a schedule has others', () => job.jobId);
+    job.waitReason = 'overlap';
+    this.move(job, 'waiting');
+  }
+
+  /** Makes the job wait until the started job with its unique key has finished. */
+  waitForUniqueKey(job: JobEntry): void {
+    job.waitReason = 'uniqueKey';
+    job.waitsUntilMs = 0;
+    this.move(job, 'waiting');
+  }
+
+  /** Makes a `wait` step wait for its signal. It times out at `untilMs`, or never if that is 0. */
+  waitForSignal(job: JobEntry, untilMs: number): void {
+    job.waitReason = 'signal';
+    job.waitsUntilMs = untilMs;
+    this.move(job, 'waiting');
+  }
+
+  finish(job: JobEntry, state: JobState, timeMs: number, order: number): void {
+    assert(FINAL_JOB_STATES.has(state), 'a job finishes in a final state', () => state);
+    job.finishedAtMs = timeMs;
+    job.finishedOrder = order;
+    this.move(job, state);
+    if (this.settledLeave && isSettled(job)) this.leaving.push(job);
+    else this.finishedOf(job).add(job);
+  }
+
+  /**
+   * Turns on the immediate removal of finished jobs that are no longer needed (see `isSettled`). Unneeded jobs that
+   * finished before this call are removed too. Called when the cluster reaches feature level 4.
+   */
+  letSettledLeave(): void {
+    if (this.settledLeave) return;
+    this.settledLeave = true;
+    for (const job of [...this.finished.values()]) {
+      if (!isSettled(job)) continue;
+      this.finished.remove(job);
+      this.leaving.push(job);
+    }
+  }
+
+  /**
+   * Puts a finished job back into this table, using the job's record from the job history. Returns undefined if the
+   * job's id was issued by a different Paxos group.
+   */
+  bringBack(record: JobRecord, shared: SharedSpec, order: number): JobEntry | undefined {
+    const job = this.entryOf({ ...record, finishedOrder: order }, shared);
+    if (job === undefined) return undefined;
+    this.add(job);
+    this.finishedOf(job).add(job);
+    // The job is in the table again, so subtract it from the count of removed jobs. That count may already be 0,
+    // because jobs removed before feature level 4 were never counted.
+    if (this.countsAsLeft(job) && (job.state === 'succeeded' || job.state === 'cancelled'))
+      this.left[job.state] = Math.max(0, this.left[job.state] - 1);
+    return job;
+  }
+
+  /** Makes the object for a stored row. Returns undefined if the row's id is invalid or of another group. */
+  entryOf(row: JobRow, shared: ClassifiedSpec): JobEntry | undefined {
+    const id = parseJobId(row.jobId);
+    if (id?.groupId !== this.groupId) return undefined;
+    return JobEntry.of(
+      row,
+      this.groupId,
+      id.slot,
+      id.index,
+      shared,
+      this.origins.of(row.principal, row.source, row.firing),
+    );
+  }
+
+  private finishedOf({ state }: JobEntry): FinishedJobs {
+    return state === 'failed' || state === 'expired' ? this.deadLetters : this.finished;
+  }
+
+  /**
+   * Indexes a job that was read from a checkpoint. Returns false if the job's id is already in the table.
+   * For a finished job, the caller must afterwards call `restoreFinished` too.
+   */
+  restore(job: JobEntry): boolean {
+    if (!this.jobs.insert(job.handle)) return false;
+    this.count(job, job.state, 1);
+    this.queues.of(job).moved(job, undefined, job.state);
+    this.timers.update(job);
+    this.schedules.file(job);
+    this.unique.update(job);
+    this.index.add(job);
+    return true;
+  }
+
+  /**
+   * Rebuilds the lists of finished jobs when a checkpoint is loaded. `jobs` must be in the order in which they
+   * finished.
+   */
+  restoreFinished(jobs: readonly JobEntry[]): void {
+    assert(this.finished.size + this.deadLetters.size === 0, 'finished jobs are restored once');
+    for (const job of jobs) this.finishedOf(job).add(job);
+  }
+
+  /**
+   * Removes finished jobs from this table at the end of a log entry, and returns their records in finishing order. It
+   * removes the jobs that have just finished and are no longer needed. It also removes the oldest finished jobs while
+   * there are more than `bounds` allows.
+   */
+  retire(bounds: FinishedBounds): JobRecord[] {
+    const { finished, deadLetters } = this;
+    const retired = this.leaving.splice(0);
+    for (const job of retired) this.drop(job);
+    const settled = retired.length;
+    const take = (jobs: FinishedJobs, maxJobs: number, maxTextUnits: number): void => {
+      for (;;) {
+        const job = jobs.oldestAbove(maxJobs, maxTextUnits);
+        if (job === undefined) return;
+        jobs.remove(job);
+        this.drop(job);
+        retired.push(job);
+      }
+    };
+    take(finished, bounds.maxFinishedJobs, bounds.maxFinishedTextUnits);
+    take(deadLetters, bounds.maxDeadLetters, bounds.maxDeadLetterTextUnits);
+    if (retired.length > settled) retired.sort((left, right) => left.finishedOrder - right.finishedOrder);
+    return retired.filter((job) => !job.leavesNoRecord).map((job) => job.toRecord());
+  }
+
+  private drop(job: JobEntry): void {
+    if (this.settledLeave && this.countsAsLeft(job) && (job.state === 'succeeded' || job.state === 'cancelled'))
+      this.left[job.state] += 1;
+    this.count(job, job.state, -1);
+    assert(this.jobs.remove(job.handle), 'finished job is in the table', () => job.jobId);
+    this.index.remove(job);
+    const queue = this.queues.of(job);
+    queue.moved(job, job.state, undefined);
+    this.queues.dropIfEmpty(queue);
+    this.rows.remove(job);
+  }
+
+  private countsAsLeft({ part }: JobEntry): boolean {
+    return part === undefined || this.leftHasChildren;
+  }
+
+  private count({ part }: JobEntry, state: JobState, change: number): void {
+    this.byState[state] += change;
+    if (part !== undefined) this.childrenByState[state] += change;
+  }
+
+  /** Counts the child jobs in this table, by job state. */
+  childCounts(): Readonly<Record<JobState, number>> {
+    return { ...this.childrenByState };
+  }
+
+  /** Counts the jobs in this table, by job state. */
+  counts(): Readonly<Record<JobState, number>> {
+    return { ...this.byState };
+  }
+
+  /** Yields the jobs for reading, oldest first, leaving out those that are older than `from`. */
+  *values(from?: JobOrder): IterableIterator<JobEntry> {
+    for (const handle of this.jobs.ascending(from && keyOfId(from))) yield this.store.peek(handle);
+  }
+}
+
+function takeFirst<Item>(items: Iterable<Item>, count: number): Item[] {
+  const taken: Item[] = [];
+  for (const item of items) {
+    if (taken.length === count) break;
+    taken.push(item);
+  }
+  return taken;
+}
+
+function noJobsByState(): Record<JobState, number> {
+  return { waiting: 0, ready: 0, assigned: 0, running: 0, succeeded: 0, failed: 0, cancelled: 0, expired: 0 };
+}
+
+/**
+ * Whether a finished job can be removed from the state at once. Three conditions must hold. The job succeeded or was
+ * cancelled. None of its attempts was lost, because that attempt's worker may still report a result. And no user ever
+ * retried it, because a duplicate of the retry request may still arrive.
+ */
+function isSettled({ state, attempts, retriedAtMs, part }: JobEntry): boolean {
+  // A child job (a workflow step or array task) can be removed even if it failed. Users inspect and retry the parent
+  // job instead.
+  if ((state !== 'succeeded' && state !== 'cancelled' && part === undefined) || retriedAtMs > 0) return false;
+  return attempts.every(({ end }) => end?.outcome !== 'lost');
+}

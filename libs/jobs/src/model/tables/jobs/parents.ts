@@ -1,0 +1,121 @@
+import { assert } from '@synod/base';
+import type { JobId, JobState } from '../../records/job.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import type { PartState } from '../../records/child-states.js';
+import type { ChildrenEntry } from '../../storage/children-entry.js';
+import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../records/workflow.js';
+import type { ChildPlace } from '../../records/workflow.js';
+import { asJson, resultText } from '../../records/result-values.js';
+import { graphOf } from '../../records/step-graph.js';
+
+export type ParentEntry = JobEntry & { readonly parts: ChildrenEntry };
+
+const MAX_REASON_CHARACTERS = 200;
+
+export function hasChildren(job: JobEntry): job is ParentEntry {
+  return job.parts !== undefined;
+}
+
+/** Whether the workflow or array was cancelled or has failed, so that it cancels its remaining child jobs. */
+export function isStopping({ cancelRequested, parts }: ParentEntry): boolean {
+  return cancelRequested || parts.failure !== '';
+}
+
+/**
+ * Tracks the running jobs that have child jobs, such as workflows and arrays, and updates them when a child changes
+ * state. This index is rebuilt from the jobs, so it is not part of a checkpoint.
+ */
+export class Parents {
+  readonly running = new Map<JobId, ParentEntry>();
+  /** The parent jobs that the current command has changed. `advanceParents` processes them and empties the set. */
+  readonly changed = new Set<ParentEntry>();
+
+  /** Returns the parent job of a child job. The child must not have finished yet. */
+  of({ parent }: ChildPlace): ParentEntry {
+    const found = this.running.get(parent);
+    assert(found !== undefined, 'W1 a parent outlives its child jobs', () => parent);
+    return found;
+  }
+
+  /** Whether a workflow or array above this unfinished job is going to cancel it. */
+  willCancel({ part }: JobEntry): boolean {
+    if (part === undefined) return false;
+    const parent = this.of(part);
+    return (isStopping(parent) && !parent.parts.isCleanUp(part.index)) || this.willCancel(parent);
+  }
+
+  /**
+   * Records a child job's new state in its parent (a workflow or array), when the child is assigned to a worker or
+   * becomes ready again. Does nothing for a job without a parent.
+   */
+  childMoved({ part }: JobEntry, state: PartState): void {
+    if (part === undefined) return;
+    const parent = this.of(part);
+    parent.parts.states.set(part.index, state);
+    this.changed.add(parent);
+  }
+
+  /** Records that a child job was assigned to a worker. The first assignment starts the parent, and its parent too. */
+  childAssigned({ part }: JobEntry, timeMs: number): void {
+    if (part === undefined) return;
+    const parent = this.of(part);
+    if (parent.parts.startedAtMs !== 0) return;
+    parent.parts.startedAtMs = timeMs;
+    this.changed.add(parent);
+    this.childAssigned(parent, timeMs);
+  }
+
+  /**
+   * Records in the parent job that one of its child jobs is finishing. Returns the child's final state, which is
+   * normally `wanted`. It is `failed` instead when later workflow steps need a result that can't be stored, for example
+   * because the result is too large.
+   */
+  childEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
+    const parent = this.of(part);
+    const problem =
+      wanted === 'succeeded' && this.isResultRead(parent, part) ? keepResult(parent.parts, part, job) : '';
+    if (problem !== '') job.cancelReason = problem;
+    const final = problem === '' ? wanted : 'failed';
+    if (final === 'succeeded') parent.parts.end(part.index, final, '');
+    else parent.parts.end(part.index, final === 'cancelled' ? final : 'failed', reasonOf(job, final));
+    this.changed.add(parent);
+    return final;
+  }
+
+  private isResultRead({ parts, part: outer }: ParentEntry, { index }: ChildPlace): boolean {
+    if (parts.steps.length > 0) return graphOf(parts.steps).behind[index]?.length !== 0;
+    return outer !== undefined && parts.states.size <= MAX_ITEMS && this.isResultRead(this.of(outer), outer);
+  }
+}
+
+/**
+ * Stores a finished child job's result in its parent, so that later workflow steps can use it. Returns an error
+ * message, or an empty string on success.
+ */
+function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry): string {
+  const result = resultOf(job);
+  if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';
+  if (parts.resultUnits + result.length > MAX_RESULT_UNITS) {
+    return `the results of its workflow would pass ${MAX_RESULT_UNITS} characters: keep large data in a store, and pass its address`;
+  }
+  if (result !== '') parts.note(index, { result });
+  return '';
+}
+
+/** Returns a finished job's result as text, or undefined if it is not UTF-8. */
+function resultOf({ parts, signal, attempts }: JobEntry): string | undefined {
+  if (parts !== undefined) return joined(parts);
+  return signal?.data ?? resultText(attempts.at(-1)?.end?.result ?? '');
+}
+
+function joined(parts: ChildrenEntry): string {
+  const { size } = parts.states;
+  if (size > MAX_ITEMS) return '';
+  return `[${Array.from({ length: size }, (_, index) => asJson(parts.noteOf(index).result)).join()}]`;
+}
+
+function reasonOf({ cancelReason, parts, attempts }: JobEntry, final: JobState): string {
+  if (final === 'expired') return 'no worker started it in time';
+  const end = attempts.at(-1)?.end;
+  return (cancelReason || parts?.failure || end?.message || end?.outcome || '').slice(0, MAX_REASON_CHARACTERS);
+}

@@ -1,0 +1,101 @@
+import { Column } from '../../../collections/column.js';
+import { HashLanes } from '../../../record-declarations/hash-lanes.js';
+import { FINAL_JOB_STATES } from '../../records/job.js';
+import type { JobSpec } from '../../records/job.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import { JobList } from '../../storage/job-list.js';
+import type { JobStore } from '../../storage/job-store.js';
+
+/** A unique key, and the queue in which it applies. */
+export type KeyInQueue = Pick<JobSpec, 'queue' | 'uniqueKey'>;
+
+export function hasUniqueKey({ uniqueKey }: KeyInQueue): boolean {
+  return uniqueKey !== undefined;
+}
+
+/** Joins a queue and a unique key into one map key. A queue's name contains no spaces. */
+export function scopedKey(queue: string, uniqueKey: string): string {
+  return `${queue} ${uniqueKey}`;
+}
+
+/**
+ * Whether an unfinished job counts as started. A job starts with its first assignment. A workflow or array starts when
+ * it begins to create child jobs.
+ */
+export function hasStarted(job: JobEntry): boolean {
+  return job.attempts.length > 0 || job.state === 'running';
+}
+
+/**
+ * Finds unfinished jobs by queue and unique key. A key has at most one started job, and at most one pending job, which
+ * has never started. The index is derived from the jobs, so checkpoints don't store it.
+ *
+ * The jobs are sorted by a hash of their key, so that the keys themselves can stay in the packed jobs.
+ */
+export class UniqueKeys {
+  private readonly hashes = new Column(Int32Array);
+  private readonly lanes = new HashLanes();
+  private readonly startedJobs: JobList;
+  private readonly pendingJobs: JobList;
+
+  constructor(private readonly store: JobStore) {
+    this.startedJobs = new JobList(store.handles, this.hashes);
+    this.pendingJobs = new JobList(store.handles, this.hashes);
+  }
+
+  get jobCount(): number {
+    return this.startedJobs.size + this.pendingJobs.size;
+  }
+
+  started(key: KeyInQueue): JobEntry | undefined {
+    return this.find(this.startedJobs, key);
+  }
+
+  pending(key: KeyInQueue): JobEntry | undefined {
+    return this.find(this.pendingJobs, key);
+  }
+
+  /** Returns the key's started job, or else its pending job. Undefined if the key is free. */
+  holder(key: KeyInQueue): JobEntry | undefined {
+    return this.started(key) ?? this.pending(key);
+  }
+
+  /** Whether another job with this job's key has started and is unfinished. */
+  isBlocked(job: JobEntry): boolean {
+    const started = this.started(job.terms);
+    return started !== undefined && started.handle !== job.handle;
+  }
+
+  /** Updates the index after a job has changed. */
+  update(job: JobEntry): void {
+    const { queue, uniqueKey } = job.terms;
+    if (uniqueKey === undefined) return;
+    this.remove(job);
+    if (FINAL_JOB_STATES.has(job.state)) return;
+    const jobs = hasStarted(job) ? this.startedJobs : this.pendingJobs;
+    this.hashes.set(job.handle, this.hashOf(queue, uniqueKey));
+    jobs.insert(job.handle);
+  }
+
+  /** Removes a job from the index. Call this before the job's queue changes. */
+  remove({ terms, handle }: JobEntry): void {
+    if (!hasUniqueKey(terms)) return;
+    this.startedJobs.remove(handle);
+    this.pendingJobs.remove(handle);
+  }
+
+  private find(jobs: JobList, { queue, uniqueKey }: KeyInQueue): JobEntry | undefined {
+    if (uniqueKey === undefined) return undefined;
+    const hash = this.hashOf(queue, uniqueKey);
+    for (const handle of jobs.ascending({ rank: hash, slot: 0, index: 0 })) {
+      if (this.hashes.get(handle) !== hash) break;
+      const job = this.store.load(handle);
+      if (job.terms.uniqueKey === uniqueKey && job.terms.queue === queue) return job;
+    }
+    return undefined;
+  }
+
+  private hashOf(queue: string, uniqueKey: string): number {
+    return this.lanes.begin(0).text(queue).text(uniqueKey).finish().a;
+  }
+}

@@ -1,0 +1,194 @@
+import { assert } from '@synod/base';
+import type { KeyPlace } from './ready-view.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import { endOfPriority, isAssignedFirst } from '../../storage/ordered-jobs.js';
+import type { ReadyOrder } from '../../storage/ordered-jobs.js';
+import { ShardedMap } from '../../../collections/sharded-map.js';
+import type { KeyRates } from './key-rates.js';
+import { ReadyList } from './ready-list.js';
+import type { ReadyLists, ReadyRef } from './ready-list.js';
+
+/** The index of jobs that the planner may assign. */
+export interface ReadyJobs {
+  add(job: JobEntry): void;
+  remove(job: JobEntry): void;
+}
+
+/** The ready and running jobs of a queue that have the same `limitKey`, and so share its limits. */
+class KeyGroup {
+  /** The number of active attempts of the jobs that have this group's `limitKey`. */
+  active = 0;
+  /**
+   * The group's ready jobs that the planner may assign, in queue order. There are only as many as the limits
+   * for the group's `limitKey` leave room for.
+   */
+  readonly open: ReadyList;
+  /** The ready jobs that can't start yet, because this group's `limitKey` has reached a limit. */
+  readonly parked: ReadyList;
+
+  constructor(lists: ReadyLists) {
+    this.open = new ReadyList(lists);
+    this.parked = new ReadyList(lists);
+  }
+
+  get isEmpty(): boolean {
+    return this.active === 0 && this.open.size === 0 && this.parked.size === 0;
+  }
+}
+
+const MAX_SCANNED_KEYS = 10_000;
+
+/**
+ * Enforces one queue's concurrency and rate limits for jobs with the same key. For each key, only as many ready jobs
+ * as may still start are put into the index that the planner reads. The others are held back here. So the planner never
+ * has to skip blocked jobs, and is as fast with a million keys as with one.
+ *
+ * This data is derived from the jobs, the limits and the keys' token buckets, and is not stored.
+ */
+export class KeyGroups {
+  private readonly byKey = new ShardedMap<KeyGroup>();
+  private parkedCount = 0;
+
+  constructor(
+    /** The most jobs with one key that may run at once, or Infinity. */
+    readonly limit: number,
+    private readonly rates: KeyRates | undefined,
+    private readonly ready: ReadyJobs,
+    private readonly lists: ReadyLists,
+  ) {}
+
+  /** The number of ready jobs in the queue that can't start because their `limitKey` has reached a limit. */
+  get waiting(): number {
+    return this.parkedCount;
+  }
+
+  /** Whether a ready job can't be assigned, because other jobs use up a limit for its `limitKey`. */
+  isParked(job: JobEntry): boolean {
+    const { limitKey } = job.terms;
+    return limitKey !== undefined && this.byKey.get(limitKey)?.parked.has(job) === true;
+  }
+
+  /** Describes how the limits for its `limitKey` block a job. Returns undefined if they don't block the job. */
+  placeOf(limitKey: string, job: JobEntry, isFair: boolean): KeyPlace | undefined {
+    const { active, open, parked } = this.byKey.get(limitKey) ?? new KeyGroup(this.lists);
+    const before = open.countBefore(job) + parked.countBefore(job);
+    if (before < this.room(limitKey, active)) return undefined;
+    return {
+      limitKey,
+      limit: this.limit,
+      active,
+      nextTokenMs: this.rates?.nextTokenMs(limitKey),
+      before,
+      highestPriority: before === 0 ? undefined : (open.first() ?? parked.first())?.priority,
+      // Where keys take turns, a younger job of another key may go first.
+      ...this.othersBefore(limitKey, isFair ? endOfPriority(job.priority) : job),
+    };
+  }
+
+  /**
+   * Counts the other `limitKey` values that have a job which is blocked by a limit and is ahead of `job`
+   * in the queue. This scans up to `MAX_SCANNED_KEYS` keys, so use it only to answer a user's query, not while
+   * scheduling.
+   */
+  private othersBefore(limitKey: string, job: ReadyOrder): Pick<KeyPlace, 'otherKeys' | 'othersHighestPriority'> {
+    let otherKeys = 0;
+    let scanned = 0;
+    let othersHighestPriority: number | undefined;
+    for (const [key, { parked }] of this.groups()) {
+      if ((scanned += 1) > MAX_SCANNED_KEYS) break;
+      const first = parked.first();
+      if (key === limitKey || first === undefined || !isAssignedFirst(first, job)) continue;
+      otherKeys += 1;
+      othersHighestPriority = Math.max(first.priority, othersHighestPriority ?? first.priority);
+    }
+    return { otherKeys, othersHighestPriority };
+  }
+
+  /**
+   * Adds a job that has become ready; `key` is its `limitKey`. The job is not offered to the planner yet. Call `settle`
+   * next, which offers it if the key's limits allow.
+   */
+  enter(key: string, job: JobEntry): void {
+    const group = this.ensure(key);
+    assert(group.parked.insert(job), 'J11 a job is parked once', () => job.jobId);
+    this.parkedCount += 1;
+  }
+
+  /** Removes a job that is no longer ready. */
+  leave(key: string, job: JobEntry): void {
+    const group = this.ensure(key);
+    if (group.parked.remove(job)) {
+      this.parkedCount -= 1;
+    } else {
+      this.close(group, job);
+    }
+  }
+
+  hold(key: string): void {
+    this.ensure(key).active += 1;
+  }
+
+  release(key: string): void {
+    const group = this.ensure(key);
+    group.active -= 1;
+    assert(group.active >= 0, 'J11 a limit is freed once', () => key);
+  }
+
+  /**
+   * Enforces the limits for one `limitKey`. Offers the planner as many of that key's ready jobs as may still
+   * start, in queue order, and holds back the rest. Call it after any change to the jobs with that key.
+   */
+  settle(key: string): void {
+    const group = this.byKey.get(key);
+    if (group === undefined) return;
+    const { open, parked } = group;
+    const room = this.room(key, group.active);
+    // While a queue is re-indexed, a key's running jobs may be counted after its ready jobs.
+    while (open.size > room) this.parkLast(group);
+    while (parked.size > 0) {
+      const first = parked.first() as ReadyRef;
+      if (open.size >= room) {
+        const last = open.last();
+        if (last === undefined || !isAssignedFirst(first, last)) break;
+        this.parkLast(group);
+      }
+      this.openFirst(group, this.lists.store.peek(first.handle));
+    }
+    if (group.isEmpty) this.byKey.delete(key);
+  }
+
+  /** Yields each `limitKey` with the jobs that have it. */
+  groups(): IterableIterator<readonly [key: string, group: KeyGroup]> {
+    return this.byKey.entries();
+  }
+
+  /** Returns how many more jobs with this key may start, while `active` of them are running. */
+  room(key: string, active: number): number {
+    return Math.min(Math.max(0, this.limit - active), this.rates?.tokens(key) ?? Infinity);
+  }
+
+  private openFirst(group: KeyGroup, job: JobEntry): void {
+    group.parked.remove(job);
+    this.parkedCount -= 1;
+    group.open.insert(job);
+    this.ready.add(job);
+  }
+
+  private parkLast(group: KeyGroup): void {
+    const job = this.lists.store.peek((group.open.last() as ReadyRef).handle);
+    this.close(group, job);
+    assert(group.parked.insert(job), 'J11 a job is parked once', () => job.jobId);
+    this.parkedCount += 1;
+  }
+
+  private close(group: KeyGroup, job: JobEntry): void {
+    assert(group.open.remove(job), 'J11 a job that may be assigned is in its group', () => job.jobId);
+    this.ready.remove(job);
+  }
+
+  private ensure(key: string): KeyGroup {
+    let group = this.byKey.get(key);
+    if (group === undefined) this.byKey.set(key, (group = new KeyGroup(this.lists)));
+    return group;
+  }
+}

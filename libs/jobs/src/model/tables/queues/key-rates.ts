@@ -1,0 +1,143 @@
+import { assert } from '@synod/base';
+import { Row } from '../../rows/rows.js';
+import type { RowKind, RowTable } from '../../rows/rows.js';
+import { ShardedMap } from '../../../collections/sharded-map.js';
+import type { Timed, TimerIndex } from '../../../collections/timer-index.js';
+import { count, text } from '../../../record-declarations/cells.js';
+import { record } from '../../../record-declarations/records.js';
+import type { ValueOf } from '../../../record-declarations/shape.js';
+import type { RateLimit } from '../../records/queue.js';
+import { fullAtMs, fullBucket, nextTokenMs, rebased, refilled, tokensOf } from './token-bucket.js';
+import type { BucketLevel } from './token-bucket.js';
+
+/**
+ * The most keys of one queue whose buckets may be refilling at once. At this limit, the queue starts no job until a
+ * bucket is full again. Changing the limit needs a new feature level.
+ */
+export const MAX_REFILLING_KEYS = 1_000_000;
+
+const keyBucketRow = record({ queue: text, key: text, level: record({ units: count, atMs: count }) });
+
+/** The token bucket of one limit key. A full bucket is not stored, so an idle key takes no memory. */
+export class KeyBucket extends Row implements Timed {
+  dueMs = 0;
+  timerPlace = -1;
+
+  constructor(
+    readonly queue: string,
+    readonly key: string,
+    public level: BucketLevel,
+  ) {
+    super();
+  }
+
+  get timerKind(): 'keyBucket' {
+    return 'keyBucket';
+  }
+
+  firesBefore(other: KeyBucket): boolean {
+    return this.queue === other.queue ? this.key < other.key : this.queue < other.queue;
+  }
+}
+
+export const KEY_BUCKET_ROWS: RowKind<KeyBucket, ValueOf<typeof keyBucketRow>> = {
+  letter: 'l',
+  shape: keyBucketRow,
+  valueOf: ({ queue, key, level }) => ({ queue, key, level }),
+  rowsPerPage: 64,
+};
+
+/** Enforces a queue's `ratePerKey`, with a token bucket for each key that has started a job recently. */
+export class KeyRates {
+  private readonly buckets = new ShardedMap<KeyBucket>();
+
+  constructor(
+    private readonly queue: string,
+    private rate: RateLimit,
+    private readonly rows: RowTable<KeyBucket>,
+    private readonly timers: TimerIndex,
+  ) {}
+
+  /** The number of keys whose buckets are not full. */
+  get size(): number {
+    return this.buckets.size;
+  }
+
+  /**
+   * Returns the key's tokens as of its bucket's last update. The current time is left out on purpose: which jobs may
+   * start then follows from stored data alone, and is the same on a replica that has just loaded a checkpoint.
+   */
+  tokens(key: string): number {
+    const bucket = this.buckets.get(key);
+    return bucket === undefined ? this.rate.burst : tokensOf(this.rate, bucket.level);
+  }
+
+  /** Returns when the key gets its next token, or undefined if it has a token. */
+  nextTokenMs(key: string): number | undefined {
+    const bucket = this.buckets.get(key);
+    return bucket && nextTokenMs(this.rate, bucket.level);
+  }
+
+  take(key: string, timeMs: number): void {
+    let bucket = this.buckets.get(key);
+    if (bucket === undefined) {
+      bucket = new KeyBucket(this.queue, key, fullBucket(this.rate, timeMs));
+      this.buckets.set(key, bucket);
+      this.rows.add(bucket);
+    }
+    const units = refilled(this.rate, bucket.level, timeMs).units - this.rate.perMs;
+    assert(units >= 0, 'J11 a rate is never exceeded', () => `${this.queue} ${key}`);
+    this.update(bucket, { units, atMs: timeMs });
+  }
+
+  /** Handles a bucket's timer, which is due when an empty bucket gains a token, and when a bucket is full. */
+  refill(bucket: KeyBucket, timeMs: number): void {
+    this.update(bucket, refilled(this.rate, bucket.level, timeMs));
+  }
+
+  /** Switches to another rate. Each key keeps its whole tokens. */
+  changeRate(rate: RateLimit, timeMs: number): void {
+    const before = this.rate;
+    this.rate = rate;
+    for (const bucket of this.buckets.values()) {
+      this.update(bucket, rebased(before, rate, refilled(before, bucket.level, timeMs)));
+    }
+  }
+
+  clear(): void {
+    for (const bucket of this.buckets.values()) this.remove(bucket);
+  }
+
+  /** Adds a bucket from a checkpoint. Returns false if its key already has a bucket. */
+  restore(bucket: KeyBucket): boolean {
+    if (this.buckets.get(bucket.key) !== undefined) return false;
+    this.buckets.set(bucket.key, bucket);
+    this.timers.set(bucket, this.dueMsOf(bucket));
+    return true;
+  }
+
+  /** Throws if a bucket is full or lacks its timer. */
+  check(): void {
+    for (const bucket of this.buckets.values()) {
+      assert(this.tokens(bucket.key) < this.rate.burst, 'J8 a full bucket is not stored', () => bucket.key);
+      assert(bucket.dueMs === this.dueMsOf(bucket), 'J10 a timer is due when its record says', () => bucket.key);
+    }
+  }
+
+  private update(bucket: KeyBucket, level: BucketLevel): void {
+    if (tokensOf(this.rate, level) === this.rate.burst) return this.remove(bucket);
+    bucket.level = level;
+    this.timers.set(bucket, this.dueMsOf(bucket));
+    this.rows.change(bucket);
+  }
+
+  private remove(bucket: KeyBucket): void {
+    this.buckets.delete(bucket.key);
+    this.timers.set(bucket, undefined);
+    this.rows.remove(bucket);
+  }
+
+  private dueMsOf({ level }: KeyBucket): number {
+    return nextTokenMs(this.rate, level) ?? fullAtMs(this.rate, level);
+  }
+}

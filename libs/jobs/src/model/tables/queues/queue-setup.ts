@@ -1,0 +1,107 @@
+import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queue.js';
+import type { QueueSettings } from '../../records/queue.js';
+import { count, flag, text } from '../../../record-declarations/cells.js';
+import { record } from '../../../record-declarations/records.js';
+import type { ValueOf } from '../../../record-declarations/shape.js';
+import { Row } from '../../rows/rows.js';
+import type { RowKind } from '../../rows/rows.js';
+import type { Timed } from '../../../collections/timer-index.js';
+import { fullBucket, nextTokenMs, rebased, refilled, tokensOf } from './token-bucket.js';
+import type { BucketLevel } from './token-bucket.js';
+
+const queueRow = record({
+  queue: text,
+  paused: flag,
+  pauseReason: text,
+  revision: count,
+  settings: queueSettings,
+  bucket: record({ units: count, atMs: count }),
+});
+/** The stored form of a queue. It omits the number of running jobs, which is computed from the jobs themselves. */
+export type QueueRow = ValueOf<typeof queueRow>;
+
+const EMPTY: BucketLevel = Object.freeze({ units: 0, atMs: 0 });
+
+/** A queue's settings, whether it is paused, and the state of the token bucket that enforces its rate limit. */
+export class QueueSetup extends Row implements Timed {
+  paused = false;
+  pauseReason = '';
+  revision = 0;
+  /** How full the token bucket of the queue's rate limit is. Unused if the queue has no rate limit. */
+  bucket = EMPTY;
+  dueMs = 0;
+  timerPlace = -1;
+
+  settings: QueueSettings = NO_QUEUE_SETTINGS;
+
+  constructor(readonly queue: string) {
+    super();
+  }
+
+  get timerKind(): 'queue' {
+    return 'queue';
+  }
+
+  firesBefore(other: QueueSetup): boolean {
+    return this.queue < other.queue;
+  }
+
+  /**
+   * Replaces the queue's settings. A rate limit is enforced with a token bucket. A newly added rate limit starts with a
+   * full bucket. A changed rate limit keeps the bucket's tokens, rounded down to a whole number.
+   */
+  set(settings: QueueSettings, timeMs: number): void {
+    const before = this.settings.rate;
+    const after = settings.rate;
+    if (after === undefined) this.bucket = EMPTY;
+    else if (before === undefined) this.bucket = fullBucket(after, timeMs);
+    else this.bucket = rebased(before, after, refilled(before, this.bucket, timeMs));
+    this.settings = settings;
+  }
+
+  /**
+   * Returns how many jobs the queue's rate limit allows to start at `timeMs`: the whole tokens in its bucket. Undefined
+   * if the queue has no rate limit.
+   */
+  tokensAt(timeMs: number): number | undefined {
+    const { rate } = this.settings;
+    return rate === undefined ? undefined : tokensOf(rate, refilled(rate, this.bucket, timeMs));
+  }
+
+  /**
+   * Updates the token bucket of the queue's rate limit. Adds the tokens that have accrued until `timeMs`, then removes
+   * `taken` tokens.
+   */
+  settle(timeMs: number, taken: number): void {
+    const { rate } = this.settings;
+    if (rate === undefined) return;
+    const { units, atMs } = refilled(rate, this.bucket, timeMs);
+    this.bucket = { units: units - taken * rate.perMs, atMs };
+  }
+
+  /**
+   * The time at which the queue's rate limit lets the next job start. Undefined if a job may start now, or if the queue
+   * has no rate limit.
+   */
+  get nextDueMs(): number | undefined {
+    const { rate } = this.settings;
+    return rate === undefined ? undefined : nextTokenMs(rate, this.bucket);
+  }
+
+  toRow(): QueueRow {
+    const { queue, paused, pauseReason, revision, settings, bucket } = this;
+    return { queue, paused, pauseReason, revision, settings, bucket };
+  }
+
+  /** Rebuilds a queue's settings from their stored checkpoint row, as produced by `toRow`. */
+  static of({ queue, ...row }: QueueRow): QueueSetup {
+    return Object.assign(new QueueSetup(queue), row);
+  }
+}
+
+export const QUEUE_ROWS: RowKind<QueueSetup, QueueRow> = {
+  letter: 'q',
+  shape: queueRow,
+  valueOf: (setup) => setup.toRow(),
+  rowsPerPage: 16,
+};

@@ -1,0 +1,233 @@
+import { assert } from '@synod/base';
+import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queue.js';
+import type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from '../../records/queue.js';
+import { compareText } from '../../../collections/compare.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import { KeyRates } from './key-rates.js';
+import type { KeyBucket } from './key-rates.js';
+import type { ReadyIndex } from './ready-index.js';
+import type { KeyLane, QueueUsage, SharingView } from './sharing.js';
+import type { ReadyClass } from './ready-view.js';
+import { QueueEntry } from './queue-entry.js';
+import { QueueSetup } from './queue-setup.js';
+import type { QueueRow } from './queue-setup.js';
+import type { RowTable } from '../../rows/rows.js';
+import type { TimerIndex } from '../../../collections/timer-index.js';
+
+/** All queues that have settings or jobs. Finished jobs that have moved to the on-disk history don't count. */
+export class QueueTable implements SharingView {
+  private readonly byName = new Map<string, QueueEntry>();
+  private setups = 0;
+  private weightedQueues = 0;
+  /** The number of queues that are fair or cap priorities. */
+  private reorderingQueues = 0;
+  private cappedQueues = 0;
+  private lastServed = 0;
+
+  constructor(
+    private readonly ready: ReadyIndex,
+    private readonly rows: RowTable<QueueSetup>,
+    private readonly bucketRows: RowTable<KeyBucket>,
+    private readonly timers: TimerIndex,
+    private readonly revisionAfter: (revision: number) => number,
+  ) {}
+
+  /** The number of queues that have settings. */
+  get setupCount(): number {
+    return this.setups;
+  }
+
+  /** Whether any queue has the setting `maxUnfinished`. */
+  get hasCaps(): boolean {
+    return this.cappedQueues > 0;
+  }
+
+  get isWeighted(): boolean {
+    return this.weightedQueues > 0;
+  }
+
+  get isInUse(): boolean {
+    return this.isWeighted || this.reorderingQueues > 0;
+  }
+
+  usage(queue: string): QueueUsage {
+    const entry = this.find(queue);
+    assert(entry !== undefined, 'J11 a queue with jobs is known', () => queue);
+    return entry;
+  }
+
+  lanes({ queue, classKey }: Pick<ReadyClass, 'queue' | 'classKey'>): IterableIterator<KeyLane> {
+    return this.find(queue)?.turns?.lanes(classKey) ?? [].values();
+  }
+
+  find(queue: string): QueueEntry | undefined {
+    return this.byName.get(queue);
+  }
+
+  /** Returns the job's queue, creating the entry if necessary. */
+  of(job: JobEntry): QueueEntry {
+    return this.ensure(job.terms.queue);
+  }
+
+  /** Whether a ready job can't be assigned, because other jobs use up a limit for its `limitKey`. */
+  isParked(job: JobEntry): boolean {
+    return this.find(job.terms.queue)?.keys?.isParked(job) ?? false;
+  }
+
+  ensure(queue: string): QueueEntry {
+    let entry = this.byName.get(queue);
+    if (entry === undefined) {
+      // A new queue counts as just served. Otherwise a queue that keeps running empty would win every tie.
+      entry = new QueueEntry(queue, this.ready, this.nextServed());
+      this.byName.set(queue, entry);
+    }
+    return entry;
+  }
+
+  /** Removes the queue if it has neither jobs nor settings. */
+  dropIfEmpty(entry: QueueEntry): void {
+    if (entry.isEmpty) this.byName.delete(entry.queue);
+  }
+
+  /** Replaces a queue's settings. The caller must then call `reindexIfNeeded`. */
+  set(entry: QueueEntry, settings: QueueSettings, timeMs: number): void {
+    const setup = this.setUp(entry);
+    const before = setup.settings;
+    setup.set(settings, timeMs);
+    this.applySettings(entry, before, timeMs);
+    this.changed(setup);
+  }
+
+  pause(entry: QueueEntry, paused: boolean, reason: string): void {
+    const setup = this.setUp(entry);
+    setup.paused = paused;
+    setup.pauseReason = paused ? reason : '';
+    this.changed(setup);
+  }
+
+  /** Removes the queue's settings and pause state. The caller must then call `reindexIfNeeded`. */
+  reset(entry: QueueEntry, timeMs: number): void {
+    const { setup } = entry;
+    assert(setup !== undefined, 'there is something to reset', () => entry.queue);
+    entry.setup = undefined;
+    this.applySettings(entry, setup.settings, timeMs);
+    this.setups -= 1;
+    this.timers.set(setup, undefined);
+    this.rows.remove(setup);
+    this.dropIfEmpty(entry);
+  }
+
+  /** Charges an assignment to the job's queue and key: each loses its turn, and a token if it has a rate limit. */
+  charge(job: JobEntry, timeMs: number): void {
+    const entry = this.of(job);
+    const { limitKey } = job.terms;
+    entry.lastServed = this.nextServed();
+    entry.turns?.served(job);
+    if (limitKey !== undefined) entry.rates?.take(limitKey, timeMs);
+    const { setup } = entry;
+    if (setup?.settings.rate === undefined) return;
+    setup.settle(timeMs, 1);
+    assert(setup.bucket.units >= 0, 'J11 a rate is never exceeded', () => entry.queue);
+    this.timers.set(setup, setup.nextDueMs);
+    this.rows.change(setup);
+  }
+
+  /** Refills the token bucket of a rate-limited queue when its next token is due, so that its jobs can start again. */
+  fireTimer(setup: QueueSetup, timeMs: number): void {
+    setup.settle(timeMs, 0);
+    this.timers.set(setup, setup.nextDueMs);
+    this.rows.change(setup);
+  }
+
+  /** Refills a key's token bucket, and offers the planner the jobs that waited for a token. */
+  fireKeyTimer(bucket: KeyBucket, timeMs: number): void {
+    const { rates, keys } = this.ensure(bucket.queue);
+    rates?.refill(bucket, timeMs);
+    keys?.settle(bucket.key);
+  }
+
+  room(queue: string, timeMs: number): number {
+    return this.byName.get(queue)?.room(timeMs).room ?? Infinity;
+  }
+
+  block(queue: string, timeMs: number): QueueBlock | undefined {
+    return this.byName.get(queue)?.room(timeMs).block;
+  }
+
+  /**
+   * Restores a queue's settings from a checkpoint. Returns undefined if that queue was already restored. The caller
+   * must later rebuild the queue's indexes, which applies the settings to its jobs.
+   */
+  restore(row: QueueRow): QueueSetup | undefined {
+    const entry = this.ensure(row.queue);
+    if (entry.setup !== undefined) return undefined;
+    entry.setup = QueueSetup.of(row);
+    entry.rates = this.createKeyRates(row.queue, row.settings.ratePerKey);
+    this.countSharing(row.settings, 1);
+    this.setups += 1;
+    this.timers.set(entry.setup, entry.setup.nextDueMs);
+    return entry.setup;
+  }
+
+  entries(): IterableIterator<QueueEntry> {
+    return this.byName.values();
+  }
+
+  /** Returns the settings of all queues that have any, in no particular order. */
+  setupRecords(): QueueSetup[] {
+    const setups: QueueSetup[] = [];
+    for (const { setup } of this.byName.values()) if (setup !== undefined) setups.push(setup);
+    return setups;
+  }
+
+  /** Returns all queues, sorted by name. */
+  records(timeMs: number): readonly QueueRecord[] {
+    const entries = [...this.byName.values()].sort((left, right) => compareText(left.queue, right.queue));
+    return entries.map((entry) => entry.toRecord(timeMs));
+  }
+
+  /** Updates the counters and token buckets that depend on the queue's settings, which have just replaced `before`. */
+  private applySettings(entry: QueueEntry, before: QueueSettings, timeMs: number): void {
+    const after = entry.setup?.settings ?? NO_QUEUE_SETTINGS;
+    this.countSharing(before, -1);
+    this.countSharing(after, 1);
+    const isNewRate = !queueSettings.fields.ratePerKey.equal(before.ratePerKey, after.ratePerKey);
+    if (isNewRate) this.setKeyRate(entry, after.ratePerKey, timeMs);
+  }
+
+  private setKeyRate(entry: QueueEntry, rate: RateLimit | undefined, timeMs: number): void {
+    if (entry.rates !== undefined && rate !== undefined) return entry.rates.changeRate(rate, timeMs);
+    entry.rates?.clear();
+    entry.rates = this.createKeyRates(entry.queue, rate);
+  }
+
+  private createKeyRates(queue: string, rate: RateLimit | undefined): KeyRates | undefined {
+    return rate && new KeyRates(queue, rate, this.bucketRows, this.timers);
+  }
+
+  private countSharing({ weight, fair, maxPriority, maxUnfinished }: QueueSettings, change: 1 | -1): void {
+    if (weight !== undefined) this.weightedQueues += change;
+    if (maxUnfinished !== undefined) this.cappedQueues += change;
+    if (fair || maxPriority !== undefined) this.reorderingQueues += change;
+  }
+
+  private nextServed(): number {
+    this.lastServed += 1;
+    return this.lastServed;
+  }
+
+  private setUp(entry: QueueEntry): QueueSetup {
+    if (entry.setup === undefined) {
+      entry.setup = new QueueSetup(entry.queue);
+      this.setups += 1;
+      this.rows.add(entry.setup);
+    }
+    return entry.setup;
+  }
+
+  private changed(setup: QueueSetup): void {
+    setup.revision = this.revisionAfter(setup.revision);
+    this.timers.set(setup, setup.nextDueMs);
+    this.rows.change(setup);
+  }
+}

@@ -1,0 +1,169 @@
+import { assert } from '@synod/base';
+import type { JobSpec } from '../../records/job.js';
+import type { ReadyClass, ReadyJob } from './ready-view.js';
+import { compareText } from '../../../collections/compare.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import { isAssignedFirst } from '../../storage/ordered-jobs.js';
+import type { ReadyOrder } from '../../storage/ordered-jobs.js';
+import { OrderedSequence } from '../../../collections/ordered-sequence.js';
+import { ReadyList } from './ready-list.js';
+import type { ReadyLists } from './ready-list.js';
+
+/**
+ * A class of ready jobs: those with the same queue and worker requirements. They are kept in the order in which they
+ * are to be assigned.
+ */
+export class ReadyClassEntry implements ReadyClass, ReadyOrder {
+  /**
+   * `priority`, `slot` and `index` are copied from the first job of this group of ready jobs. `ReadyIndex` sorts the
+   * groups by these fields, so remove the group from that sorted list before changing them.
+   */
+  priority = 0;
+  slot = 0;
+  index = 0;
+  readonly queue: string;
+  readonly task: ReadyClass['task'];
+  readonly workerLabels: Readonly<Record<string, string>>;
+  readonly resources: ReadyClass['resources'];
+  readonly constraints: ReadyClass['constraints'];
+  readonly ready: ReadyList;
+
+  constructor(
+    readonly classKey: string,
+    spec: JobSpec,
+    private readonly lists: ReadyLists,
+  ) {
+    this.ready = new ReadyList(lists);
+    this.queue = spec.queue;
+    const { task } = spec;
+    this.task = task.kind === 'handler' ? { kind: 'handler', handler: task.handler } : { kind: task.kind };
+    this.workerLabels = spec.workerLabels;
+    this.resources = spec.resources;
+    this.constraints = spec.constraints;
+  }
+
+  first(): ReadyJob {
+    const first = this.ready.first();
+    assert(first !== undefined, 'a class has jobs');
+    return readyJob(this.lists.store.peek(first.handle));
+  }
+
+  *jobs(): IterableIterator<ReadyJob> {
+    for (const job of this.ready.ascending()) {
+      yield readyJob(job);
+    }
+  }
+}
+
+/** Returns what the planner needs to know of a job. */
+export function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
+  const { priority = 0, placement, placementKey, placementOptions } = terms;
+  const job = { jobId, revision, priority, placement, placementKey };
+  // Most jobs need none of the optional fields added below. Return early, since this may run for a million jobs.
+  if (placementOptions === undefined && terms.ownPlacement === undefined && attempts.length === 0) return job;
+  const lost = attempts.filter(({ state }) => state === 'lost');
+  return {
+    ...job,
+    ...(placementOptions === undefined ? {} : { placementOptions }),
+    ...(terms.ownPlacement === undefined ? {} : { ownPlacement: true }),
+    ...(lost.length === 0 ? {} : { lostOn: [...new Set(lost.map(({ workerId }) => workerId))].sort(compareText) }),
+  };
+}
+
+/**
+ * An index of the jobs that are ready to run, grouped by queue and worker requirements. It leaves out jobs that must
+ * wait because their `limitKey` has reached a limit. The index isn't persisted: it is rebuilt from
+ * the jobs' states.
+ */
+export class ReadyIndex {
+  /** The non-empty groups of jobs, by a key that encodes their queue and worker requirements. */
+  private readonly byKey = new Map<string, ReadyClassEntry>();
+  /**
+   * The groups of ready jobs, sorted so that the group with the next job to assign comes first. This lets the planner
+   * find the next jobs without scanning all groups.
+   */
+  private readonly inOrder = new OrderedSequence<ReadyClassEntry, ReadyOrder>(isAssignedFirst);
+  private count = 0;
+
+  constructor(readonly lists: ReadyLists) {}
+
+  get size(): number {
+    return this.count;
+  }
+
+  add(job: JobEntry): void {
+    const { classKey } = job;
+    let readyClass = this.byKey.get(classKey);
+    if (readyClass === undefined) {
+      readyClass = new ReadyClassEntry(classKey, job.spec, this.lists);
+      this.byKey.set(classKey, readyClass);
+    }
+    const first = readyClass.ready.first();
+    const leads = first === undefined || isAssignedFirst(job, first);
+    if (leads && first !== undefined) this.inOrder.remove(readyClass);
+    assert(readyClass.ready.insert(job), 'job is ready once', () => job.jobId);
+    if (leads) this.file(readyClass, job);
+    this.count += 1;
+  }
+
+  remove(job: JobEntry): void {
+    const { classKey } = job;
+    const readyClass = this.byKey.get(classKey);
+    const led = readyClass !== undefined && readyClass.ready.first()?.handle === job.handle;
+    if (led) this.inOrder.remove(readyClass);
+    assert(readyClass?.ready.remove(job) === true, 'ready job is in its class', () => job.jobId);
+    const first = readyClass.ready.first();
+    if (first === undefined) this.byKey.delete(classKey);
+    else if (led) this.file(readyClass, first);
+    this.count -= 1;
+  }
+
+  /** Inserts a group of ready jobs into the sorted list of groups, using the group's first job as the sort key. */
+  private file(readyClass: ReadyClassEntry, { priority, slot, index }: ReadyOrder): void {
+    readyClass.priority = priority;
+    readyClass.slot = slot;
+    readyClass.index = index;
+    assert(this.inOrder.insert(readyClass), 'a job leads one class', () => readyClass.classKey);
+  }
+
+  /** Removes all jobs of one queue, without visiting them. */
+  removeQueue(queue: string): void {
+    for (const readyClass of this.byKey.values()) {
+      if (readyClass.queue !== queue) continue;
+      this.byKey.delete(readyClass.classKey);
+      this.inOrder.remove(readyClass);
+      this.count -= readyClass.ready.size;
+    }
+  }
+
+  /**
+   * Returns the groups of ready jobs. The jobs in a group have the same queue and worker requirements. The group with
+   * the next job to assign comes first.
+   */
+  classes(): IterableIterator<ReadyClassEntry> {
+    return this.inOrder.ascending();
+  }
+
+  /**
+   * Checks the index's invariants, and throws if one is broken. The groups of ready jobs must be sorted in the order in
+   * which their first jobs would be assigned.
+   */
+  check(): void {
+    assert(this.inOrder.size === this.byKey.size, 'J6 each class has its turn');
+    for (const { ready, priority, slot, index, classKey } of this.inOrder.ascending()) {
+      const first = ready.first();
+      const isTrue = first?.priority === priority && first.slot === slot && first.index === index;
+      assert(isTrue, 'J6 classes are in the order of their first jobs', () => classKey);
+    }
+  }
+
+  /**
+   * Yields every ready job in the index, for invariant checks. Each comes with its `classKey`, which encodes the job's
+   * queue and worker requirements.
+   */
+  *entries(): IterableIterator<readonly [classKey: string, job: JobEntry]> {
+    for (const [classKey, readyClass] of this.byKey) {
+      for (const job of readyClass.ready.ascending()) yield [classKey, job];
+    }
+  }
+}

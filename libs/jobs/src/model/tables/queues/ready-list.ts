@@ -1,0 +1,69 @@
+import { Column } from '../../../collections/column.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import type { ReadyOrder } from '../../storage/ordered-jobs.js';
+import type { JobHandle } from '../../storage/job-handles.js';
+import { JobList } from '../../storage/job-list.js';
+import type { JobStore } from '../../storage/job-store.js';
+
+/** A ready job's handle, priority and id, which can be read without decoding the job. */
+export interface ReadyRef extends ReadyOrder {
+  readonly handle: JobHandle;
+}
+
+/** The job store and the column of priorities that all lists of ready jobs share. */
+export class ReadyLists {
+  /** Each job's negated priority, because a list puts the lowest rank first. */
+  readonly ranks = new Column(Int32Array);
+
+  constructor(readonly store: JobStore) {}
+}
+
+/** Ready jobs in the order in which they are assigned: higher priorities first, then older jobs. */
+export class ReadyList {
+  private readonly jobs: JobList;
+
+  constructor(private readonly lists: ReadyLists) {
+    this.jobs = new JobList(lists.store.handles, lists.ranks);
+  }
+
+  get size(): number {
+    return this.jobs.size;
+  }
+
+  first(): ReadyRef | undefined {
+    return this.refOf(this.jobs.first());
+  }
+
+  last(): ReadyRef | undefined {
+    return this.refOf(this.jobs.last());
+  }
+
+  has({ handle }: ReadyRef): boolean {
+    return this.jobs.has(handle);
+  }
+
+  insert({ handle, priority }: ReadyRef): boolean {
+    this.lists.ranks.set(handle, -priority);
+    return this.jobs.insert(handle);
+  }
+
+  remove({ handle }: ReadyRef): boolean {
+    return this.jobs.remove(handle);
+  }
+
+  countBefore({ priority, slot, index }: ReadyOrder): number {
+    return this.jobs.countBefore({ rank: -priority, slot, index });
+  }
+
+  /** Yields the jobs for reading. The iterator is valid until the next insert or removal. */
+  *ascending(): IterableIterator<JobEntry> {
+    for (const handle of this.jobs.ascending()) yield this.lists.store.peek(handle);
+  }
+
+  private refOf(handle: JobHandle | undefined): ReadyRef | undefined {
+    if (handle === undefined) return undefined;
+    const { slot, index } = this.lists.store.handles.orderOf(handle);
+    // Subtracting from 0 avoids the negative zero that negating a rank of 0 would give.
+    return { handle, priority: 0 - this.lists.ranks.get(handle), slot, index };
+  }
+}

@@ -1,0 +1,132 @@
+import { jobSource, jobSpec } from '../../records/job.js';
+import type { JobSource, JobSpec } from '../../records/job.js';
+import { added, count, flag, text } from '../../../record-declarations/cells.js';
+import { list, record } from '../../../record-declarations/records.js';
+import type { ValueOf } from '../../../record-declarations/shape.js';
+import { firingDecision, scheduleResults, scheduleRules } from '../../records/schedule.js';
+import type {
+  CountedOutcome,
+  FiringDecision,
+  ScheduleRecord,
+  ScheduleResults,
+  ScheduleRules,
+  ScheduleSpec,
+} from '../../records/schedule.js';
+import { Row } from '../../rows/rows.js';
+import type { RowKind } from '../../rows/rows.js';
+import { previousWebhookKey } from '../../records/webhook.js';
+import type { PreviousWebhookKey } from '../../records/webhook.js';
+import { ScheduleLedger } from './schedule-ledger.js';
+
+const scheduleRow = record({
+  scheduleId: text,
+  createdAtMs: count,
+  rules: scheduleRules,
+  job: jobSpec,
+  revision: count,
+  paused: flag,
+  pauseReason: text,
+  changedAtMs: count,
+  principal: text,
+  decidedThroughMs: count,
+  counts: record({ fired: count, caughtUp: count, skipped: count, missed: count }),
+  ledger: list(firingDecision),
+  source: added(jobSource),
+  results: added(scheduleResults),
+  previousWebhookKey: added(previousWebhookKey),
+});
+/** The replicated data of a schedule. */
+export type ScheduleRow = ValueOf<typeof scheduleRow>;
+
+export type DecisionCounts = Record<CountedOutcome, number>;
+
+/**
+ * The mutable form of a schedule, used inside the state machine. Queries get an immutable {@link ScheduleRecord}
+ * instead.
+ */
+export class ScheduleEntry extends Row {
+  revision = 0;
+  paused = false;
+  pauseReason = '';
+  changedAtMs = 0;
+  principal = '';
+  /** Who submitted the schedule's definition and from which file, as the client reported it. */
+  source: JobSource | undefined = undefined;
+  results: ScheduleResults | undefined = undefined;
+  previousWebhookKey: PreviousWebhookKey | undefined = undefined;
+  decidedThroughMs = 0;
+  counts: DecisionCounts = { fired: 0, caughtUp: 0, skipped: 0, missed: 0 };
+  ledger = ScheduleLedger.EMPTY;
+
+  constructor(
+    readonly scheduleId: string,
+    readonly createdAtMs: number,
+    public rules: ScheduleRules,
+    public job: JobSpec,
+  ) {
+    super();
+  }
+
+  get spec(): ScheduleSpec {
+    return { ...this.rules, job: this.job };
+  }
+
+  record(decision: FiringDecision): void {
+    if (decision.outcome !== 'notTaken') this.counts = counted(this.counts, decision.outcome, decision.count);
+    this.ledger = this.ledger.with(decision);
+  }
+
+  toRecord(): ScheduleRecord {
+    const { ledger } = this;
+    return {
+      scheduleId: this.scheduleId,
+      spec: this.spec,
+      revision: this.revision,
+      paused: this.paused,
+      pauseReason: this.pauseReason,
+      createdAtMs: this.createdAtMs,
+      changedAtMs: this.changedAtMs,
+      principal: this.principal,
+      source: this.source,
+      results: this.results,
+      previousWebhookKey: this.previousWebhookKey,
+      decidedThroughMs: this.decidedThroughMs,
+      counts: { ...this.counts },
+      // `ledger` is the history of the schedule's recent runs. It is decoded only on access, because most queries don't
+      // need it.
+      get ledger() {
+        return ledger.decisions();
+      },
+    };
+  }
+
+  toRow(): ScheduleRow {
+    const { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs } = this;
+    const { principal, decidedThroughMs, counts, source, results, previousWebhookKey } = this;
+    const set = { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs };
+    const row = { ...set, principal, decidedThroughMs, counts, ledger: this.ledger.decisions() };
+    return {
+      ...row,
+      ...(source && { source }),
+      ...(results && { results }),
+      ...(previousWebhookKey && { previousWebhookKey }),
+    };
+  }
+
+  /** Rebuilds a schedule from its stored form, as produced by `toRow`. */
+  static of({ scheduleId, createdAtMs, rules, job, ledger, ...row }: ScheduleRow): ScheduleEntry {
+    const schedule = new ScheduleEntry(scheduleId, createdAtMs, rules, job);
+    return Object.assign(schedule, row, { ledger: ScheduleLedger.of(ledger) });
+  }
+}
+
+export const SCHEDULE_ROWS: RowKind<ScheduleEntry, ScheduleRow> = {
+  letter: 't',
+  shape: scheduleRow,
+  valueOf: (schedule) => schedule.toRow(),
+  rowsPerPage: 4,
+};
+
+function counted(counts: DecisionCounts, outcome: CountedOutcome, count: number): DecisionCounts {
+  return { ...counts, [outcome]: counts[outcome] + count };
+}

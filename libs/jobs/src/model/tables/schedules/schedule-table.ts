@@ -1,0 +1,169 @@
+import { assert } from '@synod/base';
+import type { ScheduleJobs, ScheduleRecord } from '../../records/schedule.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import { JobList } from '../../storage/job-list.js';
+import type { JobStore } from '../../storage/job-store.js';
+import { compareText } from '../../../collections/compare.js';
+import type { RowTable } from '../../rows/rows.js';
+import { ScheduleEntry } from './schedule-entry.js';
+import type { ScheduleRow } from './schedule-entry.js';
+
+/** The unfinished jobs that one schedule has submitted. These jobs are tracked even after the schedule is deleted. */
+interface UnfinishedJobs {
+  readonly active: JobList;
+  readonly waiting: JobList;
+}
+
+const MAX_LISTED_ACTIVE_JOBS = 1_000;
+const NO_JOBS: ScheduleJobs = { active: [], waiting: [] };
+
+/** All schedules, and an index of each schedule's unfinished jobs. */
+export class ScheduleTable {
+  private readonly byId = new Map<string, ScheduleEntry>();
+  private readonly unfinished = new Map<string, UnfinishedJobs>();
+  /** Cache of the sorted ids, cleared when a schedule is added or removed. */
+  private sortedIds: readonly string[] | undefined = undefined;
+
+  constructor(
+    private readonly rows: RowTable<ScheduleEntry>,
+    private readonly store: JobStore,
+  ) {}
+
+  get size(): number {
+    return this.byId.size;
+  }
+
+  get(scheduleId: string): ScheduleEntry | undefined {
+    return this.byId.get(scheduleId);
+  }
+
+  add(schedule: ScheduleEntry): void {
+    assert(!this.byId.has(schedule.scheduleId), 'a schedule is added once', () => schedule.scheduleId);
+    this.byId.set(schedule.scheduleId, schedule);
+    this.sortedIds = undefined;
+    this.rows.add(schedule);
+  }
+
+  /** Moves a schedule to a checkpoint record of its own, so that it isn't rewritten whenever another schedule changes. */
+  storeAlone(schedule: ScheduleEntry): void {
+    this.rows.remove(schedule);
+    this.rows.addAlone(schedule);
+  }
+
+  /** Restores a schedule from a checkpoint. Returns undefined if the schedule already exists. */
+  restore(row: ScheduleRow): ScheduleEntry | undefined {
+    if (this.byId.has(row.scheduleId)) return undefined;
+    const schedule = ScheduleEntry.of(row);
+    this.byId.set(row.scheduleId, schedule);
+    this.sortedIds = undefined;
+    return schedule;
+  }
+
+  touch(schedule: ScheduleEntry): void {
+    this.rows.change(schedule);
+  }
+
+  remove(schedule: ScheduleEntry): void {
+    assert(this.byId.delete(schedule.scheduleId), 'a schedule to remove is there', () => schedule.scheduleId);
+    this.sortedIds = undefined;
+    this.rows.remove(schedule);
+  }
+
+  /** Updates the index of unfinished jobs after a job was created or changed state. */
+  file(job: JobEntry): void {
+    if (job.firing === undefined) return;
+    const { scheduleId } = job.firing;
+    const jobs = this.unfinished.get(scheduleId);
+    if (job.finishedOrder > 0) {
+      if (jobs === undefined) return;
+      jobs.active.remove(job.handle);
+      jobs.waiting.remove(job.handle);
+      if (jobs.active.size + jobs.waiting.size === 0) this.unfinished.delete(scheduleId);
+      return;
+    }
+    const { handles } = this.store;
+    const filed = jobs ?? { active: new JobList(handles), waiting: new JobList(handles) };
+    if (jobs === undefined) this.unfinished.set(scheduleId, filed);
+    const waits = job.waitReason === 'overlap';
+    (waits ? filed.active : filed.waiting).remove(job.handle);
+    (waits ? filed.waiting : filed.active).insert(job.handle);
+  }
+
+  activeCount(scheduleId: string): number {
+    return this.unfinished.get(scheduleId)?.active.size ?? 0;
+  }
+
+  waitingCount(scheduleId: string): number {
+    return this.unfinished.get(scheduleId)?.waiting.size ?? 0;
+  }
+
+  unfinishedCount(scheduleId: string): number {
+    return this.activeCount(scheduleId) + this.waitingCount(scheduleId);
+  }
+
+  active(scheduleId: string): JobList {
+    return this.unfinished.get(scheduleId)?.active ?? new JobList(this.store.handles);
+  }
+
+  /** Returns the jobs that wait for the schedule's active jobs. */
+  waiting(scheduleId: string): JobList {
+    return this.unfinished.get(scheduleId)?.waiting ?? new JobList(this.store.handles);
+  }
+
+  /**
+   * Returns the schedule's oldest job that is held back until the schedule's earlier jobs finish, if there is such a
+   * job.
+   */
+  firstWaiting(scheduleId: string): JobEntry | undefined {
+    const first = this.unfinished.get(scheduleId)?.waiting.first();
+    return first === undefined ? undefined : this.store.load(first);
+  }
+
+  jobsOf(scheduleId: string): ScheduleJobs {
+    const jobs = this.unfinished.get(scheduleId);
+    if (jobs === undefined) return NO_JOBS;
+    const active = this.oldestIds(jobs.active, MAX_LISTED_ACTIVE_JOBS);
+    const moreActive = jobs.active.size - active.length;
+    return { active, waiting: this.oldestIds(jobs.waiting, Infinity), ...(moreActive > 0 && { moreActive }) };
+  }
+
+  /** Lists schedules sorted by id, starting after `afterId`. An empty id starts at the first schedule. */
+  list(afterId: string, limit: number): ScheduleRecord[] {
+    const ids = this.ids();
+    let low = 0;
+    for (let high = ids.length; low < high;) {
+      const middle = (low + high) >>> 1;
+      if ((ids[middle] as string) <= afterId) low = middle + 1;
+      else high = middle;
+    }
+    return ids.slice(low, low + Math.max(limit, 0)).map((id) => (this.byId.get(id) as ScheduleEntry).toRecord());
+  }
+
+  /** Returns all schedule ids, sorted. */
+  ids(): readonly string[] {
+    this.sortedIds ??= [...this.byId.keys()].sort(compareText);
+    return this.sortedIds;
+  }
+
+  idsInNoOrder(): IterableIterator<string> {
+    return this.byId.keys();
+  }
+
+  entries(): IterableIterator<ScheduleEntry> {
+    return this.byId.values();
+  }
+
+  /** The ids of the schedules that have unfinished jobs, for invariant checks. */
+  scheduleIdsWithJobs(): IterableIterator<string> {
+    return this.unfinished.keys();
+  }
+
+  private oldestIds(jobs: JobList, limit: number): string[] {
+    const ids: string[] = [];
+    for (const handle of jobs.ascending()) {
+      if (ids.length === limit) break;
+      ids.push(this.store.idOf(handle));
+    }
+    return ids;
+  }
+}

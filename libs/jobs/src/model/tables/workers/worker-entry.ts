@@ -1,0 +1,200 @@
+import { added, count, orUndefined, text } from '../../../record-declarations/cells.js';
+import { record } from '../../../record-declarations/records.js';
+import type { ValueOf } from '../../../record-declarations/shape.js';
+import { withResources } from '../../records/resources.js';
+import type { Resources } from '../../records/resources.js';
+import { workerHold } from '../../records/worker-hold.js';
+import type { WorkerHold } from '../../records/worker-hold.js';
+import { workerDescription, workerLoss, workerScheduling, workerState } from '../../records/worker.js';
+import type { WorkerDescription, WorkerLoss, WorkerRecord, WorkerState } from '../../records/worker.js';
+import type { ActiveAttempt, AttemptEntry } from '../../storage/attempt-entry.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import { Row } from '../../rows/rows.js';
+import type { RowKind } from '../../rows/rows.js';
+
+const schedulingEntry = record({
+  scheduling: workerScheduling,
+  evictAtMs: orUndefined(count),
+  /**
+   * Set if the worker asked for its own scheduling state, such as draining. The value is the incarnation (restart
+   * number) of the worker process that asked, and the state ends when the worker restarts. If undefined, the state
+   * survives restarts.
+   */
+  incarnation: orUndefined(count),
+  reason: text,
+});
+/** Whether a worker is active, cordoned (gets no new jobs) or draining (is being emptied of jobs), and why. */
+export type SchedulingEntry = ValueOf<typeof schedulingEntry>;
+
+const workerRow = record({
+  description: workerDescription,
+  state: workerState,
+  coordinatorId: text,
+  registeredAtMs: count,
+  offlineOrder: count,
+  scheduled: schedulingEntry,
+  loss: added(workerLoss),
+  hold: added(workerHold),
+});
+/** The replicated data of a worker. Its active attempts are stored with their jobs instead. */
+export type WorkerRow = ValueOf<typeof workerRow>;
+
+export const ACTIVE_SCHEDULING: SchedulingEntry = Object.freeze({
+  scheduling: 'active',
+  evictAtMs: undefined,
+  incarnation: undefined,
+  reason: '',
+});
+
+/**
+ * The mutable form of a worker, used inside the state machine. Queries get an immutable {@link WorkerRecord} instead.
+ */
+export class WorkerEntry extends Row {
+  state: WorkerState = 'online';
+  coordinatorId = '';
+  registeredAtMs = 0;
+  /**
+   * A sequence number that the worker gets when it goes offline; 0 while it is online. When the cluster has too many
+   * offline workers on record, it forgets the one with the lowest number first.
+   */
+  offlineOrder = 0;
+  scheduled = ACTIVE_SCHEDULING;
+  /**
+   * Describes the jobs whose attempts were declared lost because this worker became unreachable. It is set when the
+   * first such attempt is declared lost, and cleared when the worker comes online again.
+   */
+  loss: WorkerLoss | undefined = undefined;
+  /** Set while the leader holds this worker for a large job. */
+  hold: WorkerHold | undefined = undefined;
+  /** The jobs with an active attempt on this worker, in fencing token order (a Set keeps insertion order). */
+  readonly activeJobs = new Set<JobEntry>();
+  /**
+   * The most attempts that may be active on this worker, apart from prefetched ones. Normally this is its capacity. It
+   * is higher if the worker restarted with a smaller capacity while it still ran more attempts than that.
+   */
+  allowance = 0;
+  /** The total resources that the worker's active jobs reserve. */
+  held: Resources | undefined = undefined;
+  /** How many of the active attempts were assigned while the worker was full. */
+  prefetchedCount = 0;
+  private record: WorkerRecord | undefined = undefined;
+
+  constructor(public description: WorkerDescription) {
+    super();
+    this.describe(description);
+  }
+
+  get workerId(): string {
+    return this.description.workerId;
+  }
+
+  get incarnation(): number {
+    return this.description.incarnation;
+  }
+
+  describe(description: WorkerDescription): void {
+    this.description = description;
+    this.allowance = Math.max(description.capacity, this.activeJobs.size);
+    this.forgetRecord();
+  }
+
+  addActive(job: JobEntry): void {
+    this.activeJobs.add(job);
+    if (job.activeAttempt?.prefetched) this.prefetchedCount += 1;
+    this.held = withResources(this.held, job.spec.resources, 1);
+    this.forgetRecord();
+  }
+
+  /**
+   * Adds a job with an active attempt while the state is loaded from a checkpoint. Add the jobs in the order of their
+   * fencing tokens. The number of jobs may exceed the worker's capacity, because the worker may have restarted with a
+   * lower capacity.
+   */
+  restoreActive(job: JobEntry): void {
+    this.activeJobs.add(job);
+    if (job.activeAttempt?.prefetched) this.prefetchedCount += 1;
+    this.held = withResources(this.held, job.spec.resources, 1);
+    this.allowance = Math.max(this.allowance, this.activeJobs.size);
+  }
+
+  removeActive(job: JobEntry): boolean {
+    this.forgetRecord();
+    this.held = withResources(this.held, job.spec.resources, -1);
+    if (job.activeAttempt?.prefetched) this.prefetchedCount -= 1;
+    return this.activeJobs.delete(job);
+  }
+
+  /** Returns the lowest `count` GPU indexes that no active attempt uses. */
+  freeGpus(count: number | undefined): readonly number[] | undefined {
+    if (count === undefined) return undefined;
+    const taken = new Set([...this.activeJobs].flatMap((job) => job.activeAttempt?.gpus ?? []));
+    const free: number[] = [];
+    for (let index = 0; free.length < count; index += 1) if (!taken.has(index)) free.push(index);
+    return free;
+  }
+
+  /** Clears the cached `WorkerRecord`. Call this after changing any field that the record contains. */
+  forgetRecord(): void {
+    this.record = undefined;
+  }
+
+  toRecord(): WorkerRecord {
+    const described = this.description;
+    const surplusAttempts = Math.min(this.prefetchedCount, Math.max(0, this.activeJobs.size - described.capacity));
+    this.record ??= {
+      workerId: described.workerId,
+      incarnation: described.incarnation,
+      labels: described.labels,
+      capacity: described.capacity,
+      runsExec: described.runsExec,
+      runsHttp: described.runsHttp === true,
+      handlers: described.handlers,
+      version: described.version,
+      host: described.host,
+      ...(described.token === undefined ? {} : { token: described.token }),
+      state: this.state,
+      coordinatorId: this.coordinatorId,
+      registeredAtMs: this.registeredAtMs,
+      scheduling: this.scheduled.scheduling,
+      evictAtMs: this.scheduled.evictAtMs,
+      schedulingReason: this.scheduled.reason,
+      closedByItself: this.scheduled.incarnation !== undefined,
+      activeAttempts: this.activeJobs.size - surplusAttempts,
+      lostAtMs: this.state === 'lost' ? this.loss?.lostAtMs : undefined,
+      movedJobs: this.state === 'lost' ? (this.loss?.movedJobs ?? 0) : 0,
+      ...(this.held === undefined ? {} : { heldResources: this.held }),
+      ...(surplusAttempts === 0 ? {} : { surplusAttempts }),
+    };
+    return this.record;
+  }
+
+  activeAttempts(): readonly ActiveAttempt[] {
+    return Array.from(this.activeJobs, (job) => (job.activeAttempt as AttemptEntry).toActive(job));
+  }
+
+  toRow(): WorkerRow {
+    const { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled, loss, hold } = this;
+    const row = { description, state, coordinatorId, registeredAtMs, offlineOrder, scheduled };
+    return { ...row, ...(loss && { loss }), ...(hold && { hold }) };
+  }
+
+  /** The inverse of `toRow`. The caller restores the active attempts afterwards. */
+  static of(row: WorkerRow): WorkerEntry {
+    const worker = new WorkerEntry(row.description);
+    worker.state = row.state;
+    worker.coordinatorId = row.coordinatorId;
+    worker.registeredAtMs = row.registeredAtMs;
+    worker.offlineOrder = row.offlineOrder;
+    worker.loss = row.loss;
+    worker.hold = row.hold;
+    worker.scheduled = row.scheduled.scheduling === 'active' ? ACTIVE_SCHEDULING : row.scheduled;
+    return worker;
+  }
+}
+
+export const WORKER_ROWS: RowKind<WorkerEntry, WorkerRow> = {
+  letter: 'w',
+  shape: workerRow,
+  valueOf: (worker) => worker.toRow(),
+  rowsPerPage: 16,
+};

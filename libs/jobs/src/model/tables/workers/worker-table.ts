@@ -1,0 +1,182 @@
+import { assert } from '@synod/base';
+import type { WorkerDescription, WorkerRecord, WorkerState } from '../../records/worker.js';
+import { compareText } from '../../../collections/compare.js';
+import type { AttemptEntry } from '../../storage/attempt-entry.js';
+import type { JobEntry } from '../../storage/job-entry.js';
+import type { RowTable } from '../../rows/rows.js';
+import type { WorkerHold } from '../../records/worker-hold.js';
+import { WorkerEntry } from './worker-entry.js';
+import type { SchedulingEntry, WorkerRow } from './worker-entry.js';
+
+/** All known workers. Only a limited number of offline workers is kept. */
+export class WorkerTable {
+  private readonly byId = new Map<string, WorkerEntry>();
+  /** Cache of the workers sorted by id, cleared when a worker is added or removed. */
+  private sorted: WorkerEntry[] | undefined = undefined;
+  /** The offline workers, longest offline first (a Set keeps insertion order). */
+  private readonly offline = new Set<WorkerEntry>();
+  /** An index of the workers' holds, by worker id. */
+  private readonly holdsById = new Map<string, WorkerHold>();
+  private changes = 0;
+
+  constructor(
+    private readonly maxOffline: number,
+    private readonly rows: RowTable<WorkerEntry>,
+  ) {}
+
+  /**
+   * A counter that tells caches when to rebuild their lists of workers. It increases when a worker joins, leaves,
+   * changes its description, or is cordoned, drained or reactivated, but not when a worker's load changes. It is local
+   * to this replica.
+   */
+  get revision(): number {
+    return this.changes;
+  }
+
+  get online(): number {
+    return this.byId.size - this.offline.size;
+  }
+
+  get(workerId: string): WorkerEntry | undefined {
+    return this.byId.get(workerId);
+  }
+
+  add(description: WorkerDescription): WorkerEntry {
+    assert(!this.byId.has(description.workerId), 'worker is added once');
+    const worker = new WorkerEntry(description);
+    this.byId.set(description.workerId, worker);
+    this.sorted = undefined;
+    this.changes += 1;
+    this.rows.add(worker);
+    return worker;
+  }
+
+  /** Marks the worker as online and updates its description. */
+  goOnline(worker: WorkerEntry, description: WorkerDescription, coordinatorId: string, registeredAtMs: number): void {
+    this.offline.delete(worker);
+    worker.state = 'online';
+    worker.offlineOrder = 0;
+    worker.loss = undefined;
+    worker.coordinatorId = coordinatorId;
+    worker.registeredAtMs = registeredAtMs;
+    worker.describe(description);
+    this.changed(worker);
+  }
+
+  /**
+   * Prepares the workers' records after the state was restored or recovered. The saved state may list attempts as
+   * active that have since finished, and those must not be sent to their workers again. So this lowers each worker's
+   * stored restart counter (`incarnation`). When the worker next connects, it counts as restarted, and the attempts
+   * that it really has are compared with the state. Yields the jobs whose records changed.
+   */
+  *beginNewGroup(): Generator<JobEntry> {
+    for (const worker of this.byId.values()) {
+      const incarnation = Math.max(0, worker.incarnation - 1);
+      worker.describe({ ...worker.description, incarnation });
+      this.changed(worker);
+      for (const job of worker.activeJobs) {
+        (job.activeAttempt as AttemptEntry).workerIncarnation = incarnation;
+        yield job;
+      }
+    }
+  }
+
+  /** The holds on all workers, oldest first. */
+  holds(): WorkerHold[] {
+    return [...this.holdsById.values()].sort(
+      (left, right) => left.sinceMs - right.sinceMs || compareText(left.workerId, right.workerId),
+    );
+  }
+
+  /** Sets or clears a worker's hold. Does nothing unless the worker is online. */
+  setHold(workerId: string, hold: WorkerHold | undefined): void {
+    const worker = this.byId.get(workerId);
+    if (worker?.state !== 'online') return;
+    worker.hold = hold;
+    if (hold === undefined) this.holdsById.delete(workerId);
+    else this.holdsById.set(workerId, hold);
+    this.rows.change(worker);
+  }
+
+  schedule(worker: WorkerEntry, scheduled: SchedulingEntry): void {
+    worker.scheduled = scheduled;
+    worker.forgetRecord();
+    this.changed(worker);
+  }
+
+  /**
+   * Records that the worker is unreachable. Adds `movedJobs` to the count of jobs that were rescheduled because of
+   * that.
+   */
+  recordLoss(worker: WorkerEntry, lostAtMs: number, movedJobs: number): void {
+    worker.loss = { lostAtMs, movedJobs: (worker.loss?.movedJobs ?? 0) + movedJobs };
+    worker.forgetRecord();
+    this.changed(worker);
+  }
+
+  /**
+   * Marks the worker as offline. If that makes more than `maxOffline` offline workers, forgets the worker that has been
+   * offline longest.
+   */
+  goOffline(worker: WorkerEntry, state: Exclude<WorkerState, 'online'>, order: number): void {
+    assert(worker.activeJobs.size === 0, 'offline worker holds no attempt', () => worker.workerId);
+    this.offline.delete(worker);
+    this.offline.add(worker);
+    this.setHold(worker.workerId, undefined);
+    worker.state = state;
+    worker.offlineOrder = order;
+    worker.forgetRecord();
+    this.changed(worker);
+    if (this.offline.size > this.maxOffline) this.dropLongestGone();
+  }
+
+  /**
+   * Restores a worker from a checkpoint. Returns undefined if the worker already exists. The list of offline workers is
+   * rebuilt separately, by `restoreOffline`.
+   */
+  restore(row: WorkerRow): WorkerEntry | undefined {
+    const worker = WorkerEntry.of(row);
+    if (this.byId.has(worker.workerId)) return undefined;
+    this.byId.set(worker.workerId, worker);
+    if (worker.hold !== undefined) this.holdsById.set(worker.workerId, worker.hold);
+    this.sorted = undefined;
+    this.changes += 1;
+    return worker;
+  }
+
+  /**
+   * Restores the list of offline workers from a checkpoint. `workers` must be sorted by when they went offline,
+   * earliest first.
+   */
+  restoreOffline(workers: readonly WorkerEntry[]): void {
+    assert(this.offline.size === 0, 'offline workers are restored once');
+    for (const worker of workers) this.offline.add(worker);
+  }
+
+  values(): IterableIterator<WorkerEntry> {
+    return this.byId.values();
+  }
+
+  get offlineCount(): number {
+    return this.offline.size;
+  }
+
+  records(): readonly WorkerRecord[] {
+    this.sorted ??= [...this.byId.values()].sort((left, right) => compareText(left.workerId, right.workerId));
+    return this.sorted.map((worker) => worker.toRecord());
+  }
+
+  private dropLongestGone(): void {
+    const [longestGone] = this.offline;
+    assert(longestGone !== undefined, 'there is an offline worker to drop');
+    this.offline.delete(longestGone);
+    this.byId.delete(longestGone.workerId);
+    this.sorted = undefined;
+    this.rows.remove(longestGone);
+  }
+
+  private changed(worker: WorkerEntry): void {
+    this.changes += 1;
+    this.rows.change(worker);
+  }
+}

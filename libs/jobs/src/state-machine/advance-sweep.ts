@@ -1,0 +1,13 @@
+import type { EntryContext } from '../model/entry-context.js';
+import type { JobsState } from '../model/jobs-state.js';
+import { reindexSlice } from '../features/queues/reindex.js';
+import { endOthersSlice } from '../features/schedules/end-others.js';
+
+/** Does one slice of the sweep whose turn it is, if there is a sweep. */
+export function advanceSweep(state: JobsState, entry: EntryContext): void {
+  const sweep = state.sweeps.oldest;
+  if (sweep === undefined) return;
+  entry.subject = `${sweep.action === 'reindex' ? 'queue' : 'schedule'} ${sweep.name}`;
+  if (sweep.action === 'reindex') reindexSlice(state, state.queues.ensure(sweep.name));
+  else endOthersSlice(state, entry, sweep, sweep.remaining);
+}
