@@ -2,6 +2,7 @@ import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
 import { coordinatorLayers } from './tools/eslint/coordinator-layers.mjs';
+import { jobsOrder } from './tools/eslint/jobs-order.mjs';
 import { CORE_PROJECTS, depConstraints } from './tools/eslint/layers.mjs';
 import {
   CORE_GLOBALS,
@@ -89,6 +90,13 @@ export default tseslint.config(
     ignores: TESTS,
     plugins: { synod: { rules: { 'coordinator-layers': coordinatorLayers } } },
     rules: { 'synod/coordinator-layers': 'error' },
+  },
+  {
+    // Enforces the order of the folders in libs/jobs. Tests are exempt, because most drive the whole state machine.
+    files: ['libs/jobs/src/**/*.ts'],
+    ignores: TESTS,
+    plugins: { synod: { rules: { 'jobs-order': jobsOrder } } },
+    rules: { 'synod/jobs-order': 'error' },
   },
   {
     files: TESTS,

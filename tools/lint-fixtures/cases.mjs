@@ -12,6 +12,7 @@ function specOf(root) {
 
 const NX = '@nx/enforce-module-boundaries';
 const LAYERS = 'synod/coordinator-layers';
+const JOBS_ORDER = 'synod/jobs-order';
 const CORE = 'libs/hashing/src/index.ts';
 const ADAPTER = 'libs/observability/src/index.ts';
 
@@ -345,6 +346,41 @@ name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', r
     message: /cycle/,
     code: `import * as it from '../jobs/index.js';\nexport const x = it;\n`,
   },
+  {
+    name: 'the model of jobs imports the life cycle',
+    as: 'libs/jobs/src/model/jobs-state.ts',
+    rule: JOBS_ORDER,
+    message: /comes before/,
+    code: `import * as it from '../life-cycle/transitions.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'a feature of jobs imports a later feature',
+    as: 'libs/jobs/src/features/queues/handlers.ts',
+    rule: JOBS_ORDER,
+    message: /comes before/,
+    code: `import * as it from '../schedules/firing.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'a record of jobs imports a type from a later folder',
+    as: 'libs/jobs/src/model/records/job.ts',
+    rule: JOBS_ORDER,
+    message: /comes before/,
+    code: `import type { JobsState } from '../jobs-state.js';\nexport type X = JobsState;\n`,
+  },
+  {
+    name: 'a folder of jobs has no place in the order',
+    as: 'libs/jobs/src/features/unlisted/handlers.ts',
+    rule: JOBS_ORDER,
+    message: /need a place/,
+    code: `import * as it from '../../model/jobs-state.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'two record declarations load each other',
+    as: 'libs/jobs/src/model/records/workflow.ts',
+    rule: JOBS_ORDER,
+    message: /cycle/,
+    code: `import * as it from './job.js';\nexport const x = it;\n`,
+  },
 ];
 
 /** Code that must pass lint, to catch a rule that reports everything. */
@@ -384,5 +420,15 @@ export const PASSING = [
     name: 'a feature imports the index of another',
     as: 'apps/coordinator/src/features/jobs/index.ts',
     code: `import * as it from '../workers/index.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'a feature of jobs imports the life cycle',
+    as: 'libs/jobs/src/features/queues/handlers.ts',
+    code: `import * as it from '../../life-cycle/transitions.js';\nexport const x = it;\n`,
+  },
+  {
+    name: 'two records of jobs name the types of each other',
+    as: 'libs/jobs/src/model/records/workflow.ts',
+    code: `import type { JobSpec } from './job.js';\nexport type X = JobSpec;\n`,
   },
 ];
