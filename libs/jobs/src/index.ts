@@ -109,8 +109,9 @@ export type {
   Task,
   Ulimit,
   UlimitName,
-  WaitReason,
 } from './model/records/job.js';
+export { waitProperties } from './model/records/wait-reasons.js';
+export type { WaitReason } from './model/records/wait-reasons.js';
 export { expiryMs, notBeforeMs } from './model/records/job-times.js';
 export { JobsError } from './record-declarations/jobs-error.js';
 export type { JobsErrorFacts } from './record-declarations/jobs-error.js';

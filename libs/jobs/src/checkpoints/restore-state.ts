@@ -19,6 +19,7 @@ import type { JobEntry, JobRow } from '../model/storage/job-entry.js';
 import { JobsState, stateCounters } from '../model/jobs-state.js';
 import type { StateCounters } from '../model/jobs-state.js';
 import type { WorkerEntry, WorkerRow } from '../model/tables/workers/worker-entry.js';
+import { waitProperties } from '../model/records/wait-reasons.js';
 
 /**
  * Rebuilds the state from checkpoint records, which may arrive in any order. Once all have arrived, `finish` links the
@@ -204,8 +205,8 @@ export class StateRestore {
     check(isActive === isWithWorker, 'has a state that its attempts deny');
     check((waitReason !== undefined) === (state === 'waiting'), 'has a state that its wait denies');
     check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
-    const isTimed = waitReason !== undefined && waitReason !== 'overlap' && waitReason !== 'uniqueKey';
-    check(waitReason === 'signal' || isTimed === waitsUntilMs > 0, 'has a wait without its end');
+    const { endTime } = waitProperties(waitReason);
+    check(endTime === 'optional' || endTime === (waitsUntilMs > 0 ? 'always' : 'never'), 'has a wait without its end');
     check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');
     const { jobs, specs } = this.state;
     // A job that is about to be packed gains nothing from sharing its spec.

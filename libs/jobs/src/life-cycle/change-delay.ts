@@ -4,6 +4,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import { respecifyJob } from './respecify-job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { endWait, waitUntil } from './transitions.js';
+import { waitProperties } from '../model/records/wait-reasons.js';
 
 /**
  * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay or the wait for its next retry.
@@ -15,8 +16,9 @@ export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry
   const runAtMs = entry.timeMs + delayMs;
   respecifyJob(state, job, state.specs.share({ ...spec, runAtMs }));
   emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
-  if (job.waitReason === 'overlap') return;
-  const reason = job.waitReason === 'uniqueKey' ? undefined : job.waitReason;
+  const { outlastsNewDelay, endTime } = waitProperties(job.waitReason);
+  if (outlastsNewDelay) return;
+  const reason = endTime === 'never' ? undefined : job.waitReason;
   if (delayMs > 0) waitUntil(state, entry, job, reason ?? 'delay', runAtMs);
   else if (job.state === 'waiting') endWait(state, entry, job);
 }

@@ -1,7 +1,8 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
-import type { AttemptEnd, AttemptOutcome, JobState, WaitReason } from '../model/records/job.js';
+import type { AttemptEnd, AttemptOutcome, JobState } from '../model/records/job.js';
+import type { WaitReason } from '../model/records/wait-reasons.js';
 import { LOSS_BACK_OFF_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../model/records/feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs } from '../model/records/job-times.js';
 import { createJob } from './create-job.js';
@@ -22,6 +23,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import { inputsOf, withInputs } from '../features/parameters/run-inputs.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
+import { waitProperties } from '../model/records/wait-reasons.js';
 
 // This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -107,7 +109,8 @@ function waitForUniqueKey(state: JobsState, entry: EntryContext, job: JobEntry):
 /** Ends the wait of the job that waits for this unique key, if the key no longer has a started job. */
 export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: KeyInQueue): void {
   const next = state.jobs.unique.pending(key);
-  if (next?.waitReason === 'uniqueKey' && !state.jobs.unique.isBlocked(next)) endWait(state, entry, next);
+  if (next === undefined || !waitProperties(next.waitReason).waitsOnlyForKey) return;
+  if (!state.jobs.unique.isBlocked(next)) endWait(state, entry, next);
 }
 
 /** Makes a finished job ready again. Attempt numbers continue, and the failure counts are reset. */

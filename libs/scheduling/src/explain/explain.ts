@@ -1,3 +1,4 @@
+import { waitProperties } from '@synod/jobs';
 import type { ChildrenRecord, JobRecord, JobsView, JobState } from '@synod/jobs';
 import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
@@ -93,7 +94,7 @@ function pendingReasonsOf(
   if (place === undefined) return [];
   if (view.hold !== undefined) return [CLUSTER_FROZEN];
   if (job.spec.task.kind === 'wait') return [signalReason(job, job.spec.task)];
-  const hasOwnWait = job.state === 'waiting' && job.waitReason !== 'uniqueKey';
+  const hasOwnWait = job.state === 'waiting' && !waitProperties(job.waitReason).waitsOnlyForKey;
   const wait = [...(hasOwnWait ? [waiting(view, job)] : []), ...uniqueKeyReasons(view, job)];
   if (job.parts !== undefined) return wait;
   // A job's place in its queue is unknown until the queue is indexed.

@@ -18,6 +18,7 @@ import { changedSpec } from '../../life-cycle/changed-spec.js';
 import { endWait, releaseUniqueKey, reopenJob } from '../../life-cycle/transitions.js';
 import { correctWorkflow, isCorrectionOf } from '../workflows/correct-workflow.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
+import { waitProperties } from '../../model/records/wait-reasons.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
 export function retryJob(
@@ -34,7 +35,7 @@ export function retryJob(
   if (job.waitReason === 'signal') return awaitsSignal(job);
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
   if (job.state === 'waiting') {
-    const refused = job.waitReason === 'uniqueKey' ? refuseTakenKey(state, job.terms) : undefined;
+    const refused = waitProperties(job.waitReason).waitsOnlyForKey ? refuseTakenKey(state, job.terms) : undefined;
     if (refused !== undefined) return refused;
     endWait(state, entry, job);
   } else if (FINAL_JOB_STATES.has(job.state)) {

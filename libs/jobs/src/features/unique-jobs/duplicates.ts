@@ -11,6 +11,7 @@ import { beginJob, endWait, waitUntil } from '../../life-cycle/transitions.js';
 import { ChildrenEntry, isParent } from '../../model/storage/children-entry.js';
 import type { DuplicateJobs } from '../../model/records/unique-job.js';
 import { hasUniqueKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
+import { waitProperties } from '../../model/records/wait-reasons.js';
 
 /** Returns the specs for which {@link createOrMergeJobs} would create a job. Only these count against limits. */
 export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): readonly JobSpec[] {
@@ -96,7 +97,7 @@ function withStartTime(spec: JobSpec, job: JobEntry, nowMs: number): JobSpec {
 function reschedule(state: JobsState, entry: EntryContext, job: JobEntry): void {
   const startMs = notBeforeMs(job.terms, job.submittedAtMs);
   if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
-  else if (job.state === 'waiting' && job.waitReason !== 'uniqueKey') endWait(state, entry, job);
+  else if (job.state === 'waiting' && !waitProperties(job.waitReason).waitsOnlyForKey) endWait(state, entry, job);
 }
 
 /**

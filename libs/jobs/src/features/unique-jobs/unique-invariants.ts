@@ -2,6 +2,7 @@ import { assert } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { hasStarted, hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
+import { waitProperties } from '../../model/records/wait-reasons.js';
 
 /**
  * Checks the invariants of unique jobs.
@@ -14,7 +15,8 @@ export function checkUniqueJobs({ jobs }: JobsState): void {
   let count = 0;
   for (const job of jobs.values()) {
     const jobId = () => job.jobId;
-    assert(job.waitReason !== 'uniqueKey' || unique.isBlocked(job), 'U2 no job waits for a free key', jobId);
+    const { waitsOnlyForKey } = waitProperties(job.waitReason);
+    assert(!waitsOnlyForKey || unique.isBlocked(job), 'U2 no job waits for a free key', jobId);
     if (!hasUniqueKey(job.terms) || FINAL_JOB_STATES.has(job.state)) continue;
     const indexed = hasStarted(job) ? unique.started(job.terms) : unique.pending(job.terms);
     assert(indexed?.handle === job.handle, 'U1 a key has at most one started and one pending job', jobId);

@@ -1,4 +1,5 @@
-import type { AttemptEnd, FencingToken, JobId, JobRecord, JobState, WaitReason } from '../records/job.js';
+import type { AttemptEnd, FencingToken, JobId, JobRecord, JobState } from '../records/job.js';
+import type { WaitReason } from '../records/wait-reasons.js';
 import type { ChildPlace } from '../records/workflow.js';
 import type { ScheduleChange } from './replies.js';
 import type { FiringDecision } from '../records/schedule.js';

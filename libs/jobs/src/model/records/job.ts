@@ -22,6 +22,7 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 import { since, sinceIf } from '../../record-declarations/since.js';
 import { isSimpleCondition } from './conditions.js';
 import { duplicatePolicy } from './unique-job.js';
+import { waitReason } from './wait-reasons.js';
 
 /** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
 export type Base64 = string;
@@ -369,10 +370,6 @@ export const jobSpec = record({
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
-
-const waitReason = word('delay', 'backOff', 'overlap', 'signal', 'uniqueKey', 'snooze');
-/** The reason why a job is in the state `waiting`. */
-export type WaitReason = ValueOf<typeof waitReason>;
 
 export const jobState = word('waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired');
 export type JobState = ValueOf<typeof jobState>;

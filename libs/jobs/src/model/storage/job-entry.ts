@@ -1,5 +1,6 @@
 import { jobRecord } from '../records/job.js';
-import type { Firing, JobId, JobRecord, JobSpec, JobState, WaitReason } from '../records/job.js';
+import type { Firing, JobId, JobRecord, JobSpec, JobState } from '../records/job.js';
+import type { WaitReason } from '../records/wait-reasons.js';
 import { mintJobId } from '../records/job-id.js';
 import { expiryMs } from '../records/job-times.js';
 import { ChildrenEntry } from './children-entry.js';
@@ -18,6 +19,7 @@ import type { ByteRange } from './encodings.js';
 import { NO_HANDLE } from './job-handles.js';
 import { withPayload } from './payloads.js';
 import type { ClassifiedSpec } from './shared-specs.js';
+import { waitProperties } from '../records/wait-reasons.js';
 
 const { source, part, parts, signal, snoozedAttempts, ...releasedFields } = jobRecord.fields;
 // The order of these fields is the order on disk.
@@ -242,10 +244,9 @@ export class JobEntry implements Summed {
    */
   get nextDueMs(): number | undefined {
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
-    if (this.waitReason === 'signal') return this.waitsUntilMs || undefined;
-    const expiry = this.expiryMs;
-    if (this.waitReason === undefined || this.waitReason === 'overlap' || this.waitReason === 'uniqueKey')
-      return expiry;
+    const { endTime, canExpire } = waitProperties(this.waitReason);
+    const expiry = canExpire ? this.expiryMs : undefined;
+    if (endTime === 'never' || this.waitsUntilMs === 0) return expiry;
     return expiry === undefined ? this.waitsUntilMs : Math.min(expiry, this.waitsUntilMs);
   }
 

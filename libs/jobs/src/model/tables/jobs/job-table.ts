@@ -1,6 +1,7 @@
 import { assert } from '@synod/base';
 import { parseJobId } from '../../records/job-id.js';
-import type { JobId, JobRecord, JobState, WaitReason } from '../../records/job.js';
+import type { JobId, JobRecord, JobState } from '../../records/job.js';
+import type { WaitReason } from '../../records/wait-reasons.js';
 import { FINAL_JOB_STATES } from '../../records/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../../records/options.js';
 import type { AttemptEntry } from '../../storage/attempt-entry.js';
