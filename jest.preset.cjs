@@ -32,8 +32,7 @@ module.exports = {
   moduleFileExtensions: ['ts', 'mts', 'js', 'mjs', 'cjs', 'json', 'node'],
   moduleNameMapper: {
     '^@synod/e2e$': join(__dirname, 'e2e/src/index.ts'),
-    '^@synod/client/requests$': join(__dirname, 'libs/client/src/requests.ts'),
-    '^@synod/wire/limits$': join(__dirname, 'libs/wire/src/limits.ts'),
+    '^@synod/([^/]+)/([^/]+)$': join(__dirname, 'libs/$1/src/$2.ts'),
     '^@synod/([^/]+)$': [join(__dirname, 'libs/$1/src/index.ts'), join(__dirname, 'apps/$1/src/index.ts')],
     '^(\\.{1,2}/.*)\\.js$': ['$1', '$1.js'],
   },

@@ -20,7 +20,7 @@ export { agentOptions as workerAgent } from './apps/worker-agent/src/options.ts'
 export { REGISTRY_OPTIONS as registry } from './apps/registry/src/options.ts';
 export { GLOBAL_OPTIONS } from './apps/cli/src/session/session.ts';
 export { buildCommands } from './apps/cli/src/bootstrap.ts';
-export { JOB_FILE_SCHEMA } from './apps/cli/src/job-schema/job-file-schema.ts';
+export { JOB_FILE_SCHEMA } from './libs/job-file/src/schema.ts';
 export { InformationRequested } from './libs/config/src/index.ts';
 export { listOptions } from './libs/config/src/list-options.ts';
 `;

@@ -29,6 +29,7 @@ const SCOPES = {
   rpc: ['base', 'wire'],
   client: ['base', 'wire', 'rpc', 'bundles'],
   bundles: ['base', 'wire'],
+  'job-file': ['base', 'wire', 'contracts', 'client', 'config', 'cron'],
   certificates: ['base'],
   testkit: ['base'],
   // The console runs in browsers, and uses only the cluster's public API.

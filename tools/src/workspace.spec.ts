@@ -1,6 +1,6 @@
 import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 
 const ROOT = join(__dirname, '../..');
 
@@ -16,6 +16,12 @@ interface Manifest {
   readonly name: string;
   readonly dependencies?: Readonly<Record<string, string>>;
   readonly devDependencies?: Readonly<Record<string, string>>;
+  readonly nx?: {
+    readonly name: string;
+    readonly tags: readonly string[];
+    readonly targets?: { readonly build?: { readonly inputs?: readonly unknown[] } };
+  };
+  readonly synod?: { readonly entries?: Readonly<Record<string, string>>; readonly folders?: readonly string[] };
 }
 
 function readJson<T>(path: string): T {
@@ -57,5 +63,31 @@ describe('package.json files', () => {
         .map(([name, version]) => `${path}: ${name}@${version}`);
     });
     expect(loose).toEqual([]);
+  });
+});
+
+// Lint refuses an import of another app, but it doesn't see the paths in a package.json.
+describe('the build of an app', () => {
+  const apps = manifestPaths
+    .map((path) => ({ root: dirname(path), ...readJson<Manifest>(path) }))
+    .filter(({ nx }) => nx?.tags.includes('layer:app'));
+
+  it('bundles only entry points and folders of that app', () => {
+    const paths = apps.flatMap(({ root, synod: { entries = {}, folders = [] } = {} }) =>
+      [...Object.values(entries), ...folders].map((path) => ({ root, path: join(root, path) })),
+    );
+    expect(paths.length).toBeGreaterThan(0);
+    expect(paths.filter(({ root, path }) => !path.startsWith(`${root}/`))).toEqual([]);
+  });
+
+  it('has no other app among its inputs', () => {
+    const named = apps.flatMap(({ root, nx }) => {
+      const inputs = JSON.stringify(nx?.targets?.build?.inputs ?? []);
+      return apps
+        .filter((other) => other.root !== root)
+        .filter((other) => inputs.includes(`"${other.nx?.name}"`) || inputs.includes(other.root))
+        .map((other) => `${root} -> ${other.root}`);
+    });
+    expect(named).toEqual([]);
   });
 });

@@ -1,4 +1,4 @@
-// The functions with which the client builds its requests. The command line uses them to validate job files without a
+// The functions with which the client builds its requests. `libs/job-file` uses them to validate job files without a
 // cluster. This entry point is not part of the published package.
 export { scheduleSpecOf, scheduleSpecToWire } from './convert/schedule.js';
 export { specsToWire } from './convert/spec.js';

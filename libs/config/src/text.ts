@@ -46,7 +46,7 @@ function lineOfFault(bytes: Uint8Array): number {
 }
 
 function notText(name: string, line: number, what: string): UsageError {
-  return new UsageError({ code: 'notText', option: name }, `${name}:${line} ${what}`);
+  return new UsageError({ code: 'notText', option: name, line }, `${name}:${line} ${what}`);
 }
 
 /**

@@ -47,7 +47,7 @@ export function readYaml(text: string, name: string, tags: 'binary'[] = []): rea
   const lineOf = (offset: number): number => Math.max(1, lines.linePos(offset).line);
   const refuse: Refuse = ({ offset, advice }) =>
     new UsageError(
-      { code: 'configInvalid', option: name },
+      { code: 'configInvalid', option: name, line: lineOf(offset) },
       `${name}:${lineOf(offset)}: this is no YAML or JSON: ${advice}`,
     );
   const parsed = parseAllDocuments(text, {

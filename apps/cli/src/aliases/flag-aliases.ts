@@ -1,6 +1,6 @@
 import { UsageError } from '@synod/config';
+import { FILE_NAME } from '@synod/job-file';
 import type { Command } from 'commander';
-import { FILE_NAME } from '../job-file/job-file.js';
 import { FLAG_ALIASES, SHORT_FLAGS, LIST_ADVICE, RUN_ADVICE } from './alias-tables.js';
 import { commandOf, commandPath } from './command-path.js';
 import { positionalWords } from './positional-words.js';

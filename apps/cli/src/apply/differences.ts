@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { DefinitionChange } from '@synod/client';
-import { isFields, type Fields } from '../job-file/fields.js';
+import { isFields, type Fields } from '@synod/job-file';
 import { writtenForm } from './written-form.js';
 
 /** One setting that a change adds, removes or replaces. A side that is absent or at its default is undefined. */

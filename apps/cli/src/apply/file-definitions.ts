@@ -1,14 +1,10 @@
 import type { Definition, DefinitionKind } from '@synod/client';
+import { inOrder, placeInSchedule, plainName, type FilePlace, type JobFile } from '@synod/job-file';
 import { CliError, EXIT } from '../errors/failure.js';
 import { nameOfFile, sourceText } from '../io/text-file.js';
-import type { FilePlace } from '../job-file/file-place.js';
-import type { JobFile } from '../job-file/job-file.js';
-import { placeInSchedule } from '../job-file/request-places.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
-import { plainName } from '../text/field-names.js';
 import { findJobFiles } from '../validation/find-job-files.js';
-import { inOrder } from '../validation/problems.js';
 
 /** A definition, and where it stands in its job file. */
 export interface FileDefinition {
@@ -34,8 +30,8 @@ export async function readDefinitions(
 ): Promise<{ readonly definitions: readonly FileDefinition[]; readonly leftOutJobs: number }> {
   const paths = findJobFiles(given, { allowEmpty });
   // The validation code is loaded on demand, so that other commands start without it.
-  const { checkJobFiles } = await import('../validation/check-job-files.js');
-  const { files, problems, duplicates, notices } = await checkJobFiles(session.io, paths);
+  const { checkLocalFiles } = await import('../validation/check-local-files.js');
+  const { files, problems, duplicates, notices } = await checkLocalFiles(session.io, paths);
   refuseProblems(
     session,
     inOrder([...problems, ...duplicates], paths.map(nameOfFile)).map(({ message }) => message),
@@ -70,7 +66,7 @@ export function placeOfField(definitions: readonly FileDefinition[], field: stri
   const { place, definition } = found;
   if (/^definitions\[\d+\]\.set$/.test(field)) return `the set ${definition.set}`;
   if (definition.schedule === undefined) return String(place.field(plainName(rest)));
-  return placeInSchedule({ place, spec: definition.schedule }, `spec.${rest}`);
+  return String(placeInSchedule({ place, spec: definition.schedule }, `spec.${rest}`));
 }
 
 function definitionsIn({ workdays, queues, notifications, schedules }: JobFile, path: string): FileDefinition[] {

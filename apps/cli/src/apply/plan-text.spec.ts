@@ -1,8 +1,8 @@
 import type { DefinitionChange, ShownDefinition } from '@synod/client';
 import { scheduleSpecOf, scheduleSpecToWire } from '@synod/client/requests';
 import { scheduleSpecToWire as storedToWire, setScheduleFromWire } from '@synod/contracts';
+import { parseJobFile } from '@synod/job-file';
 import { readScheduleSpec, services } from '@synod/wire';
-import { parseJobFile } from '../job-file/job-file.js';
 import { changedLines } from './changed-lines.js';
 import { differencesOf } from './differences.js';
 import { planText } from './plan-text.js';

@@ -1,6 +1,6 @@
 import type { DefinitionChange } from '@synod/client';
+import { bundlesOf } from '@synod/job-file';
 import { placed } from '../commands/submit-files.js';
-import { bundlesOf } from '../files/job-bundles.js';
 import { localContentOf } from '../files/packer.js';
 import type { CliSession } from '../session/session.js';
 import { differencesOf, type Difference } from './differences.js';

@@ -1,5 +1,6 @@
 import type { JobSpec, ScheduleSpec, ShownDefinition, StepSpec } from '@synod/client';
 import { formatDuration } from '@synod/config';
+import { fieldsOf, isFields, jobFields, queueFields, scheduleFields, stepFields, type Fields } from '@synod/job-file';
 import {
   BACKOFF_INITIAL_DEFAULT_MS,
   BACKOFF_JITTER_DEFAULT_PERCENT,
@@ -10,8 +11,6 @@ import {
   LOST_ATTEMPTS_DEFAULT,
   REQUEST_TIMEOUT_DEFAULT_MS,
 } from '@synod/wire';
-import { fieldsOf, jobFields, queueFields, scheduleFields, stepFields } from '../job-file/exported-file.js';
-import { isFields, type Fields } from '../job-file/fields.js';
 
 // Turns a definition as the cluster stores it back into what its author would write. It starts from the exported form,
 // so every field that can be exported is also shown in a diff.

@@ -1,10 +1,10 @@
 import { SynodClientError, type AuditFilter, type AuditRecord, type AuditSubject } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
+import { exportedFile } from '@synod/job-file';
 import { ENUM_NAMES } from '@synod/wire';
 import { CliError, EXIT } from '../errors/failure.js';
 import { checked, withExamples } from '../flags/flags.js';
 import { pastTimeFlag } from '../flags/time-flags.js';
-import { exportedFile } from '../job-file/exported-file.js';
 import type { Column } from '../output/table.js';
 import { localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';

@@ -2,9 +2,10 @@ import { formatBytes } from '@synod/base';
 import type { Backlog, ClusterMember } from '@synod/client';
 import { decodeSize } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
+import { InvalidValue } from '@synod/job-file';
 import { BACKLOG_BUDGET_MAX_BYTES, BACKLOG_BUDGET_MIN_BYTES, BACKLOG_MEMORY_SHARE } from '@synod/wire';
 import { CliError } from '../errors/failure.js';
-import { flagParser, InvalidValue, withExamples } from '../flags/flags.js';
+import { flagParser, withExamples } from '../flags/flags.js';
 import type { CliSession } from '../session/session.js';
 
 export function addBacklogCommand(cluster: UsageCommand, session: CliSession): void {

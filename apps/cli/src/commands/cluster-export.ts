@@ -1,13 +1,12 @@
 import { resolve } from 'node:path';
-import { SynodClientError, type ClusterStatus, type Schedule, type WorkdaySet } from '@synod/client';
 import { VERSION } from '@synod/base';
+import { SynodClientError, type ClusterStatus, type Schedule, type WorkdaySet } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
+import { exportedFile, isKnown } from '@synod/job-file';
 import { exportBundles } from '../files/export-bundles.js';
 import { withExamples } from '../flags/flags.js';
 import { writeAtomically } from '../io/atomic-write.js';
 import { writeOut } from '../io/io.js';
-import { exportedFile } from '../job-file/exported-file.js';
-import { isKnown } from '../job-file/exported-tasks.js';
 import { secretFieldNames } from '../output/secret-text.js';
 import type { CliSession } from '../session/session.js';
 

@@ -2,6 +2,7 @@ import { hostname, userInfo } from 'node:os';
 import { basename } from 'node:path';
 import { SynodClientError, type OverlapPolicy, type Schedule, type ScheduleSpec } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
+import { engineRunIn, engineRunText } from '@synod/job-file';
 import { LABEL_VALUE_MAX_CHARACTERS, RETRY_ATTEMPTS_MAX, TIMEOUT_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { Option } from 'commander';
 import { safeId, shortened } from '../crontab/crontab-ids.js';
@@ -15,7 +16,6 @@ import { ownTimeZone } from '../flags/time-text.js';
 import { readText, sourceText } from '../io/text-file.js';
 import { timingText } from '../output/schedule-text.js';
 import { localTime } from '../output/times.js';
-import { engineRunIn, engineRunText } from '../job-options/engine-run.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 

@@ -1,11 +1,11 @@
 import { SynodClientError } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
+import { anyDelay } from '@synod/job-file';
 import { checked, withExamples } from '../flags/flags.js';
-import { anyDelay } from '../flags/time-flags.js';
+import { duplicateText } from '../output/duplicate-text.js';
 import { explanationText } from '../output/explanation-text.js';
 import type { CliSession } from '../session/session.js';
 import { retryNotices } from './workflow-retry.js';
-import { duplicateText } from '../output/duplicate-text.js';
 
 const priority = option.integer({ summary: '', min: -1_000, max: 1_000, unit: 'higher is sooner' });
 

@@ -1,20 +1,20 @@
 import type { PlannedJob } from '@synod/client';
 import { UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
+import { placesOf, type ParameterFlags } from '@synod/job-file';
 import { EXIT } from '../errors/failure.js';
 import { withExamples } from '../flags/flags.js';
-import { placesOf } from '../job-file/request-places.js';
 import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
-import { parameterFlag, type ParameterFlags } from '../job-options/parameter-flag.js';
+import { parameterFlag } from '../job-options/parameter-flag.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
+import { addUniqueFlags } from '../job-options/unique-options.js';
 import type { CliSession } from '../session/session.js';
 import { refuseUnknownWorkdays } from '../validation/unknown-workdays.js';
 import { readValidJobFiles } from '../validation/valid-job-files.js';
 import { placed } from './submit-files.js';
 import { filesOf, specOf } from './submit.js';
 import type { SubmitFlags } from './submit.js';
-import { addUniqueFlags } from '../job-options/unique-options.js';
 
 const COLUMNS = [
   { title: 'job', value: ({ index, step }: PlannedJob) => step || String(index + 1) },

@@ -1,5 +1,6 @@
 import type { PlacementPolicy, Queue, QueueSettings, RateLimit } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
+import { InvalidValue } from '@synod/job-file';
 import {
   ENUM_NAMES,
   MAX_RUNNING_MAX,
@@ -9,7 +10,7 @@ import {
   QUEUE_WEIGHT_MAX,
 } from '@synod/wire';
 import { Option } from 'commander';
-import { checked, flagParser, InvalidValue, withExamples } from '../flags/flags.js';
+import { checked, flagParser, withExamples } from '../flags/flags.js';
 import { rateFlag } from '../flags/time-flags.js';
 import { lostAfter } from '../job-options/job-options.js';
 import type { CliSession } from '../session/session.js';

@@ -9,18 +9,18 @@ import { writeOut } from '../io/io.js';
 import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
 import { refuseFolderAsCommand } from '../job-file/folder.js';
-import { engineRunNotices } from '../job-options/engine-run.js';
+import { engineRunNotices } from '../job-options/engine-run-notices.js';
 import { execSpec, takesArguments } from '../job-options/exec-options.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
 import { addJobFlags, type JobFlags, keyOptions } from '../job-options/job-options.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
+import { addUniqueFlags } from '../job-options/unique-options.js';
+import { duplicateText } from '../output/duplicate-text.js';
 import type { CliSession } from '../session/session.js';
 import { IdleTimeout } from '../waiting/idle-timeout.js';
 import { reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 import { bytesToPrint, goneText } from './job-logs.js';
-import { addUniqueFlags } from '../job-options/unique-options.js';
-import { duplicateText } from '../output/duplicate-text.js';
 
 /**
  * After the job has finished, the CLI stops waiting for the remaining output if none arrives for this long. The value

@@ -1,10 +1,11 @@
 import type { BackfillResult, OverlapPolicy } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { isDate, readPeriod } from '@synod/cron';
+import type { ParameterFlags } from '@synod/job-file';
 import { Option } from 'commander';
 import { withExamples } from '../flags/flags.js';
 import { timeTextFlag, zonedTimeFlag } from '../flags/time-flags.js';
-import { parameterFlag, type ParameterFlags } from '../job-options/parameter-flag.js';
+import { parameterFlag } from '../job-options/parameter-flag.js';
 import { timeInZone } from '../output/schedule-text.js';
 import { addOverlapFlag, zoneOf } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';

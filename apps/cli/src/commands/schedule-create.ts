@@ -2,7 +2,7 @@ import { SynodClientError, type JobSpec, type Schedule, type ScheduleSpec } from
 import type { UsageCommand } from '@synod/config';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
-import { engineRunNotices } from '../job-options/engine-run.js';
+import { engineRunNotices } from '../job-options/engine-run-notices.js';
 import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
 import { httpSpec } from '../job-options/http-options.js';
 import { jobOptions } from '../job-options/job-options.js';

@@ -1,9 +1,9 @@
 import { SynodClientError } from '@synod/client';
 import { nearestName, suggestionText, UsageError, type UsageCommand } from '@synod/config';
+import { isKnown } from '@synod/job-file';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples, words as listed } from '../flags/flags.js';
-import { isKnown } from '../job-file/exported-tasks.js';
-import { engineRunNotices } from '../job-options/engine-run.js';
+import { engineRunNotices } from '../job-options/engine-run-notices.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
 import { withMovedSteps } from '../schedule-options/moved-steps.js';
 import { withoutFlags } from '../schedule-options/removed-settings.js';

@@ -1,7 +1,8 @@
 import type { OverlapPolicy } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
+import type { ParameterFlags } from '@synod/job-file';
 import { checked, withExamples } from '../flags/flags.js';
-import { parameterFlag, type ParameterFlags } from '../job-options/parameter-flag.js';
+import { parameterFlag } from '../job-options/parameter-flag.js';
 import { addOverlapFlag } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';

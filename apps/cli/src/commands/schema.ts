@@ -14,7 +14,7 @@ export function addSchemaCommand(root: UsageCommand, session: CliSession): void 
   withExamples(command, [['synod schema > synod.schema.json', 'save the schema beside your job files']]);
   command.action(async () => {
     // The schema is built on demand, so that other commands start without it.
-    const { JOB_FILE_SCHEMA } = await import('../job-schema/job-file-schema.js');
-    await session.print(`${JSON.stringify(JOB_FILE_SCHEMA, null, 2)}\n`);
+    const { schemaText } = await import('../job-file/schema-text.js');
+    await session.print(schemaText());
   });
 }

@@ -1,18 +1,24 @@
 import { SynodClientError } from '@synod/client';
 import { UsageError } from '@synod/config';
+import {
+  jobsIn,
+  namesSet,
+  placeInSchedule,
+  placesOf,
+  plainName,
+  SET_IS_IGNORED,
+  type JobFile,
+  type ParameterFlags,
+  type Place,
+} from '@synod/job-file';
 import { CliError, describeFailure, EXIT } from '../errors/failure.js';
-import { jobsIn } from '../files/pack-job-file.js';
 import { uploadBundles } from '../files/upload.js';
 import { sourceText } from '../io/text-file.js';
-import { namesSet, SET_IS_IGNORED } from '../job-file/ignored-set.js';
-import type { JobFile } from '../job-file/job-file.js';
-import { placeInSchedule, placesOf } from '../job-file/request-places.js';
 import { keyOptions } from '../job-options/job-options.js';
-import type { ParameterFlags } from '../job-options/parameter-flag.js';
 import { toJson } from '../output/json.js';
 import { webhookKeyText } from '../output/webhook-text.js';
 import type { CliSession } from '../session/session.js';
-import { plainName, violationsText } from '../text/field-names.js';
+import { violationsText } from '../text/field-names.js';
 import { refuseUnknownWorkdays } from '../validation/unknown-workdays.js';
 import { readValidJobFiles } from '../validation/valid-job-files.js';
 import { reportOutcomeAndTail, reportOutcome } from '../waiting/outcome.js';
@@ -121,7 +127,7 @@ async function setUp(
 }
 
 /** Awaits a request, and rewrites its validation errors to point at the offending locations in the job file. */
-export async function placed<Result>(asked: Promise<Result>, placeOf: (field: string) => string): Promise<Result> {
+export async function placed<Result>(asked: Promise<Result>, placeOf: (field: string) => Place): Promise<Result> {
   try {
     return await asked;
   } catch (error) {

@@ -1,23 +1,23 @@
 import type { JobSpec } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
+import { FILE_NAME, type ParameterFlags } from '@synod/job-file';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
 import { refuseFolderAsCommand } from '../job-file/folder.js';
-import { FILE_NAME } from '../job-file/job-file.js';
-import { engineRunNotices } from '../job-options/engine-run.js';
+import { engineRunNotices } from '../job-options/engine-run-notices.js';
 import { execSpec, refuseExecFlags, takesArguments } from '../job-options/exec-options.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
 import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options/job-options.js';
-import { parameterFlag, refuseUnknownValues, type ParameterFlags } from '../job-options/parameter-flag.js';
+import { parameterFlag, refuseUnknownValues } from '../job-options/parameter-flag.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
+import { addUniqueFlags } from '../job-options/unique-options.js';
+import { duplicateText } from '../output/duplicate-text.js';
 import type { CliSession } from '../session/session.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { jobEnd } from '../waiting/waiting.js';
 import { submitFiles } from './submit-files.js';
-import { addUniqueFlags } from '../job-options/unique-options.js';
-import { duplicateText } from '../output/duplicate-text.js';
 
 export interface SubmitFlags extends JobFlags, HttpFlags, ParameterFlags {
   readonly handler?: string;

@@ -1,11 +1,11 @@
 import type { UsageCommand } from '@synod/config';
+import { inOrder } from '@synod/job-file';
 import { EXIT } from '../errors/failure.js';
 import { withExamples } from '../flags/flags.js';
 import { nameOfFile } from '../io/text-file.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 import { findJobFiles } from '../validation/find-job-files.js';
-import { inOrder } from '../validation/problems.js';
 
 export function addValidateCommand(root: UsageCommand, session: CliSession): void {
   const command = root
@@ -24,8 +24,8 @@ export function addValidateCommand(root: UsageCommand, session: CliSession): voi
 async function validate(session: CliSession, given: readonly string[]): Promise<void> {
   const paths = findJobFiles(given);
   // The validation code is loaded on demand, so that other commands start without it.
-  const { checkJobFiles } = await import('../validation/check-job-files.js');
-  const checked = await checkJobFiles(session.io, paths);
+  const { checkLocalFiles } = await import('../validation/check-local-files.js');
+  const checked = await checkLocalFiles(session.io, paths);
   const files = paths.map(nameOfFile);
   const problems = inOrder([...checked.problems, ...checked.duplicates], files);
   const valid = problems.length === 0;

@@ -1,17 +1,22 @@
 import type { JobSpec, RetryResult } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
+import {
+  placeInStep,
+  placeOfParameter,
+  plainName,
+  withParameters,
+  withValues,
+  type FilePlace,
+  type JobFile,
+  type ParameterFlags,
+} from '@synod/job-file';
 import { CliError, EXIT } from '../errors/failure.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { nameOfFile, sourceText } from '../io/text-file.js';
-import type { FilePlace } from '../job-file/file-place.js';
-import type { JobFile } from '../job-file/job-file.js';
-import { placeOfParameter, withParameters } from '../job-file/parameters.js';
 import { readJobFiles } from '../job-file/read-job-files.js';
-import { placeInStep } from '../job-file/steps.js';
-import { parameterFlag, refuseUnknownValues, withValues, type ParameterFlags } from '../job-options/parameter-flag.js';
+import { parameterFlag, refuseUnknownValues } from '../job-options/parameter-flag.js';
 import type { CliSession } from '../session/session.js';
-import { plainName } from '../text/field-names.js';
 import { placed } from './submit-files.js';
 
 interface RetryFlags extends ParameterFlags {

@@ -1,6 +1,6 @@
 import type { JobSpec, Schedule, ScheduleSpec } from '@synod/client';
+import { plainName } from '@synod/job-file';
 import { DEFAULT_QUEUE, KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS, LOST_ATTEMPTS_DEFAULT } from '@synod/wire';
-import { plainName } from '../text/field-names.js';
 import type { ImportOptions } from './import-options.js';
 import { MAIL_LABEL } from './mail-to.js';
 

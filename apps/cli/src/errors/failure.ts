@@ -1,6 +1,7 @@
 import { InvariantViolation, TypedError } from '@synod/base';
 import { SynodClientError, type SynodClientErrorCode } from '@synod/client';
 import { UsageError } from '@synod/config';
+import { JobFileError } from '@synod/job-file';
 import type { Command } from 'commander';
 import { flagName, violationsText } from '../text/field-names.js';
 import { shellWord } from '../text/shell-word.js';
@@ -80,6 +81,7 @@ export function splitRetryAdvice(error: unknown): { readonly fault: unknown; rea
 export function describeFailure(error: unknown, command?: Command): { readonly line: string; readonly status: number } {
   if (error instanceof UsageError) return { line: error.message, status: error.exitStatus };
   if (error instanceof CliError) return { line: error.message, status: error.exitStatus };
+  if (error instanceof JobFileError) return { line: error.message, status: EXIT.usage };
   if (error instanceof SynodClientError) {
     const status = isNotCoordinator(error) ? EXIT.unavailable : CLIENT_STATUS[error.code];
     return { line: clientLine(error, command), status: status ?? EXIT.failure };

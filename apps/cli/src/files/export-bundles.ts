@@ -1,10 +1,10 @@
 import { mkdir } from 'node:fs/promises';
 import { dirname, join, parse, resolve } from 'node:path';
 import { SynodClientError, type Bundle, type Schedule } from '@synod/client';
+import { bundlesOf, mapBundles } from '@synod/job-file';
 import { CliError, describeFailure, EXIT } from '../errors/failure.js';
 import { writeAtomically } from '../io/atomic-write.js';
 import type { CliSession } from '../session/session.js';
-import { bundlesOf, mapBundles } from './job-bundles.js';
 
 /**
  * Writes the bundles of the schedules to a folder beside the exported job file, and returns the schedules with the key

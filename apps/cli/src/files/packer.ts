@@ -3,6 +3,7 @@ import { resolve, sep } from 'node:path';
 import type { Manifest } from '@synod/bundles';
 import type { Bundle } from '@synod/client';
 import { readBytes } from '@synod/config';
+import type { FilePacker, Place } from '@synod/job-file';
 import { CliError, EXIT } from '../errors/failure.js';
 
 /** The content of a bundle that was read on this machine. */
@@ -21,18 +22,18 @@ export function localContentOf(bundle: Bundle): LocalContent | undefined {
  * Packs local files and computes their ids, without a cluster. The same paths are read only once. The library that does
  * the packing is loaded on demand, so that commands without files start without it.
  */
-export class Packer {
+export class Packer implements FilePacker {
   private readonly byRequest = new Map<string, Promise<LocalContent>>();
 
   /** `origin` says where the user named the paths, for error messages. @throws CliError `filesRefused` */
-  async pack(directory: string, paths: readonly string[], origin: string): Promise<Bundle> {
+  async pack(directory: string, paths: readonly string[], origin: Place): Promise<Bundle> {
     const { packBundle } = await import('@synod/bundles');
     const content = await this.once([resolve(directory), paths], origin, () => packBundle(directory, paths));
     return withContent(content, paths);
   }
 
   /** Reads a ready archive for `bundle`, whose id it must have unless that is empty. @throws CliError `filesRefused` */
-  async load(directory: string, name: string, bundle: Bundle, origin: string): Promise<Bundle> {
+  async load(directory: string, name: string, bundle: Bundle, origin: Place): Promise<Bundle> {
     const { sha256, paths = [] } = bundle;
     const { BUNDLE_LIMITS, verifyBundle } = await import('@synod/bundles');
     const content = await this.once([resolve(directory), name, sha256], origin, async () => {
@@ -43,7 +44,7 @@ export class Packer {
     return withContent(content, paths);
   }
 
-  private async once(request: unknown, origin: string, read: () => Promise<LocalContent>): Promise<LocalContent> {
+  private async once(request: unknown, origin: Place, read: () => Promise<LocalContent>): Promise<LocalContent> {
     const { BundleError } = await import('@synod/bundles');
     const key = JSON.stringify(request);
     const content = this.byRequest.get(key) ?? read();
@@ -62,7 +63,7 @@ function withContent(content: LocalContent, paths: readonly string[]): Bundle {
   return bundle;
 }
 
-function readArchive(directory: string, name: string, maxBytes: number, origin: string): Buffer {
+function readArchive(directory: string, name: string, maxBytes: number, origin: Place): Buffer {
   try {
     const path = realpathSync(resolve(directory, name));
     const root = realpathSync(directory);
@@ -75,6 +76,6 @@ function readArchive(directory: string, name: string, maxBytes: number, origin: 
   throw refused(origin, `${name} is outside ${resolve(directory)}: move it there`);
 }
 
-function refused(origin: string, message: string): CliError {
-  return new CliError('filesRefused', `${origin}: ${message}`, EXIT.usage);
+function refused(origin: Place, message: string): CliError {
+  return new CliError('filesRefused', `${String(origin)}: ${message}`, EXIT.usage);
 }

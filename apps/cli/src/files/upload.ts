@@ -1,5 +1,5 @@
 import type { JobSpec, SynodClient } from '@synod/client';
-import { bundlesOf } from './job-bundles.js';
+import { bundlesOf } from '@synod/job-file';
 import { localContentOf } from './packer.js';
 
 /** Uploads each distinct bundle of the jobs once, if it was packed here. Call it before the jobs go to the cluster. */

@@ -1,13 +1,11 @@
 import { checkedValue, matchChoice, UsageError, type OptionDefinition } from '@synod/config';
+import { InvalidValue } from '@synod/job-file';
 import type { Command } from 'commander';
 
 /** Creates a commander argument parser that validates the value against an option definition. */
 export function checked<Value>(flag: string, definition: OptionDefinition<Value>): (text: string) => Value {
   return (text) => checkedValue(definition, definition.decode(text), text, flag);
 }
-
-/** Thrown by value parsers. The message describes the expected value, and the caller adds the flag or file location. */
-export class InvalidValue extends Error {}
 
 /** Wraps a value parser for commander, turning {@link InvalidValue} into a usage error that names the flag. */
 export function flagParser<Value>(flag: string, parse: (text: string) => Value): (text: string) => Value {

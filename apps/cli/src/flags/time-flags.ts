@@ -1,12 +1,9 @@
-import { option, unitOf, UsageError } from '@synod/config';
-import { CronError } from '@synod/cron';
-import { DELAY_MAX_MS } from '@synod/wire';
 import type { RateLimit } from '@synod/client';
-import { flagParser, InvalidValue } from './flags.js';
-import { ownTimeZone, parseTime } from './time-text.js';
-
-/** Validates a duration that is used as a delay or a maximum wait. */
-export const anyDelay = option.durationMs({ summary: '', minMs: 0, maxMs: DELAY_MAX_MS });
+import { UsageError } from '@synod/config';
+import { CronError } from '@synod/cron';
+import { anyDelay, parseRate, parseTime } from '@synod/job-file';
+import { flagParser } from './flags.js';
+import { ownTimeZone } from './time-text.js';
 
 /** Creates a commander parser for a time. A time without an offset is read in this machine's time zone. */
 export function timeFlag(flag: string): (text: string) => number {
@@ -48,19 +45,6 @@ function timeOrSpanFlag(flag: string, direction: 1 | -1): (text: string) => numb
   return (text) => {
     const spanMs = anyDelay.schema.safeParse(text);
     return spanMs.success && /[a-z]$/i.test(text) ? Date.now() + direction * (spanMs.data as number) : timeOf(text);
-  };
-}
-
-/** Parses a rate limit: `100/min`, `10/1s`, or `10/1s/20` with a burst. @throws InvalidValue */
-export function parseRate(text: string): RateLimit {
-  const [, tokens, per = '', burst] = /^\s*(\d{1,7})\s*\/\s*([^/]+?)\s*(?:\/\s*(\d{1,7})\s*)?$/.exec(text) ?? [];
-  const perMs = anyDelay.schema.safeParse(unitOf(per) === undefined ? per : `1${per}`);
-  if (tokens === undefined || !perMs.success)
-    throw new InvalidValue('starts in a time, such as 100/min or 10/1s, or with a burst of its own: 10/1s/20');
-  return {
-    tokens: Number(tokens),
-    perMs: perMs.data as number,
-    ...(burst === undefined ? {} : { burst: Number(burst) }),
   };
 }
 

@@ -1,5 +1,6 @@
 import { UsageError } from '@synod/config';
-import { ownTimeZone, parseTime } from './time-text.js';
+import { parseTime } from '@synod/job-file';
+import { ownTimeZone } from './time-text.js';
 
 const berlin = () => 'Europe/Berlin';
 const EVE = Date.UTC(2026, 11, 24, 8);

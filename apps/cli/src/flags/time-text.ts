@@ -1,19 +1,6 @@
 import { realpathSync } from 'node:fs';
 import { UsageError } from '@synod/config';
-import { CronError, momentsAt, readTime, TimeError } from '@synod/cron';
-import { InvalidValue } from './flags.js';
-
-/**
- * Parses a time with `readTime` from `libs/cron`. @throws InvalidValue, whose message describes the accepted formats
- */
-export function parseTime(text: string, zoneOf?: () => string): number {
-  try {
-    return readTime(text, zoneOf);
-  } catch (error) {
-    if (error instanceof TimeError) throw new InvalidValue(error.facts.allowed);
-    throw error;
-  }
-}
+import { CronError, momentsAt } from '@synod/cron';
 
 /** Returns the name of this machine's time zone. @throws UsageError if `TZ` is set but doesn't name a known zone */
 export function ownTimeZone(env: Readonly<Record<string, string | undefined>> = process.env): string {

@@ -1,9 +1,9 @@
 import { readdirSync, statSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { UsageError } from '@synod/config';
+import { FILE_NAME } from '@synod/job-file';
 import type { CliSession } from '../session/session.js';
 import { shellWord } from '../text/shell-word.js';
-import { FILE_NAME } from './job-file.js';
 
 /**
  * Throws if the command to submit is a local folder, such as `jobs/`. The user most likely meant the job files in it. A

@@ -2,8 +2,6 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { useCli } from '../testing/cli-bench.spec-support.js';
-import { exportedFile } from './exported-file.js';
-import { parseJobFile } from './job-file.js';
 
 const cli = useCli();
 const folder = mkdtempSync(join(tmpdir(), 'synod-parameters-'));
@@ -16,30 +14,6 @@ function write(...lines: string[]): string {
 }
 
 describe('parameters in a job file', () => {
-  it.each(['007', '1234567890123456789', '1.10', '1e3', '0x1F', 'true', '2026-12-20'])(
-    'keep the default %s as typed',
-    (text) => {
-      const { jobs } = parseJobFile(
-        `{params: {x: {default: ${text}, enum: [${text}]}}, jobs: [{exec: a}, {exec: b}]}`,
-        'a.yaml',
-      );
-      const params = [{ name: 'x', default: text, enum: [text] }];
-      expect(jobs).toMatchObject([{ params }, { params }]);
-    },
-  );
-
-  it.each(['yaml', 'json'] as const)('are read back from an export as %s', (format) => {
-    const params = [
-      { name: 'id', type: 'integer', default: '007', description: 'The id' },
-      { name: 'note', default: '' },
-      { name: 'text', default: ` it's "$(x)"\n`, pattern: '(?s).*' },
-      { name: 'required' },
-    ] as const;
-    const spec = { timing: { onRequest: true }, params, job: { exec: { command: 'true' } } } as const;
-    const text = exportedFile([], [{ scheduleId: 's', paused: false, spec }], format);
-    expect(parseJobFile(text ?? '', 'all.yaml').schedules[0]?.spec.params).toEqual(params);
-  });
-
   it.each([
     ['  count: {type: integer, default: many}', /a\.yaml:3: params: count: default: must be a whole number/],
     ['  count: {type: int}', /a\.yaml:3: params: count: type: is one of string, integer/],

@@ -1,10 +1,8 @@
-import { packJobFile } from '../files/pack-job-file.js';
+import { Notices, packJobFile, parseJobFile, type JobFile } from '@synod/job-file';
 import { Packer } from '../files/packer.js';
 import { nameOfFile, readText } from '../io/text-file.js';
 import type { CliSession } from '../session/session.js';
 import { refuseFolder } from './folder.js';
-import { parseJobFile, type JobFile } from './job-file.js';
-import { Notices } from './notices.js';
 
 /**
  * Reads and parses job files, packs the files that they name, and prints their notices on stderr. The file name `-`

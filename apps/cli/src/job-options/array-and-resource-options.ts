@@ -1,11 +1,10 @@
 import type { ArraySpec, JobOptions, Resources } from '@synod/client';
 import { option, UsageError } from '@synod/config';
+import { InvalidValue, parseAmount, parseIndexes, UnsupportedIndexes } from '@synod/job-file';
 import { ARRAY_MAX_SIZE } from '@synod/wire';
 import { Option } from 'commander';
 import type { Command } from 'commander';
-import { checked, flagParser, InvalidValue } from '../flags/flags.js';
-import { parseIndexes, UnsupportedIndexes } from './array-indexes.js';
-import { parseSize } from './limit-options.js';
+import { checked, flagParser } from '../flags/flags.js';
 
 /**
  * The parsed command-line flags for job arrays and placement constraints, which must be converted to job fields. The
@@ -88,12 +87,4 @@ function parseResources(text: string): Resources {
     return [name, parseAmount(name, amount)] as const;
   });
   return Object.fromEntries(pairs);
-}
-
-/** Parses the amount of a resource. As in Kubernetes, `500m` of cpu is half a CPU. @throws InvalidValue */
-export function parseAmount(name: string, text: string): number {
-  if (name === 'memory') return parseSize(text);
-  if (name === 'cpu' && /^\d+m$/.test(text)) return parseInt(text) / 1_000;
-  if (/^\d+(?:\.\d+)?$/.test(text)) return Number(text);
-  throw new InvalidValue('an amount, such as 2');
 }

@@ -1,8 +1,9 @@
 import type { ContainerNetwork, ExecTaskSpec, Mount, PullPolicy } from '@synod/client';
 import { UsageError } from '@synod/config';
+import { parseImage, parseMount } from '@synod/job-file';
 import { ENUM_NAMES } from '@synod/wire';
 import { Option, type Command } from 'commander';
-import { flagParser, InvalidValue } from '../flags/flags.js';
+import { flagParser } from '../flags/flags.js';
 
 /** The flags for a command that runs in a container, as parsed by commander. */
 export interface ContainerFlags {
@@ -51,27 +52,4 @@ export function refuseWithoutImage({ image, keepEntrypoint, pull, mount, network
   if (image === undefined && option !== undefined) {
     throw new UsageError({ code: 'invalidCombination', option }, `${option} is for containers: give --image, too`);
   }
-}
-
-/**
- * Refuses an empty name, such as an unset shell variable, with which the command would run without a container.
- * @throws InvalidValue
- */
-export function parseImage(text: string): string {
-  if (text === '') throw new InvalidValue('the name of an image, such as python:3.13-slim');
-  return text;
-}
-
-/** Parses `SOURCE:TARGET`, with an optional `:ro` or `:rw`. @throws InvalidValue */
-export function parseMount(text: string): Mount {
-  const [, source, target, mode] = /^(\/[^:]*):(\/[^:]*)(?::(ro|rw))?$/.exec(text) ?? [];
-  if (source === undefined || target === undefined) {
-    throw new InvalidValue('SOURCE:TARGET or SOURCE:TARGET:ro with absolute paths, such as /srv/data:/data:ro');
-  }
-  return mode === 'ro' ? { source, target, readOnly: true } : { source, target };
-}
-
-/** The inverse of {@link parseMount}. */
-export function mountText({ source, target, readOnly }: Mount): string {
-  return `${source}:${target}${readOnly ? ':ro' : ''}`;
 }

@@ -1,8 +1,9 @@
 import type { HttpTaskSpec, JobSpec, StatusRange } from '@synod/client';
 import { option, UsageError } from '@synod/config';
+import { InvalidValue, parseStatuses } from '@synod/job-file';
 import { HTTP_SNOOZES_MAX, REDIRECTS_MAX, TIMEOUT_MAX_MS } from '@synod/wire';
 import { Option, type Command } from 'commander';
-import { checked, InvalidValue } from '../flags/flags.js';
+import { checked } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
 import type { CliSession } from '../session/session.js';
 import { refuseExecFlags } from './exec-options.js';
@@ -159,15 +160,4 @@ function statuses(text: string, previous: unknown): readonly StatusRange[] {
     if (error instanceof InvalidValue) throw invalid('--expect-status', `must be ${error.message}`, text);
     throw error;
   }
-}
-
-/** Parses a comma-separated list of statuses and ranges, such as `200-299,404`. @throws InvalidValue */
-export function parseStatuses(text: string): StatusRange[] {
-  return text.split(',').map((part) => {
-    const match = /^\s*([1-5]\d\d)(?:\s*-\s*([1-5]\d\d))?\s*$/.exec(part);
-    const from = Number(match?.[1]);
-    const to = match?.[2] === undefined ? from : Number(match[2]);
-    if (match === null || to < from) throw new InvalidValue('statuses or ranges of them, such as 200-299,404');
-    return { from, to };
-  });
 }

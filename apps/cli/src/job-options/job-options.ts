@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import type { Backoff, JobOptions, JobSpec, RetryPolicy } from '@synod/client';
 import { decodeText, option, UsageError } from '@synod/config';
+import { anyDelay, plainName, shellTask } from '@synod/job-file';
 import {
   KEY_LIFETIME_MAX_MS,
   KEY_LIFETIME_MIN_MS,
@@ -16,14 +17,12 @@ import {
 import { Option, type Command } from 'commander';
 import { CliError, EXIT } from '../errors/failure.js';
 import { checked, keyValue } from '../flags/flags.js';
-import { anyDelay, timeFlag } from '../flags/time-flags.js';
-import { plainName } from '../text/field-names.js';
+import { timeFlag } from '../flags/time-flags.js';
 import { addDemandFlags, demandOptions } from './array-and-resource-options.js';
 import type { DemandFlags } from './array-and-resource-options.js';
 import { addContainerFlags, type ContainerFlags } from './container-options.js';
 import { addLimitFlags, type LimitFlags } from './limit-options.js';
 import type { SecretFlags } from './secret-options.js';
-import { shellTask } from './shell-text.js';
 
 /** The flags that tune a placement policy, as parsed by commander. */
 export interface PlacementOptionFlags {

@@ -1,24 +1,14 @@
 import type { JobSpec } from '@synod/client';
 import { UsageError } from '@synod/config';
+import type { ParameterFlags } from '@synod/job-file';
 import { Option } from 'commander';
 import { keyValue } from '../flags/flags.js';
-
-export interface ParameterFlags {
-  /** The values of `--param`, by name. */
-  readonly param?: Readonly<Record<string, string>>;
-}
 
 /** Creates the flag `--param`. `owner` says whose parameters it sets, such as `the schedule`. */
 export function parameterFlag(owner: string): Option {
   return new Option('--param <name=value>', `set a parameter that ${owner} declares; repeatable`).argParser(
     keyValue('--param'),
   );
-}
-
-/** Gives a job those of the flag's values for which it declares a parameter. */
-export function withValues(job: JobSpec, { param = {} }: ParameterFlags): JobSpec {
-  const values = Object.entries(param).filter(([name]) => job.params?.some((declared) => declared.name === name));
-  return values.length === 0 ? job : { ...job, paramValues: { ...job.paramValues, ...Object.fromEntries(values) } };
 }
 
 /** Throws if the flag gives a value for a name that none of the jobs declares. */

@@ -1,5 +1,5 @@
 import type { JobSpec } from '@synod/client';
-import { mountText } from '../job-options/container-options.js';
+import { mountText } from '@synod/job-file';
 import { printable } from '../text/printable.js';
 
 /** Returns the lines that describe a command's container, or the distinct images of a workflow's steps. */

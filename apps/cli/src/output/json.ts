@@ -1,4 +1,4 @@
-import { Document, isScalar, visit } from 'yaml';
+import { yamlText } from '@synod/job-file';
 
 /**
  * Serializes a value for `--output json`: bytes become base64, and undefined fields are omitted. The client already
@@ -11,21 +11,6 @@ export function toJson(value: unknown, indent = 2): string {
 /** Like {@link toJson}, but for `--output yaml`. */
 export function toYaml(value: unknown): string {
   return yamlText(plain(value));
-}
-
-/**
- * Serializes a value as YAML that parses back to the same value. If `customTags` contains `binary`, bytes are written
- * as YAML's `!!binary`.
- */
-export function yamlText(value: unknown, customTags: 'binary'[] = []): string {
-  const document = new Document(value, { customTags, aliasDuplicateObjects: false });
-  // Quote the key `<<`, which YAML would otherwise read as a merge key.
-  visit(document, {
-    Pair: (_, { key }) => {
-      if (isScalar(key) && key.value === '<<') key.type = 'QUOTE_DOUBLE';
-    },
-  });
-  return document.toString({ lineWidth: 0 });
 }
 
 function plain(value: unknown): unknown {

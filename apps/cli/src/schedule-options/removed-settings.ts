@@ -1,8 +1,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { ScheduleSpec } from '@synod/client';
 import { formatDuration } from '@synod/config';
+import { plainName } from '@synod/job-file';
 import type { Command } from 'commander';
-import { flagName, plainName } from '../text/field-names.js';
+import { flagName } from '../text/field-names.js';
 
 type Fields = Readonly<Record<string, unknown>>;
 

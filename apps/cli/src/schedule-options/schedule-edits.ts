@@ -1,11 +1,11 @@
 import type { JobOptions, JobSpec, RetryPolicy, ScheduleSpec, WebhookSpec } from '@synod/client';
 import { UsageError } from '@synod/config';
+import { plainName } from '@synod/job-file';
 import { execFields } from '../job-options/exec-options.js';
 import { httpFields, methodFor, type HttpFlags } from '../job-options/http-options.js';
 import { plainOptions, retryFields, retryPolicy, type JobFlags } from '../job-options/job-options.js';
 import { handlerSecrets, secretFiles } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
-import { plainName } from '../text/field-names.js';
 import { isMapping, SECRET_NAMES } from './removed-settings.js';
 import { rulesOf, timingOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
 import { editedWebhook, webhookFields, type WebhookFlags } from './webhook-options.js';

@@ -1,11 +1,11 @@
 import type { CatchUpPolicy, DstRule, OverlapPolicy, ScheduleSpec, ScheduleTiming } from '@synod/client';
 import { option, UsageError } from '@synod/config';
 import { CronError } from '@synod/cron';
+import { anyDelay, InvalidValue, parseTime } from '@synod/job-file';
 import { DELAY_MAX_MS, JITTER_MAX_MS, ENUM_NAMES } from '@synod/wire';
 import { Option, type Command } from 'commander';
-import { checked, InvalidValue } from '../flags/flags.js';
-import { anyDelay, timeFlag } from '../flags/time-flags.js';
-import { parseTime } from '../flags/time-text.js';
+import { checked } from '../flags/flags.js';
+import { timeFlag } from '../flags/time-flags.js';
 
 const every = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });
 const late = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });

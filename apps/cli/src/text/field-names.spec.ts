@@ -1,7 +1,8 @@
+import { plainName } from '@synod/job-file';
 import type { Command } from 'commander';
 import { buildCommands } from '../bootstrap.js';
 import { FakeIo } from '../testing/fake-io.spec-support.js';
-import { flagName, plainName } from './field-names.js';
+import { flagName } from './field-names.js';
 
 const { root } = buildCommands(new FakeIo());
 

@@ -1,7 +1,7 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
+import { FILE_NAME } from '@synod/job-file';
 import { CliError, EXIT } from '../errors/failure.js';
-import { FILE_NAME } from '../job-file/job-file.js';
 import { withoutSentData } from './sent-data-files.js';
 
 /**

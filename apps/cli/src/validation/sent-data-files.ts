@@ -1,11 +1,6 @@
 import { dirname, resolve, sep } from 'node:path';
 import { decodeText, MAX_TEXT_BYTES, readBytes } from '@synod/config';
-import { bundlesOf } from '../files/job-bundles.js';
-import { jobsIn } from '../files/pack-job-file.js';
-import { localSourceOf } from '../job-file/files.js';
-import { parseJobFile } from '../job-file/job-file.js';
-import { Notices } from '../job-file/notices.js';
-import { Recovery } from '../job-file/recovery.js';
+import { bundlesOf, jobsIn, localSourceOf, Notices, parseJobFile, Recovery } from '@synod/job-file';
 
 /** Matches a key that a job file needs in order to define anything. */
 const JOB_FILE_KEY = /\b(queues|schedules|notifications|workdays|jobs|exec|script|handler|http)["']?\s*:(?!\/\/)/;

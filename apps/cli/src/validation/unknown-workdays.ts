@@ -1,6 +1,6 @@
 import type { SynodClient } from '@synod/client';
+import type { JobFile } from '@synod/job-file';
 import { CliError, EXIT } from '../errors/failure.js';
-import type { JobFile } from '../job-file/job-file.js';
 
 /**
  * Checks that each set of working days that a schedule names is defined in the files or exists in the cluster. Without

@@ -1,9 +1,9 @@
+import type { JobFile } from '@synod/job-file';
+import type { SubmissionFlags } from '@synod/job-file/check';
 import { CliError, EXIT } from '../errors/failure.js';
 import { refuseFolder } from '../job-file/folder.js';
-import type { JobFile } from '../job-file/job-file.js';
 import { refuseUnknownValues } from '../job-options/parameter-flag.js';
 import type { CliSession } from '../session/session.js';
-import type { SubmissionFlags } from './check-job-files.js';
 
 /**
  * Reads job files that are submitted together, and prints their warnings on stderr. A name that is defined twice is
@@ -16,8 +16,8 @@ export async function readValidJobFiles(
 ): Promise<readonly JobFile[]> {
   for (const path of paths) if (path !== '-') refuseFolder(path);
   // The validation code is loaded on demand, so that other commands start without it.
-  const { checkJobFiles } = await import('./check-job-files.js');
-  const { files, problems, duplicates, notices } = await checkJobFiles(session.io, paths, flags);
+  const { checkLocalFiles } = await import('./check-local-files.js');
+  const { files, problems, duplicates, notices } = await checkLocalFiles(session.io, paths, flags);
   // A misspelled name is reported first, because it explains a missing value. A malformed job has no known names.
   const jobs = files.flatMap((file) => file.jobs);
   if (problems.length === 0 || jobs.some(({ params }) => params !== undefined)) refuseUnknownValues(jobs, flags);

@@ -21,7 +21,7 @@ export class JobFileChecker {
   private readonly stopped = new AbortController();
   private running = 0;
 
-  /** `program` is the path of the bundle of `apps/cli/src/job-file-checker`. */
+  /** `program` is the path of the bundle of `checker/main.ts`. */
   constructor(private readonly program: string) {}
 
   /** @throws RpcError INVALID_ARGUMENT if the file exceeds a limit, or RESOURCE_EXHAUSTED if too many checks run */

@@ -1,0 +1,70 @@
+import { dirname } from 'node:path';
+import { TypedError } from '@synod/base';
+import type { Bundle, JobSpec } from '@synod/client';
+import { problemOf } from '../job-file-error.js';
+import type { Problem } from '../problems.js';
+import type { FilePlace } from '../read/file-place.js';
+import { localSourceOf, type LocalSource } from '../read/files.js';
+import type { JobFile } from '../read/job-file.js';
+import { bundlesOf, mapBundles } from './job-bundles.js';
+
+/** Turns the local files that a job file names at `place` into bundles. It refuses files with a `TypedError`. */
+export interface FilePacker {
+  pack(directory: string, paths: readonly string[], place: FilePlace): Promise<Bundle>;
+  /** Reads a ready archive for `bundle`. */
+  load(directory: string, archive: string, bundle: Bundle, place: FilePlace): Promise<Bundle>;
+}
+
+/** Stands in for the id of files that were refused, so that the rest of their job can still be checked. */
+const NO_ID = '0'.repeat(64);
+
+/** Lists the jobs of a job file, including those of its schedules. */
+export function jobsIn({ jobs, schedules }: JobFile): JobSpec[] {
+  return [...jobs, ...schedules.map(({ spec }) => spec.job)];
+}
+
+/**
+ * Packs the local files that a job file names, and returns it with their ids filled in. Nothing is uploaded. Paths are
+ * relative to the job file at `path`, or to the current directory if that is `-`. With `report`, files that can't be
+ * packed are reported, and the result must not be submitted. Without it, this throws the packer's error.
+ */
+export async function packJobFile(
+  file: JobFile,
+  path: string,
+  packer: FilePacker,
+  report?: (problem: Problem) => void,
+): Promise<JobFile> {
+  const packed = new Map<Bundle, Bundle>();
+  for (const bundle of new Set(jobsIn(file).flatMap(bundlesOf))) {
+    const source = localSourceOf(bundle);
+    if (source === undefined) continue;
+    try {
+      packed.set(bundle, await packListed(bundle, source, dirname(path), packer));
+    } catch (error) {
+      if (report === undefined || !(error instanceof TypedError)) throw error;
+      report(problemOf(error, source.place));
+      packed.set(bundle, { sha256: NO_ID });
+    }
+  }
+  if (packed.size === 0) return file;
+  const withIds = (job: JobSpec) => mapBundles(job, (bundle) => packed.get(bundle) ?? bundle);
+  return {
+    ...file,
+    jobs: file.jobs.map(withIds),
+    schedules: file.schedules.map((schedule) => ({
+      ...schedule,
+      spec: { ...schedule.spec, job: withIds(schedule.spec.job) },
+    })),
+  };
+}
+
+function packListed(
+  bundle: Bundle,
+  { archive, place }: LocalSource,
+  directory: string,
+  packer: FilePacker,
+): Promise<Bundle> {
+  return archive === undefined
+    ? packer.pack(directory, bundle.paths ?? [], place)
+    : packer.load(directory, archive, bundle, place);
+}

@@ -1,0 +1,166 @@
+import { TypedError } from '@synod/base';
+import type { FieldViolation } from '@synod/client';
+import { isMissingValue } from '@synod/contracts';
+import { packJobFile, type FilePacker } from '../bundles/pack-job-file.js';
+import { JobFileError, problemOf } from '../job-file-error.js';
+import { plainName } from '../plain-name.js';
+import { inOrder, problemAt, type Place, type Problem } from '../problems.js';
+import type { FilePlace } from '../read/file-place.js';
+import { parseJobFile, type JobFile } from '../read/job-file.js';
+import { Notices } from '../read/notices.js';
+import { withValues, type ParameterFlags } from '../read/parameters.js';
+import { Recovery } from '../read/recovery.js';
+import { placeInSchedule, placesOf } from '../read/request-places.js';
+import {
+  notificationViolations,
+  queueViolations,
+  scheduleViolations,
+  submissionViolations,
+  workdaysViolations,
+} from './violations.js';
+
+export interface CheckedJobFiles {
+  /**
+   * The parsed files. Malformed files and entries are left out, and reported in `problems`. The local files that their
+   * jobs name are packed, and `uploadBundles` sends them.
+   */
+  readonly files: readonly JobFile[];
+  /** The entries that are malformed or that the cluster would refuse, ordered by file and line. */
+  readonly problems: readonly Problem[];
+  /** Each definition whose name was defined before. The caller decides whether that is an error. */
+  readonly duplicates: readonly Problem[];
+  /** Warnings about settings that are valid, but probably don't do what the file's author expects. */
+  readonly notices: readonly string[];
+}
+
+/** The flags of a command that submits the jobs of all files in one request. */
+export interface SubmissionFlags extends ParameterFlags {
+  readonly idempotencyKey?: string;
+  readonly idempotencyKeyLifetime?: number;
+}
+
+/** Provides the text of job files, and the local files that they name. */
+export interface JobFileSource {
+  /** Returns the name that a file has in messages. */
+  readonly nameOf: (path: string) => string;
+  /** Rejects with a `TypedError` if the file can't be read, which is reported as a problem. */
+  readonly read: (path: string) => Promise<string>;
+  readonly packer: FilePacker;
+}
+
+interface NamedFile {
+  readonly name: string;
+  readonly file: JobFile;
+}
+
+/**
+ * Reads job files and checks everything in them that doesn't depend on a cluster's state. With `submission`, the limits
+ * of one submission apply to all files together, and otherwise to each file. Only with `submission` do required
+ * parameters need their values.
+ */
+export async function checkJobFiles(
+  { nameOf, read, packer }: JobFileSource,
+  paths: readonly string[],
+  submission?: SubmissionFlags,
+): Promise<CheckedJobFiles> {
+  const notices = new Notices();
+  const problems: Problem[] = [];
+  const files: NamedFile[] = [];
+  const report = (problem: Problem) => void problems.push(problem);
+  for (const path of paths) {
+    const name = nameOf(path);
+    try {
+      const parsed = parseJobFile(await read(path), name, notices, new Recovery(report));
+      const file = await packJobFile(parsed, path, packer, report);
+      files.push({ name, file: { ...file, jobs: file.jobs.map((job) => withValues(job, submission ?? {})) } });
+      for (const problem of definitionProblems(file)) report(problem);
+    } catch (error) {
+      if (!(error instanceof TypedError)) throw error;
+      report(error instanceof JobFileError ? error.problem : problemOf(error, name));
+    }
+  }
+  const submissions = submission === undefined ? files.map((file) => [file]) : [files];
+  const ofJobs = submissions.flatMap((together) => submissionProblems(together, submission));
+  return {
+    files: files.map(({ file }) => file),
+    problems: inOrder([...problems, ...ofJobs], paths.map(nameOf)),
+    duplicates: duplicatesIn(files),
+    notices: notices.lines(),
+  };
+}
+
+function definitionProblems({ queues, notifications, workdays, schedules }: JobFile): Problem[] {
+  return [
+    ...queues.flatMap((queue) => problemsOf(queueViolations(queue), fieldsAt(queue.place))),
+    ...notifications.flatMap((notification) =>
+      problemsOf(notificationViolations(notification), fieldsAt(notification.place)),
+    ),
+    ...workdays.flatMap((set) => problemsOf(workdaysViolations(set), fieldsAt(set.place))),
+    ...schedules.flatMap((schedule) =>
+      problemsOf(scheduleViolations(schedule), (field) => placeInSchedule(schedule, field)),
+    ),
+  ];
+}
+
+/** Checks the jobs of files that are submitted in one request. */
+function submissionProblems(files: readonly NamedFile[], flags: SubmissionFlags | undefined): Problem[] {
+  const jobs = files.flatMap(({ file }) => file.jobs);
+  if (jobs.length === 0) return [];
+  const keyed = files.find(({ file }) => file.idempotencyKey !== undefined)?.file;
+  const violations = submissionViolations(jobs, {
+    idempotencyKey: flags?.idempotencyKey ?? keyed?.idempotencyKey,
+    idempotencyKeyLifetimeMs: flags?.idempotencyKeyLifetime ?? keyed?.idempotencyKeyLifetimeMs,
+  });
+  if (violations.length === 0) return [];
+  const names = files.map(({ name }) => name).join(', ');
+  const ofRequest = violations.filter(({ field }) => !field.startsWith('specs['));
+  const placeOf = (field: string) => `${names}: ${field === 'specs' ? 'jobs' : plainName(field)}`;
+  // A request reports only its first violations, so each job is checked again on its own.
+  return [
+    ...problemsOf(ofRequest, placeOf).map((problem) => ({ ...problem, file: names })),
+    ...files.flatMap((file) => jobProblems(file, flags !== undefined)),
+  ];
+}
+
+function jobProblems({ name, file }: NamedFile, needsValues: boolean): Problem[] {
+  return file.jobs.flatMap((job, index) => {
+    const placeOf = placesOf([{ jobs: [job], places: file.places.slice(index, index + 1) }]);
+    const violations = submissionViolations([job]).filter((violation) => needsValues || !isMissingValue(violation));
+    return problemsOf(violations, placeOf).map((problem) => ({ ...problem, file: name }));
+  });
+}
+
+function duplicatesIn(files: readonly NamedFile[]): Problem[] {
+  const firstPlaces = new Map<string, FilePlace>();
+  const duplicates: Problem[] = [];
+  for (const { file } of files) {
+    for (const { what, place } of definitionsOf(file)) {
+      const first = firstPlaces.get(what);
+      if (first === undefined) firstPlaces.set(what, place);
+      else duplicates.push(problemAt(place, `${place.position()}: ${what} is also defined at ${first.position()}`));
+    }
+  }
+  return duplicates;
+}
+
+function definitionsOf({ queues, notifications, workdays, schedules }: JobFile): { what: string; place: FilePlace }[] {
+  return [
+    ...queues.map(({ queue, place }) => ({ what: `queue ${queue}`, place })),
+    ...notifications.map(({ name, place }) => ({ what: `notification ${name}`, place })),
+    ...workdays.map(({ name, place }) => ({ what: `workdays ${name}`, place })),
+    ...schedules.map(({ scheduleId, place }) => ({ what: `schedule ${scheduleId}`, place })),
+  ];
+}
+
+function fieldsAt(place: FilePlace): (field: string) => FilePlace {
+  return (field) => place.field(plainName(field));
+}
+
+/** Places violations, without those that two validations have both found. */
+function problemsOf(violations: readonly FieldViolation[], placeOf: (field: string) => Place): Problem[] {
+  const problems = violations.map(({ field, description }) => {
+    const place = placeOf(field);
+    return problemAt(place, `${String(place)}: ${description}`);
+  });
+  return [...new Map(problems.map((problem) => [problem.message, problem])).values()];
+}

@@ -1,0 +1,299 @@
+import type { JobOptions, JobSpec } from '@synod/client';
+import { readYaml } from '@synod/config';
+import { SUBMIT_MAX_JOBS } from '@synod/wire';
+import { readAt } from '../job-file-error.js';
+import { CONTAINER_KEYS, withOwnContainer } from './containers.js';
+import { ENVIRONMENT_KEYS, inEnvironment, inOwnEnvironment, parseEnvironment } from './environment.js';
+import { withOwnFetch } from './fetch.js';
+import {
+  duration,
+  flag,
+  isFields,
+  keysOf,
+  malformed,
+  messageOf,
+  needsOne,
+  placementOptions,
+  refuseUnknown,
+  scalar,
+} from './fields.js';
+import type { Fields } from './fields.js';
+import { FilePlace } from './file-place.js';
+import { refuseKeysOfJobs } from './foreign-keys.js';
+import { bytesOrJson } from './json-text.js';
+import { Notices } from './notices.js';
+import { parseNotifications } from './notifications.js';
+import type { NotificationOfFile } from './notifications.js';
+import { parseParameters, withParameters } from './parameters.js';
+import { parseQueues } from './queues.js';
+import type { QueueOfFile } from './queues.js';
+import { Recovery } from './recovery.js';
+import { parseRetries } from './retries.js';
+import { parseSchedules } from './schedules.js';
+import type { ScheduleOfFile } from './schedules.js';
+import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
+import {
+  DEMAND_READERS,
+  isWorkflow,
+  listedJobs,
+  parseWorkflow,
+  refuseMisplaced,
+  STEP_KEYS,
+  TASK_KEYS,
+} from './steps.js';
+import type { ListedJob } from './steps.js';
+import { parseEntrypoint, parseExec, parseHttp, parseScript, parseWait, PROCESS_KEYS } from './tasks.js';
+import { parseWorkdays } from './workdays.js';
+import type { WorkdaysOfFile } from './workdays.js';
+
+/** A first argument that matches this pattern is treated as a job file, not as a command. */
+export const FILE_NAME = /\.(ya?ml|json)$/i;
+
+const JOB_KEYS: readonly string[] = [
+  'exec',
+  'script',
+  'http',
+  'handler',
+  'payload',
+  'secretPayload',
+  'retries',
+  'fetch',
+  ...CONTAINER_KEYS,
+  ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
+  'jobs',
+  ...ENVIRONMENT_KEYS,
+  ...STEP_KEYS,
+];
+
+/**
+ * The top-level keys of a job file that configure a whole workflow. They apply when the file's `jobs` are the steps of
+ * a workflow.
+ */
+export const WORKFLOW_KEYS: readonly string[] = [
+  'name',
+  'queue',
+  'labels',
+  'workerLabels',
+  'priority',
+  'timeout',
+  'delay',
+  'runAt',
+  'uniqueKey',
+  'onDuplicate',
+  'maxDelay',
+  'onFailure',
+  'waitForWorker',
+];
+
+/** The top-level keys that introduce a section of a job file. A document with none of them is read as a single job. */
+export const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'workdays', 'jobs'] as const;
+
+/** The parsed contents of a job file. */
+export interface JobFile {
+  readonly queues: readonly QueueOfFile[];
+  readonly schedules: readonly ScheduleOfFile[];
+  readonly notifications: readonly NotificationOfFile[];
+  readonly workdays: readonly WorkdaysOfFile[];
+  readonly jobs: readonly JobSpec[];
+  /** Where each job is defined in the file, for error messages. An example is `jobs.yaml:7: job 2`. */
+  readonly places: readonly FilePlace[];
+  /** One idempotency key that covers the submission of all jobs in the file. */
+  readonly idempotencyKey: string | undefined;
+  readonly idempotencyKeyLifetimeMs: number | undefined;
+  /** Lines to print about parts of the file that are valid, but probably don't do what the author expects. */
+  readonly notices: readonly string[];
+}
+
+const KEY_FIELDS = ['idempotencyKey', 'idempotencyKeyLifetime'] as const;
+
+/**
+ * Parses a YAML or JSON job file. Each document is a job, a list of jobs, or a mapping with any of `queues`,
+ * `schedules`, `notifications`, `workdays`, `jobs` and an `idempotencyKey` for the whole file. The output of
+ * `schedule show` is accepted too. Files that are submitted together share `notices`. `recovery` decides whether
+ * parsing goes on after a malformed entry. @throws JobFileError
+ */
+export function parseJobFile(text: string, name: string, notices = new Notices(), recovery = new Recovery()): JobFile {
+  const queues: QueueOfFile[] = [];
+  const schedules: ScheduleOfFile[] = [];
+  const notifications: NotificationOfFile[] = [];
+  const workdays: WorkdaysOfFile[] = [];
+  const jobs: JobSpec[] = [];
+  const places: FilePlace[] = [];
+  let malformedJobs = 0;
+  let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
+  refuseTooMany(jobsInJson(text), name);
+  for (const document of readAt(name, () => readYaml(text, name, ['binary']))) {
+    const value = withoutSchemaKey(document.value);
+    if (value === null) continue;
+    const place = new FilePlace(name, document, notices);
+    const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
+    const listed = isWhole ? listedJobs(value['jobs'] ?? [], place.at('jobs', '')) : bareJobs(value, place);
+    const areSteps = isWorkflow(listed);
+    const hasJobs = listed.length > 0;
+    if (isWhole) refuseKeysOfJobs(value, place);
+    if (isWhole && !hasJobs && 'files' in value)
+      throw malformed(place.at('files', ''), 'has files, but no jobs: write files in each schedule that needs them');
+    if (isWhole && !hasJobs && 'params' in value)
+      throw malformed(place.at('params', ''), 'has params but no jobs: a schedule declares its own, beside its job');
+    if (isWhole)
+      refuseUnknown(
+        value,
+        [
+          ...WHOLE_KEYS,
+          ...KEY_FIELDS,
+          ...(hasJobs ? [...ENVIRONMENT_KEYS, 'params'] : []),
+          ...(areSteps ? WORKFLOW_KEYS : []),
+        ],
+        place,
+      );
+    const environment = isWhole ? parseEnvironment(value, place) : {};
+    if (isWhole && KEY_FIELDS.some((field) => value[field] !== undefined)) {
+      if (key !== undefined)
+        throw malformed(place.at(KEY_FIELDS[0], ''), 'has a second idempotencyKey: one is for all of its jobs');
+      key = keyOf(value, place);
+    }
+    if (isWhole && value['queues'] !== undefined)
+      queues.push(...recovery.section(value['queues'], place.at('queues'), parseQueues));
+    if (isWhole && value['notifications'] !== undefined)
+      notifications.push(...recovery.section(value['notifications'], place.at('notifications'), parseNotifications));
+    if (isWhole && value['workdays'] !== undefined)
+      workdays.push(...recovery.section(value['workdays'], place.at('workdays'), parseWorkdays));
+    if (isWhole && value['schedules'] !== undefined)
+      schedules.push(
+        ...recovery.section(value['schedules'], place.at('schedules'), (entries, at) =>
+          parseSchedules(entries, at, parseJob),
+        ),
+      );
+    if (areSteps) {
+      recovery.entry(() => {
+        const workflow = { ...environment, ...parseWorkflow(listed, place, parseJob) };
+        jobs.push({ ...parseOptions(isWhole ? value : {}, place), workflow });
+        places.push(place);
+      });
+      continue;
+    }
+    refuseTooMany(jobs.length + listed.length, name);
+    const params = isWhole && 'params' in value ? parseParameters(value['params'], place.at('params')) : [];
+    for (const { fields: job, place: at } of listed) {
+      if (isShownSchedule(job)) {
+        recovery.entry(() => schedules.push(parseShownSchedule(job, at)));
+        continue;
+      }
+      const placeOfJob = at.called(`job ${jobs.length + malformedJobs + 1}`);
+      const isParsed = recovery.entry(() =>
+        jobs.push(withParameters(inEnvironment(parseJob(job, placeOfJob), environment), params)),
+      );
+      if (isParsed) places.push(placeOfJob);
+      else malformedJobs += 1;
+    }
+  }
+  if (
+    jobs.length + queues.length + schedules.length + notifications.length + workdays.length === 0 &&
+    !recovery.hasSkipped
+  )
+    throw malformed(name, 'holds no job, no schedule and no queue');
+  return {
+    queues,
+    schedules,
+    notifications,
+    workdays,
+    jobs,
+    places,
+    notices: notices.lines(),
+    idempotencyKey: undefined,
+    idempotencyKeyLifetimeMs: undefined,
+    ...key,
+  };
+}
+
+/** Removes the key `$schema`, with which a document names its JSON Schema for editors. */
+function withoutSchemaKey(document: unknown): unknown {
+  if (!isFields(document) || !('$schema' in document)) return document;
+  const { $schema: _schema, ...rest } = document;
+  return Object.keys(rest).length === 0 ? null : rest;
+}
+
+/** Lists the jobs of a YAML document that is just one job or a list of jobs, without a top-level key such as `jobs`. */
+function bareJobs(value: unknown, place: FilePlace): readonly ListedJob[] {
+  return Array.isArray(value) ? listedJobs(value, place) : [{ fields: value, place }];
+}
+
+function keyOf({ idempotencyKey, idempotencyKeyLifetime }: Fields, place: FilePlace) {
+  if (idempotencyKey === undefined) throw malformed(place, 'has an idempotencyKeyLifetime without an idempotencyKey');
+  return {
+    idempotencyKey: scalar(idempotencyKey, place.at('idempotencyKey')),
+    idempotencyKeyLifetimeMs:
+      idempotencyKeyLifetime === undefined
+        ? undefined
+        : duration(idempotencyKeyLifetime, place.at('idempotencyKeyLifetime')),
+  };
+}
+
+function parseJob(job: unknown, place: FilePlace): JobSpec {
+  if (!isFields(job)) throw malformed(place, 'is not a mapping with a key exec, script, http or handler');
+  refuseMisplaced(job, place);
+  if ('script' in job) {
+    refuseUnknown(job, [...JOB_KEYS, ...PROCESS_KEYS], place);
+    return { ...parseOptions(job, place), ...parseTask(job, place) };
+  }
+  if ('image' in job && !TASK_KEYS.some((key) => key in job)) {
+    refuseUnknown(job, [...JOB_KEYS, ...PROCESS_KEYS], place);
+    return { ...parseOptions(job, place), exec: parseEntrypoint(job, place) };
+  }
+  refuseUnknown(job, JOB_KEYS, place);
+  const spec = withOwnFetch({ ...parseOptions(job, place), ...parseTask(job, place) }, job, place);
+  return inOwnEnvironment(withOwnContainer(spec, job, place), job, place);
+}
+
+/**
+ * Parses a job's options, which are all of its fields except the task (`exec`, `http` or `handler`). The field `name`
+ * is stored as a label on the job, except for workflow steps.
+ */
+function parseOptions(job: Fields, place: FilePlace): JobOptions {
+  const { exec: _exec, http: _http, handler: _handler, wait: _wait, retry: _retry, ...options } = job;
+  const own = { placementOptions, onFailure: parseJob, params: parseParameters, ...DEMAND_READERS };
+  const read = { ...messageOf<JobOptions>('JobSpec', options, place, own), ...parseRetries(job, place) };
+  if (job['name'] === undefined) return read;
+  return { ...read, labels: { name: scalar(job['name'], place.at('name')), ...read.labels } };
+}
+
+function parseTask(job: Fields, place: FilePlace): JobSpec {
+  const { exec, http, handler, payload, secretPayload } = job;
+  if (job['wait'] !== undefined) {
+    needsOne(job, ['exec', 'script', 'http', 'handler', 'jobs', 'wait'], place);
+    return { wait: parseWait(job['wait'], place.at('wait')) };
+  }
+  if (job['jobs'] !== undefined) {
+    needsOne(job, ['exec', 'script', 'http', 'handler', 'jobs'], place);
+    return { workflow: parseWorkflow(listedJobs(job['jobs'], place.at('jobs', '')), place, parseJob) };
+  }
+  needsOne(job, ['exec', 'script', 'http', 'handler'], place);
+  if (handler !== undefined) {
+    const name = scalar(handler, place.at('handler'));
+    const mark = secretPayload === undefined ? {} : { secretPayload: flag(secretPayload, place.at('secretPayload')) };
+    if (payload === undefined) return { handler: { handler: name, ...mark } };
+    return { handler: { handler: name, payload: bytesOrJson(payload, place.at('payload')), ...mark } };
+  }
+  if (secretPayload !== undefined) throw malformed(place.at('secretPayload'), 'belongs to a handler');
+  if (job['script'] !== undefined) return { exec: parseScript(job, place) };
+  return http === undefined ? { exec: parseExec(exec, place) } : { http: parseHttp(http, place) };
+}
+
+function refuseTooMany(count: number, name: string): void {
+  if (count > SUBMIT_MAX_JOBS)
+    throw malformed(name, `has ${count} jobs; at most ${SUBMIT_MAX_JOBS} are submitted together: make several files`);
+}
+
+/**
+ * Counts the jobs in a JSON job file, or returns 0 if the text isn't JSON. The count lets the CLI reject a file with
+ * too many jobs quickly. The YAML parser would take seconds to read such a file.
+ */
+function jobsInJson(text: string): number {
+  try {
+    const value: unknown = JSON.parse(text);
+    const jobs = isFields(value) ? value['jobs'] : value;
+    return Array.isArray(jobs) ? jobs.length : 0;
+  } catch {
+    return 0;
+  }
+}

@@ -1,0 +1,165 @@
+import type { JobSpec, NeededEnd, Resources, StepSpec, WorkflowTaskSpec } from '@synod/client';
+import { Literal } from '@synod/config';
+import { STEPS_MAX } from '@synod/wire';
+import { plainName } from '../plain-name.js';
+import { parseAmount } from '../values/limits.js';
+import { parseArray } from './arrays.js';
+import { noticeComparedPaths } from './compared-paths.js';
+import { flag, isFields, malformed, parsed, scalar, textMap } from './fields.js';
+import type { Fields, Reader } from './fields.js';
+import type { FilePlace } from './file-place.js';
+import { refuseForeignKeys } from './foreign-keys.js';
+import { jsonText } from './json-text.js';
+import type { JobReader } from './schedules.js';
+
+export const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
+export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
+export const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'wait', 'jobs'];
+
+/** One job from a job file, before its fields are parsed. */
+export interface ListedJob {
+  readonly fields: unknown;
+  readonly place: FilePlace;
+}
+
+const stepPlaces = new WeakMap<StepSpec, FilePlace>();
+
+/** Lists the jobs under the key `jobs`, whose value may be a list, a mapping by name, or a single job. */
+export function listedJobs(jobs: unknown, place: FilePlace): readonly ListedJob[] {
+  if (Array.isArray(jobs)) return jobs.map((fields: unknown, index) => ({ fields, place: place.at(index, '') }));
+  if (!isFields(jobs) || !isByName(jobs)) return [{ fields: jobs, place }];
+  return Object.entries(jobs).map(([name, job]) => {
+    if (isFields(job) && 'name' in job) throw malformed(place.at(name), 'has its name already: remove the key name');
+    return { fields: isFields(job) ? { ...job, name } : job, place: place.at(name, '') };
+  });
+}
+
+/**
+ * True if the value of `jobs` in a job file is a mapping from names to jobs, and false if it is a single job. The
+ * presence of a task key such as `http` doesn't settle this, because `http` could also be the name of a job in the
+ * mapping.
+ */
+function isByName(jobs: Fields): boolean {
+  return hasTask(jobs) ? Object.values(jobs).every(hasTask) : Object.values(jobs).some(isFields);
+}
+
+function hasTask(job: unknown): boolean {
+  if (!isFields(job)) return false;
+  // An image is a task by itself. With `command` beside it, the mapping is not a job but the value of `exec`.
+  return TASK_KEYS.some((key) => key in job) || (typeof job['image'] === 'string' && !('command' in job));
+}
+
+/**
+ * True if the jobs of a job file form a workflow. That is the case if any job has `needs`, `when`, `forEach` or
+ * `always`, or has `wait` and a `name`. It is also the case if there are several jobs and at least one has a `name`.
+ */
+export function isWorkflow(jobs: readonly ListedJob[]): boolean {
+  const keys = jobs.length > 1 ? STEP_KEYS : ORDER_KEYS;
+  const isStep = (job: Fields): boolean => keys.some((key) => key in job) || ('wait' in job && 'name' in job);
+  return jobs.some(({ fields }) => isFields(fields) && isStep(fields));
+}
+
+export function parseWorkflow(jobs: readonly ListedJob[], place: FilePlace, parseJob: JobReader): WorkflowTaskSpec {
+  if (jobs.length > STEPS_MAX)
+    throw malformed(place, `has ${jobs.length} steps; at most ${STEPS_MAX} are allowed: use array or forEach`);
+  const steps = jobs.map((job, index) => parseStep(job, index, parseJob));
+  const names = new Set(steps.map(({ name }) => name));
+  for (const step of steps) {
+    const whenPlace = stepPlaces.get(step)?.at('when');
+    if (step.when !== undefined && whenPlace !== undefined) noticeComparedPaths(step.when, names, whenPlace);
+  }
+  return { steps };
+}
+
+function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJob: JobReader): StepSpec {
+  if (!isFields(fields))
+    throw malformed(unnamed.called(`step ${index + 1}`), 'is not a mapping with a key exec, script, http or handler');
+  const { name: given = `step${index + 1}`, needs, when, forEach, always: givenAlways, ...job } = fields;
+  const name = scalar(given, unnamed.at('name'));
+  const place = unnamed.called(`step ${name}`);
+  const always = givenAlways !== undefined && flag(givenAlways, place.at('always'));
+  const step = {
+    name,
+    job: parseJob(job, place),
+    ...(needs === undefined ? {} : { needs: needsOf(needs, always ? 'finished' : 'succeeded', place.at('needs')) }),
+    ...(when === undefined ? {} : { when: filled(when, place.at('when')) }),
+    ...(forEach === undefined ? {} : loopOf(forEach, place.at('forEach'))),
+    ...(always ? { always } : {}),
+  };
+  stepPlaces.set(step, place);
+  return step;
+}
+
+/** Returns a copy of a step with another job. The copy keeps the step's location in its job file. */
+export function withStepJob(step: StepSpec, job: JobSpec): StepSpec {
+  const copy = { ...step, job };
+  const place = stepPlaces.get(step);
+  if (place !== undefined) stepPlaces.set(copy, place);
+  return copy;
+}
+
+/**
+ * Parses a step's `needs`: the steps that it depends on, each with a required outcome. A step name without an outcome
+ * gets `defaultEnd`. Outcomes are not checked here, because the coordinator validates them.
+ */
+function needsOf(needs: unknown, defaultEnd: NeededEnd, place: FilePlace): Record<string, NeededEnd> {
+  const pairs = [needs]
+    .flat()
+    .flatMap((need) => (isFields(need) ? Object.entries(textMap(need, place)) : [[scalar(need, place), defaultEnd]]));
+  return Object.fromEntries(pairs) as Record<string, NeededEnd>;
+}
+
+function loopOf(forEach: unknown, place: FilePlace): Pick<StepSpec, 'forEach' | 'items'> {
+  if (!Array.isArray(forEach)) return { forEach: filled(forEach, place) };
+  if (forEach.length === 0) throw malformed(place, 'is empty: give items, or leave the step out');
+  return {
+    items: forEach.map((item: unknown) =>
+      typeof item === 'string' || item instanceof Literal ? scalar(item, place) : jsonText(item, place),
+    ),
+  };
+}
+
+function filled(value: unknown, place: FilePlace): string {
+  const text = scalar(value, place);
+  if (text === '') throw malformed(place, 'is empty: name a result, or leave the key out');
+  return text;
+}
+
+/**
+ * Throws if a job has a key that doesn't belong there. That is a key from another workflow system, such as
+ * `depends_on`, or a key that only workflow steps may have.
+ */
+export function refuseMisplaced(job: Fields, place: FilePlace): void {
+  refuseForeignKeys(job, place);
+  const key = Object.keys(job).find((name) => ORDER_KEYS.includes(name));
+  if (key !== undefined) throw malformed(place.at(key, ''), `has the key ${key}, which is for the steps under jobs:`);
+}
+
+/**
+ * Translates the field path in a validation error into a location in the job file. Returns undefined if the field isn't
+ * inside a workflow step.
+ */
+export function placeInStep(job: JobSpec | undefined, field: string): FilePlace | undefined {
+  const [, index, rest = ''] = /workflow\.steps\[(\d+)\](?:\.job\b)?\.?(.*)$/.exec(field) ?? [];
+  const step = job?.workflow?.steps[Number(index)];
+  return step && stepPlaces.get(step)?.field(plainName(rest));
+}
+
+/** The parsers for the job-file keys that configure arrays, broadcasts, resources and constraints. */
+export const DEMAND_READERS: Readonly<Record<string, Reader>> = {
+  broadcast: flag,
+  waitForWorker: flag,
+  constraints: (value, place) => [value].flat().map((text) => scalar(text, place)),
+  array: parseArray,
+  resources: parseResources,
+};
+
+export function parseResources(value: unknown, place: FilePlace): Resources {
+  if (!isFields(value)) throw malformed(place, 'needs a mapping, such as {cpu: 2, memory: 512Mi}');
+  return Object.fromEntries(
+    Object.entries(value).map(([name, amount]) => [
+      name,
+      parsed(amount, place.at(name), (text) => parseAmount(name, text)),
+    ]),
+  );
+}

@@ -1,0 +1,159 @@
+import type {
+  JobSpec,
+  Parameter,
+  Queue,
+  QueueSettings,
+  RateLimit,
+  Schedule,
+  ScheduleSpec,
+  StepSpec,
+  WorkdaySet,
+} from '@synod/client';
+import { formatDuration } from '@synod/config';
+import { messageShape, type FieldShape } from '@synod/wire';
+import { plainName } from '../plain-name.js';
+import type { InSet } from '../read/applied-set.js';
+import type { Fields } from '../read/fields.js';
+import { taskFields } from './exported-tasks.js';
+import { yamlText } from './yaml-text.js';
+
+interface ExportedSchedule extends Pick<Schedule, 'scheduleId' | 'paused' | 'set'> {
+  readonly spec: ScheduleSpec;
+}
+
+/**
+ * Serializes queues, schedules and sets of working days as a job file that `parseJobFile` reads back unchanged. Queues
+ * without settings are omitted. Returns undefined if the format is JSON and a job contains binary data.
+ */
+export function exportedFile(
+  queues: readonly (Pick<Queue, 'queue' | 'settings' | 'paused'> & InSet)[],
+  schedules: readonly ExportedSchedule[],
+  format: 'yaml' | 'json' = 'yaml',
+  workdays: readonly WorkdaySet[] = [],
+): string | undefined {
+  const ofQueues = queues
+    .map(
+      (queue) => [queue.queue, { ...setField(queue), ...pauseField(queue), ...queueFields(queue.settings) }] as const,
+    )
+    .filter(([, fields]) => Object.keys(fields).length > 0);
+  const ofWorkdays = workdays.map(
+    ({ name, spec, set }) => [name, { ...setField({ set }), ...fieldsOf('WorkdaysSpec', spec) }] as const,
+  );
+  const document = {
+    queues: Object.fromEntries(ofQueues),
+    ...(ofWorkdays.length === 0 ? {} : { workdays: Object.fromEntries(ofWorkdays) }),
+    schedules: Object.fromEntries(schedules.map((schedule) => [schedule.scheduleId, scheduleFields(schedule)])),
+  };
+  if (format === 'json') return hasBytes(document) ? undefined : `${JSON.stringify(document, null, 2)}\n`;
+  return yamlText(document, ['binary']);
+}
+
+function hasBytes(value: unknown): boolean {
+  if (typeof value !== 'object' || value === null) return false;
+  return value instanceof Uint8Array || Object.values(value).some(hasBytes);
+}
+
+function setField({ set }: InSet): Fields {
+  return set === undefined ? {} : { set };
+}
+
+function pauseField({ paused }: Pick<Queue, 'paused'>): Fields {
+  return paused ? { paused } : {};
+}
+
+export function queueFields(settings: QueueSettings): Fields {
+  return fieldsOf('QueueSettings', settings, {
+    rate: (rate) => rateText(rate as RateLimit),
+    ratePerKey: (rate) => rateText(rate as RateLimit),
+    placementOptions: (options) => fieldsOf('PlacementOptions', options as object),
+  });
+}
+
+function rateText({ tokens, perMs, burst = 0 }: RateLimit): string {
+  return `${tokens}/${formatDuration(perMs)}${burst === 0 || burst === tokens ? '' : `/${burst}`}`;
+}
+
+export function scheduleFields({ spec, ...schedule }: Omit<ExportedSchedule, 'scheduleId'>): Fields {
+  const { timing, job, overlap, catchUp, ...rules } = spec;
+  return {
+    ...setField(schedule),
+    ...timingFields(timing),
+    ...(overlap === ('onRequest' in timing ? 'allowAll' : 'skip') ? {} : { overlap }),
+    ...(catchUp === 'latest' ? {} : { catchUp }),
+    ...fieldsOf('ScheduleSpec', rules, {
+      params: (params) => parameterFields(params as readonly Parameter[]),
+      webhook: (webhook) => fieldsOf('WebhookSpec', webhook as object),
+    }),
+    ...pauseField(schedule),
+    job: jobFields(job),
+  };
+}
+
+function timingFields(timing: ScheduleSpec['timing']): Fields {
+  if ('onRequest' in timing) return {};
+  if ('cron' in timing) {
+    const { cron, timeZone, dst } = timing;
+    return { cron, timeZone, ...(dst === 'cron' ? {} : { dst }) };
+  }
+  const { everyMs, offsetMs = 0 } = timing;
+  return { every: formatDuration(everyMs), ...(offsetMs === 0 ? {} : { offset: formatDuration(offsetMs) }) };
+}
+
+export function jobFields(job: JobSpec): Fields {
+  const { exec: _exec, http: _http, handler: _handler, wait: _wait, workflow, queue, ...options } = job;
+  const own = {
+    placementOptions: (value: unknown) => fieldsOf('PlacementOptions', value as object),
+    retry: (value: unknown) => fieldsOf('RetryPolicy', value as object),
+    onFailure: (value: unknown) => jobFields(value as JobSpec),
+  };
+  const where = queue === undefined || queue === 'default' ? {} : { queue };
+  return {
+    ...(workflow === undefined ? taskFields(job) : { jobs: workflow.steps.map(stepFields) }),
+    ...fieldsOf('JobSpec', { ...where, ...options }, own),
+  };
+}
+
+/**
+ * Serializes a workflow step. Its queue is written even if it is `default`, because the step would otherwise inherit
+ * the workflow's queue.
+ */
+export function stepFields({ job, items, ...step }: StepSpec): Fields {
+  return { ...step, ...(items && { forEach: items }), ...jobFields(job), ...(job.queue && { queue: job.queue }) };
+}
+
+type Writer = (value: unknown) => unknown;
+
+/**
+ * Converts an API message to job-file form: each field that is set is written under its job-file key. `own` supplies
+ * custom writers for individual fields.
+ */
+export function fieldsOf(message: string, value: object, own: Readonly<Record<string, Writer>> = {}): Fields {
+  const given = value as Fields;
+  const present = messageShape(message).fields.filter((field) => isSet(field, given[field.name]));
+  return Object.fromEntries(
+    present.map((field) => [plainName(field.name), (own[field.name] ?? writerOf(field))(given[field.name])]),
+  );
+}
+
+function isSet({ optional }: FieldShape, value: unknown): boolean {
+  if (value === undefined || value === '') return false;
+  if (typeof value === 'object' && value !== null) return Object.keys(value).length > 0;
+  return optional || value !== 0;
+}
+
+function writerOf({ name, type }: FieldShape): Writer {
+  if (!name.endsWith('Ms')) return (value) => value;
+  return type === 'int64' ? (value) => timeText(value as number) : (value) => formatDuration(value as number);
+}
+
+/** Formats a time as ISO 8601. Job files have no date syntax for years after 9999, so those stay Unix milliseconds. */
+function timeText(timeMs: number): string {
+  return timeMs < Date.UTC(10_000, 0) ? new Date(timeMs).toISOString() : String(timeMs);
+}
+
+/** Converts declarations to the mapping that `parseParameters` reads, without the default type. */
+function parameterFields(params: readonly Parameter[]): Fields {
+  return Object.fromEntries(
+    params.map(({ name, type = 'string', ...others }) => [name, type === 'string' ? others : { type, ...others }]),
+  );
+}
