@@ -32,8 +32,8 @@ const SCOPES = {
   'job-file': ['base', 'wire', 'contracts', 'client', 'config', 'cron'],
   certificates: ['base'],
   testkit: ['base'],
-  // The console runs in browsers, and uses only the cluster's public API.
-  console: ['wire'],
+  // The console runs in browsers, and uses only the cluster's public API. Its build fails on an import that needs Node.
+  console: ['wire', 'job-file'],
 };
 
 /** The layer of test helpers. Spec files may import it, in addition to the layers that their project may import. */

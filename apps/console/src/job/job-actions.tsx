@@ -1,3 +1,4 @@
+import { jobFile } from '@synod/job-file/browser';
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
@@ -7,7 +8,6 @@ import { DialogButton, ReasonDialog } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { navigate } from '../shell/router.js';
 import { ResubmitDialog } from '../start/resubmit-dialog.js';
-import { jobFile } from '../text/job-file.js';
 import { hasEnded } from '../text/jobs.js';
 
 export function JobActions({ job }: { job: Job }) {

@@ -1,3 +1,4 @@
+import { queueFile } from '@synod/job-file/browser';
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
@@ -7,7 +8,6 @@ import { filterOf } from '../jobs/job-filter.js';
 import { Action } from '../components/action.js';
 import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
-import { queueFile } from '../text/job-file.js';
 import { QueueEditor } from './queue-editor.js';
 
 export function PauseOrResume({ queue, paused }: Queue) {

@@ -1,3 +1,4 @@
+import { scheduleFile } from '@synod/job-file/browser';
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
@@ -13,7 +14,6 @@ import { ParameterFields, useParameters } from '../start/parameter-fields.js';
 import { RunNowDialog } from '../start/run-now-dialog.js';
 import { paramsField } from '../start/trigger-schedule.js';
 import { DAY_MS } from '../text/durations.js';
-import { scheduleFile } from '../text/job-file.js';
 import { timeZone } from '../text/time-zone.js';
 import { parseTimeField, timeField } from '../text/times.js';
 import { counted } from '../text/format.js';

@@ -9,8 +9,8 @@ import type {
   StepSpec,
   WorkdaySet,
 } from '@synod/client';
-import { formatDuration } from '@synod/config';
-import { messageShape, type FieldShape } from '@synod/wire';
+import { formatDuration } from '@synod/config/duration';
+import { messageShape, type FieldShape } from '@synod/wire/browser';
 import { plainName } from '../plain-name.js';
 import type { InSet } from '../read/applied-set.js';
 import type { Fields } from '../read/fields.js';
@@ -57,7 +57,7 @@ function setField({ set }: InSet): Fields {
   return set === undefined ? {} : { set };
 }
 
-function pauseField({ paused }: Pick<Queue, 'paused'>): Fields {
+export function pauseField({ paused }: Pick<Queue, 'paused'>): Fields {
   return paused ? { paused } : {};
 }
 
@@ -152,7 +152,7 @@ function timeText(timeMs: number): string {
 }
 
 /** Converts declarations to the mapping that `parseParameters` reads, without the default type. */
-function parameterFields(params: readonly Parameter[]): Fields {
+export function parameterFields(params: readonly Parameter[]): Fields {
   return Object.fromEntries(
     params.map(({ name, type = 'string', ...others }) => [name, type === 'string' ? others : { type, ...others }]),
   );

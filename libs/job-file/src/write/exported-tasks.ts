@@ -1,6 +1,5 @@
-import { isUtf8 } from 'node:buffer';
 import type { ExecLimits, ExecTaskSpec, HttpTaskSpec, JobSpec, StatusRange, WaitTaskSpec } from '@synod/client';
-import { formatDuration } from '@synod/config';
+import { formatDuration } from '@synod/config/duration';
 import type { Fields } from '../read/fields.js';
 import { mountText } from '../values/containers.js';
 import { shellTask } from '../values/shell-text.js';
@@ -113,7 +112,11 @@ function statusText({ from, to }: StatusRange): string | number {
 /** Serializes bytes as text if they are valid UTF-8. Other bytes are kept, and YAML writes them as `!!binary`. */
 function contentOf(key: string, bytes: Uint8Array | undefined): Fields {
   if (bytes === undefined || bytes.length === 0) return {};
-  return { [key]: isUtf8(bytes) ? Buffer.from(bytes).toString('utf8') : bytes };
+  try {
+    return { [key]: new TextDecoder('utf-8', { fatal: true, ignoreBOM: true }).decode(bytes) };
+  } catch {
+    return { [key]: bytes };
+  }
 }
 
 /** Drops the fields that are undefined, false or empty. */

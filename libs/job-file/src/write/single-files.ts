@@ -1,0 +1,46 @@
+import type { JobSpec } from '@synod/client';
+import type { Fields } from '../read/fields.js';
+import { jobFields, parameterFields, pauseField, queueFields, scheduleFields } from './exported-file.js';
+import { jobFromJson, queueSettingsFromJson, scheduleSpecFromJson } from './from-json.js';
+import { yamlText } from './yaml-text.js';
+
+// Each function writes one job, schedule or queue, as the HTTP API returns it, as a YAML job file.
+
+interface ScheduleJson {
+  readonly scheduleId: string;
+  readonly spec: object | undefined;
+  readonly paused: boolean;
+}
+
+interface QueueJson {
+  readonly queue: string;
+  readonly settings: object | undefined;
+  readonly paused: boolean;
+}
+
+/** The values of the job's parameters become their defaults, so that the file runs with them again. */
+export function jobFile(json: object): string {
+  const { params = [], paramValues = {}, ...job } = jobFromJson(json);
+  const valued = params.map((declared) =>
+    Object.hasOwn(paramValues, declared.name) ? { ...declared, default: String(paramValues[declared.name]) } : declared,
+  );
+  const fields = { ...fieldsWithQueue(job), ...(valued.length === 0 ? {} : { params: parameterFields(valued) }) };
+  return yamlText({ jobs: [fields] }, ['binary']);
+}
+
+export function scheduleFile({ scheduleId, spec: json, paused }: ScheduleJson): string {
+  const spec = json && scheduleSpecFromJson(json);
+  const fields = spec && { ...scheduleFields({ spec, paused }), job: fieldsWithQueue(spec.job) };
+  return yamlText({ schedules: { [scheduleId]: fields ?? {} } }, ['binary']);
+}
+
+/** Unlike an export, this writes a queue without settings too. */
+export function queueFile({ queue, settings, paused }: QueueJson): string {
+  const fields = { ...pauseField({ paused }), ...(settings && queueFields(queueSettingsFromJson(settings))) };
+  return yamlText({ queues: { [queue]: fields } });
+}
+
+/** A workflow's queue is written even if it is `default`, because the workflow would otherwise get its first step's. */
+function fieldsWithQueue(job: JobSpec): Fields {
+  return { ...jobFields(job), ...(job.workflow && { queue: job.queue }) };
+}
