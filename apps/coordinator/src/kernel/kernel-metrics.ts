@@ -3,7 +3,7 @@ import type { ExposedMetrics } from '@synod/observability';
 import type { LogStore } from '@synod/storage';
 import type { OwnStatus } from './member-status.js';
 
-// Metrics of the log, the disk and the other members. docs/operating/operations.md says what to do about each.
+// Metrics of the log, the disk and the other members. docs/reference/metrics.md says what to do about each.
 
 export interface KernelMetricsModules {
   readonly metrics: ExposedMetrics;

@@ -422,7 +422,7 @@ describe('the server', () => {
       /^synod_disk_state\{state="ok"\} 1$/m,
     ])
       expect(text).toMatch(line);
-    const page = readFileSync(join(__dirname, '../../../../../docs/operating/operations.md'), 'utf8');
+    const page = readFileSync(join(__dirname, '../../../../../docs/reference/metrics.md'), 'utf8');
     const names = [...text.matchAll(/^# TYPE (synod_\w+)/gm)].map(([, name]) => name ?? '');
     expect(names.length).toBeGreaterThan(30);
     expect(names.filter((name) => !page.includes(`\`${name}`))).toEqual([]);
