@@ -66,36 +66,54 @@ export function buildCommands(
     .helpOption('-h, --help', 'print this help')
     .addHelpText('after', EXIT_STATUSES);
   addFlags(root, GLOBAL_OPTIONS);
+  addCommands(root, session, dev);
+  configureCommandTree(root, io);
+  return { root, session };
+}
+
+/** Adds the top-level commands, under the headings and in the order of `synod --help`. */
+function addCommands(root: UsageCommand, session: CliSession, dev: DevCommandModules): void {
+  root.commandsGroup('Run jobs:');
   addRunCommand(root, session);
   addSubmitCommand(root, session);
   addPlanCommand(root, session);
+
+  root.commandsGroup('Follow and change jobs:');
+  addJobsCommand(root, session);
+  addJobCommand(root, session);
+  addWorkflowCommand(root, session);
+  addBulkCommand(root, session);
+  addStatsCommands(root, session);
+  addEventsCommand(root, session);
+
+  root.commandsGroup('Work with job files:');
   addApplyCommand(root, session);
   addDiffCommand(root, session);
   addValidateCommand(root, session);
   addSchemaCommand(root, session);
-  addJobsCommand(root, session);
-  addJobCommand(root, session);
-  addBulkCommand(root, session);
-  addStatsCommands(root, session);
-  addWorkflowCommand(root, session);
-  addQueueCommand(root, session);
+
+  root.commandsGroup('Manage schedules, queues and alerts:');
   addScheduleCommand(root, session);
-  addImportCommand(root, session);
   addWorkdaysCommand(root, session);
+  addImportCommand(root, session);
+  addQueueCommand(root, session);
   addNotifyCommand(root, session);
+
+  root.commandsGroup('Operate the cluster:');
+  addClusterCommand(root, session, dev.appsDir);
   addWorkerCommand(root, session);
   addPlacementCommand(root, session);
-  addClusterCommand(root, session, dev.appsDir);
-  addEventsCommand(root, session);
-  addAuditCommand(root, session);
-  addTokenCommand(root, session);
+
+  root.commandsGroup('Sign in and control access:');
   addLoginCommands(root, session);
-  addTlsCommand(root, session);
-  addSetupCommand(root, session);
+  addTokenCommand(root, session);
+  addAuditCommand(root, session);
+
+  root.commandsGroup('Set up:');
   addDevCommand(root, session, dev);
+  addSetupCommand(root, session);
+  addTlsCommand(root, session);
   addCompletionCommand(root, session);
-  configureCommandTree(root, io);
-  return { root, session };
 }
 
 /**

@@ -29,10 +29,16 @@ class UsageHelp extends Help {
     return `  ${term}\n${helper.boxWrap(description, width - 6).replaceAll(/^/gm, ' '.repeat(6))}`;
   }
 
+  /** Leaves out commander's own `help` command. It still works, but the help teaches only `--help`. */
+  override visibleCommands(command: Command): Command[] {
+    return super.visibleCommands(command).filter((it) => command.commands.includes(it));
+  }
+
   /** Lists commands before flags, because newcomers look for commands first. Commander lists them last. */
   override formatHelp(command: Command, helper: Help): string {
     const text = super.formatHelp(command, helper);
-    const commandsAt = text.indexOf('\nCommands:\n');
+    const firstGroup = command.commands[0]?.helpGroup() ?? '';
+    const commandsAt = text.indexOf(`\n${firstGroup === '' ? 'Commands:' : firstGroup}\n`);
     if (commandsAt === -1) return text;
     const flagsAt = text.search(/\n[^\n]+:\n {2}-/);
     return text.slice(0, flagsAt) + text.slice(commandsAt) + text.slice(flagsAt, commandsAt);

@@ -148,7 +148,7 @@ describe('a command line from another tool', () => {
     [['submit', '--placement', 'leastloaded', '--', 'true'], 0, 'j2'],
     [['job', 'cancel', 'j1 ', ' j1'], 0, 'job j1 had ended before\njob j1 had ended before\n'],
     [['version'], 0, VERSION],
-    [[], 0, 'Commands:\n  run'],
+    [[], 0, 'Run jobs:\n  run'],
     [['run', '-o', 'json', '--', 'true'], 0, '"state": "succeeded"'],
     [['kill', 'j1'], 2, 'did you mean synod job cancel j1'],
     [['jobs', '--json'], 2, 'did you mean --output json?'],

@@ -138,6 +138,27 @@ describe('help', () => {
     for (const leaf of LEAVES) expect(cli.io.stdout.text).toMatch(new RegExp(`^ {2}${leaf.split(' ')[0]}\\b`, 'm'));
     expect(cli.io.stdout.text).toContain('Exit statuses:');
   });
+
+  it('synod --help groups all commands by task, before the flags', async () => {
+    await expect(cli.run('--help')).resolves.toBe(0);
+    const headings: readonly string[] = cli.io.stdout.text.match(/^\S.*:$/gm) ?? [];
+    expect(headings.slice(0, headings.indexOf('Options:'))).toEqual([
+      'Run jobs:',
+      'Follow and change jobs:',
+      'Work with job files:',
+      'Manage schedules, queues and alerts:',
+      'Operate the cluster:',
+      'Sign in and control access:',
+      'Set up:',
+    ]);
+    expect(headings).not.toContain('Commands:');
+  });
+
+  it.each(['--help', 'help'])('synod worker %s lists one spelling of each command', async (word) => {
+    await expect(cli.run('worker', word)).resolves.toBe(0);
+    expect(cli.io.stdout.text).toMatch(/^ {2}undrain <id>/m);
+    expect(cli.io.stdout.text).not.toMatch(/uncordon|^ {2}help\b/m);
+  });
 });
 
 describe('output and exit status', () => {

@@ -35,7 +35,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
     .usage('[options] -- <command> [arguments…]  |  --http <url>  |  --handler <name>  |  <file>.yaml…')
     .argument('[command...]', 'the command and its arguments, after --')
     .option('--handler <name>', 'run this handler of an SDK worker instead of a command')
-    .option('-f, --file <file>', 'plan the jobs in this file; - reads standard input');
+    .option('-f, --file <file>', 'a job file whose name does not end in .yaml, .yml or .json; - reads standard input');
   command.addOption(parameterFlag('the job file'));
   addJobFlags(addHttpFlags(command));
   addUniqueFlags(command);

@@ -36,7 +36,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     .summary('submit a job, or the jobs in a file, and print the ids')
     .description(
       'Submits a command (after --), an HTTP request (--http), a handler job (--handler), or the jobs in YAML or ' +
-        'JSON files (-f, or just the file names). The queues and schedules in the files are applied first; then ' +
+        'JSON files. The queues and schedules in the files are applied first; then ' +
         'either all of their jobs are submitted or none. Prints one job id per line; with --output json, prints ' +
         '{"jobId"}, or {"jobIds"} for files. Once its id is printed, a job is stored durably. With --wait, also ' +
         'waits for the jobs to finish, and exits as synod run does.',
@@ -47,7 +47,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
     .option('--payload <text>', 'input for the handler')
     .option('--payload-file <file>', "read the handler's input from this file; - reads standard input")
     .option('--stdin', 'read standard input to its end and pass it to the command')
-    .option('-f, --file <file>', 'submit the jobs in this file; - reads standard input')
+    .option('-f, --file <file>', 'a job file whose name does not end in .yaml, .yml or .json; - reads standard input')
     .addOption(parameterFlag('the job file'))
     .option('--wait', 'wait for the jobs to finish');
   addJobFlags(addHttpFlags(command));
@@ -68,7 +68,7 @@ export function addSubmitCommand(root: UsageCommand, session: CliSession): void 
       'submit a handler job and wait for it to finish',
     ],
     [
-      'synod submit -f jobs.yaml',
+      'synod submit jobs.yaml',
       'submit several jobs; jobs.yaml: [{exec: "echo 1"}, {exec: [ls, -l], queue: night, timeout: 30s}, {http: ' +
         '"http://x/y"}]',
     ],
