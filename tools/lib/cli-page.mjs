@@ -38,7 +38,7 @@ export async function cliPage({ buildCommands, InformationRequested }) {
 # Commands
 
 All commands of \`synod\`, as \`--help\` prints them. The flags of all commands stand under the first; each is also a variable and a key of the YAML file of \`--config\`,
-see [configuration](configuration.md#synod). What is worth knowing besides, such as exit statuses, output for programs and job files, is in [the README of the command
+see [configuration](configuration.md#synod). [Job files](job-files.md) have their own page. Exit statuses and output for programs are in [the README of the command
 line](../../apps/cli/README.md).
 
 ${sections.join('\n')}`;
