@@ -227,6 +227,13 @@ describe('an exported file', () => {
   it.each<[string, JobSpec]>([
     ['a command with all that it may have', { ...OPTIONS, exec: EXEC }],
     ['a workflow', { queue: 'mail', workflow: { steps: STEPS } }],
+    [
+      'a workflow in the default queue whose first step is in another',
+      {
+        queue: 'default',
+        workflow: { steps: STEPS.map((step) => ({ ...step, job: { ...step.job, queue: 'mail' } })) },
+      },
+    ],
     ['a request', { ...OPTIONS, http: HTTP }],
     ['a request by its address alone', { http: { url: 'https://h/p?q=1#f' } }],
     ['a handler', { handler: { handler: 'resize', payload: Buffer.from('{"n": 1}') } }],

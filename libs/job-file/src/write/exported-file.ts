@@ -106,7 +106,9 @@ export function jobFields(job: JobSpec): Fields {
     retry: (value: unknown) => fieldsOf('RetryPolicy', value as object),
     onFailure: (value: unknown) => jobFields(value as JobSpec),
   };
-  const where = queue === undefined || queue === 'default' ? {} : { queue };
+  // A workflow that names no queue gets the queue of its first step.
+  const impliedQueue = workflow?.steps[0]?.job.queue ?? 'default';
+  const where = queue === undefined || (queue === 'default' && impliedQueue === 'default') ? {} : { queue };
   return {
     ...(workflow === undefined ? taskFields(job) : { jobs: workflow.steps.map(stepFields) }),
     ...fieldsOf('JobSpec', { ...where, ...options }, own),

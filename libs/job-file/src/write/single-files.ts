@@ -1,5 +1,3 @@
-import type { JobSpec } from '@synod/client';
-import type { Fields } from '../read/fields.js';
 import { jobFields, parameterFields, pauseField, queueFields, scheduleFields } from './exported-file.js';
 import { jobFromJson, queueSettingsFromJson, scheduleSpecFromJson } from './from-json.js';
 import { yamlText } from './yaml-text.js';
@@ -24,13 +22,13 @@ export function jobFile(json: object): string {
   const valued = params.map((declared) =>
     Object.hasOwn(paramValues, declared.name) ? { ...declared, default: String(paramValues[declared.name]) } : declared,
   );
-  const fields = { ...fieldsWithQueue(job), ...(valued.length === 0 ? {} : { params: parameterFields(valued) }) };
+  const fields = { ...jobFields(job), ...(valued.length === 0 ? {} : { params: parameterFields(valued) }) };
   return yamlText({ jobs: [fields] }, ['binary']);
 }
 
 export function scheduleFile({ scheduleId, spec: json, paused }: ScheduleJson): string {
   const spec = json && scheduleSpecFromJson(json);
-  const fields = spec && { ...scheduleFields({ spec, paused }), job: fieldsWithQueue(spec.job) };
+  const fields = spec && scheduleFields({ spec, paused });
   return yamlText({ schedules: { [scheduleId]: fields ?? {} } }, ['binary']);
 }
 
@@ -38,9 +36,4 @@ export function scheduleFile({ scheduleId, spec: json, paused }: ScheduleJson): 
 export function queueFile({ queue, settings, paused }: QueueJson): string {
   const fields = { ...pauseField({ paused }), ...(settings && queueFields(queueSettingsFromJson(settings))) };
   return yamlText({ queues: { [queue]: fields } });
-}
-
-/** A workflow's queue is written even if it is `default`, because the workflow would otherwise get its first step's. */
-function fieldsWithQueue(job: JobSpec): Fields {
-  return { ...jobFields(job), ...(job.workflow && { queue: job.queue }) };
 }
