@@ -45,6 +45,10 @@ describe('the diff of a new definition', () => {
       '{env: {A: b}, jobs: {a: {exec: ls, queue: q}, b: {exec: pwd, needs: [a]}}}',
       ['env.A: b', 'jobs.a.exec: ls', 'jobs.a.queue: q', 'jobs.b.exec: pwd', 'jobs.b.needs: [a]'],
     ],
+    [
+      '{job: {queue: default, jobs: {a: {exec: ls, queue: q}}}}',
+      ['job.queue: default', 'jobs.a.exec: ls', 'jobs.a.queue: q'],
+    ],
   ])('has only what was written: %s', (yaml, lines) => {
     expect(linesOf(undefined, stored(yaml)).sort()).toEqual(lines.map((line) => `+ ${line}`).sort());
   });

@@ -50,7 +50,10 @@ export function writtenForm({ set, schedule, queue, workdays, notification }: Sh
 function scheduleForm(spec: ScheduleSpec): Fields {
   const { job: _, webhook, ...rules } = scheduleFields({ spec, paused: false });
   const queue = writtenQueue(spec.job);
-  const { jobs: _steps, ...job } = jobForm(spec.job, jobFields({ ...spec.job, queue }));
+  const { jobs: _steps, ...job } = jobForm(spec.job, {
+    ...jobFields(spec.job),
+    ...(queue !== spec.job.queue && { queue: undefined }),
+  });
   const steps = spec.job.workflow?.steps.map((step) => [step.name, stepForm(step, queue)] as const);
   return {
     ...without({ timeZone: 'UTC', ...('window' in rules && { catchUp: 'window' }) }, rules),
