@@ -64,4 +64,19 @@ describe('output is held for lossless readers', () => {
     tick();
     expect(heldFrom(root, Date.now())).toEqual({ stdout: 0, stderr: 0 });
   });
+
+  test('a save that fails is repeated by the timer only, because each try wakes the reader', () => {
+    // A file can't replace a directory, so the save fails and leaves its temporary file, as it does on a full disk.
+    const obstacle = join(root, 'reader.blocked');
+    mkdirSync(obstacle);
+    const hold = new OutputHold(root, 'blocked', timers);
+    hold.advanceTo({ stdout: 6, stderr: 0 });
+    for (const name of readdirSync(root)) rmSync(join(root, name), { recursive: true });
+
+    hold.advanceTo({ stdout: 6, stderr: 0 });
+    hold.caughtUp();
+    expect(readdirSync(root)).toEqual([]);
+    tick();
+    expect(heldFrom(root, Date.now())).toEqual({ stdout: 6, stderr: 0 });
+  });
 });

@@ -80,11 +80,13 @@ export class OutputHold {
   #write(): void {
     try {
       writeJsonFile(this.#path, this.#reached);
-      this.#writtenBytes = this.#reached.stdout + this.#reached.stderr;
-    } catch {
-      // The read offsets could not be saved: the attempt has no directory yet, or the disk is full. They are saved
-      // periodically, so the next save tries again.
+    } catch (error) {
+      // The attempt has no directory yet. The reader's next request saves the offsets.
+      if (errnoOf(error) === 'ENOENT') return;
+      // After any other error, such as a full disk, only the periodic save tries again. Even a failed save changes the
+      // directory, which wakes the reader. If that led to another save, the agent would never do anything else.
     }
+    this.#writtenBytes = this.#reached.stdout + this.#reached.stderr;
   }
 }
 
