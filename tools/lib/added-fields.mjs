@@ -1,5 +1,6 @@
-// Generates the list of what was added to the protos after version 0.2, by comparing them with proto/release-0.2.binpb.
-// That file never changes: 0.2 is the last version that can't tell a client that it doesn't know a field (ADR 0025).
+// Generates the list of what was added to the protos after the first 0.2 release (feature level 9), by comparing them
+// with proto/release-0.2.binpb. That file never changes: its release is the last one that can't tell a client that it
+// doesn't know a field (ADR 0025).
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';
 import { HEADER } from './converters.mjs';
@@ -9,7 +10,7 @@ export function addedFieldsModule() {
   const released = new Set(namesIn('proto/release-0.2.binpb'));
   const added = namesIn('proto').filter((name) => !released.has(name));
   return `${HEADER}
-/** The fields (\`Message.field\`) and enum values (\`Enum.VALUE\`) that version 0.2 doesn't have. */
+/** The fields (\`Message.field\`) and enum values (\`Enum.VALUE\`) that the first 0.2 release doesn't have. */
 export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>(${JSON.stringify(added.sort(), null, 2)});
 `;
 }

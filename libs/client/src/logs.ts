@@ -60,7 +60,7 @@ export async function* readLogs(
       await outage.pause(signal);
     } catch (error) {
       const fault = toClientError(error);
-      // A coordinator of version 0.2 refuses to be asked for child jobs, but still serves the job's own output.
+      // The first 0.2 release refuses to be asked for child jobs, but still serves the job's own output.
       if (fault.facts.reason === 'FEATURE_LEVEL_TOO_LOW' && children && cursor === '') {
         children = false;
         continue;

@@ -102,7 +102,7 @@ describe('submitter', () => {
     expect(answers).toMatchObject([{ value: 'job-a' }, { reason: { code: 'invalidArgument' } }, { value: 'job-c' }]);
   });
 
-  it('jobs with fields that version 0.2 lacks stay out of the stream, where it would ignore those fields', async () => {
+  it('jobs with fields that the first 0.2 release lacks stay out of the stream, which would drop them', async () => {
     const submitStream = jest.fn();
     const client = await clientWith(1, {
       submitStream,

@@ -83,8 +83,8 @@ interface Batch {
   readonly idempotencyKey: string;
   readonly units: readonly Unit[];
   /**
-   * False if a job uses a field that version 0.2 doesn't have. An older coordinator would ignore that field in a stream,
-   * so the batch is sent as a call of its own, which such a coordinator refuses.
+   * False if a job uses a field that the first 0.2 release doesn't have. An older coordinator would ignore that field
+   * in a stream, so the batch is sent as a call of its own, which such a coordinator refuses.
    */
   readonly isStreamed: boolean;
   /** True if a job has a unique key. Such batches are sent one at a time, so that duplicates are merged in order. */

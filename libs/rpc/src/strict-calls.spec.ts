@@ -32,7 +32,7 @@ const TOO_OLD = { status: 'FAILED_PRECONDITION', reason: 'FEATURE_LEVEL_TOO_LOW'
 const bench = new Bench();
 afterEach(() => bench.close());
 
-describe('a server without strict paths, like version 0.2', () => {
+describe('a server without strict paths, like the first 0.2 release', () => {
   let server: Server;
   let address: string;
   let received: unknown[];

@@ -1,9 +1,9 @@
 /**
  * Keeps an older server from ignoring a request's new fields, as protobuf would (ADR 0025).
  *
- * A request that sets a field added after version 0.2 goes to the method's strict path, and names those fields in a
- * header. Version 0.2 has no such path and answers UNIMPLEMENTED. Later versions refuse the call unless they know every
- * named field. All other requests go to the usual path.
+ * A request that sets a field added after the first 0.2 release goes to the method's strict path, and names those
+ * fields in a header. That release has no such path and answers UNIMPLEMENTED. Later releases refuse the call unless
+ * they know every named field. All other requests go to the usual path.
  */
 import { credentials, InterceptingCall, status } from '@grpc/grpc-js';
 import type { ChannelInterface, ClientOptions, ClientUnaryCall, Interceptor, ServiceDefinition } from '@grpc/grpc-js';
@@ -83,9 +83,9 @@ function requestTypesOf(definition: ServiceDefinition): ReadonlyMap<string, stri
 }
 
 /**
- * Turns the UNIMPLEMENTED with which version 0.2 answers a strict call into the refusal that later versions send. A
- * gRPC server that is no coordinator gives the same answer, so the server is first asked for a method that every
- * coordinator has. If it lacks that method too, or doesn't answer, the call ends with the status of that probe.
+ * Turns the UNIMPLEMENTED with which the first 0.2 release answers a strict call into the refusal that later releases
+ * send. A gRPC server that is no coordinator gives the same answer, so the server is first asked for a method that
+ * every coordinator has. If it lacks that method too, or doesn't answer, the call ends with the status of that probe.
  */
 function explainUnimplemented(fields: readonly string[], channel: ChannelInterface): Interceptor {
   return (options, nextCall) => {

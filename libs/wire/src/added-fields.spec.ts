@@ -17,7 +17,7 @@ jest.mock('./generated/added_fields.js', () => ({
   ]),
 }));
 
-describe('fields added after version 0.2', () => {
+describe('fields added after the first 0.2 release', () => {
   it.each([
     ['text', { exec: { cwd: '/' } }, 'ExecTask.cwd'],
     ['text that looks like zero', { exec: { cwd: '0' } }, 'ExecTask.cwd'],

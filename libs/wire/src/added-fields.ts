@@ -1,12 +1,13 @@
-// Finds the fields that were added to the API after version 0.2, so that no older program drops one (ADR 0025). A field
-// is named as `Message.field`. A new value of an enum counts as a field, and is named as `Enum.VALUE`.
+// Finds the fields that were added to the API after the first 0.2 release (feature level 9), so that no older program
+// drops one (ADR 0025). A field is named as `Message.field`. A new value of an enum counts as a field, and is named as
+// `Enum.VALUE`.
 import { ADDED_FIELDS } from './generated/added_fields.js';
 import { messageShape } from './schema.js';
 import type { FieldShape } from './schema.js';
 
 /**
- * Returns the fields added after version 0.2 that are set in `value`, at any depth, each once. `value` is a message of
- * the type `message`, either received or to be sent. A field at its default value is not set.
+ * Returns the fields added after the first 0.2 release that are set in `value`, at any depth, each once. `value` is a
+ * message of the type `message`, either received or to be sent. A field at its default value is not set.
  */
 export function addedFieldsIn(message: string, value: object): string[] {
   const found = new Set<string>();
@@ -14,7 +15,7 @@ export function addedFieldsIn(message: string, value: object): string[] {
   return [...found];
 }
 
-/** Returns all fields added after version 0.2 that a message of this type can hold, at any depth. */
+/** Returns all fields added after the first 0.2 release that a message of this type can hold, at any depth. */
 export function addedFieldsOf(message: string): string[] {
   const types = new Set([message]);
   const enums = new Set<string>();
@@ -27,7 +28,7 @@ export function addedFieldsOf(message: string): string[] {
   return [...ADDED_FIELDS].filter((name) => types.has(ownerOf(name)) || enums.has(ownerOf(name)));
 }
 
-/** Whether this version knows a field of this name that version 0.2 doesn't have. */
+/** Whether this version knows a field of this name that the first 0.2 release doesn't have. */
 export function isAddedField(name: string): boolean {
   return ADDED_FIELDS.has(name);
 }

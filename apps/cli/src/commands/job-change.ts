@@ -38,12 +38,12 @@ function addRetry(job: UsageCommand, session: CliSession): void {
   withExamples(command, [['synod job retry ID && synod job logs ID --follow', 'retry a job and follow its output']]);
   command.action(async (jobId: string, flags: { readonly ifRevision?: number }) => {
     const { parent, spec } = await session.client.get(jobId);
-    // A coordinator of version 0.2 refuses `failedItemsOnly`, so set it only for a step that has items.
+    // The first 0.2 release refuses `failedItemsOnly`, so set it only for a step that has items.
     const failedItemsOnly = parent !== undefined && (spec.array !== undefined || spec.broadcast === true);
     const result = await session.client.retry(jobId, { ...flags, failedItemsOnly }).catch(async (error: unknown) => {
       if (!failedItemsOnly || !isClusterTooOld(error)) throw error;
       const ofAllItems = await session.client.retry(jobId, flags);
-      session.note('the cluster runs version 0.2, which retries all items of the step');
+      session.note('the cluster runs the first 0.2 release, which retries all items of the step');
       return ofAllItems;
     });
     for (const notice of retryNotices(jobId, result)) session.note(notice);

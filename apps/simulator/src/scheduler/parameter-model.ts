@@ -37,7 +37,7 @@ export const VARIABLES: Readonly<Record<string, string>> = {
 /** Time zones by their offset from UTC in hours. They are 25 hours apart, so they never have the same date. */
 export const ZONES: Readonly<Record<string, number>> = { '+14:00': 14, '-11:00': -11 };
 
-/** The simulated worker that doesn't announce support for parameters, as an agent of version 0.2 doesn't. */
+/** The simulated worker that doesn't announce support for parameters, like an agent of the first 0.2 release. */
 export const OLDER_WORKER = 'w2';
 
 export function valuesOf(inputs: RunInputs | undefined): Values {

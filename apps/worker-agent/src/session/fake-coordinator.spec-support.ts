@@ -204,7 +204,7 @@ export class FakeCoordinator {
   }
 
   #serveBundles(): void {
-    // A request with fields that version 0.2 doesn't know goes to the method's strict path.
+    // A request with fields that the first 0.2 release doesn't know goes to the method's strict path.
     const method = services.BundleService.service.DownloadAttemptBundle;
     this.#server.addService(
       { DownloadAttemptBundle: { ...method, path: `${method.path}Strict` } },

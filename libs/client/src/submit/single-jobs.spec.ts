@@ -101,7 +101,7 @@ describe('concurrent calls of submit', () => {
 
   it.each<[string, JobSpec]>([
     ['a large job', { exec: { command: 'b', stdin: Buffer.alloc(100_000) } }],
-    ['a job with a field that version 0.2 lacks', { exec: { command: 'b', script: 'echo hello' } }],
+    ['a job with a field that the first 0.2 release lacks', { exec: { command: 'b', script: 'echo hello' } }],
   ])('leave %s to a call of its own', async (_name, spec) => {
     const client = await clientWith({});
     expect(await idsOf(client, [job('a'), spec, job('c')])).toEqual(['own-a', 'own-b', 'shared-c']);

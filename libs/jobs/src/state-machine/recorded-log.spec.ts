@@ -46,7 +46,8 @@ function replay(machine: CheckedJobsStateMachine, entries: readonly (readonly Co
 
 describe.each([
   ['a log of all basic commands', 'recorded-log.json', 1],
-  // The hashes of this log were computed by version 0.2. It submits, cancels, changes and retries workflows and arrays.
+  // The first 0.2 release computed the hashes of this log, which submits, cancels, changes and retries workflows and
+  // arrays.
   ['a log of workflows at feature level 9', 'recorded-log-0.2.json', 40],
   // Commit fc2a7088 computed the hashes of this random log, in which every type of command is accepted.
   ['a log of all commands at feature level 12', 'recorded-log-level-12.json', 40],

@@ -11,7 +11,7 @@ const CONTAINER = { exec: { command: 'true', image: 'a', mounts: [{ source: '/a'
 const COMMAND = { exec: { command: 'true' } };
 const TOO_OLD = { status: 'FAILED_PRECONDITION', reason: 'CLIENT_TOO_OLD' };
 
-describe('replacing a schedule that has fields added after version 0.2', () => {
+describe('replacing a schedule that has fields added after the first 0.2 release', () => {
   let bench: HttpBench;
   let client: ScheduleServiceClient;
 
@@ -25,7 +25,7 @@ describe('replacing a schedule that has fields added after version 0.2', () => {
     await bench.stop();
   });
 
-  /** Sets a schedule. Without metadata, the call is like that of a client of version 0.2. */
+  /** Sets a schedule. Without metadata, the call is like that of a client of the first 0.2 release. */
   const set = (scheduleId: string, job: WireJobSpecInput, metadata = new Metadata(), cron = '@yearly') =>
     callPatiently(client, 'setSchedule', { scheduleId, spec: { cron, job } }, { metadata });
   const revisionOf = async (scheduleId: string) =>

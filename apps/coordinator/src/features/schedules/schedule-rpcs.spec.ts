@@ -144,7 +144,7 @@ describe('the schedule service', () => {
   it('does not let an older client turn a schedule that runs on request into a timed one', async () => {
     state.apply({ type: 'setFeatureLevel', level: 10 });
     await set('deploy', {});
-    // Version 0.2 reads the unknown timing as an interval of 0, and sends that back when it edits the schedule.
+    // The first 0.2 release reads the unknown timing as an interval of 0, and sends that back in an edit.
     expect(await refused(set('deploy', every(0)))).toEqual(['CLIENT_TOO_OLD']);
     expect(await refused(set('deploy', cron('@daily')))).toEqual(['CLIENT_TOO_OLD']);
   });

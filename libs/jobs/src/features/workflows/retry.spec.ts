@@ -186,7 +186,7 @@ describe('a retry with a corrected workflow', () => {
 describe('at feature level 9', () => {
   beforeEach(() => (driver = new WorkflowDriver({}, 9)));
 
-  it('a retry runs all items, and the state holds nothing that version 0.2 cannot read', () => {
+  it('a retry runs all items, and the state holds nothing that the first 0.2 release cannot read', () => {
     const id = runMailing([1]);
     expect(JSON.stringify(driver.job(id))).not.toMatch(/lastRun|tasks/);
     retry(id);

@@ -10,7 +10,11 @@ export interface FeatureLevel {
 
 /**
  * All levels that this program supports, in ascending order without gaps. To change what a command does, add a level
- * here and check for it in the handler. A new command or field only declares its level, with `since`. Keep the old behaviour for logs that were written at lower levels.
+ * here and check for it in the handler. A new command or field only declares its level, with `since`. Keep the old
+ * behaviour for logs that were written at lower levels.
+ *
+ * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, and version 0.3 at level 13. "The first 0.2 release" is
+ * the one at level 9.
  */
 export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 3, starts: 'all that the first release could do' },
@@ -87,7 +91,7 @@ export const NOTIFICATIONS_LEVEL = 8;
 /** The feature level from which a large submission may be written to the log as several commands. */
 export const STAGING_LEVEL = 9;
 
-/** The first feature level after version 0.2. It corrects how workflows and arrays are decided, and adds scripts. */
+/** The feature level that corrects how workflows and arrays are decided, and adds scripts. */
 export const WORKFLOW_CORRECTIONS_LEVEL = 10;
 
 /** The feature level from which handler jobs may be prefetched, like commands. */

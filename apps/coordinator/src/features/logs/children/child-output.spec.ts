@@ -300,7 +300,7 @@ describe('the lines of a workflow or an array', () => {
     }
   });
 
-  it('end for a client that pages by positions, as those of version 0.2 do', async () => {
+  it('end for a client that pages by positions, as those of the first 0.2 release do', async () => {
     const { texts, more } = await (await etl()).lines({ stdoutPosition: '0', stderrPosition: '0' });
     expect(texts).toEqual([]);
     expect(more).toBeUndefined();

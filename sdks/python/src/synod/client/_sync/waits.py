@@ -22,7 +22,7 @@ _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
 _LONG_POLL_SECONDS = 2.0
 """How long a coordinator holds a request for an unfinished job. A longer poll would notice a hung coordinator later."""
 _POLL_PAUSE_SECONDS = 0.2
-"""The pause between requests to a coordinator of version 0.2, which has no long polls."""
+"""The pause between requests to a coordinator of the first 0.2 release, which has no long polls."""
 _LAST_READ_SECONDS = 2.0
 """The deadline of the read that is made when a wait's timeout has passed."""
 
