@@ -1,6 +1,6 @@
-// node tools/peers.mjs [redis] [postgres] [etcd]: provides the systems that the benchmarks compare Synod with. It
-// prints JSON with each server's program and extra library folder, and the folder of the npm packages. If one is
-// unavailable, it prints the reason on stderr and exits with status 3.
+// node tools/peers.mjs [redis] [postgres]: provides the systems that the benchmarks compare Synod with. It prints JSON
+// with each server's program and extra library folder, and the folder of the npm packages. If one is unavailable, it
+// prints the reason on stderr and exits with status 3.
 //
 // A server is searched for in the PATH and in Debian's locations. Failing that, it is unpacked from the system's
 // package archive into a cache, never installed or started as a service. The npm packages are pinned in tools/peers and
@@ -19,7 +19,6 @@ import { ROOT } from './lib/workspace.mjs';
 const SERVERS = {
   redis: { program: 'redis-server', debianPackage: 'redis-server' },
   postgres: { program: 'postgres', debianPackage: 'postgresql' },
-  etcd: { program: 'etcd', debianPackage: 'etcd-server' },
 };
 const CACHE = join(ROOT, 'node_modules/.cache/synod/peers');
 const MANIFESTS = join(ROOT, 'tools/peers');

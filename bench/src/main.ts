@@ -22,22 +22,21 @@ const OPTIONS = defineOptions({
       unit: 'rounds',
     }),
     jobs: option.integer({
-      summary: 'Jobs per round; for sustained, the total',
-      defaultText: '10000; sustained 1000000; python 2000',
+      summary: 'Jobs per round',
+      defaultText: '10000; python 2000',
       min: 400,
       max: 10_000_000,
       unit: 'jobs',
     }),
     warmUp: option.integer({
-      summary:
-        'life, sustained, peers: jobs that each cluster finishes before anything is measured; many, as memory fills first',
+      summary: 'life, peers: jobs that each cluster finishes before anything is measured; many, as memory fills first',
       default: 60_000,
       min: 0,
       max: 10_000_000,
       unit: 'jobs',
     }),
     beside: option.string({
-      summary: 'life, sustained, workflow, peers: another built checkout of Synod, to be measured beside this one',
+      summary: 'life, workflow, peers: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
     }),
     plainSeconds: option.integer({
@@ -82,22 +81,8 @@ const OPTIONS = defineOptions({
       max: 1_000,
       unit: 'times',
     }),
-    minutes: option.integer({
-      summary: 'churn: time of changing members, and as long again with kills',
-      default: 10,
-      min: 1,
-      max: 1_000,
-      unit: 'minutes',
-    }),
-    waitingJobs: option.integer({
-      summary: 'snapshot: jobs that wait all the time, and are part of what the member has to take over',
-      default: 50_000,
-      min: 1_000,
-      max: 1_500_000,
-      unit: 'jobs',
-    }),
     backlogJobs: option.integer({
-      summary: 'backlog, restart, flood, disaster: separate jobs that wait',
+      summary: 'restart, flood, disaster: separate jobs that wait',
       default: 1_000_000,
       min: 1_000,
       max: 10_000_000,
@@ -106,13 +91,6 @@ const OPTIONS = defineOptions({
     docs: option.string({
       summary: 'placement: also writes the plots, and the tables of placement.md, in this directory',
       valueName: 'dir',
-    }),
-    agents: option.integer({
-      summary: 'agents: simulated agents',
-      default: 2_000,
-      min: 100,
-      max: 10_000,
-      unit: 'agents',
     }),
     outputMib: option.integer({
       summary: 'output: how much the job prints',

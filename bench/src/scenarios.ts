@@ -1,9 +1,6 @@
-import { measureAgents } from './agents.js';
 import { measureArray } from './array.js';
-import { measureBacklog } from './backlog/backlog.js';
 import { measureFlood } from './backlog/flood.js';
 import { measureRestart } from './backlog/restart.js';
-import { measureChurn } from './churn.js';
 import { measureConsole } from './console/console.js';
 import { measureDisaster } from './disaster.js';
 import { measureFailover } from './failover.js';
@@ -12,18 +9,13 @@ import { measureLarge } from './large.js';
 import { measureLargeWorkflow } from './large-workflow/large-workflow.js';
 import { measureLife, measureSecured, measureWithRedis } from './life/life.js';
 import { measureNotifications } from './notifications.js';
-import { measureOutages } from './outages.js';
 import { measureOutput } from './output.js';
-import { measureSustained } from './life/sustained.js';
-import { measureLog } from './log/log.js';
 import { measurePeers } from './peers/peers.js';
 import { measurePlacement } from './placement/placement-rows.js';
 import { measurePython } from './python/python.js';
 import { measureRecovery } from './recovery/recovery.js';
 import type { Row } from './report.js';
-import { measureSnapshot } from './snapshot.js';
 import { measureStores } from './stores.js';
-import { measureSubmit } from './submit.js';
 
 export interface BenchOptions {
   readonly rounds: number;
@@ -36,11 +28,8 @@ export interface BenchOptions {
   readonly processes: number;
   readonly kills: number;
   readonly pauses: number;
-  readonly minutes: number;
-  readonly waitingJobs: number;
   readonly backlogJobs: number;
   readonly docs: string | undefined;
-  readonly agents: number;
   readonly outputMib: number;
   readonly files: number;
 }
@@ -69,11 +58,6 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     byDefault: false,
     measure: measureWithRedis,
   },
-  sustained: {
-    summary: 'a million jobs, 10,000 at a time, beside a burst of 10,000: rate and memory as it goes on',
-    byDefault: false,
-    measure: measureSustained,
-  },
   array: {
     summary: 'an array of a million beside jobs in batches of 100; another whose leader is killed',
     byDefault: false,
@@ -88,16 +72,6 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: "Synod's Python library beside Celery and RQ on Redis, with the same number of processes",
     byDefault: false,
     measure: measurePython,
-  },
-  log: {
-    summary: 'the replicated log beside etcd: confirmed writes of one size, in turn',
-    byDefault: false,
-    measure: measureLog,
-  },
-  submit: {
-    summary: 'submission alone: the bare stream of the API beside the client library',
-    byDefault: false,
-    measure: measureSubmit,
   },
   large: {
     summary: 'files of 10,000 jobs beside single submissions: what they do to others and to the leader',
@@ -119,11 +93,6 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     byDefault: false,
     measure: measureRecovery,
   },
-  outages: {
-    summary: 'Consul down, then Redis, memcached and ZooKeeper: jobs a second before and meanwhile',
-    byDefault: false,
-    measure: measureOutages,
-  },
   console: {
     summary: 'the console in Chromium: first page, a flood of events, CPU, a log of 1 GiB',
     byDefault: false,
@@ -133,21 +102,6 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'a failing schedule reported by webhook, Slack and mail, also while the leader is killed',
     byDefault: false,
     measure: ({ kills }) => measureNotifications(kills),
-  },
-  churn: {
-    summary: 'three members become five and five three, every 10 s under load, with and without kills',
-    byDefault: false,
-    measure: measureChurn,
-  },
-  snapshot: {
-    summary: 'a member that is behind the trimmed log comes back under load',
-    byDefault: false,
-    measure: measureSnapshot,
-  },
-  backlog: {
-    summary: 'a million separate jobs wait: memory of coordinators, time of the planner',
-    byDefault: false,
-    measure: measureBacklog,
   },
   restart: {
     summary: 'a million jobs wait on one coordinator: its memory, a restart, a search, the first 100,000 in order',
@@ -168,11 +122,6 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'a million finished jobs on their way into Redis, which is full, killed and failed over meanwhile',
     byDefault: false,
     measure: measureStores,
-  },
-  agents: {
-    summary: '2,000 agents: what heartbeats cost, a dead leader, 200 dead agents',
-    byDefault: false,
-    measure: measureAgents,
   },
   output: {
     summary: 'a job that prints 1 GiB: CPU and memory of agent, guard and coordinators',

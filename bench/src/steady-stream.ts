@@ -1,14 +1,11 @@
 import { SynodClient } from '@synod/client';
 import type { Span } from './report.js';
 
-/** A job that no worker can run. It stays queued forever, so benchmarks use it to make the cluster's state larger. */
-export const WAITING_JOB = { handler: { handler: 'nobody' } } as const;
-/** A job that expires after a second, so that the state doesn't grow however long the load runs. */
-export const PASSING_JOB = { ...WAITING_JOB, scheduleToStartTimeoutMs: 1_000 };
+/** A job that no worker can run. It expires after a second, so the state doesn't grow however long the load runs. */
+const PASSING_JOB = { handler: { handler: 'nobody' }, scheduleToStartTimeoutMs: 1_000 } as const;
 
 /** Submits single jobs on one stream at a fixed rate, without waiting for earlier responses. */
 export class SteadyStream {
-  answered = 0;
   private readonly client: SynodClient;
   private readonly submitter;
   private readonly answers: { readonly sentAtMs: number; readonly tookMs: number }[] = [];
@@ -36,11 +33,6 @@ export class SteadyStream {
     return this.answers.filter(({ sentAtMs }) => sentAtMs >= from && sentAtMs < to).map(({ tookMs }) => tookMs);
   }
 
-  answersPerS({ from, to }: Span): number {
-    const within = this.answers.filter(({ sentAtMs, tookMs }) => sentAtMs + tookMs >= from && sentAtMs + tookMs < to);
-    return (within.length / (to - from)) * 1_000;
-  }
-
   async stop(): Promise<void> {
     clearInterval(this.timer);
     await this.submitter.close();
@@ -51,7 +43,6 @@ export class SteadyStream {
     this.sent += 1;
     const sentAtMs = performance.now();
     void this.submitter.submitMany([PASSING_JOB]).then(() => {
-      this.answered += 1;
       this.answers.push({ sentAtMs, tookMs: performance.now() - sentAtMs });
     });
   }

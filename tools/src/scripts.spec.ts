@@ -108,6 +108,6 @@ describe('tools/peers.mjs', () => {
       encoding: 'utf8',
     });
     expect({ status, stdout }).toEqual({ status: 3, stdout: '' });
-    expect(stderr).toContain('no server mongo; there are redis, postgres, etcd');
+    expect(stderr).toContain('no server mongo; there are redis, postgres');
   });
 });

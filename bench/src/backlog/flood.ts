@@ -3,9 +3,9 @@ import { setTimeout as pause } from 'node:timers/promises';
 import { LocalCluster, untilWithin } from '@synod/e2e';
 import { timed } from '../report.js';
 import type { Row } from '../report.js';
-import type { BacklogOptions } from './backlog.js';
 import { longestTurnMs, withProbes } from './probes.js';
 import { payloadJob, submitSeparate } from './separate-jobs.js';
+import type { BacklogOptions } from './separate-jobs.js';
 
 /** These jobs are submitted first, to estimate by when all others can be submitted. */
 const SAMPLE_JOBS = 100_000;

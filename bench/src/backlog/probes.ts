@@ -5,13 +5,6 @@ import type { LocalCluster } from '@synod/e2e';
 
 const COLLECTION_LIMIT_MS = 60_000;
 
-export interface Memory {
-  readonly residentMib: number;
-  /** Anonymous memory, which leaves out the mapped database files. */
-  readonly ownMib: number;
-  readonly peakMib: number;
-}
-
 /** A `coordinatorWrapper` that preloads the programs which `heapMib` and `longestTurnMs` need. */
 export function withProbes(id: string, directory: string): string[] {
   return [
@@ -39,11 +32,4 @@ export async function longestTurnMs(cluster: LocalCluster, id: string, work: () 
   return readFileSync(file, 'utf8')
     .split('\n')
     .reduce((longest, line) => Math.max(longest, Number(line)), 0);
-}
-
-export function memoryOf(cluster: LocalCluster, id: string): Memory {
-  const status = readFileSync(`/proc/${cluster.process(id).pid}/status`, 'utf8');
-  const mib = (name: string): number =>
-    Number(new RegExp(`^${name}:\\s+(\\d+) kB`, 'm').exec(status)?.[1] ?? NaN) / 1_024;
-  return { residentMib: mib('VmRSS'), ownMib: mib('RssAnon'), peakMib: mib('VmHWM') };
 }

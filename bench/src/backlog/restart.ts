@@ -1,10 +1,11 @@
 import { SynodWorker } from '@synod/client';
 import { LocalCluster, untilWithin } from '@synod/e2e';
+import { ownMemoryMib } from '../process-costs.js';
 import { timed } from '../report.js';
 import type { Row } from '../report.js';
-import type { BacklogOptions } from './backlog.js';
-import { heapMib, longestTurnMs, memoryOf, withProbes } from './probes.js';
+import { heapMib, longestTurnMs, withProbes } from './probes.js';
 import { checkpointsWritten, numberOfPayload, payloadJob, PAYLOAD_HANDLER, submitSeparate } from './separate-jobs.js';
+import type { BacklogOptions } from './separate-jobs.js';
 
 const ID = 'c1';
 const RUN_JOBS = 100_000;
@@ -26,7 +27,7 @@ export async function measureRestart({ backlogJobs }: BacklogOptions): Promise<R
     process.stderr.write(`${scenario}: ${what}\n`);
     let mostMib = 0;
     const sample = (): void => {
-      mostMib = Math.max(mostMib, memoryOf(cluster, ID).ownMib);
+      mostMib = Math.max(mostMib, ownMemoryMib(cluster.process(ID).pid));
     };
     const sampler = setInterval(sample, SAMPLE_INTERVAL_MS);
     const turnMs = await longestTurnMs(cluster, ID, async () => {

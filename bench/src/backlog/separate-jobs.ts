@@ -3,6 +3,11 @@ import type { JobSpec } from '@synod/client';
 import { untilWithin } from '@synod/e2e';
 import type { LocalCluster } from '@synod/e2e';
 
+export interface BacklogOptions {
+  /** The number of distinct jobs in the backlog. */
+  readonly backlogJobs: number;
+}
+
 export const PAYLOAD_HANDLER = 'remind';
 const PAYLOAD_BYTES = 200;
 const BATCH_JOBS = 1_000;

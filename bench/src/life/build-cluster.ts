@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { basename, join, resolve } from 'node:path';
 import { SynodClient } from '@synod/client';
 import { Authority, LocalCluster, ROOT } from '@synod/e2e';
-import { cpuSeconds, ownMemoryMib, untilQuiet } from '../process-costs.js';
+import { cpuSeconds, untilQuiet } from '../process-costs.js';
 import { startHandlers } from '../programs.js';
 import type { Program } from '../programs.js';
 
@@ -64,11 +64,6 @@ export class BuildCluster {
     const handlers = await startHandlers([handlersAt], HANDLER_CAPACITY, await credentials('worker'));
     const client = new SynodClient({ addresses: [clientAt], ...(await credentials('submitter')) });
     return new BuildCluster(name, client, cluster, handlers, authority);
-  }
-
-  /** Resident memory of each coordinator, by its id. */
-  memoryMib(): Readonly<Record<string, number>> {
-    return Object.fromEntries([...this.cluster.pids()].map(([id, pid]) => [id, ownMemoryMib(pid)]));
   }
 
   /** The total CPU seconds that the coordinators have used so far. */

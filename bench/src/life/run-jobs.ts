@@ -8,8 +8,6 @@ const MARKER_WAIT_MS = 500;
 export interface RunOptions {
   /** The most jobs that may be submitted but unfinished at any time. Default: no limit. */
   readonly maxUnended?: number;
-  /** Called after each job finishes, with the number finished so far. */
-  readonly onEnded?: (count: number) => void;
 }
 
 /** Runs jobs to completion, and returns the seconds from the first submission to the last completion. */
@@ -17,9 +15,9 @@ export async function runJobs(
   client: SynodClient,
   jobs: number,
   batch: number,
-  { maxUnended = jobs, onEnded = () => undefined }: RunOptions = {},
+  { maxUnended = jobs }: RunOptions = {},
 ): Promise<number> {
-  const ends = new EndCounter(client, onEnded);
+  const ends = new EndCounter(client);
   await ends.established();
   const submitter = client.submitter({
     maxBatchJobs: batch,
@@ -43,15 +41,11 @@ export async function runJobs(
 /** Counts finished jobs by following the event stream. */
 class EndCounter {
   private readonly watching = new AbortController();
-  private isEstablished = false;
   private count = 0;
   private lastId = '';
   private wake: () => void = () => undefined;
 
-  constructor(
-    private readonly client: SynodClient,
-    private readonly onEnded: (count: number) => void,
-  ) {
+  constructor(private readonly client: SynodClient) {
     void this.follow();
   }
 
@@ -68,7 +62,6 @@ class EndCounter {
       if (this.lastId === jobId) break;
     }
     this.count = 0;
-    this.isEstablished = true;
   }
 
   async reached(jobs: number): Promise<void> {
@@ -84,7 +77,6 @@ class EndCounter {
       for await (const event of this.client.watchEvents({ types: ['jobFinished'], signal: this.watching.signal })) {
         this.count += 1;
         this.lastId = event.jobId;
-        if (this.isEstablished) this.onEnded(this.count);
         this.wake();
       }
     } catch (error) {

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { killOnExit, freePorts, ROOT, untilWithin, onProcessExit } from '@synod/e2e';
 
-type ServerName = 'redis' | 'postgres' | 'etcd';
+type ServerName = 'redis' | 'postgres';
 
 export interface ServerProgram {
   readonly path: string;
@@ -50,35 +50,6 @@ export class PeerServer {
     private readonly endSignal: NodeJS.Signals,
     private readonly removeDirectory: () => void,
   ) {}
-
-  /** Starts an etcd cluster and returns its members. */
-  static async etcd({ path, libraries }: ServerProgram, members: number): Promise<PeerServer[]> {
-    const peerUrls = (await freePorts(members)).map((port) => `http://${HOST}:${String(port)}`);
-    const cluster = peerUrls.map((url, index) => `m${String(index)}=${url}`).join(',');
-    return Promise.all(
-      peerUrls.map((peerUrl, index) =>
-        PeerServer.start(libraries, 'SIGTERM', (directory, port) => [
-          path,
-          '--name',
-          `m${String(index)}`,
-          '--data-dir',
-          join(directory, 'data'),
-          '--logger',
-          'zap',
-          '--listen-peer-urls',
-          peerUrl,
-          '--initial-advertise-peer-urls',
-          peerUrl,
-          '--initial-cluster',
-          cluster,
-          '--listen-client-urls',
-          `http://${HOST}:${port}`,
-          '--advertise-client-urls',
-          `http://${HOST}:${port}`,
-        ]),
-      ),
-    );
-  }
 
   /** Starts a server and resolves when it accepts connections. */
   static async start(
