@@ -1,15 +1,17 @@
-// node tools/test-python.mjs [PYTEST ARGUMENTS]: checks sdks/python with ruff, mypy and pytest.
+// node tools/test-python.mjs [PYTEST ARGUMENTS]: checks sdks/python with ruff, mypy and pytest, and the Python files
+// in e2e and bench with ruff.
 // With arguments, only pytest runs. Without a usable Python the checks are skipped, or fail if CI=true.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
-import { PYTHON_PACKAGE } from './lib/workspace.mjs';
+import { PYTHON_PACKAGE, ROOT } from './lib/workspace.mjs';
 import { findPython } from './python.mjs';
 
 const REPORT = join(PYTHON_PACKAGE, 'test-full.results.json');
-const STATIC_CHECKS = [['ruff', 'format', '--check'], ['ruff', 'check'], ['mypy']];
+const RUFF_FOLDERS = [PYTHON_PACKAGE, join(ROOT, 'e2e'), join(ROOT, 'bench')];
+const STATIC_CHECKS = [['ruff', 'format', '--check', ...RUFF_FOLDERS], ['ruff', 'check', ...RUFF_FOLDERS], ['mypy']];
 
 const { path, reason } = findPython();
 if (path === undefined) reportMissingPython();
