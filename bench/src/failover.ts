@@ -1,22 +1,12 @@
 import { setTimeout as pause } from 'node:timers/promises';
-import {
-  CLIENTS,
-  FreshReads,
-  isolate,
-  LocalCluster,
-  NamespaceNetwork,
-  namespacesMissing,
-  SteadyLoad,
-} from '@synod/e2e';
+import { FreshReads, isolate, LocalCluster, NamespaceNetwork, namespacesMissing, SteadyLoad } from '@synod/e2e';
 import { startHandlers } from './programs.js';
-import { latencyRows } from './report.js';
+import { median } from './report.js';
 import type { Row } from './report.js';
 
 export interface FailoverOptions {
-  /** How many times the leader is killed. */
-  readonly kills: number;
-  /** How many times to run each of two faults: pausing the leader with SIGSTOP, and cutting it off from the network. */
-  readonly pauses: number;
+  /** How long each kind of fault is repeated. */
+  readonly faultSeconds: number;
 }
 
 const COORDINATORS = 3;
@@ -30,16 +20,18 @@ const READ_INTERVAL_MS = 20;
  */
 const MIN_QUIET_MS = 300;
 const MAX_QUIET_MS = 800;
-const PAUSE_MS = 5_000;
+/** The run fails if a client is still unanswered this long after a fault. */
+const ANSWER_LIMIT_MS = 30_000;
 
 /**
  * Measures how long submissions go unacknowledged after the leader is lost, at default settings and under a light load.
+ * Each fault lasts until every client has been answered, so the old leader's return never shortens a measurement.
  */
-export async function measureFailover(options: FailoverOptions): Promise<Row[]> {
+export async function measureFailover({ faultSeconds }: FailoverOptions): Promise<Row[]> {
   const rows: Row[] = [];
-  await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0 }), async (load) => {
-    rows.push(...(await rounds(`leader killed (SIGKILL, ${options.kills} times)`, load, options.kills, killLeader)));
-    rows.push(...(await rounds(`leader stopped for 5 s (${options.pauses} times)`, load, options.pauses, stopLeader)));
+  await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0 }), async (loaded) => {
+    rows.push(...(await repeatFault('leader killed', loaded, faultSeconds, killLeader)));
+    rows.push(...(await repeatFault('leader stopped', loaded, faultSeconds, stopLeader)));
   });
   const missing = namespacesMissing();
   if (missing !== undefined) {
@@ -47,26 +39,11 @@ export async function measureFailover(options: FailoverOptions): Promise<Row[]> 
     return rows;
   }
   const network = await NamespaceNetwork.open(COORDINATORS);
-  const isolated = (others: readonly string[]) => async (load: Loaded) => {
-    const leader = await load.cluster.leader();
-    const lostAtMs = performance.now();
-    isolate(network, leader, others);
-    return {
-      leader,
-      lostAtMs,
-      undo: () =>
-        pause(PAUSE_MS).then(() => {
-          network.healAll();
-        }),
-    };
-  };
-  await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0, network }), async (load) => {
-    const { coordinatorIds, hosts } = network;
-    const times = `for 5 s (${options.pauses} times)`;
-    const fromPeers = `leader cut off from its peers ${times}`;
-    rows.push(...(await rounds(fromPeers, load, options.pauses, isolated(coordinatorIds))));
-    const fromAll = `leader cut off from all ${times}`;
-    rows.push(...(await rounds(fromAll, load, options.pauses, isolated([...hosts, CLIENTS]))));
+  await withLoad(await LocalCluster.start({ coordinators: COORDINATORS, agents: 0, network }), async (loaded) => {
+    const fromPeers = cutOffLeader(network, network.coordinatorIds);
+    rows.push(...(await repeatFault('leader cut off from its peers', loaded, faultSeconds, fromPeers)));
+    const fromAll = cutOffLeader(network, network.hosts);
+    rows.push(...(await repeatFault('leader cut off from all', loaded, faultSeconds, fromAll)));
   });
   return rows;
 }
@@ -94,70 +71,69 @@ async function withLoad(cluster: LocalCluster, work: (loaded: Loaded) => Promise
   }
 }
 
-/** A fault that was applied to the leader, and how to undo it. */
-interface Loss {
-  readonly leader: string;
-  readonly lostAtMs: number;
-  /** Undoes the fault. Resolves when the old leader is free to rejoin, without waiting for it to catch up. */
-  readonly undo: () => Promise<unknown>;
-}
+/** Applies a fault to the leader. Returns a function that undoes the fault, without waiting for the member to catch up. */
+type Fault = (cluster: LocalCluster, leader: string) => () => Promise<unknown> | undefined;
 
-async function killLeader({ cluster }: Loaded): Promise<Loss> {
-  const leader = await cluster.leader();
+const killLeader: Fault = (cluster, leader) => {
   const process = cluster.process(leader);
-  const lostAtMs = performance.now();
   process.kill('SIGKILL');
-  return { leader, lostAtMs, undo: () => process.exited.then(() => cluster.startCoordinator(leader)) };
-}
+  return () => process.exited.then(() => cluster.startCoordinator(leader));
+};
 
-async function stopLeader({ cluster }: Loaded): Promise<Loss> {
-  const leader = await cluster.leader();
+const stopLeader: Fault = (cluster, leader) => {
   const process = cluster.process(leader);
-  const lostAtMs = performance.now();
   process.kill('SIGSTOP');
-  return {
-    leader,
-    lostAtMs,
-    undo: () =>
-      pause(PAUSE_MS).then(() => {
-        process.kill('SIGCONT');
-      }),
+  return () => {
+    process.kill('SIGCONT');
+  };
+};
+
+function cutOffLeader(network: NamespaceNetwork, others: readonly string[]): Fault {
+  return (_cluster, leader) => {
+    isolate(network, leader, others);
+    return () => {
+      network.healAll();
+    };
   };
 }
 
-async function rounds(
-  scenario: string,
-  loaded: Loaded,
-  count: number,
-  lose: (loaded: Loaded) => Promise<Loss>,
-): Promise<Row[]> {
+/** Applies a fault again and again. The last round starts within `seconds` of the first. */
+async function repeatFault(scenario: string, loaded: Loaded, seconds: number, fault: Fault): Promise<Row[]> {
   const { cluster, load, reads } = loaded;
-  const firstMs: number[] = [];
-  const eachMs: number[] = [];
-  const backMs: number[] = [];
+  const firstClientMs: number[] = [];
+  const lastClientMs: number[] = [];
   const staleBefore = reads.stale.length;
   const failedBefore = load.failures.length;
-  for (let round = 1; round <= count; round++) {
-    await cluster.allHealthy();
+  await cluster.allHealthy();
+  const endsAtMs = performance.now() + seconds * 1_000;
+  do {
     await pause(MIN_QUIET_MS + Math.random() * (MAX_QUIET_MS - MIN_QUIET_MS));
-    const { leader, lostAtMs, undo } = await lose(loaded);
-    const undone = undo().then(() => performance.now());
-    const answers = await load.firstAnswersSince(lostAtMs);
-    const delaysMs = answers.map(({ ackedAtMs }) => ackedAtMs - lostAtMs).sort((a, b) => a - b);
-    firstMs.push(Math.min(...delaysMs));
-    eachMs.push(...delaysMs);
-    const undoneAtMs = await undone;
+    const delaysMs = await delaysAfterFault(loaded, fault);
+    firstClientMs.push(Math.min(...delaysMs));
+    lastClientMs.push(Math.max(...delaysMs));
+    process.stderr.write(`${scenario}: the clients were answered after ${delaysMs.map(Math.round).join(' ')} ms\n`);
     await cluster.allHealthy();
-    backMs.push(performance.now() - undoneAtMs);
-    const shown = delaysMs.map((delay) => Math.round(delay)).join(' ');
-    process.stderr.write(`${scenario}, ${round}: ${leader}; next acknowledgement of each client after ${shown} ms\n`);
-  }
+  } while (performance.now() < endsAtMs);
   if (reads.stale.length > staleBefore) process.stderr.write(`${reads.stale.slice(staleBefore).join('\n')}\n`);
   return [
-    ...latencyRows(scenario, 'next acknowledgement', firstMs),
-    ...latencyRows(scenario, 'next acknowledgement, each of 6 clients', eachMs),
-    ...latencyRows(scenario, 'all members healthy again', backMs),
+    { scenario, metric: 'faults', value: firstClientMs.length, unit: '' },
+    { scenario, metric: 'first client, median', value: median(firstClientMs), unit: 'ms' },
+    { scenario, metric: 'first client, maximum', value: Math.max(...firstClientMs), unit: 'ms' },
+    { scenario, metric: 'last client, median', value: median(lastClientMs), unit: 'ms' },
+    { scenario, metric: 'last client, maximum', value: Math.max(...lastClientMs), unit: 'ms' },
     { scenario, metric: 'submissions given up', value: load.failures.length - failedBefore, unit: '' },
     { scenario, metric: 'stale reads', value: reads.stale.length - staleBefore, unit: '' },
   ];
+}
+
+/** Applies a fault once. Returns, for each client, the time until a submission sent after the fault was acknowledged. */
+async function delaysAfterFault({ cluster, load }: Loaded, fault: Fault): Promise<number[]> {
+  const leader = await cluster.leader();
+  const lostAtMs = performance.now();
+  const undo = fault(cluster, leader);
+  const limit = pause(ANSWER_LIMIT_MS, undefined, { ref: false });
+  const answers = await Promise.race([load.firstAnswersSince(lostAtMs), limit]);
+  await undo();
+  if (answers === undefined) throw new Error(`a client got no answer within ${ANSWER_LIMIT_MS} ms of losing ${leader}`);
+  return answers.map(({ ackedAtMs }) => ackedAtMs - lostAtMs);
 }

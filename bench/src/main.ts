@@ -68,18 +68,18 @@ const OPTIONS = defineOptions({
       unit: 'processes',
     }),
     kills: option.integer({
-      summary: 'failover: kills of the leader',
-      default: 200,
+      summary: 'notifications: kills of the leader',
+      default: 50,
       min: 1,
       max: 10_000,
       unit: 'kills',
     }),
-    pauses: option.integer({
-      summary: 'failover: times that the leader is stopped, and that it is cut off',
+    faultSeconds: option.integer({
+      summary: 'failover: how long each of the four faults is repeated',
       default: 30,
       min: 1,
-      max: 1_000,
-      unit: 'times',
+      max: 3_600,
+      unit: 'seconds',
     }),
     backlogJobs: option.integer({
       summary: 'restart, flood, disaster: separate jobs that wait',

@@ -27,7 +27,7 @@ export interface BenchOptions {
   readonly commands: number;
   readonly processes: number;
   readonly kills: number;
-  readonly pauses: number;
+  readonly faultSeconds: number;
   readonly backlogJobs: number;
   readonly docs: string | undefined;
   readonly outputMib: number;
