@@ -1,7 +1,10 @@
-// Jest's Node environment, with workarounds for two problems that slow tests down several times.
+// Jest's Node environment, with workarounds for problems that slow tests down several times.
 const { AsyncLocalStorage } = require('node:async_hooks');
 const vm = require('node:vm');
 const { TestEnvironment } = require('jest-environment-node');
+const { compileModulesOnce } = require('./compile-once.cjs');
+
+compileModulesOnce();
 
 // Jest creates an AsyncLocalStorage for each test file and never disables it. Node 20 propagates every enabled one to
 // each new promise, so after a hundred test files, asynchronous code runs five to thirty times slower. This set tracks
