@@ -18,7 +18,6 @@ export type { AppName, Finished } from './harness/processes.js';
 export { SteadyLoad } from './harness/steady-load.js';
 export type { Acknowledgement } from './harness/steady-load.js';
 export { until, untilPasses, untilWithin } from './harness/until.js';
-export { ConsulCluster } from './harness/consul-cluster.js';
 export { FencedJobs, numbered } from './harness/fenced-jobs.js';
 export { guardPidOf, limitOpenFiles } from './harness/file-limits.js';
 export { Gate } from './harness/gate.js';

@@ -7,7 +7,7 @@ import { ROOT } from './processes.js';
  * checks that every page with runnable code is listed.
  */
 export const FOLLOWED = {
-  'packages.spec.ts': [
+  'manual/packages.spec.ts': [
     'docs/using/quick-start.md',
     'docs/reference/http.md',
     'docs/using/from-bullmq.md',
@@ -27,13 +27,13 @@ export const FOLLOWED = {
     // Keep README.md last in this list, because its commands kill the cluster's leader.
     'README.md',
   ],
-  'apply.spec.ts': ['docs/using/apply.md'],
-  'workflow-files.spec.ts': ['docs/using/workflows.md'],
-  'container-jobs.spec.ts': ['docs/using/containers.md'],
-  'pipeline.spec.ts': ['docs/using/pipeline.md'],
-  'troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
-  'deployment.spec.ts': ['docs/operating/deployment.md'],
-  'python-clients.spec.ts': ['docs/using/python.md'],
+  'cli/apply.spec.ts': ['docs/using/apply.md'],
+  'manual/workflow-files.spec.ts': ['docs/using/workflows.md'],
+  'containers/jobs.spec.ts': ['docs/using/containers.md'],
+  'manual/pipeline.spec.ts': ['docs/using/pipeline.md'],
+  'manual/troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
+  'packaging/deployment.release.spec.ts': ['docs/operating/deployment.md'],
+  'manual/python.spec.ts': ['docs/using/python.md'],
 } as const;
 
 /** The paths of all user documentation, relative to the repository's root. */

@@ -10,7 +10,7 @@ import { ROOT } from './processes.js';
  * - `sh` is run and must exit with status 0, or with the status given as in `sh status=4`.
  * - `sh background` keeps running while the later blocks run.
  * - `sh elsewhere` needs a host or program that tests don't have, so only its syntax is checked.
- * - `sh on=a,b` is run on each of these hosts by `deployment.spec.ts`.
+ * - `sh on=a,b` is run on each of these hosts by `deployment.release.spec.ts`.
  * - `text output` is the expected stdout of the previous block. `…` matches anything.
  * - `LANGUAGE file=NAME` is written to that file, for later blocks to use.
  * - `text` and `mermaid` are for display only.

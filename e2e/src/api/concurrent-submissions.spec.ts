@@ -1,0 +1,92 @@
+import { SynodClient, type JobSpec } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
+import { LocalCluster } from '../index.js';
+
+const CALLS = 1_000;
+const INVALID = 400;
+const ABORTED = 600;
+
+describe('cluster (3 coordinators) whose leader is killed during 1,000 concurrent calls of submit', () => {
+  let cluster: LocalCluster;
+  let client: SynodClient | undefined;
+
+  beforeAll(async () => {
+    cluster = await LocalCluster.start({ coordinators: 3, agents: 0 });
+  });
+
+  afterEach(async () => {
+    client?.close();
+    for (const [id, process] of cluster.processes) if (!process.isRunning) await cluster.startCoordinator(id);
+    await cluster.allHealthy();
+  });
+
+  afterAll(() => cluster.stop());
+
+  /** Creates a client that uses the coordinator `id` until that coordinator fails. */
+  function clientStartingAt(id: string): SynodClient {
+    const first = cluster.addressOf(id);
+    const addresses = [first, ...cluster.addresses.filter((address) => address !== first)];
+    // The client shuffles its addresses with `Math.random`. Returning 0.99 keeps them in the given order.
+    const random = jest.spyOn(Math, 'random').mockReturnValue(0.99);
+    try {
+      return new SynodClient({ addresses, deadlineMs: HANG_LIMIT_MS });
+    } finally {
+      random.mockRestore();
+    }
+  }
+
+  it.each([
+    { through: 'leader', answersBeforeKill: 0 },
+    { through: 'leader', answersBeforeKill: 10 },
+    { through: 'follower', answersBeforeKill: 10 },
+  ])(
+    'through the $through, after $answersBeforeKill answers: each call gets its own job exactly once, and an invalid job and an abort affect no other',
+    async ({ through, answersBeforeKill }) => {
+      const queue = `${through}-${answersBeforeKill}`;
+      const leader = await cluster.leader();
+      const follower = leader === 'c1' ? 'c2' : 'c1';
+      const caller = clientStartingAt(through === 'leader' ? leader : follower);
+      client = caller;
+      await caller.queues.list();
+      const specOf = (index: number): JobSpec => ({
+        queue,
+        handler: { handler: 'nobody', json: index },
+        labels: { index: String(index) },
+        priority: index === INVALID ? 1_000_000 : 0,
+      });
+
+      const abort = new AbortController();
+      let answers = 0;
+      let killed: Promise<unknown> | undefined;
+      const killInTime = () => {
+        if (answers === answersBeforeKill) killed = cluster.process(leader).end('SIGKILL');
+      };
+      const calls = Array.from({ length: CALLS }, async (_, index) => {
+        const { jobId } = await caller.submit(specOf(index), index === ABORTED ? { signal: abort.signal } : {});
+        answers += 1;
+        killInTime();
+        return jobId;
+      });
+      abort.abort();
+      killInTime();
+      const outcomes = await Promise.allSettled(calls);
+      await killed;
+
+      expect(cluster.process(leader).isRunning).toBe(false);
+      expect(outcomes[INVALID]).toMatchObject({
+        reason: { code: 'invalidArgument', facts: { violations: [{ field: 'spec.priority' }] } },
+      });
+      expect(outcomes[ABORTED]).toMatchObject({ reason: { code: 'cancelled' } });
+
+      const stored = Array.from({ length: CALLS }, (): string[] => []);
+      for await (const { jobId, spec } of caller.list({ queue })) stored[Number(spec.labels?.['index'])]?.push(jobId);
+      expect(stored[INVALID]).toEqual([]);
+      // An abort ends the caller's wait. The job may already have been sent.
+      expect(stored[ABORTED]?.length).toBeLessThanOrEqual(1);
+
+      const isOrdinary = (_: unknown, index: number) => index !== INVALID && index !== ABORTED;
+      const answered = outcomes.map((outcome) => (outcome.status === 'fulfilled' ? [outcome.value] : outcome));
+      expect(answered.filter(isOrdinary)).toEqual(stored.filter(isOrdinary));
+    },
+  );
+});

@@ -1,0 +1,134 @@
+import { cpSync, readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { SynodClient } from '@synod/client';
+import { appMain, AppProcess, freePorts, ROOT, runToEnd, until } from '../index.js';
+import { createWorkDirectory } from '../harness/work-directory.js';
+
+interface ClusterFile {
+  readonly adminToken?: string;
+  readonly processes: readonly {
+    readonly role: string;
+    readonly id: string;
+    readonly pid: number;
+    readonly address: string;
+  }[];
+}
+
+describe('synod dev', () => {
+  let directory: string;
+  let basePort: number;
+
+  beforeAll(async () => {
+    directory = createWorkDirectory('synod-dev-');
+    // The registry listens on the base port, and the coordinators on the next three ports.
+    basePort = await until('four ports in a row', async () => {
+      const [port = 0] = await freePorts(1);
+      return port < 60_000 ? port : undefined;
+    });
+  });
+
+  afterAll(() => {});
+
+  it('starts a cluster that serves, names its processes, survives its leader, and keeps its jobs over a restart', async () => {
+    const data = join(directory, 'data');
+    const first = startDev(data);
+    await first.line('ready');
+    const { processes } = JSON.parse(readFileSync(join(data, 'cluster.json'), 'utf8')) as ClusterFile;
+    expect(processes.map(({ role }) => role).sort()).toEqual([
+      'coordinator',
+      'coordinator',
+      'coordinator',
+      'registry',
+      'worker-agent',
+      'worker-agent',
+    ]);
+    const addresses = [1, 2, 3].map((offset) => `127.0.0.1:${String(basePort + offset)}`);
+    const client = new SynodClient({ addresses });
+    const { jobId } = await client.submit({ exec: { command: 'echo', args: ['first'] } });
+    expect((await client.wait(jobId)).state).toBe('succeeded');
+
+    const { leaderId } = await client.clusterStatus();
+    const leader = processes.find(({ id }) => id === leaderId);
+    process.kill(leader?.pid ?? 0, 'SIGKILL');
+    const others = processes.filter(({ id }) => id !== leaderId).map(({ pid }) => pid);
+    // SIGHUP, which a closing terminal sends, must not stop any of these processes.
+    for (const pid of [first.pid, ...others]) process.kill(pid, 'SIGHUP');
+    const after = await client.submit({ exec: { command: 'echo', args: ['after'] } });
+    expect((await client.wait(after.jobId)).state).toBe('succeeded');
+    const lost = await client.submit({ exec: { command: 'sleep', args: ['600'] } });
+    await until('the job runs', async () => (await client.get(lost.jobId)).state === 'running' || undefined);
+    expect((await first.end('SIGKILL')).signal).toBe('SIGKILL');
+
+    // Start again right away. This must work, because killing `synod dev` also ends all the processes and jobs that it
+    // started.
+    const second = startDev(data);
+    await second.line('ready');
+    expect((await client.get(jobId)).state).toBe('succeeded');
+    expect((await client.get(after.jobId)).state).toBe('succeeded');
+    const again = await until('the job runs again', async () => {
+      const job = await client.get(lost.jobId);
+      return job.state === 'running' && job.attempts.length > 1 ? job : undefined;
+    });
+    expect(again.attempts[0]?.state).toBe('lost');
+    client.close();
+    expect((await second.end('SIGTERM')).code).toBe(0);
+  });
+
+  it('with --access tokens has an admin token in cluster.json, and refuses callers without one', async () => {
+    const data = join(directory, 'closed');
+    const dev = startDev(data, ['--access', 'tokens', '--coordinators', '1', '--agents', '1']);
+    await dev.line('ready');
+    const { adminToken } = JSON.parse(readFileSync(join(data, 'cluster.json'), 'utf8')) as ClusterFile;
+    const args = [appMain('cli'), 'run', '--address', `127.0.0.1:${String(basePort + 1)}`, '--', 'echo', 'hi'];
+    const [admin, stranger] = await Promise.all(
+      [adminToken, ''].map((SYNOD_TOKEN) => runToEnd(process.execPath, args, { env: { SYNOD_TOKEN } })),
+    );
+    await dev.end('SIGTERM');
+    expect([admin, stranger]).toMatchObject([
+      { status: 0, stdout: 'hi\n' },
+      { status: 1, stdout: '' },
+    ]);
+  });
+
+  it('the built coordinator and agent run when copied elsewhere: a one-member cluster by defaults alone', async () => {
+    const copies = join(directory, 'copies');
+    for (const app of ['coordinator', 'worker-agent'] as const) {
+      cpSync(dirname(appMain(app)), join(copies, app), { recursive: true });
+    }
+    const [port = 0] = await freePorts(1);
+    const address = `127.0.0.1:${String(port)}`;
+    const log = join(directory, 'copies.log');
+    const listen = ['--listen', address, '--http-listen', '127.0.0.1:0'];
+    const coordinator = new AppProcess('coordinator', 'c1', listen, log, [], copies);
+    const { httpAddress = '' } = await coordinator.ready();
+    const viewer = await fetch(`http://${httpAddress}/docs/swagger-ui-bundle.js`);
+    expect(viewer.status).toBe(200);
+    expect((await viewer.text()).length).toBeGreaterThan(1_000_000);
+    const agent = new AppProcess('worker-agent', 'w1', ['--coordinators', address], log, [], copies);
+    await agent.ready();
+    const run = await runToEnd(process.execPath, [appMain('cli'), 'run', '--address', address, '--', 'echo', 'copied']);
+    expect(run).toMatchObject({ status: 0, stdout: 'copied\n' });
+    expect((await agent.end('SIGTERM')).code).toBe(0);
+    expect((await coordinator.end('SIGTERM')).code).toBe(0);
+  });
+
+  it('a change in libs/hashing concerns its dependents only', async () => {
+    const nx = [
+      join(ROOT, 'node_modules/nx/dist/bin/nx.js'),
+      'show',
+      'projects',
+      '--affected',
+      '--files=libs/hashing/src/ring.ts',
+    ];
+    const shown = await runToEnd(process.execPath, nx, { env: { NX_DAEMON: 'false' } });
+    const affected = shown.stdout.trim().split('\n');
+    expect(affected).toEqual(expect.arrayContaining(['hashing', 'scheduling', 'coordinator']));
+    for (const unconcerned of ['cli', 'client', 'consensus', 'storage', 'jobs'])
+      expect(affected).not.toContain(unconcerned);
+  });
+
+  function startDev(data: string, more: readonly string[] = []): AppProcess {
+    const args = ['dev', '--data', data, '--base-port', String(basePort), ...more];
+    return new AppProcess('cli', 'dev', args, join(directory, 'dev.log'));
+  }
+});

@@ -1,0 +1,146 @@
+import type { JobSpec } from '@synod/client';
+import type { Browser, Page } from 'playwright-core';
+import { follow, launchChromium, see, Visitor } from '../harness/browser.js';
+import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
+import { pageFlaws } from '../harness/page-flaws.js';
+import { tokenCluster } from '../harness/token-cluster.js';
+import { until, type LocalCluster } from '../index.js';
+
+const MARKUP = '<img src=x onerror=alert(1)><b>bold</b>';
+const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
+
+describeWithChromium('run history in Chromium (1 coordinator, tokens)', () => {
+  let cluster: LocalCluster;
+  let browser: Browser;
+  let visitor: Visitor;
+  let page: Page;
+  let base: string;
+
+  beforeAll(async () => {
+    cluster = await tokenCluster(1, 1);
+    await cluster.startAll();
+    base = cluster.httpOf('c1');
+    browser = await launchChromium();
+    visitor = await Visitor.of(browser);
+    page = await visitor.open(base, cluster.token);
+  });
+  afterEach(() => expect(visitor.faults.splice(0)).toEqual([]));
+  afterAll(async () => {
+    await browser?.close();
+    await cluster.stop();
+  });
+
+  /** Creates a paused nightly schedule, and runs it for the nights from 2025-01-01 through the given day. */
+  async function runNights(scheduleId: string, job: JobSpec, through: string): Promise<void> {
+    const { schedules } = cluster.client;
+    const params = [{ name: 'note', default: MARKUP }];
+    await schedules.set(scheduleId, { cron: '0 2 * * *', params, job }, { paused: true });
+    await schedules.backfill(scheduleId, { from: '2025-01-01', through, overlap: 'allowAll' });
+    await until('the runs', async () => (await schedules.get(scheduleId)).activeJobIds.length === 0 || undefined);
+  }
+
+  async function runOnce(scheduleId: string, job: JobSpec): Promise<string> {
+    await cluster.client.schedules.set(scheduleId, { job });
+    const { jobId = '' } = await cluster.client.schedules.trigger(scheduleId);
+    await cluster.client.wait(jobId);
+    return jobId;
+  }
+
+  async function request(path: string, token: string | undefined, body?: object) {
+    const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/json' };
+    const response = await fetch(base + path, { headers, ...(body && { method: 'POST', body: JSON.stringify(body) }) });
+    return { status: response.status, body: await response.json() };
+  }
+
+  it('three clicks lead from the first page to the step and night that failed, and to its error', async () => {
+    const load = sh(`echo loading $SYNOD_DATE; if [ $SYNOD_DATE = 2025-01-02 ]; then echo '${MARKUP}'; exit 3; fi`);
+    const steps = [
+      { name: 'extract', job: sh('echo extracted $SYNOD_DATE') },
+      { name: 'load', job: load, needs: { extract: 'succeeded' } },
+    ] as const;
+    await runNights('nightly', { workflow: { steps } }, '2025-01-03');
+    await follow(page, /^Schedules/);
+    await follow(page.getByRole('table', { name: 'Schedules' }), 'nightly');
+    await follow(page, 'load, 2025-01-02 02:00: failed');
+    await see(page.getByRole('log'), 'loading 2025-01-02', MARKUP);
+    await see(page.getByRole('region', { name: 'load · 2025-01-02 02:00' }), 'status 3', `note=${MARKUP}`);
+    await see(page.getByRole('table', { name: 'Ledger' }), 'failed at load', 'succeeded', `note=${MARKUP}`);
+    await see(page.getByRole('group', { name: 'Steps' }), 'extract', 'load');
+    expect(await page.locator('img, b').count()).toBe(0);
+    expect(await pageFlaws(page)).toEqual([]);
+
+    for (const key of ['ArrowUp', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
+    await see(page.getByRole('log'), 'extracted 2025-01-03');
+
+    await follow(page, /^Schedules/, /^2025-01-02 02:00: failed at load/);
+    await see(page.getByRole('log'), 'loading 2025-01-02');
+  });
+
+  it.each([
+    ['plain', sh('echo disk full; exit 1')],
+    ['array', { ...sh('echo disk full; exit 1'), array: { size: 2 } }],
+  ])('an outcome in the list opens the output of a job (%s)', async (scheduleId, job) => {
+    await runOnce(scheduleId, job);
+    await page.goto(`${base}/schedules`);
+    await follow(page.getByRole('toolbar', { name: `Last runs of ${scheduleId}` }), /failed/);
+    await see(page.getByRole('log'), 'disk full');
+  });
+
+  it('a grid of 100 runs by 50 steps comes from one URL, and older runs are a page further', async () => {
+    const skipped = { job: sh('true'), needs: { first: 'failed' } } as const;
+    const steps = [
+      { name: 'first', job: sh('true') },
+      ...Array.from({ length: 49 }, (_, index) => ({ name: `s${index}`, ...skipped })),
+    ];
+    await runNights('wide', { workflow: { steps } }, '2025-04-12');
+    await page.goto(`${base}/schedules/wide`);
+    await see(page, '100 runs: 100 succeeded');
+    expect(await page.locator('[role=gridcell] a').count()).toBe(100 + 100 * 50);
+    const urls = new Set(
+      await page.evaluate<string[]>(`performance.getEntriesByType('resource').map((it) => it.name)`),
+    );
+    expect([...urls].filter((url) => /\/runs|\/jobs\//.test(url))).toEqual([`${base}/v1/schedules/wide/runs`]);
+    expect(urls.size).toBeLessThan(25);
+
+    await page.getByText('Older runs').click();
+    await see(page, '2 runs: 2 succeeded');
+    await follow(page, 's7, 2025-01-01 02:00: skipped');
+    await see(page.getByRole('region', { name: 's7 · 2025-01-01 02:00' }), 'skipped', 'first');
+    await follow(page, /^Schedules/);
+    const outcomes = page.getByRole('toolbar', { name: 'Last runs of wide' }).getByRole('link');
+    await outcomes.first().waitFor();
+    expect(await outcomes.count()).toBe(20);
+  });
+
+  it('a token sees no run that had a step in another queue', async () => {
+    const steps = [{ name: 'payroll', job: { ...sh('true'), queue: 'blue' } }];
+    await runOnce('moved', { queue: 'red', workflow: { steps } });
+    const { token } = await cluster.client.access.createToken({ role: 'reader', queues: ['red'] });
+    const recent = () => request('/v1/schedules:recentRuns', token, { scheduleIds: ['moved', 'unknown'] });
+    expect((await request('/v1/schedules/moved/runs', token)).status).toBe(403);
+    expect((await recent()).body).toEqual({ schedules: [] });
+
+    const jobId = await runOnce('moved', { ...sh('true'), queue: 'red' });
+    expect((await request('/v1/schedules/moved/runs', token)).body).toMatchObject({ runs: [{ jobId }], steps: [] });
+    expect((await recent()).body).toMatchObject({ schedules: [{ runs: [{ jobId }] }] });
+  });
+
+  it.each([
+    ['/v1/schedules/unknown/runs', 404, undefined],
+    ['/v1/schedules/any/runs?pageSize=101', 400, undefined],
+    ['/v1/schedules/any/runs?pageToken=x', 400, undefined],
+    ['/v1/schedules:recentRuns', 400, { scheduleIds: Array.from({ length: 101 }, (_, index) => `s${index}`) }],
+  ])('%s answers a bad request with %i', async (path, status, body) => {
+    expect((await request(path, cluster.token, body)).status).toBe(status);
+  });
+
+  it('the pages still work, and say why runs are missing, if the coordinator lacks the routes', async () => {
+    await runOnce('old', sh('true'));
+    await page.route(/\/runs$|:recentRuns$/, (route) => route.continue({ url: `${route.request().url()}Unknown` }));
+    await page.goto(`${base}/schedules`);
+    await see(page, 'Finish the upgrade to see the run history');
+    await follow(page, 'old');
+    await see(page.getByRole('table', { name: 'Ledger' }), 'submitted');
+    await see(page, 'Finish the upgrade to see the run history');
+  });
+});

@@ -1,0 +1,137 @@
+import { SynodWorker } from '@synod/client';
+import type { Browser, Page } from 'playwright-core';
+import { confirm, fill, follow, launchChromium, press, see, Visitor } from '../harness/browser.js';
+import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
+import { LocalCluster, until } from '../index.js';
+
+const MARKUP = '<b>bold</b>';
+const FOREVER = { exec: { command: 'sleep', args: ['3600'] } };
+
+describeWithChromium('names, counts and alerts in the console (1 coordinator)', () => {
+  let cluster: LocalCluster;
+  let browser: Browser;
+  let visitor: Visitor;
+  let page: Page;
+  let base: string;
+  const region = (name: string) => page.getByRole('region', { name, exact: true });
+
+  beforeAll(async () => {
+    cluster = await LocalCluster.create({ coordinators: 1, agents: 1 });
+    await cluster.startAll();
+    base = cluster.httpOf('c1');
+    browser = await launchChromium();
+    visitor = await Visitor.of(browser, { permissions: ['clipboard-read', 'clipboard-write'] });
+    page = await visitor.open(base);
+  });
+  afterEach(async () => {
+    expect(visitor.faults.splice(0)).toEqual([]);
+    expect(await page.locator('b').count()).toBe(0);
+  });
+  afterAll(async () => {
+    await browser?.close();
+    await cluster.stop();
+  });
+
+  it('an empty cluster shows a command that runs a first job', async () => {
+    await region('Run your first job')
+      .getByRole('button', { name: /^Copy synod run/ })
+      .click();
+    await see(page, 'Copied');
+    const command = await page.evaluate<string>('navigator.clipboard.readText()');
+    expect((await cluster.cli(command.split(' ').slice(1))).stdout).toBe('hello\n');
+    await see(region('Newest jobs'), 'echo hello');
+    expect(await region('Run your first job').count()).toBe(0);
+  });
+
+  it('a row names the schedule, date and parameters of a run, and state filters count the matching jobs', async () => {
+    const { client } = cluster;
+    await client.schedules.set('nightly', {
+      params: [{ name: 'region', type: 'string' }],
+      job: { exec: { command: 'false' } },
+    });
+    const run = await cluster.cli([
+      'schedule',
+      'trigger',
+      'nightly',
+      '--date',
+      '2026-01-05',
+      '--param',
+      `region=${MARKUP}`,
+    ]);
+    await client.wait(run.stdout.trim());
+    await follow(page, 'Jobs');
+    await see(page, `nightly · 2026-01-05 · region=${MARKUP}`, 'succeeded 1', 'failed 1');
+    await fill(page, { 'Search jobs': 'nightly' });
+    await press(page, 'Search');
+    await see(page, 'succeeded 0', 'failed 1');
+  });
+
+  it('the chosen time zone applies to shown and typed times, and survives a reload', async () => {
+    await page.goto(`${base}/jobs?since=2026-01-05T20:00:00Z`);
+    await see(page, '2026-01-05T20:00');
+    await press(page, 'Times are in UTC');
+    await page.getByLabel('Show times in').selectOption('Asia/Tokyo');
+    await confirm(page, 'Use this zone');
+    await see(page, '2026-01-06T05:00');
+    await page.reload();
+    await press(page, 'Filters');
+    await fill(page, { 'Submitted since': '2026-01-07T09:00' });
+    await press(page, 'Search');
+    expect(new URL(page.url()).searchParams.get('since')).toBe('2026-01-07T00:00:00.000Z');
+  });
+
+  it('a queue shows its share, what holds it back, and its busiest keys', async () => {
+    const { client } = cluster;
+    await client.queues.set('mail', { weight: 3, maxRunningPerKey: 1 });
+    const job = { ...FOREVER, queue: 'mail', limitKey: MARKUP, resources: { cpu: 0.5 } };
+    for (let count = 0; count < 3; count += 1) await client.submit(job);
+    await follow(page, 'Queues');
+    await see(page.getByRole('row', { name: /^mail/ }), 'fair share at weight 3 is 100 %');
+    await follow(page, 'limit per key');
+    await see(region('What holds it back'), MARKUP, 'What helps');
+    await region('Busiest keys')
+      .getByRole('row', { name: `${MARKUP} 1 of 1 2` })
+      .waitFor();
+  });
+
+  it('a held worker links to the large job for which it makes room', async () => {
+    const { client } = cluster;
+    const { resources } = await client.worker('w1');
+    const { jobId } = await client.submit({ ...FOREVER, resources: { cpu: Number(resources?.['cpu']) } });
+    await follow(page, 'Workers', 'a large job');
+    expect(page.url()).toBe(`${base}/jobs/${jobId}`);
+  });
+
+  it('a lost agent or handler worker marks Workers but not Cluster, and its alert links to it', async () => {
+    const { client, addresses } = cluster;
+    // The handler ignores its abort signal, so the worker stops without saying goodbye.
+    const handlers = { hang: () => new Promise<never>(() => undefined) };
+    const worker = new SynodWorker({ addresses, workerId: 'mailer', handlers });
+    await worker.start();
+    try {
+      const { jobId } = await client.submit({ handler: { handler: 'hang' } });
+      await until('the handler running', async () => (await client.get(jobId)).state === 'running' || undefined);
+    } finally {
+      await worker.stop({ graceMs: 0 });
+    }
+    await cluster.process('w1').end('SIGKILL');
+    await follow(page, 'Overview', /^mailer lost/);
+    expect(page.url()).toBe(`${base}/workers?find=mailer`);
+    await follow(page, 'Overview', /^w1 lost/);
+    expect(page.url()).toBe(`${base}/workers?find=w1`);
+    await see(page.getByRole('table'), 'Lost at');
+    await follow(page, 'Workers has a problem', 'Cluster');
+    await see(page, 'The coordinators are healthy');
+    expect(await page.getByText('Paxos ballot').isVisible()).toBe(false);
+  });
+
+  it('of a large backlog, the total is exact and a filtered count is a lower bound', async () => {
+    const jobs = Array.from({ length: 1_000 }, () => ({ ...FOREVER, queue: 'later', delayMs: 3_600_000 }));
+    for (let batch = 0; batch < 21; batch += 1) await cluster.client.submitMany(jobs);
+    await page.goto(`${base}/jobs?queue=later`);
+    // The bound depends on how many of the jobs are packed already, because those cost more to count.
+    await see(page, /waiting [\d,]+\+/);
+    await follow(page, 'Clear all');
+    await see(page, 'waiting 21,000');
+  });
+});

@@ -1,0 +1,135 @@
+import type { Browser, Page } from 'playwright-core';
+import { confirm, fill, follow, launchChromium, press, see, Visitor } from '../harness/browser.js';
+import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
+import { tokenCluster } from '../harness/token-cluster.js';
+import type { LocalCluster } from '../index.js';
+
+const MARKUP = '<img src=x onerror=alert(1)><b>bold</b>';
+const MAX_ELEMENTS = 2_000;
+const sh = (line: string) => ({ exec: { command: 'sh', args: ['-c', line] } });
+
+/** A workflow whose steps `s0`, `s1` and so on each need the step before. */
+function chain(lines: readonly string[]) {
+  const steps = lines.map((line, index) => ({
+    name: `s${index}`,
+    job: sh(line),
+    ...(index > 0 && { needs: { [`s${index - 1}`]: 'succeeded' as const } }),
+  }));
+  return { workflow: { steps } };
+}
+
+describeWithChromium('workflows and arrays in the console (1 coordinator, tokens)', () => {
+  let cluster: LocalCluster;
+  let browser: Browser;
+  let visitor: Visitor;
+  let page: Page;
+  let base: string;
+
+  beforeAll(async () => {
+    cluster = await tokenCluster(1, 1);
+    await cluster.startAll();
+    base = cluster.httpOf('c1');
+    browser = await launchChromium();
+    visitor = await Visitor.of(browser, { viewport: { width: 390, height: 844 } });
+    page = await visitor.open(base, cluster.token);
+  });
+  afterEach(() => expect(visitor.faults.splice(0)).toEqual([]));
+  afterAll(async () => {
+    await browser?.close();
+    await cluster.stop();
+  });
+
+  const card = (name: string, tab = page) => tab.getByRole('region', { name, exact: true });
+  const graph = () => page.getByRole('group', { name: 'Steps' });
+
+  it('a phone opens the graph on the failed step, and retries from the step before it', async () => {
+    const { client } = cluster;
+    const { jobId } = await client.submit(chain(['true', 'true', 'true', '[ $SYNOD_ATTEMPT = 2 ]', 'true']));
+    await client.wait(jobId);
+    await page.goto(`${base}/jobs/${jobId}`);
+    const box = await graph()
+      .getByRole('link', { name: /^s3 failed [\d.]+ m?s/ })
+      .boundingBox();
+    expect(box?.x).toBeGreaterThan(0);
+    expect(Number(box?.x) + Number(box?.width)).toBeLessThan(390);
+
+    await press(page, 'Retry from here: s2');
+    await see(page.getByRole('dialog'), 's3, s4');
+    await confirm(page, 'Retry 3 steps');
+    await see(page, '5 succeeded');
+    const steps = await Promise.all([0, 1, 2, 3, 4].map((index) => client.get(`${jobId}.s${index}`)));
+    expect(steps.map(({ attempts }) => attempts.length)).toEqual([1, 1, 2, 2, 1]);
+    const row = card('Timeline')
+      .getByRole('listitem')
+      .filter({ has: page.getByRole('link', { name: 's3' }) });
+    await see(row, '2 attempts');
+    await row.getByRole('img', { name: 'on the critical path' }).waitFor();
+    expect(await row.getByTitle(/^Attempt 1 failed/).getAttribute('href')).toBe(`/jobs/${jobId}.s3?attempt=1`);
+
+    const { token } = await client.access.createToken({ role: 'reader', name: 'ann' });
+    const reader = await Visitor.of(browser);
+    const tab = await reader.open(`${base}/jobs/${jobId}`, token);
+    await see(tab, 'ann: reader', '2 attempts');
+    expect(await card('Timeline', tab).getByRole('button', { name: 'Retry' }).count()).toBe(0);
+    await reader.context.close();
+  });
+
+  it('a stuck workflow needs attention and says why, to those who may see its queue', async () => {
+    const { client } = cluster;
+    await client.queues.pause('night', { reason: MARKUP });
+    const { jobId } = await client.submit({ ...chain(['true']), queue: 'night', labels: { name: MARKUP } });
+    await page.goto(base);
+    await see(card('Needs attention'), /can’t start step s0: .*night is paused/);
+    expect(await page.locator('img, b').count()).toBe(0);
+    await follow(card('Needs attention'), MARKUP);
+    await see(card('Why it waits'), 'night is paused');
+
+    const { token } = await client.access.createToken({ role: 'reader', queues: ['day'] });
+    const response = await fetch(`${base}/v1/jobs:stuck`, { headers: { authorization: `Bearer ${token}` } });
+    expect(await response.json()).toEqual({ jobs: [], incomplete: false });
+    await client.cancel(jobId);
+  });
+
+  it('1,000 steps take two requests and a small page, and are listed even by an older coordinator', async () => {
+    const lines = Array.from({ length: 1_000 }, (_, index) => (index === 2 ? 'false' : 'true'));
+    const { jobId } = await cluster.client.submit(chain(lines));
+    await cluster.client.wait(jobId);
+    const requests: string[] = [];
+    page.on('request', (request) => requests.push(request.url()));
+    await page.goto(`${base}/jobs/${jobId}`);
+    await see(page, '30 of 1,000 steps, around s2', ' in all');
+    expect(await page.locator('*').count()).toBeLessThan(MAX_ELEMENTS);
+    await press(card('Timeline'), 'Next');
+    await see(card('Timeline'), '51–100 of 1,000');
+    await fill(page, { 'Find steps': 's987', 'Go to step': 's640' });
+    await see(card('Timeline'), 's987');
+    await see(graph(), 's641');
+    expect(requests.filter((url) => url.includes(`${jobId}/timeline`))).toHaveLength(2);
+
+    await page.route(/\/timeline\?/, (route) => route.fulfill({ status: 404 }));
+    await page.reload();
+    await see(card('Timeline'), 'runs an older version', 's49');
+    await page.unrouteAll();
+  });
+
+  it('any of a million tasks is three cells away, with the keyboard too', async () => {
+    const array = { size: 1_000_000, maxRunning: 1, maxFailed: 1 };
+    const { jobId } = await cluster.client.submit({
+      ...sh('echo row $SYNOD_ARRAY_INDEX; [ $SYNOD_ARRAY_INDEX != 3 ]'),
+      array,
+    });
+    await cluster.client.wait(jobId);
+    await page.goto(`${base}/jobs/${jobId}`);
+    const map = page.getByRole('group', { name: 'Tasks' });
+    await see(map, 'Tasks 0 to 999,999');
+    expect(await page.locator('*').count()).toBeLessThan(MAX_ELEMENTS);
+    await fill(map, { 'Task index': '1000000' });
+    await press(map, 'Open task');
+    await see(map, 'Enter an index from 0 to 999,999');
+    await follow(map, /^Tasks 0 to 9,999: 1 failed/, /^Tasks 0 to 99: 1 failed/);
+    await map.getByRole('link', { name: 'Task 3: failed' }).waitFor();
+    for (const key of ['Tab', 'ArrowRight', 'ArrowRight', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
+    await page.waitForURL(`${base}/jobs/${jobId}.3`);
+    await see(card('Output'), 'row 3');
+  });
+});

@@ -1,0 +1,125 @@
+import { writeFileSync } from 'node:fs';
+import { Examples } from '../harness/examples.js';
+import { LocalCluster, untilPasses } from '../index.js';
+
+const UNSET = { maxRunning: 0, maxRunningPerKey: 0, lostAfterMs: 0 };
+
+describe('the settings of queues that share a cluster', () => {
+  let cluster: LocalCluster;
+
+  beforeAll(async () => {
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 4 });
+  });
+
+  afterAll(() => cluster.stop());
+
+  const synod = (line: string) => cluster.cli(line.split(' '));
+  const settingsOf = async (queue: string) => (await cluster.client.queues.get(queue)).settings;
+  const delayedJob = (queue: string) => ({ queue, exec: { command: 'true' }, delayMs: 86_400_000 });
+
+  it('fair-share.yaml: a small customer does not wait for the backlog of a large one', async () => {
+    const examples = new Examples(cluster);
+    await examples.ended(await examples.submit('fair-share.yaml'));
+    expect(examples.lines('tenants')).toEqual(['large', 'small', 'large', 'large', 'large']);
+  });
+
+  it('`queue set` sets them, keeps them and removes them', async () => {
+    await synod('queue set all --weight 3 --fair --rate-per-key 10/1s --max-unfinished 5 --max-priority -7');
+    expect(await settingsOf('all')).toMatchObject({ maxPriority: -7 });
+    await synod('queue set all --max-priority 0');
+    const ratePerKey = { tokens: 10, perMs: 1_000, burst: 10 };
+    expect(await settingsOf('all')).toEqual({
+      ...UNSET,
+      weight: 3,
+      fair: true,
+      ratePerKey,
+      maxUnfinished: 5,
+      maxPriority: 0,
+    });
+    await synod('queue set all --weight none --no-fair --rate-per-key none --max-unfinished none --max-priority none');
+    expect(await settingsOf('all')).toEqual(UNSET);
+  });
+
+  it.each([{ weight: 0 }, { weight: 1_001 }, { maxPriority: -1_001 }, { ratePerKey: { tokens: 0, perMs: 1 } }])(
+    '%j is refused',
+    async (settings) => {
+      await expect(cluster.client.queues.set('bad', settings)).rejects.toMatchObject({ code: 'invalidArgument' });
+    },
+  );
+
+  it('`diff` and `apply` notice a value that moves to another setting', async () => {
+    const file = cluster.dataOf('queues.yaml');
+    writeFileSync(file, 'queues: { applied: { weight: 3 } }');
+    expect(await cluster.cli(['apply', file])).toMatchObject({ status: 0 });
+    writeFileSync(file, 'queues: { applied: { maxUnfinished: 3, maxPriority: 0 } }');
+    const { stdout } = await cluster.cli(['diff', file]);
+    for (const name of ['weight', 'maxUnfinished', 'maxPriority']) expect(stdout).toContain(name);
+    expect(await cluster.cli(['apply', file])).toMatchObject({ status: 0 });
+    expect(await settingsOf('applied')).toEqual({ ...UNSET, maxUnfinished: 3, maxPriority: 0 });
+  });
+
+  it('a queue at its cap says when to try again, through every interface', async () => {
+    const { client } = cluster;
+    await client.queues.set('full', { maxUnfinished: 1 });
+    await client.queues.pause('full');
+    await client.submit(delayedJob('full'));
+    await expect(client.submit(delayedJob('full'))).rejects.toMatchObject({
+      facts: { code: 'resourceExhausted', reason: 'QUEUE_CAP_REACHED', retryAfterMs: 60_000 },
+    });
+    const refused = await synod('submit --queue full -- true');
+    expect(refused.status).toBe(4);
+    expect(refused.stderr).toContain('try again in 60 s');
+    const response = await fetch(`${cluster.httpOf('c1')}/v1/jobs`, {
+      method: 'POST',
+      headers: { 'content-type': 'application/json' },
+      body: JSON.stringify(delayedJob('full')),
+    });
+    expect(await response.json()).toMatchObject({ status: 429, code: 'QUEUE_CAP_REACHED' });
+    expect(response.headers.get('retry-after')).toBe('60');
+  });
+
+  it('of two large submissions that do not fit together, one is accepted whole', async () => {
+    const { client } = cluster;
+    await client.queues.set('bulk', { maxUnfinished: 4_000 });
+    const specs = Array.from({ length: 2_500 }, () => delayedJob('bulk'));
+    const results = await Promise.allSettled([client.submitMany(specs), client.submitMany(specs)]);
+    expect(results.map(({ status }) => status).sort()).toEqual(['fulfilled', 'rejected']);
+    expect((await client.queues.get('bulk')).unfinished).toBe(2_500);
+  });
+
+  it('a submitter fails only the jobs that find no room', async () => {
+    await cluster.client.queues.set('narrow', { maxUnfinished: 1 });
+    const submitter = cluster.client.submitter();
+    const results = await Promise.allSettled(
+      ['narrow', 'narrow', 'wide'].map((queue) => submitter.submit(delayedJob(queue))),
+    );
+    await submitter.close();
+    expect(results.map(({ status }) => status)).toEqual(['fulfilled', 'rejected', 'fulfilled']);
+  });
+
+  it('a redrive that reaches the cap says how far it got', async () => {
+    const { client } = cluster;
+    const failing = { queue: 'dead', exec: { command: 'false' } };
+    for (const jobId of await client.submitMany([failing, failing])) await client.wait(jobId);
+    await client.queues.set('dead', { maxUnfinished: 1 });
+    await client.queues.pause('dead');
+    expect((await synod('queue redrive dead')).stderr).toMatch(/only 1 job runs again.*try again in/);
+  });
+
+  it('`queue show` and the metrics have the share beside the weight', async () => {
+    const { client } = cluster;
+    await client.queues.set('heavy', { weight: 3 });
+    const jobIds = await client.submitMany(
+      ['heavy', 'light'].map((queue) => ({ queue, exec: { command: 'sleep', args: ['86400'] } })),
+    );
+    await untilPasses('both jobs run', async () => {
+      expect(await client.queues.get('heavy')).toMatchObject({ share: 0.25, fairShare: 0.75 });
+    });
+    expect((await synod('queue show heavy')).stdout).toContain('25% of the cluster; its fair share at weight 3 is 75%');
+    const metrics = await (await fetch(`${cluster.httpOf('c1')}/metrics`)).text();
+    expect(metrics).toMatch(/^synod_queue_weight\{queue="light".*\} 1$/m);
+    expect(metrics).toMatch(/^synod_queue_share_ratio\{queue="heavy".*\} 0.25$/m);
+    expect(metrics).toMatch(/^synod_queue_fair_share_ratio\{queue="heavy".*\} 0.75$/m);
+    for (const jobId of jobIds) await client.cancel(jobId);
+  });
+});

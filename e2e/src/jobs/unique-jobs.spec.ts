@@ -1,0 +1,93 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { LocalCluster } from '../index.js';
+
+describe('unique jobs', () => {
+  const home = mkdtempSync(join(tmpdir(), 'synod-unique-'));
+  const delayed = (uniqueKey: string, text = '') =>
+    ({ exec: { command: 'echo', args: [text] }, uniqueKey, onDuplicate: 'replace', delayMs: 3_600_000 }) as const;
+  let cluster: LocalCluster;
+
+  beforeAll(async () => {
+    cluster = await LocalCluster.start({ coordinators: 1, agents: 1 });
+  });
+  afterAll(async () => {
+    await cluster.stop();
+    rmSync(home, { recursive: true });
+  });
+
+  const synod = (line: string) => cluster.cli(line.split(' '));
+
+  it('a debounce runs its last submission, under the id of its first', async () => {
+    const flags = '--unique-key index --on-duplicate replace';
+    const jobId = (await synod(`submit ${flags} --delay 1h --max-delay 2h -- echo first`)).stdout.trim();
+    expect((await cluster.client.get(jobId)).spec.maxDelayMs).toBe(7_200_000);
+    const last = await synod(`run ${flags} -- echo last`);
+    expect(last.stdout).toBe('last\n');
+    expect(last.stderr).toContain(`duplicate: job ${jobId}`);
+  });
+
+  it('a submission during a run waits for that run, and says so', async () => {
+    const { client } = cluster;
+    const first = await client.submit({
+      exec: { command: 'sh', args: ['-c', 'echo started; sleep 3600'] },
+      uniqueKey: 'sync',
+    });
+    for await (const _chunk of client.logs(first.jobId, { follow: true })) break;
+    const { jobId } = await client.submit({ exec: { command: 'true' }, uniqueKey: 'sync' });
+    expect(await client.resubmit(first.jobId)).toEqual({ jobId, replayed: false, duplicate: true });
+    expect((await synod(`job explain ${jobId}`)).stdout).toContain(`${first.jobId} has the same unique key`);
+    expect((await synod(`job show ${jobId}`)).stdout).toContain('the started job with its unique key\n');
+    await expect(client.retry(jobId)).rejects.toMatchObject({ facts: { reason: 'UNIQUE_KEY_TAKEN' } });
+    await client.cancel(first.jobId);
+    expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded' });
+  });
+
+  it('a submission of up to 1,000 jobs is merged, and gets the same answer again', async () => {
+    const specs = Array.from({ length: 1_000 }, (_, index) => delayed(`large-${index % 100}`));
+    const results = await cluster.client.submitBatch(specs, { idempotencyKey: 'large' });
+    expect(results.filter(({ duplicate }) => !duplicate)).toEqual(results.slice(0, 100));
+    const again = await cluster.client.submitBatch(specs, { idempotencyKey: 'large' });
+    expect(again).toEqual(results.map((result) => ({ ...result, replayed: true })));
+    await expect(cluster.client.submitMany([...specs, delayed('more')])).rejects.toThrow('at most 1000 jobs');
+  });
+
+  it("a submitter's last replacement wins, even if an earlier batch has to be sent again", async () => {
+    const submitter = cluster.client.submitter({ maxBatchJobs: 2 });
+    const specs = [delayed('\n'), delayed('stream', 'old'), delayed('stream', 'new')];
+    const outcomes = await Promise.allSettled(specs.map((spec) => submitter.submit(spec)));
+    expect(outcomes.map(({ status }) => status)).toEqual(['rejected', 'fulfilled', 'fulfilled']);
+    const jobId = await submitter.submit({ ...delayed('stream'), onDuplicate: 'keep' });
+    await submitter.close();
+    expect((await cluster.client.get(jobId)).spec.exec?.args).toEqual(['new']);
+  });
+
+  it('HTTP names the duplicates', async () => {
+    const post = (body: object) =>
+      fetch(`${cluster.httpOf('c1')}/v1/jobs`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify(body),
+      });
+    expect(await (await post({ jobs: [delayed('http'), delayed('http')] })).json()).toMatchObject({ duplicates: [1] });
+    const single = await post(delayed('http'));
+    expect(single.status).toBe(200);
+    expect(await single.json()).toMatchObject({ duplicate: true });
+  });
+
+  it('a job file debounces a whole workflow', async () => {
+    const file = join(home, 'deploy.yaml');
+    const steps = 'jobs: {build: {exec: date}, ship: {exec: date, needs: build}}';
+    writeFileSync(file, `uniqueKey: deploy\nonDuplicate: replace\ndelay: 1h\nmaxDelay: 2h\n${steps}\n`);
+    const jobId = (await synod(`submit ${file}`)).stdout.trim();
+    const second = await synod(`submit ${file} --output json`);
+    expect(JSON.parse(second.stdout)).toEqual({ jobIds: [jobId], duplicates: [0] });
+    await cluster.client.retry(jobId);
+    expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded' });
+  });
+
+  it('a schedule is told to use its overlap policy', async () => {
+    await expect(cluster.client.schedules.set('nightly', { job: delayed('k') })).rejects.toThrow('bufferOne');
+  });
+});

@@ -1,0 +1,182 @@
+import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { SynodClient } from '@synod/client';
+import { AppProcess, ownEnv } from '../harness/processes.js';
+import { freePorts, ROOT, runToEnd } from '../index.js';
+import type { Finished } from '../index.js';
+import { FOLLOWED } from '../harness/pages.js';
+import { SnippetRun } from '../harness/snippets.js';
+import { createWorkDirectory } from '../harness/work-directory.js';
+
+const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
+
+/** The path of the archive that `npx nx package NAME` built. */
+function archive(name: 'cli' | 'client'): string {
+  const file = join(ROOT, 'dist', 'packages', `synod-${name}-${version}.tgz`);
+  if (!existsSync(file)) throw new Error(`${file} is not there: npx nx package ${name}`);
+  return file;
+}
+
+// Look for the archives at load time, so that a missing one stops the whole file. If this failed in `beforeAll`
+// instead, jest would still run the hooks of the nested `describe` blocks.
+const ARCHIVES = [archive('client'), archive('cli')];
+
+const CONSUMER = `
+import { defineHandler, isFinal, SynodClient, SynodClientError, SynodWorker, typedHandler, type Job, type PayloadSchema } from '@synod/client';
+import { TestClient } from '@synod/client/testing';
+
+export const client = new SynodClient({ addresses: ['127.0.0.1:7401'], deadlineMs: 1_000 });
+export async function use(schema: PayloadSchema<{ readonly id: number }>): Promise<number> {
+  const job: Job = await client.wait((await client.submit({ exec: { command: 'true' }, priority: 3 })).jobId);
+  for await (const chunk of client.logs(job.jobId)) process.stdout.write(chunk.data);
+  await client.queues.set('q', { maxRunning: 1 });
+  const submitter = client.submitter({ maxBatchJobs: 10 });
+  await submitter.submit({ handler: { handler: 'work', json: { id: 1 } } });
+  const worker = new SynodWorker({ handlers: { work: typedHandler(schema, ({ payload, signal }) => [payload.id, signal.aborted]) } });
+  await worker.stop({ graceMs: 1 });
+  // @ts-expect-error a job must have a task, such as exec or handler
+  await client.submit({ priority: 3 });
+  // @ts-expect-error the payload's schema has no field "name"
+  typedHandler(schema, ({ payload }) => payload.name);
+  return isFinal(job.state) ? (job.attempts.at(-1)?.exitCode ?? 0) : 1;
+}
+export async function test(schema: PayloadSchema<{ readonly id: number }>): Promise<number> {
+  const next = defineHandler('next', { payload: schema, result: schema, queue: 'q' });
+  const anyClient: SynodClient = new TestClient({ handlers: [next.handler(({ payload }) => ({ id: payload.id + 1 }))] });
+  // @ts-expect-error the result has no such field
+  (await anyClient.run(next.job({ id: 1 }))).name;
+  // @ts-expect-error this handler's payload is declared as a number, not a string
+  defineHandler<number, string>('length').job('text');
+  return (await anyClient.run(next.job({ id: 1 }))).id;
+}
+export const isOurs = (error: unknown): boolean => error instanceof SynodClientError && error.code === 'notFound';
+`;
+
+/** These tests start from what a new user has: an empty folder, Node and the two package archives. */
+describe('the npm packages, installed in an empty folder without a registry', () => {
+  let directory: string;
+  let env: NodeJS.ProcessEnv;
+  let dev: AppProcess | undefined;
+
+  beforeAll(async () => {
+    directory = createWorkDirectory('synod-packages-');
+    env = { ...ownEnv(), npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
+    const installed = await command('npm', ['install', '--no-audit', '--no-fund', ...ARCHIVES]);
+    expect(installed).toMatchObject({ status: 0 });
+  });
+
+  afterAll(async () => {
+    await dev?.end('SIGTERM');
+  });
+
+  const command = (name: string, args: readonly string[]): Promise<Finished> =>
+    runToEnd(name, args, { cwd: directory, env });
+
+  it('bring no other package with them', () => {
+    const lock = JSON.parse(readFileSync(join(directory, 'package-lock.json'), 'utf8')) as { packages: object };
+    expect(Object.keys(lock.packages).sort()).toEqual(['', 'node_modules/@synod/client', 'node_modules/synod']);
+    const client = join(directory, 'node_modules', '@synod', 'client');
+    expect(readFileSync(join(client, 'THIRD_PARTY_LICENSES.txt'), 'utf8')).toContain('@grpc/grpc-js');
+  });
+
+  it('name the licences of what is bundled, copied, and built into the native library', () => {
+    const text = readFileSync(join(directory, 'node_modules', 'synod', 'THIRD_PARTY_LICENSES.txt'), 'utf8');
+    const wanted = ['\ncommander ', '\nfastify ', '\nlmdb ', 'Swagger UI', 'The OpenLDAP Public License'];
+    expect(wanted.filter((it) => !text.includes(it))).toEqual([]);
+  });
+
+  it('hold the JSON Schema of job files', () => {
+    const packed = readFileSync(join(directory, 'node_modules', 'synod', 'synod.schema.json'), 'utf8');
+    const published = readFileSync(join(ROOT, 'docs/reference/job-file.schema.json'), 'utf8');
+    expect(JSON.parse(packed)).toEqual(JSON.parse(published));
+  });
+
+  it('are imported as ESM and as CommonJS, and both are the same objects', async () => {
+    writeFileSync(
+      join(directory, 'both.mjs'),
+      `import { createRequire } from 'node:module';
+      import * as esm from '@synod/client';
+      const cjs = createRequire(import.meta.url)('@synod/client');
+      const { default: _default, ...names } = esm;
+      console.log(Object.keys(names).sort().join() === Object.keys(cjs).sort().join(), esm.SynodClient === cjs.SynodClient);
+      import { TestClient } from '@synod/client/testing';
+      console.log(new TestClient() instanceof cjs.SynodClient);
+      try { new esm.SynodClient({ addresses: [] }); } catch (error) { console.log(error instanceof cjs.SynodClientError, error.code, error.name); }`,
+    );
+    const both = await command(process.execPath, ['both.mjs']);
+    expect(both).toMatchObject({ status: 0, stdout: 'true true\ntrue\ntrue invalidArgument SynodClientError\n' });
+  });
+
+  it('have types that hold as ESM and as CommonJS, and name nothing that is not there', async () => {
+    const consumers = ['consumer.mts', 'consumer.cts'];
+    for (const file of consumers) writeFileSync(join(directory, file), CONSUMER);
+    mkdirSync(join(directory, 'node_modules', '@types'), { recursive: true });
+    for (const name of ['@types/node', 'undici-types'])
+      symlinkSync(join(ROOT, 'node_modules', name), join(directory, 'node_modules', name));
+    const strict = [
+      '--strict',
+      '--exactOptionalPropertyTypes',
+      '--noEmit',
+      '--skipLibCheck',
+      'false',
+      '--skipDefaultLibCheck',
+      '--preserveSymlinks',
+    ];
+    const target = ['--module', 'nodenext', '--target', 'es2023', '--types', 'node'];
+    const tsc = join(ROOT, 'node_modules', 'typescript', 'bin', 'tsc');
+    const { stdout } = await command(process.execPath, [tsc, ...strict, ...target, ...consumers]);
+    // Ignore errors inside Node's own type declarations.
+    const ours = stdout.split('\n').filter((line) => line !== '' && !/^node_modules\/@types\/|^ /.test(line));
+    expect(ours).toEqual([]);
+  });
+
+  describe('with `synod dev` from the package', () => {
+    let run: SnippetRun;
+    let quicker: SnippetRun;
+    let address: string;
+
+    /**
+     * The README's example kills and restarts the leader, and assumes that it is c2 on port 7402. Returns replacements
+     * for those two strings: the id and the port of the actual leader.
+     */
+    async function leaderIs(basePort: number): Promise<Record<string, string>> {
+      const client = new SynodClient({ addresses: address.split(',') });
+      const { leaderId } = await client.clusterStatus();
+      client.close();
+      return { c2: leaderId, '7402': String(basePort + Number(leaderId.slice(1))) };
+    }
+
+    beforeAll(async () => {
+      const [port = 0] = await freePorts(1);
+      const basePort = Math.min(port, 60_000);
+      const args = ['dev', '--data', join(directory, '.synod'), '--base-port', String(basePort)];
+      const apps = join(directory, 'node_modules', 'synod', 'apps');
+      dev = new AppProcess('cli', 'dev', args, join(directory, 'dev.log'), [], apps);
+      await dev.line('ready');
+      address = [1, 2, 3].map((offset) => `127.0.0.1:${String(basePort + offset)}`).join(',');
+      const place = { directory, env: { ...env, SYNOD_ADDRESS: address } };
+      const http = { '127.0.0.1:7501': `127.0.0.1:${String(basePort + 101)}` };
+      run = new SnippetRun({ ...place, placeholders: http });
+      const synod = JSON.stringify(join(directory, 'node_modules', '.bin', 'synod'));
+      quicker = new SnippetRun({
+        ...place,
+        prelude: `synod() { ${synod} "$@"; }; npx() { if [ "$2" = synod ]; then ${synod} "\${@:3}"; else command npx "$@"; fi; }`,
+        placeholders: { ...http, ...(await leaderIs(basePort)) },
+      });
+      // The client's README uses a zod schema. Users would install zod themselves.
+      symlinkSync(join(ROOT, 'node_modules', 'zod'), join(directory, 'node_modules', 'zod'));
+      // The root README's commands expect to run in a checkout, so link in the `dist` folder and esbuild.
+      symlinkSync(join(ROOT, 'dist'), join(directory, 'dist'));
+      const esbuild = join('node_modules', '.bin', 'esbuild');
+      symlinkSync(join(ROOT, esbuild), join(directory, esbuild));
+    });
+
+    afterAll(() => Promise.all([run.close(), quicker.close()]));
+
+    it.each(FOLLOWED['manual/packages.spec.ts'])('%s can be followed', async (page) => {
+      // Only the quick start runs its commands through npx, because npx adds almost a second to every command.
+      const place = page === 'docs/using/quick-start.md' ? run : quicker;
+      expect(await place.follow(page)).toBeGreaterThan(0);
+    });
+  });
+});

@@ -1,0 +1,166 @@
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { findProgram } from '@synod/conformance';
+import { ControlPlane } from '../harness/kubernetes/control-plane.js';
+import type { PodSpec } from '../harness/kubernetes/objects.js';
+import { ROOT, until } from '../index.js';
+
+const CHART = 'deploy/helm/synod';
+const MONITORED = 'serviceMonitor.enabled=true,serviceMonitor.tokenSecret=metrics';
+const SCALED = 'agents.autoscaling.enabled=true,agents.autoscaling.prometheusUrl=http://prometheus:9090';
+const CUSTOMIZED = [
+  'image.registry=team,image.pullSecrets[0].name=login,service.type=NodePort,service.annotations.a=b',
+  'coordinators.replicas=5,coordinators.antiAffinity=required,coordinators.storage.className=fast',
+  ...['coordinators', 'agents'].flatMap((component) =>
+    [
+      'extraArgs[0]=--log-level=debug',
+      'extraEnv[0].name=A',
+      'extraVolumes[0].name=more',
+      'extraVolumes[0].secret.secretName=more',
+      'extraVolumeMounts[0].name=more',
+      'extraVolumeMounts[0].mountPath=/more',
+      'podAnnotations.a=b',
+      'podLabels.a=b',
+      'nodeSelector.a=b',
+      'tolerations[0].operator=Exists',
+      'priorityClassName=high',
+      'serviceAccountName=own',
+    ].map((setting) => `${component}.${setting}`),
+  ),
+].join(',');
+
+interface Rendered {
+  readonly kind: string;
+  readonly metadata: { readonly name: string };
+  readonly spec: Readonly<Record<string, unknown>> & { readonly template?: { readonly spec: PodSpec } };
+}
+
+const found = findProgram('kubernetes.mjs');
+if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.missing}\n`);
+
+('path' in found ? describe : describe.skip)('the Helm chart and a real API server', () => {
+  let plane: ControlPlane;
+
+  const template = (settings: string, release = 'synod') =>
+    plane.run('helm', ['template', release, CHART, '--namespace=restricted', `--set=${settings}`]);
+  const dryRun = (manifest: string) =>
+    plane.run('kubectl', ['create', '--dry-run=server', '--validate=strict', '-o=json', '-f=-'], manifest);
+
+  /** Renders the chart, and returns its objects as the API server has accepted them. */
+  async function accepted(settings: string, release?: string): Promise<Rendered[]> {
+    const rendered = await template(settings, release);
+    expect(rendered).toMatchObject({ status: 0, stderr: '' });
+    const result = await dryRun(rendered.stdout);
+    expect(result).toMatchObject({ status: 0 });
+    return result.stdout.split(/^(?=\{)/m).map((text) => JSON.parse(text) as Rendered);
+  }
+
+  /** Submits the pod of a workload, because Pod Security only warns about the workload itself. */
+  function admitPod(objects: readonly Rendered[], kind: string, changes: object = {}) {
+    const spec = objects.find((object) => object.kind === kind)?.spec.template?.spec;
+    const claim = { name: 'data', persistentVolumeClaim: { claimName: 'data' } };
+    const volumes = [...(spec?.volumes ?? []), ...(kind === 'StatefulSet' ? [claim] : [])];
+    return plane.call('POST', '/api/v1/namespaces/restricted/pods?dryRun=All&fieldValidation=Strict', {
+      metadata: { name: 'pod' },
+      spec: { ...spec, volumes, serviceAccountName: 'default', ...changes },
+    });
+  }
+
+  /** Defines a kind of another project without a schema, so that the API server takes objects of that kind. */
+  async function defineKind(group: string, version: string, kind: string): Promise<void> {
+    const plural = `${kind.toLowerCase()}s`;
+    const schema = { openAPIV3Schema: { type: 'object', 'x-kubernetes-preserve-unknown-fields': true } };
+    const versions = [{ name: version, served: true, storage: true, schema }];
+    await plane.call('POST', '/apis/apiextensions.k8s.io/v1/customresourcedefinitions', {
+      metadata: { name: `${plural}.${group}` },
+      spec: { group, scope: 'Namespaced', names: { kind, plural }, versions },
+    });
+    await until(kind, async () => ((await plane.run('kubectl', ['get', plural])).status === 0 ? true : undefined));
+  }
+
+  beforeAll(async () => {
+    plane = await ControlPlane.start('path' in found ? found.path : '');
+    const labels = { 'pod-security.kubernetes.io/enforce': 'restricted' };
+    await plane.call('POST', '/api/v1/namespaces', { metadata: { name: 'restricted', labels } });
+    await plane.call('POST', '/api/v1/namespaces/restricted/serviceaccounts', { metadata: { name: 'default' } });
+    await defineKind('cert-manager.io', 'v1', 'Issuer');
+    await defineKind('cert-manager.io', 'v1', 'Certificate');
+    await defineKind('monitoring.coreos.com', 'v1', 'ServiceMonitor');
+    await defineKind('keda.sh', 'v1alpha1', 'ScaledObject');
+  });
+  afterAll(() => plane.stop());
+
+  it('has the version of Synod, and passes Helm’s lint', async () => {
+    const { version } = JSON.parse(readFileSync(join(ROOT, 'e2e/package.json'), 'utf8')) as { version: string };
+    expect(readFileSync(join(ROOT, CHART, 'Chart.yaml'), 'utf8')).toContain(`\nappVersion: ${version}\n`);
+    expect(await plane.run('helm', ['lint', '--strict', CHART])).toMatchObject({ status: 0 });
+  });
+
+  it.each([
+    ['default values', '', 'synod'],
+    ['the longest name', '', 'a'.repeat(29)],
+    ['every setting of the pods', CUSTOMIZED, 'synod'],
+  ])('is accepted in a strict dry run with %s', async (_, settings, release) => {
+    const kinds = (await accepted(settings, release)).map(({ kind }) => kind);
+    expect(kinds).toEqual(expect.arrayContaining(['StatefulSet', 'PodDisruptionBudget', 'Deployment', 'CronJob']));
+  });
+
+  it('the dry run refuses a misspelt field', async () => {
+    const result = await dryRun((await template('')).stdout.replace('readinessProbe', 'readynessProbe'));
+    expect(result.stderr).toContain('unknown field');
+    expect(result.status).toBe(1);
+  });
+
+  it('the level `restricted` admits coordinators and the certificates’ Job, but not as root', async () => {
+    const objects = await accepted('');
+    for (const kind of ['StatefulSet', 'Job']) {
+      await expect(admitPod(objects, kind)).resolves.toMatchObject({ kind: 'Pod' });
+      await expect(admitPod(objects, kind, { securityContext: { runAsUser: 0 } })).rejects.toThrow(
+        'violates PodSecurity',
+      );
+    }
+  });
+
+  it('agents meet the level `baseline`, and `restricted` only without root', async () => {
+    const refusal = await admitPod(await accepted(''), 'Deployment').catch((error: Error) => error.message);
+    expect(refusal).toContain('violates PodSecurity');
+    await admitPod(await accepted('agents.runAsRoot=false'), 'Deployment');
+    const labels = { 'pod-security.kubernetes.io/warn': 'baseline' };
+    await plane.call('PATCH', '/api/v1/namespaces/restricted', { metadata: { labels } });
+    expect(await dryRun((await template('')).stdout)).toMatchObject({ status: 0, stderr: '' });
+  });
+
+  it('cert-manager is asked for the Secrets that the pods mount, with the pods’ identities', async () => {
+    const objects = await accepted('tls.source=cert-manager');
+    const mounted = objects.flatMap(({ spec }) => spec?.template?.spec.volumes.map(({ secret }) => secret) ?? []);
+    for (const role of ['coordinator', 'agent']) {
+      const secretName = `synod-${role}-tls`;
+      expect(mounted).toContainEqual(expect.objectContaining({ secretName }));
+      expect(objects.find(({ spec }) => spec?.['secretName'] === secretName)?.spec).toMatchObject({
+        uris: [`synod://${role}/synod-${role}-*`],
+        issuerRef: { name: 'synod-ca' },
+      });
+    }
+    expect(objects.map(({ kind }) => kind)).not.toContain('Job');
+  });
+
+  it('KEDA, and not the chart, sets the number of agents when autoscaling is on', async () => {
+    const { stdout } = await template(`${MONITORED},${SCALED},agents.replicas=77`);
+    expect(stdout).not.toContain('replicas: 77');
+    expect(stdout).toContain('synod_queue_startable_jobs{namespace="restricted",service="synod-coordinator",');
+    expect(await dryRun(stdout)).toMatchObject({ status: 0 });
+  });
+
+  it.each([
+    ['coordinators.replicas=2', 'replicas'],
+    ['agents.replica=2', 'replica'],
+    ['agents.drainSeconds=7200', 'drainSeconds'],
+    ['serviceMonitor.enabled=true', 'tokenSecret'],
+    [SCALED, 'serviceMonitor'],
+    [`${MONITORED},agents.autoscaling.enabled=true`, 'prometheusUrl'],
+  ])('refuses %s', async (settings, named) => {
+    const result = await template(settings);
+    expect(result.stderr).toContain(named);
+    expect(result.status).toBe(1);
+  });
+});

@@ -1,0 +1,89 @@
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { SynodClient, waitForSignal, workflow } from '@synod/client';
+import type { TokenRequest } from '@synod/client';
+import { LocalCluster } from '../index.js';
+
+const WEEK_MS = 7 * 86_400_000;
+
+describe('steps that wait for a signal, in a cluster with tokens', () => {
+  const home = mkdtempSync(join(tmpdir(), 'synod-signals-'));
+  const deployment = workflow({ queue: 'deploy' })
+    .step('approve', waitForSignal<{ replicas: number }>({ prompt: 'Apply?', timeoutMs: 8 * WEEK_MS }))
+    .step('confirm', waitForSignal(), { needs: ['approve'] })
+    .step(
+      'apply',
+      { exec: { command: 'sh', args: ['-c', 'cat "$SYNOD_RESULTS/approve"'] } },
+      { needs: ['confirm'], when: 'approve.replicas > 0' },
+    );
+  let cluster: LocalCluster;
+
+  beforeAll(async () => {
+    const key = join(home, 'cluster.key');
+    writeFileSync(key, 'k'.repeat(32), { mode: 0o600 });
+    cluster = await LocalCluster.start({ coordinators: 3, agents: 1, argsOf: () => ['--cluster-key-file', key] });
+    cluster.useToken((await cluster.cli(['cluster', 'access', 'tokens'])).stdout.trim());
+  });
+  afterAll(async () => {
+    await cluster.stop();
+    rmSync(home, { recursive: true });
+  });
+
+  const stdoutOf = async (line: string) => (await cluster.cli(line.split(' '))).stdout;
+  const tokenOf = async (request: TokenRequest) => (await cluster.client.access.createToken(request)).token;
+
+  it('only a submitter of the queue may signal, and the job and the audit name it', async () => {
+    const { jobId } = await cluster.client.submit(deployment.job());
+    const rejectAs = async (request: TokenRequest) =>
+      fetch(`${cluster.httpOf('c1')}/v1/jobs/${jobId}.approve:signal`, {
+        method: 'POST',
+        headers: { authorization: `Bearer ${await tokenOf(request)}`, 'content-type': 'application/json' },
+        body: JSON.stringify({ reject: true, reason: 'wrong region' }),
+      });
+    expect((await rejectAs({ role: 'runner' })).status).toBe(403);
+    expect((await rejectAs({ role: 'submitter', queues: ['other'] })).status).toBe(403);
+
+    const other = new SynodClient({
+      addresses: cluster.addresses,
+      token: await tokenOf({ role: 'reader', queues: ['other'] }),
+    });
+    const listed = await other.list({ awaitingSignal: true }).next();
+    other.close();
+    expect(listed.done).toBe(true);
+
+    const answer = await rejectAs({ role: 'submitter', name: 'anna', queues: ['deploy'] });
+    expect(await answer.json()).toEqual({ outcome: 'delivered' });
+    expect(await stdoutOf(`job show ${jobId}`)).toMatch(/step approve rejected by .*anna.*: wrong region/);
+    expect(await stdoutOf('audit')).toMatch(/anna.*rejected.*step approve/);
+  });
+
+  it('a wait, its timeout and a kept signal outlive the leader', async () => {
+    const { client } = cluster;
+    await client.queues.set('deploy', { maxRunning: 1 });
+    const { jobId } = await client.submit(deployment.job());
+    expect(await client.signal(`${jobId}.confirm`)).toEqual({ outcome: 'kept' });
+    const { waitsUntilMs } = await client.get(`${jobId}.approve`);
+    const beside = await client.submit({ queue: 'deploy', exec: { command: 'true' } });
+    expect(await client.wait(beside.jobId)).toMatchObject({ state: 'succeeded' });
+
+    cluster.process(await cluster.leader()).kill('SIGKILL');
+
+    expect(await client.get(`${jobId}.approve`)).toMatchObject({ waitReason: 'signal', waitsUntilMs });
+    expect(await stdoutOf('jobs --awaiting-signal')).toContain(`${jobId}.approve`);
+    for (const command of ['job show', 'job explain', 'workflow graph']) {
+      const text = await stdoutOf(`${command} ${jobId}`);
+      expect(text).toContain('waits for a signal: "Apply?"');
+      expect(text).toContain(`synod job signal ${jobId}.approve`);
+    }
+    const data = '{"replicas":3,"id":1234567890123456789}';
+    expect(await stdoutOf(`job signal ${jobId}.approve --data ${data}`)).toContain('is approved');
+    expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded' });
+    expect(await stdoutOf(`job logs ${jobId}.apply`)).toBe(data);
+    expect(await deployment.result(client, jobId, 'approve')).toMatchObject({ replicas: 3 });
+    expect(await client.signal(`${jobId}.approve`, { dataText: data })).toEqual({ outcome: 'repeated' });
+    await expect(client.signal(`${jobId}.approve`, { reject: true })).rejects.toMatchObject({
+      facts: { reason: 'SIGNAL_CONFLICT' },
+    });
+  });
+});

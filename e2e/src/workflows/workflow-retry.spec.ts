@@ -1,0 +1,109 @@
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { SynodClient } from '@synod/client';
+import { LocalCluster } from '../harness/cluster.js';
+
+let cluster: LocalCluster;
+let client: SynodClient;
+
+beforeAll(async () => {
+  cluster = await LocalCluster.start({ coordinators: 1, agents: 1, capacity: 8 });
+  ({ client } = cluster);
+});
+
+afterAll(async () => {
+  await cluster.stop();
+});
+
+function file(name: string, text: string): string {
+  const path = join(cluster.directory, name);
+  writeFileSync(path, text);
+  return path;
+}
+
+/** Runs a command of the CLI, which must succeed, and waits for the end of the workflow. */
+async function runToEnd(jobId: string, ...words: string[]) {
+  const ran = await cluster.cli(words);
+  expect(ran).toMatchObject({ status: 0 });
+  return { ...ran, state: (await client.wait(jobId)).state };
+}
+
+async function submit(path: string): Promise<string> {
+  return (await cluster.cli(['submit', path])).stdout.trim();
+}
+
+const logs = async (...words: string[]) => (await cluster.cli(['job', 'logs', ...words])).stdout.trim();
+
+it('each way to retry runs just its items, and every attempt keeps its output', async () => {
+  const ran = file('ran', '');
+  const send = `printf $SYNOD_ITEM >> ${ran}; echo try $SYNOD_ATTEMPT; [ $SYNOD_ITEM = a ] || [ $SYNOD_ATTEMPT -gt 2 ]`;
+  const id = await submit(file('mail.yaml', `jobs: {send: {forEach: [a, b, c], exec: '${send}'}}`));
+  const itemsRun = async (...words: string[]) => {
+    writeFileSync(ran, '');
+    const { state } = await runToEnd(id, ...words);
+    return `${state}: ${readFileSync(ran, 'utf8').split('').sort().join('')}`;
+  };
+  await client.wait(id);
+  expect(await itemsRun('workflow', 'retry', id)).toBe('failed: bc');
+  expect(await itemsRun('job', 'retry', `${id}.send.2`)).toBe('failed: c');
+  expect(await itemsRun('job', 'retry', `${id}.send`)).toBe('succeeded: b');
+
+  const items = [];
+  for await (const { part, attempts } of client.list({ parent: `${id}.send` })) items.push([part, attempts.length]);
+  expect(items).toEqual([
+    ['0', 1],
+    ['1', 3],
+    ['2', 3],
+  ]);
+  expect([await logs(`${id}.send.0`), await logs(`${id}.send.1`)]).toEqual(['try 1', 'try 3']);
+  expect(await logs(`${id}.send.1`, '--attempt', '1')).toBe('try 1');
+
+  expect(await itemsRun('workflow', 'retry', id, '--from', 'send')).toBe('succeeded: abc');
+});
+
+it('a retry says that the schedule has changed, and --file brings the correction', async () => {
+  const definition = (extract: string, load: string) =>
+    `schedules: {nightly: {cron: '0 0 1 1 *', jobs: {extract: {exec: ${extract}}, load: {needs: [extract], exec: ${load}}}}}`;
+  await submit(file('nightly.yaml', definition('echo old', 'echo typo; exit 3')));
+  const { jobId: id = '' } = await client.schedules.trigger('nightly');
+  await client.wait(id);
+  expect((await runToEnd(id, 'workflow', 'retry', id)).stderr).not.toContain('schedule');
+
+  const corrected = file('nightly.yaml', definition('echo new', 'echo loaded'));
+  await submit(corrected);
+  expect(await runToEnd(id, 'workflow', 'retry', id)).toMatchObject({
+    state: 'failed',
+    stderr: expect.stringContaining('the schedule has changed') as string,
+  });
+  expect(await runToEnd(id, 'workflow', 'retry', id, '--file', corrected)).toMatchObject({
+    state: 'succeeded',
+    stderr: expect.stringMatching(/run again: load\n.*don't run again: extract/) as string,
+  });
+  expect(await logs(`${id}.extract`)).toBe('old');
+  expect([await logs(`${id}.load`, '--attempt', '1'), await logs(`${id}.load`)]).toEqual(['typo', 'loaded']);
+});
+
+it('a correction is taken over HTTP, and one with another step is refused with its line', async () => {
+  const id = await submit(file('two.yaml', 'jobs: {a: {exec: exit 1}, b: {exec: exit 0}}'));
+  const { revision } = await client.wait(id);
+  const renamed = file('renamed.yaml', 'jobs:\n  a: {exec: exit 0}\n  c: {exec: exit 0}');
+  expect(await cluster.cli(['workflow', 'retry', id, '--file', renamed])).toMatchObject({
+    status: 2,
+    stderr: expect.stringMatching(/renamed.yaml:3: step c.* is no step of this run/) as string,
+  });
+  const steps = ['b', 'a'].map((name) => ({ name, job: { exec: { command: 'true' } } }));
+  const response = await fetch(`${cluster.httpOf('c1')}/v1/jobs/${id}:retry`, {
+    method: 'POST',
+    headers: { 'content-type': 'application/json' },
+    body: JSON.stringify({ ifRevision: revision, spec: { workflow: { steps } } }),
+  });
+  expect(await response.json()).toMatchObject({ correction: { retriedSteps: ['a'], keptSteps: ['b'] } });
+  expect(await client.wait(id)).toMatchObject({ state: 'succeeded' });
+});
+
+it('a step with always runs after its workflow has timed out', async () => {
+  const text = 'timeout: 1s\njobs: {work: {exec: sleep 600}, tidy: {needs: [work], always: true, exec: echo tidied}}';
+  const id = await submit(file('tidy.yaml', text));
+  expect(await client.wait(id)).toMatchObject({ state: 'failed', parts: { failure: 'it ran longer than 1000 ms' } });
+  expect(await logs(`${id}.tidy`)).toBe('tidied');
+});
