@@ -1,5 +1,5 @@
-// `npm test` and `npm run test:full`. nx runs and caches the tasks. This script adds what nx can't do: it installs the
-// packages in a fresh clone, orders the stages, and ends with one summary of all projects.
+// `npm test`, `npm run test:full` and `npm run test:release`. nx runs and caches the tasks. This script adds what nx
+// can't do: it installs the packages in a fresh clone, orders the stages, and ends with one summary of all projects.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, rmSync } from 'node:fs';
@@ -17,9 +17,10 @@ import { Results } from './test/results.mjs';
  */
 const TIERS = {
   quick: [
-    { name: 'format, types and lint', targets: ['check', 'typecheck', 'lint'] },
+    // Each linter runs once for the whole workspace, because starting it for every project would double its time.
+    { name: 'format, types and lint', targets: ['eslint-all', 'oxlint-all', 'check', 'typecheck'] },
     { name: 'unit and property tests', targets: ['test'] },
-    { name: 'a few seeds of each simulated world', targets: ['simulate'] },
+    { name: 'a few simulated clusters', targets: ['simulate'] },
     { name: 'smoke tests on a real cluster', targets: ['smoke'] },
   ],
   full: [
@@ -27,10 +28,15 @@ const TIERS = {
     { name: 'long simulations, mutants and API documentation', targets: ['simulate-full', 'mutants', 'docs'] },
     { name: 'end-to-end tests', targets: ['e2e'] },
   ],
+  release: [
+    { name: 'packages, images, the Helm chart and older releases', targets: ['e2e-release'] },
+    { name: 'all mutants', targets: ['mutants-all'] },
+  ],
 };
 
-const HELP = `npm test           [-- --skip-nx-cache]   the quick tier, which needs only Node and npm
-npm run test:full  [-- --skip-nx-cache]   all other tests
+const HELP = `npm test              [-- --skip-nx-cache]   the quick tier, which needs only Node and npm
+npm run test:full     [-- --skip-nx-cache]   slow tests, and tests with real servers and clusters
+npm run test:release  [-- --skip-nx-cache]   packages, images, the Helm chart, older releases and all mutants
 
 Tasks whose inputs have not changed are replayed from nx's cache, unless --skip-nx-cache is given.
 To run less, call nx:
@@ -39,6 +45,7 @@ To run less, call nx:
   npx nx test-full jobs                       its *.full.spec.ts files
   npx nx affected -t test lint typecheck      what your change can affect
   npx nx e2e e2e -- leader-loss               one end-to-end spec
+  npx nx e2e-release e2e -- helm-chart        one of the release tier
 `;
 
 const [tier, ...nxOptions] = process.argv.slice(2);
