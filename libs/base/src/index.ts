@@ -1,5 +1,8 @@
 export { assert, InvariantViolation, unreachable } from './assert.js';
 export { TypedError } from './errors.js';
+export { EvictionMarks } from './eviction-marks.js';
+export { FairPool } from './fair-pool.js';
+export type { PoolLimits, PoolRules, PoolUsage } from './fair-pool.js';
 export { formatBytes } from './format-bytes.js';
 export { Heap } from './heap.js';
 export { formatAddress, readHostAndPort } from './host-and-port.js';
