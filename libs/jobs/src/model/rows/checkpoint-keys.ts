@@ -18,8 +18,8 @@ export function checkpointKey(letter: string, number: number): string {
 
 /** The inverse of {@link checkpointKey}. Returns undefined for any other text. */
 export function parseCheckpointKey(key: string): { readonly letter: string; readonly number: number } | undefined {
-  const number = Number.parseInt(key.slice(2), ORDER_RADIX);
-  const letter = key.slice(0, 1);
+  const [letter = '', digits = ''] = key.split('/');
+  const number = Number.parseInt(digits, ORDER_RADIX);
   const isKey = Number.isSafeInteger(number) && number > 0 && checkpointKey(letter, number) === key;
   return isKey ? { letter, number } : undefined;
 }

@@ -21,8 +21,9 @@ export abstract class Row implements Summed {
 /** Describes how the rows of one kind are stored and hashed. */
 export interface RowKind<Entry, Value> {
   /**
-   * A letter that identifies this kind of row. It is the prefix of the rows' checkpoint keys, and the seed of their
-   * hashes. Never reuse it for another kind.
+   * One or two letters that identify this kind of row. They are the prefix of the rows' checkpoint keys, and the first
+   * is the seed of their hashes. Never reuse them for another kind. They must not sort before `c`: an older program has
+   * to read the counters first, to learn that the checkpoint is newer and not damaged.
    */
   readonly letter: string;
   /** The schema of a row's replicated fields, which says how to encode and hash them. */
