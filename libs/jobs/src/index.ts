@@ -126,6 +126,8 @@ export { MAX_REFILLING_KEYS } from './model/tables/queues/key-rates.js';
 export type { KeyLane, QueueUsage, SharingView, TurnPlace } from './model/tables/queues/sharing.js';
 export { NO_QUEUE_SETTINGS } from './model/records/queue.js';
 export type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from './model/records/queue.js';
+export { MIN_RETENTION_MS, retainedUntilMs, retentionMs } from './model/records/retention.js';
+export type { QueueRetention, RetainedJob } from './model/records/retention.js';
 export { withFiring } from './features/schedules/firing-facts.js';
 export { firingTimeMs } from './features/schedules/schedule-times.js';
 export {

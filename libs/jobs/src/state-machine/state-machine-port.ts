@@ -11,6 +11,7 @@ import type { GroupMembers } from '../model/records/members.js';
 import type { NotificationsView } from '../model/records/notification.js';
 import type { Placement } from '../model/records/placement.js';
 import type { QueueRecord } from '../model/records/queue.js';
+import type { QueueRetention } from '../model/records/retention.js';
 import type { SharingView } from '../model/tables/queues/sharing.js';
 import type { DefinitionsView } from '../features/definitions/definitions-view.js';
 import type { Omission } from '../features/backup/begin-hold.js';
@@ -144,6 +145,8 @@ export interface JobsView {
   readyPlace(jobId: JobId): ReadyPlace | undefined;
   /** Returns the queue's oldest job that is ready to run. The search gives up after 2,000 older running jobs. */
   oldestReady(queue: string): JobRecord | undefined;
+  /** The queues that have `keepSucceededMs` or `keepFailedMs`. Each change of these settings gives a new map. */
+  readonly retentions: ReadonlyMap<string, QueueRetention>;
   queue(queue: string): QueueRecord | undefined;
   /**
    * Returns the queues, sorted by name. A queue is listed if it has settings, or has jobs that have not moved to the

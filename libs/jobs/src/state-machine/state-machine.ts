@@ -24,6 +24,7 @@ import { resolveJobsOptions } from '../model/records/options.js';
 import { mayPrefetch } from '../features/placement/prefetch.js';
 import type { Placement } from '../model/records/placement.js';
 import type { QueueRecord } from '../model/records/queue.js';
+import type { QueueRetention } from '../model/records/retention.js';
 import { readyPlace } from '../features/queues/ready-place.js';
 import type { SharingView } from '../model/tables/queues/sharing.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedule.js';
@@ -167,6 +168,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   get sharing(): SharingView {
     return this.state.queues;
+  }
+
+  get retentions(): ReadonlyMap<string, QueueRetention> {
+    return this.state.queues.retentions;
   }
 
   get changedCount(): number {

@@ -135,7 +135,7 @@ function changed(entry: EntryContext, { queue, setup }: QueueEntry): StoredReply
 /** Copies only the known fields, because a decoded object may have extra properties. */
 function copyOf(settings: QueueSettings): QueueSettings {
   const { maxRunning, maxRunningPerKey, rate, placement, lostAfterMs } = settings;
-  const { weight, fair, ratePerKey, maxUnfinished, maxPriority } = settings;
+  const { weight, fair, ratePerKey, maxUnfinished, maxPriority, keepSucceededMs, keepFailedMs } = settings;
   return {
     maxRunning,
     maxRunningPerKey,
@@ -147,6 +147,8 @@ function copyOf(settings: QueueSettings): QueueSettings {
     ...(ratePerKey && { ratePerKey: copyOfRate(ratePerKey) }),
     ...(maxUnfinished !== undefined && { maxUnfinished }),
     ...(maxPriority !== undefined && { maxPriority }),
+    ...(keepSucceededMs !== undefined && { keepSucceededMs }),
+    ...(keepFailedMs !== undefined && { keepFailedMs }),
   };
 }
 

@@ -48,6 +48,10 @@ export const queueSettings = record({
   maxUnfinished: added(since(11, count), 'maxUnfinished'),
   /** The highest priority with which the queue's jobs compete against other queues, and against other keys. */
   maxPriority: added(since(11, integer), 'maxPriority'),
+  /** How long a job is kept after it has succeeded. See `retainedUntilMs`. */
+  keepSucceededMs: added(since(13, count), 'keepSucceededMs'),
+  /** How long a job is kept after it has failed, expired or been cancelled. */
+  keepFailedMs: added(since(13, count), 'keepFailedMs'),
 });
 /** A queue's limits, and the default values for its jobs. */
 export type QueueSettings = ValueOf<typeof queueSettings>;

@@ -41,6 +41,8 @@ function someSettings(situation: Situation): QueueSettings {
     ...(uses(situation, 11, 0.3) && { ratePerKey: someRate(situation) }),
     ...(uses(situation, 11, 0.2) && { maxUnfinished: dice.integer(2, 20) }),
     ...(uses(situation, 11, 0.3) && { maxPriority: dice.integer(-1, 1) }),
+    ...(uses(situation, 13, 0.3) && { keepSucceededMs: dice.pick([0, 40_000]) }),
+    ...(uses(situation, 13, 0.3) && { keepFailedMs: dice.pick([0, 40_000]) }),
   };
 }
 

@@ -1,6 +1,7 @@
 import { assert } from '@synod/base';
 import { NO_QUEUE_SETTINGS, queueSettings } from '../../records/queue.js';
 import type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from '../../records/queue.js';
+import type { QueueRetention } from '../../records/retention.js';
 import { compareText } from '../../../collections/compare.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { KeyRates } from './key-rates.js';
@@ -16,6 +17,8 @@ import type { TimerIndex } from '../../../collections/timer-index.js';
 
 /** All queues that have settings or jobs. Finished jobs that have moved to the on-disk history don't count. */
 export class QueueTable implements SharingView {
+  /** The queues that have `keepSucceededMs` or `keepFailedMs`. Each change of these settings replaces the map. */
+  retentions: ReadonlyMap<string, QueueRetention> = new Map();
   private readonly byName = new Map<string, QueueEntry>();
   private setups = 0;
   private weightedQueues = 0;
@@ -164,6 +167,7 @@ export class QueueTable implements SharingView {
     entry.setup = QueueSetup.of(row);
     entry.rates = this.createKeyRates(row.queue, row.settings.ratePerKey);
     this.countSharing(row.settings, 1);
+    this.setRetention(row.queue, row.settings);
     this.setups += 1;
     this.timers.set(entry.setup, entry.setup.nextDueMs);
     return entry.setup;
@@ -191,8 +195,18 @@ export class QueueTable implements SharingView {
     const after = entry.setup?.settings ?? NO_QUEUE_SETTINGS;
     this.countSharing(before, -1);
     this.countSharing(after, 1);
+    this.setRetention(entry.queue, after);
     const isNewRate = !queueSettings.fields.ratePerKey.equal(before.ratePerKey, after.ratePerKey);
     if (isNewRate) this.setKeyRate(entry, after.ratePerKey, timeMs);
+  }
+
+  private setRetention(queue: string, { keepSucceededMs, keepFailedMs }: QueueSettings): void {
+    const known = this.retentions.get(queue);
+    if (known?.keepSucceededMs === keepSucceededMs && known?.keepFailedMs === keepFailedMs) return;
+    const retentions = new Map(this.retentions);
+    if (keepSucceededMs === undefined && keepFailedMs === undefined) retentions.delete(queue);
+    else retentions.set(queue, { keepSucceededMs, keepFailedMs });
+    this.retentions = retentions;
   }
 
   private setKeyRate(entry: QueueEntry, rate: RateLimit | undefined, timeMs: number): void {
