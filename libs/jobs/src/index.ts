@@ -129,6 +129,9 @@ export type { QueueBlock, QueueRecord, QueueSettings, RateLimit } from './model/
 export { MIN_RETENTION_MS, retainedUntilMs, retentionMs } from './model/records/retention.js';
 export type { QueueRetention, RetainedJob } from './model/records/retention.js';
 export { withFiring } from './features/schedules/firing-facts.js';
+export type { KeptRunsView } from './features/schedules/kept-runs-view.js';
+export { DEFAULT_KEEP_RUNS, MAX_KEEP_RUNS, runRefOf } from './model/records/kept-runs.js';
+export type { RunRef } from './model/records/kept-runs.js';
 export { firingTimeMs } from './features/schedules/schedule-times.js';
 export {
   MAX_FIRINGS_PER_COMMAND,

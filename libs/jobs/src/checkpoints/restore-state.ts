@@ -142,6 +142,7 @@ export class StateRestore {
             }
             const schedule = requireRestored(schedules.restore(row));
             bundles.retain(schedule.job);
+            for (const { sha256 } of row.kept?.bundles ?? []) bundles.keep(sha256, row.scheduleId);
             this.state.backlog.memory.scheduleBytes += scheduleCharge(schedule.job, schedule.rules);
             return schedule;
           });

@@ -2,6 +2,7 @@ import type { EntryContext } from '../model/entry-context.js';
 import { fireTimers } from './fire-timers.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { StoredReply } from '../model/commands/replies.js';
+import { fitSpareBundles } from '../features/bundles/spare-bundles.js';
 import { endSlice } from '../features/jobs/staged-jobs.js';
 import { advanceSweep } from './advance-sweep.js';
 
@@ -15,6 +16,7 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   const slice = state.staged.firstDue(entry.timeMs);
   if (slice !== undefined) endSlice(state, entry, slice);
   state.bundles.expire();
+  fitSpareBundles(state);
   advanceSweep(state, entry);
   const fired = fireTimers(state, entry);
   // Each `advanceTime` command creates only one batch of a large submission's jobs. The leader normally pauses between

@@ -11,6 +11,7 @@ import { createToken, revokeToken, setAccess } from '../features/access/handlers
 import { advanceTime } from './advance-time.js';
 import { assignJobs } from '../features/jobs/assign-jobs.js';
 import { commitBundle, stageBundle } from '../features/bundles/handlers.js';
+import { fitSpareBundles } from '../features/bundles/spare-bundles.js';
 import { cancelJob } from '../features/jobs/cancel-job.js';
 import { changeJob, retryJob } from '../features/jobs/change-job.js';
 import { pauseQueue, redriveQueue, resetQueue, setQueue } from '../features/queues/handlers.js';
@@ -142,6 +143,7 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return { type: 'backlogBudgetSet' };
     case 'setMemoryLimits':
       state.backlog.setMemoryLimits(body.limits);
+      fitSpareBundles(state);
       return { type: 'backlogBudgetSet' };
     case 'setAccess':
       return setAccess(state, body);

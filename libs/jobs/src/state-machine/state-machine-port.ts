@@ -14,6 +14,7 @@ import type { QueueRecord } from '../model/records/queue.js';
 import type { QueueRetention } from '../model/records/retention.js';
 import type { SharingView } from '../model/tables/queues/sharing.js';
 import type { DefinitionsView } from '../features/definitions/definitions-view.js';
+import type { KeptRunsView } from '../features/schedules/kept-runs-view.js';
 import type { Omission } from '../features/backup/begin-hold.js';
 import type { Hold } from '../model/tables/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedule.js';
@@ -67,6 +68,7 @@ export interface JobsView {
   readonly sharing: SharingView;
   readonly access: AccessView;
   readonly bundles: BundlesView;
+  readonly keptRuns: KeptRunsView;
   readonly notifications: NotificationsView;
   /** Returns the job that an earlier webhook delivery with one of these fingerprints started, if it is remembered. */
   jobOfDelivery(scheduleId: string, fingerprints: readonly string[], nowMs: number): JobId | undefined;

@@ -2,6 +2,7 @@ import { assert } from '@synod/base';
 import { accessView } from '../features/access/access-view.js';
 import { bundlesView } from '../features/bundles/bundles-view.js';
 import { definitionsView } from '../features/definitions/definitions-view.js';
+import { keptRunsView } from '../features/schedules/kept-runs-view.js';
 import { applyCommand } from './apply-command.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
@@ -115,6 +116,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
   readonly workerHolds = workerHoldsView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
+  readonly keptRuns = keptRunsView(() => this.state);
   readonly memory = memoryView(() => this.state);
   readonly definitions = definitionsView(() => this.state);
   readonly notifications: NotificationsView = {

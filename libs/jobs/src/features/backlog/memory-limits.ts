@@ -124,5 +124,5 @@ function poolsOf(state: JobsState, limits: readonly MemoryLimit[]): Pool[] {
 }
 
 function definitionsCharge({ backlog, bundles }: JobsState): number {
-  return backlog.memory.scheduleBytes + bundlesCharge(bundles.usedBytes);
+  return backlog.memory.scheduleBytes + bundlesCharge(bundles.usedBytes - bundles.spareBytes);
 }

@@ -21,4 +21,9 @@ export function checkBundles({ bundles, jobs, schedules, staged }: JobsState): v
   assert(bundles.isConsistent(), 'J14 a bundle in use is stored, with all of its chunks');
   const usedBytes = bundles.archives().reduce((sum, { sizeBytes }) => sum + chargedBytes(sizeBytes), 0);
   assert(usedBytes === bundles.usedBytes, 'J14 the budget counts every archive');
+
+  const spare = bundles.archives().filter((archive) => archive.spare);
+  const spareBytes = spare.reduce((sum, { sizeBytes }) => sum + chargedBytes(sizeBytes), 0);
+  assert(spareBytes === bundles.spareBytes, 'J14 spare bundles are counted');
+  for (const { sha256 } of spare) assert(!uses.has(sha256), 'J14 a bundle in use is not spare', () => sha256);
 }

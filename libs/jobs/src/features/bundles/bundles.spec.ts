@@ -174,7 +174,8 @@ describe('a bundle', () => {
     upload(driver, 'y');
     driver.command(setSchedule(withFiles('x')));
     const triggered = driver.command({ type: 'triggerSchedule', scheduleId: 's' });
-    driver.command(setSchedule(withFiles('y')));
+    const spec = aScheduleSpec({ job: withFiles('y'), keepRuns: 0 });
+    driver.command({ type: 'setSchedule', scheduleId: 's', spec, paused: false });
     pass(driver, 5 * RETENTION_MS);
     expect(restored(driver).nextDueMs).toBeUndefined();
     cancel(driver, (triggered as { readonly jobId: JobId }).jobId);

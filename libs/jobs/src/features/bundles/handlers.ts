@@ -3,8 +3,9 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { bundleGrowth } from '../backlog/limits.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
-import { chargedBytes, chunkBytes, MAX_UPLOADERS, UPLOAD_LIFETIME_MS } from '../../model/records/bundle.js';
+import { chargedBytes, chunkBytes, MAX_UPLOADERS, notSpare, UPLOAD_LIFETIME_MS } from '../../model/records/bundle.js';
 import type { ArchiveRecord, CommitBundle, StageBundle } from '../../model/records/bundle.js';
+import { trimSpareBundles } from './spare-bundles.js';
 
 const UPLOAD_LOST: StoredReply = { type: 'refused', refusal: { code: 'bundleUploadLost' } };
 
@@ -19,12 +20,13 @@ export function stageBundle(state: JobsState, command: StageBundle, envelope: Co
   const known = bundles.archive(archiveId);
   const upload = known ?? newUpload(command);
   if (offset > upload.receivedBytes) return UPLOAD_LOST;
-  const { usedBytes } = bundles;
+  const usedBytes = bundles.usedBytes - bundles.spareBytes;
   if (known === undefined && usedBytes + chargedBytes(sizeBytes) > budgetBytes) {
     return { type: 'refused', refusal: { code: 'bundleBudgetExceeded', sizeBytes, usedBytes, budgetBytes } };
   }
   const refused = refuseDefinition(state, bundleGrowth(state, command));
   if (refused !== undefined) return refused;
+  if (known === undefined) trimSpareBundles(state, budgetBytes - usedBytes - chargedBytes(sizeBytes));
   let { receivedBytes } = upload;
   if (offset === receivedBytes) {
     bundles.append({ archiveId, offset, data });
@@ -45,7 +47,7 @@ export function commitBundle(state: JobsState, command: CommitBundle, envelope: 
   const uploader = envelope.caller?.tokenId ?? '';
   const uploaders = [...archive.uploaders.filter((id) => id !== uploader), uploader].slice(-MAX_UPLOADERS);
   const usedAtMs = timeOf(state, envelope);
-  bundles.set({ ...archive, committed: true, usedAtMs, retentionMs, uploaders });
+  bundles.set({ ...notSpare(archive), committed: true, usedAtMs, retentionMs, uploaders });
   return { type: 'bundleCommitted', keptUntilMs: usedAtMs + retentionMs };
 }
 

@@ -17,6 +17,7 @@ import { hasChildren } from '../../model/tables/jobs/parents.js';
 import { changedSpec } from '../../life-cycle/changed-spec.js';
 import { endWait, releaseUniqueKey, reopenJob } from '../../life-cycle/transitions.js';
 import { correctWorkflow, isCorrectionOf } from '../workflows/correct-workflow.js';
+import { keepBundlesOfRun } from '../schedules/keep-runs.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
 import { waitProperties } from '../../model/records/wait-reasons.js';
 
@@ -94,6 +95,7 @@ function refuseByBundles(
 function reopen(state: JobsState, entry: EntryContext, job: JobEntry, command: RetryJob, principal: string): void {
   const { corrected, source } = command;
   if (corrected !== undefined && hasChildren(job)) correctWorkflow(state, job, corrected, { principal, source });
+  keepBundlesOfRun(state, job);
   reopenJob(state, entry, job, command);
 }
 

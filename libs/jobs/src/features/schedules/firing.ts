@@ -12,6 +12,7 @@ import type { RunInputs } from '../../model/records/parameter.js';
 import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
 import { refuseNewJob } from '../backlog/limits.js';
 import { endOthers } from './end-others.js';
+import { keepRun } from './keep-runs.js';
 
 /** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {
@@ -53,6 +54,7 @@ export function fire(
   const firing = date === undefined ? { scheduleId, nominalMs, origin } : { scheduleId, nominalMs, origin, date };
   const from = state.jobs.origins.of(principal, source, firing);
   const job = createJob(state, entry, state.specs.share(specOfRun(schedule, inputs)), from);
+  keepRun(state, schedule, job);
   if (reason === 'due') beginJob(state, entry, job);
   else {
     state.jobs.waitForOthers(job);

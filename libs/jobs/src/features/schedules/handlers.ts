@@ -12,6 +12,7 @@ import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../bundles/check-bundles.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
+import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
 import { jobSpec } from '../../model/records/job.js';
 import { clearAlert } from '../notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
@@ -72,6 +73,7 @@ export function setSchedule(
     entry.timeMs,
   );
   known.rules = rules;
+  trimKeptRuns(state, known);
   known.job = job;
   state.backlog.memory.scheduleBytes += growth;
   known.principal = principal;
@@ -106,6 +108,7 @@ export function deleteSchedule(
   state.schedules.remove(schedule);
   state.backlog.memory.scheduleBytes -= scheduleCharge(schedule.job, schedule.rules);
   state.bundles.release(schedule.job);
+  forgetAllRuns(state, schedule);
   state.deliveries.forgetSchedule(scheduleId);
   clearAlert(state, 'failed', scheduleId);
   clearAlert(state, 'late', scheduleId);

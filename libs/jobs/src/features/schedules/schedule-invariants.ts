@@ -1,5 +1,6 @@
 import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { countRuns, DEFAULT_KEEP_RUNS, hasRunBetween, runIdAt } from '../../model/records/kept-runs.js';
 import { isReplaced } from '../sweeps/replaced-jobs.js';
 import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -12,9 +13,11 @@ import type { JobsState } from '../../model/jobs-state.js';
  * - S3: No schedule has handled a time that is later than the state machine's clock.
  * - S4: Each schedule's history of runs (its ledger) is bounded, and ordered by when each run was decided.
  * - S5: The set of working days that a schedule names exists.
+ * - S6: A schedule's kept runs are bounded and in order, and bundles are kept for exactly the runs that need them.
  */
 export function checkSchedules(state: JobsState): void {
   checkFiledJobs(state);
+  checkKeptRuns(state);
   const { schedules, options } = state;
   assert(schedules.size <= options.maxSchedules, 'J8 schedules are bounded');
   for (const { scheduleId, decidedThroughMs, revision, ledger, rules } of schedules.entries()) {
@@ -28,6 +31,28 @@ export function checkSchedules(state: JobsState): void {
       assert(decidedAtMs >= before, 'S4 ledgers are in order', () => scheduleId);
       before = decidedAtMs;
     }
+  }
+}
+
+function checkKeptRuns({ schedules, bundles }: JobsState): void {
+  const keepers = new Map<string, number>();
+  for (const { scheduleId, rules, kept } of schedules.entries()) {
+    if (kept === undefined) continue;
+    const { runIds } = kept;
+    assert(countRuns(runIds) <= (rules.keepRuns ?? DEFAULT_KEEP_RUNS), 'S6 kept runs are bounded', () => scheduleId);
+    for (let index = 1; index < countRuns(runIds); index += 1) {
+      const isInOrder = (runIdAt(runIds, index - 1) ?? '') < (runIdAt(runIds, index) ?? '');
+      assert(isInOrder, 'S6 kept runs are in order', () => scheduleId);
+    }
+    for (const { sha256, firstRunId, lastRunId } of kept.bundles) {
+      assert(hasRunBetween(runIds, firstRunId, lastRunId), 'S6 a kept run needs the bundle', () => sha256);
+      assert(bundles.keepersOf(sha256)?.has(scheduleId) === true, 'S6 the bundle is kept', () => sha256);
+      keepers.set(sha256, (keepers.get(sha256) ?? 0) + 1);
+    }
+  }
+  assert(keepers.size === bundles.keptCount, 'S6 no other bundle is kept');
+  for (const [sha256, size] of keepers) {
+    assert(bundles.keepersOf(sha256)?.size === size, 'S6 a bundle is kept for no other schedule', () => sha256);
   }
 }
 

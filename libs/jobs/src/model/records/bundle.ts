@@ -1,4 +1,4 @@
-import { count, flag, only, text, texts } from '../../record-declarations/cells.js';
+import { added, count, flag, only, text, texts } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
@@ -30,6 +30,11 @@ export const archiveRecord = record({
   retentionMs: count,
   /** The ids of the tokens that uploaded the content, oldest first. An empty id stands for callers without a token. */
   uploaders: texts,
+  /**
+   * Set once the retention is over, while a schedule's kept runs still need the bundle. Such a spare bundle gives way
+   * to uploads. Available since feature level 13.
+   */
+  spare: added(only(true)),
 });
 export type ArchiveRecord = ValueOf<typeof archiveRecord>;
 
@@ -74,4 +79,9 @@ export function chargedBytes(sizeBytes: number): number {
 export function chunkBytes({ data }: ArchiveChunk): number {
   const padding = data.endsWith('==') ? 2 : Number(data.endsWith('='));
   return Math.floor((data.length * 3) / 4) - padding;
+}
+
+/** Returns the record of a bundle that is uploaded or used again. */
+export function notSpare({ spare: _, ...archive }: ArchiveRecord): ArchiveRecord {
+  return archive;
 }

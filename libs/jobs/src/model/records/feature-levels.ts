@@ -112,6 +112,9 @@ export const LARGE_BACKLOG_LEVEL = 12;
 /** The feature level from which the work of one command is bounded in bytes, and not only in the number of jobs. */
 export const SIZE_BOUNDS_LEVEL = 13;
 
+/** The feature level from which the state names the last runs of each schedule, and keeps their bundles. */
+export const KEPT_RUNS_LEVEL = 13;
+
 /** The feature level from which a degraded component of a coordinator raises an alert. */
 export const COMPONENT_ALERTS_LEVEL = 13;
 

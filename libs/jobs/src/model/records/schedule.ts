@@ -89,7 +89,10 @@ const params = added(since(10, list(parameter)));
 
 const webhook = added(since(10, webhookSpec));
 
-export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params, webhook });
+/** How many of the schedule's last runs are kept. Absent for the default, `DEFAULT_KEEP_RUNS`. */
+const keepRuns = added(since(13, count), 'keepRuns');
+
+export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params, webhook, keepRuns });
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
@@ -101,6 +104,7 @@ export const scheduleSpec = record({
   workdays,
   params,
   webhook,
+  keepRuns,
 });
 /** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;

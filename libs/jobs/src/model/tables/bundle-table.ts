@@ -4,7 +4,7 @@ import type { RowTable } from '../rows/rows.js';
 import { compareText } from '../../collections/compare.js';
 import type { JobSpec } from '../records/job.js';
 import { bundlesOf } from '../records/bundles-of-spec.js';
-import { archiveChunk, archiveRecord, chargedBytes, chunkBytes } from '../records/bundle.js';
+import { archiveChunk, archiveRecord, chargedBytes, chunkBytes, notSpare } from '../records/bundle.js';
 import type { ArchiveChunk, ArchiveRecord } from '../records/bundle.js';
 
 export const ARCHIVE_ROWS = keyedRowKind('f', archiveRecord);
@@ -15,6 +15,8 @@ export const CHUNK_ROWS = { ...keyedRowKind('g', archiveChunk), rowsPerPage: 1 }
 export class BundleTable {
   /** The bytes that all archives take from the budget. */
   usedBytes = 0;
+  /** The part of `usedBytes` that spare bundles take. */
+  spareBytes = 0;
   private readonly byArchiveId = new Map<string, KeyedRow<ArchiveRecord>>();
   /** The committed archives, by the hash of their content. */
   private readonly bySha256 = new Map<string, KeyedRow<ArchiveRecord>>();
@@ -25,6 +27,8 @@ export class BundleTable {
    * outlives them. The counts are not stored: they are rebuilt when a checkpoint is loaded.
    */
   private readonly uses = new Map<string, number>();
+  /** The schedules whose kept runs need each bundle, which may not be stored. Rebuilt like `uses`. */
+  private readonly keepers = new Map<string, Set<string>>();
   /** The earliest time at which an archive expires, or Infinity. Undefined if it has to be computed again. */
   private cachedDueMs: number | undefined = Infinity;
 
@@ -65,10 +69,20 @@ export class BundleTable {
     return this.uses;
   }
 
+  keepersOf(sha256: string): ReadonlySet<string> | undefined {
+    return this.keepers.get(sha256);
+  }
+
+  /** The number of bundles that kept runs need. */
+  get keptCount(): number {
+    return this.keepers.size;
+  }
+
   /** Adds or replaces an archive's record. */
   set(archive: ArchiveRecord): void {
     const row = this.byArchiveId.get(archive.archiveId);
     if (row === undefined) return this.archiveRows.add(this.addArchive(archive));
+    this.spareBytes += spareBytesOf(archive) - spareBytesOf(row.value);
     row.value = archive;
     if (archive.committed) this.bySha256.set(archive.sha256, row);
     this.archiveRows.change(row);
@@ -90,16 +104,20 @@ export class BundleTable {
     this.byArchiveId.delete(archiveId);
     if (committed) this.bySha256.delete(sha256);
     this.usedBytes -= chargedBytes(sizeBytes);
+    this.spareBytes -= spareBytesOf(row.value);
     this.cachedDueMs = undefined;
   }
 
-  /** Deletes the abandoned uploads and the unused bundles whose time is over. */
+  /** Deletes the abandoned uploads and the unused bundles whose time is over. Those of kept runs become spare. */
   expire(): void {
     const timeMs = this.timeMs();
     if (this.nextDueMs > timeMs) return;
     const expired = this.archives().filter((archive) => this.dueMsOf(archive) <= timeMs);
     expired.sort((left, right) => compareText(left.archiveId, right.archiveId));
-    for (const archive of expired) this.delete(archive);
+    for (const archive of expired) {
+      if (archive.committed && this.keepers.has(archive.sha256)) this.set({ ...archive, spare: true });
+      else this.delete(archive);
+    }
   }
 
   /** Keeps the bundles of this spec from expiring, until {@link release} is called with the same bundles. */
@@ -107,7 +125,10 @@ export class BundleTable {
     for (const { sha256 } of bundlesOf(spec)) {
       const uses = this.uses.get(sha256) ?? 0;
       this.uses.set(sha256, uses + 1);
-      if (uses === 0) this.cachedDueMs = undefined;
+      if (uses > 0) continue;
+      this.cachedDueMs = undefined;
+      const bundle = this.bundle(sha256);
+      if (bundle?.spare) this.set(notSpare(bundle));
     }
   }
 
@@ -124,6 +145,22 @@ export class BundleTable {
         this.set({ ...bundle, usedAtMs: Math.max(bundle.usedAtMs, this.timeMs()) });
       }
     }
+  }
+
+  /** Notes that kept runs of the schedule need the bundle, until {@link stopKeeping} is called. */
+  keep(sha256: string, scheduleId: string): void {
+    const keepers = this.keepers.get(sha256);
+    if (keepers !== undefined) return void keepers.add(scheduleId);
+    this.keepers.set(sha256, new Set([scheduleId]));
+    this.cachedDueMs = undefined;
+  }
+
+  stopKeeping(sha256: string, scheduleId: string): void {
+    const keepers = this.keepers.get(sha256);
+    assert(keepers?.delete(scheduleId) === true, 'J14 a bundle is kept for the schedules that name it', () => sha256);
+    if (keepers.size > 0) return;
+    this.keepers.delete(sha256);
+    this.cachedDueMs = undefined;
   }
 
   /** Restores an archive's record from a checkpoint. Returns undefined if the archive or its bundle already exists. */
@@ -163,11 +200,17 @@ export class BundleTable {
     this.byArchiveId.set(archive.archiveId, row);
     if (archive.committed) this.bySha256.set(archive.sha256, row);
     this.usedBytes += chargedBytes(archive.sizeBytes);
+    this.spareBytes += spareBytesOf(archive);
     this.cachedDueMs = undefined;
     return row;
   }
 
-  private dueMsOf({ committed, sha256, usedAtMs, retentionMs }: ArchiveRecord): number {
-    return committed && this.uses.has(sha256) ? Infinity : usedAtMs + retentionMs;
+  private dueMsOf({ committed, sha256, usedAtMs, retentionMs, spare }: ArchiveRecord): number {
+    const isNeeded = spare ? this.keepers.has(sha256) : committed && this.uses.has(sha256);
+    return isNeeded ? Infinity : usedAtMs + retentionMs;
   }
+}
+
+function spareBytesOf({ spare, sizeBytes }: ArchiveRecord): number {
+  return spare ? chargedBytes(sizeBytes) : 0;
 }

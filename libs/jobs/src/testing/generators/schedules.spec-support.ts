@@ -119,6 +119,7 @@ function someScheduleSpec(situation: Situation): ScheduleSpec {
     ...(uses(situation, 8, 0.4) && { lateMs: 100 }),
     ...(uses(situation, 10, view.workdaySet(workdays) === undefined ? 0.05 : 0.5) && { workdays }),
     ...(uses(situation, 10, 0.3) && { params: PARAMETERS }),
+    ...(uses(situation, 13, 0.5) && { keepRuns: dice.integer(0, 3) }),
     ...(uses(situation, 10, 0.5) && { webhook: { verify: 'token', key: dice.pick(['old', 'new']), keyGraceMs: 500 } }),
   });
 }

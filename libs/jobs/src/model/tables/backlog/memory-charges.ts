@@ -1,6 +1,8 @@
 // What the state takes from a coordinator's memory limit, beyond the charges of the backlog's budget. Like those
 // charges, these figures are computed from the state alone. Changing one needs a new feature level.
 import type { JobSpec, Step } from '../../records/job.js';
+import { JOB_ID_LENGTH } from '../../records/job-id.js';
+import { DEFAULT_KEEP_RUNS } from '../../records/kept-runs.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { payloadOf } from '../../storage/payloads.js';
 import type { ScheduleRules } from '../../records/schedule.js';
@@ -53,11 +55,12 @@ export function runningCharge(job: JobEntry): number {
   return REPORT_RESERVE_BYTES + 2 * payloadOf(job.spec).length + (staysOnHeap(job) ? 0 : attemptsCharge(job));
 }
 
-export function scheduleCharge(job: JobSpec, rules: Pick<ScheduleRules, 'params'>): number {
+export function scheduleCharge(job: JobSpec, rules: Pick<ScheduleRules, 'params' | 'keepRuns'>): number {
   // About half of a workflow's charge is for its child jobs, which a schedule doesn't hold.
   const bytes = specCharge(job) + textSurcharge(job);
   const ofJob = isParent(job) ? Math.ceil(bytes / 2) : HEAP_WEIGHT * bytes;
-  return ofJob + HEAP_WEIGHT * (SCHEDULE_BYTES + valueBytes(rules.params));
+  const ofRuns = JOB_ID_LENGTH * (rules.keepRuns ?? DEFAULT_KEEP_RUNS);
+  return ofJob + HEAP_WEIGHT * (SCHEDULE_BYTES + ofRuns + valueBytes(rules.params));
 }
 
 /** Returns the charge of bundles with this size, which are kept on the heap. */

@@ -1,5 +1,7 @@
 import { jobSource, jobSpec } from '../../records/job.js';
 import type { JobSource, JobSpec } from '../../records/job.js';
+import { keptRuns } from '../../records/kept-runs.js';
+import type { KeptRuns } from '../../records/kept-runs.js';
 import { added, count, flag, text } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
@@ -34,6 +36,7 @@ const scheduleRow = record({
   source: added(jobSource),
   results: added(scheduleResults),
   previousWebhookKey: added(previousWebhookKey),
+  kept: added(keptRuns, 'kept'),
 });
 /** The replicated data of a schedule. */
 export type ScheduleRow = ValueOf<typeof scheduleRow>;
@@ -57,6 +60,8 @@ export class ScheduleEntry extends Row {
   decidedThroughMs = 0;
   counts: DecisionCounts = { fired: 0, caughtUp: 0, skipped: 0, missed: 0 };
   ledger = ScheduleLedger.EMPTY;
+  /** Undefined until the schedule runs or changes at feature level 13. The ledger names its kept runs until then. */
+  kept: KeptRuns | undefined = undefined;
 
   constructor(
     readonly scheduleId: string,
@@ -102,7 +107,7 @@ export class ScheduleEntry extends Row {
 
   toRow(): ScheduleRow {
     const { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs } = this;
-    const { principal, decidedThroughMs, counts, source, results, previousWebhookKey } = this;
+    const { principal, decidedThroughMs, counts, source, results, previousWebhookKey, kept } = this;
     const set = { scheduleId, createdAtMs, rules, job, revision, paused, pauseReason, changedAtMs };
     const row = { ...set, principal, decidedThroughMs, counts, ledger: this.ledger.decisions() };
     return {
@@ -110,6 +115,7 @@ export class ScheduleEntry extends Row {
       ...(source && { source }),
       ...(results && { results }),
       ...(previousWebhookKey && { previousWebhookKey }),
+      ...(kept && { kept }),
     };
   }
 
