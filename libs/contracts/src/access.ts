@@ -108,7 +108,7 @@ export function listAuditFromWire(request: WireListAuditRequest): AuditQuery {
 }
 
 export function auditRecordToWire(
-  { subject, formerSchedule, formerQueue, ...record }: AuditRecord,
+  { subject, formerSchedule, formerQueue, queue: _queue, ...record }: AuditRecord,
   timingOf: (text: string) => TimingFields | undefined,
 ): WireAuditRecordInput {
   return {

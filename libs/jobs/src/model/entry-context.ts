@@ -8,6 +8,8 @@ export interface EntryContext {
   /** The state machine's clock at the current command: the highest command timestamp so far. */
   timeMs: number;
   readonly events: JobEvent[];
+  /** The queue of the job that each event is about, at the event's index. Other events leave a hole. */
+  readonly eventQueues: (string | undefined)[];
   /** Index of the next job that this entry creates, counted across all of its commands. */
   nextJobIndex: number;
   /**
@@ -32,9 +34,15 @@ export interface EntryContext {
  */
 export function emitJobEvent(
   entry: EntryContext,
-  { part }: { readonly part: ChildPlace | undefined },
+  { part, terms }: { readonly part: ChildPlace | undefined; readonly terms: { readonly queue: string } },
   event: JobEvent,
 ): void {
   if (part !== undefined) event.part = part;
+  emitInQueue(entry, terms.queue, event);
+}
+
+/** Records an event about a job of the given queue, so that the readers of that queue's events get it. */
+export function emitInQueue(entry: EntryContext, queue: string | undefined, event: JobEvent): void {
+  entry.eventQueues[entry.events.length] = queue;
   entry.events.push(event);
 }

@@ -6,7 +6,14 @@ import {
 } from './records/feature-levels.js';
 import type { StateChange, StateRecord } from './rows/state-record.js';
 import type { FencingToken, JobState } from './records/job.js';
-import { incidentRecord, notificationRecord, outboxMessage, placeOfIncident } from './records/notification.js';
+import {
+  incidentRecord,
+  notificationRecord,
+  outboxMessage,
+  placeOfIncident,
+  userOfIncident,
+  userOfMessage,
+} from './records/notification.js';
 import type { JobsOptions } from './records/options.js';
 import { Parents } from './tables/jobs/parents.js';
 import { count } from '../record-declarations/cells.js';
@@ -40,6 +47,7 @@ import { RowTable } from './rows/rows.js';
 import type { CheckpointedRows } from './rows/rows.js';
 import { SCHEDULE_ROWS } from './tables/schedules/schedule-entry.js';
 import { ScheduleTable } from './tables/schedules/schedule-table.js';
+import { SharedRows } from './rows/shared-rows.js';
 import { SharedSpecs } from './storage/shared-specs.js';
 import { STAGED_ROWS, StagedJobs } from './tables/jobs/staged-jobs.js';
 import { compareText } from '../collections/compare.js';
@@ -124,9 +132,13 @@ export class JobsState {
   readonly applied = new KeyedRows(this.rows.applied, (applied) => definitionKey(applied));
   readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
   readonly workdays = new KeyedRows(this.rows.workdays, ({ name }) => name);
-  readonly incidents = new KeyedRows(this.rows.incidents, (incident) => placeOfIncident(incident));
+  readonly incidents = new SharedRows(
+    this.rows.incidents,
+    (incident) => placeOfIncident(incident),
+    (incident) => userOfIncident(incident),
+  );
   readonly sweeps = new KeyedRows(this.rows.sweeps, (sweep) => sweepKey(sweep));
-  readonly outbox = new KeyedRows(this.rows.outbox, ({ order }) => order);
+  readonly outbox = new SharedRows(this.rows.outbox, ({ order }) => order, userOfMessage);
 
   /**
    * The last applied log slot. Before any entry is applied, it is `options.base`, the slot just before this cluster's

@@ -30,7 +30,7 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * - J5: Fencing tokens increase, and none is used twice.
  * - J6: The ready index holds the ready jobs, grouped by their requirements and in order, except for those that
  *   wait for their key or to be re-indexed.
- * - J7: The jobs that finished first are retired first.
+ * - J7: Finished jobs are listed in the order in which they finished, and their text is counted.
  * - J8: Everything is bounded.
  * - J9: The incremental state hash equals the hash computed from scratch.
  * - J10: Each record that waits for a time has a timer for that time, and there are no other timers.

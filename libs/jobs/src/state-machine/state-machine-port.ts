@@ -39,6 +39,8 @@ export interface AppliedEntry {
   readonly timeMs: number;
   readonly replies: readonly CommandReply[];
   readonly events: readonly JobEvent[];
+  /** For each event about a job, at the event's index: the queue that the job was in at that moment. */
+  readonly eventQueues?: readonly (string | undefined)[];
   /**
    * The finished jobs that this log entry removed from the state, oldest first. The caller stores them in the job
    * history.

@@ -9,7 +9,7 @@ describe('state machine: entries', () => {
     const machine = createJobsStateMachine();
     expect(machine.appliedSlot).toBe(0);
     for (const slot of [0, 2]) expect(() => machine.apply(slot, [])).toThrow(InvariantViolation);
-    expect(machine.apply(1, [])).toEqual({ slot: 1, timeMs: 0, replies: [], events: [], retired: [] });
+    expect(machine.apply(1, [])).toEqual({ slot: 1, timeMs: 0, replies: [], events: [], eventQueues: [], retired: [] });
     expect(() => machine.apply(1, [])).toThrow(InvariantViolation);
     expect(machine.appliedSlot).toBe(1);
   });

@@ -205,7 +205,14 @@ class StateMachine implements CheckedJobsStateMachine {
       this.commandIndex = index;
       assertApplicable(envelope, this.options);
     }
-    const entry: EntryContext = { slot, timeMs: state.timeMs, events: [], nextJobIndex: 0, subject: undefined };
+    const entry: EntryContext = {
+      slot,
+      timeMs: state.timeMs,
+      events: [],
+      eventQueues: [],
+      nextJobIndex: 0,
+      subject: undefined,
+    };
     this.currentEntry = entry;
     const replies = commands.map((envelope, index) => {
       this.commandIndex = index;
@@ -217,7 +224,7 @@ class StateMachine implements CheckedJobsStateMachine {
     const retired = state.jobs.retire(finishedBounds(state));
     state.jobRows.repackLoaded();
     state.appliedSlot = slot;
-    return { slot, timeMs: state.timeMs, replies, events: entry.events, retired };
+    return { slot, timeMs: state.timeMs, replies, events: entry.events, eventQueues: entry.eventQueues, retired };
   }
 
   applyMembers(slot: number, set: GroupMembers): AppliedEntry {

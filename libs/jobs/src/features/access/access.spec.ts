@@ -155,7 +155,12 @@ describe('the audit', () => {
       [...machine.records()].reverse(),
       machine.stateHash(),
     );
-    const next = [envelope('all', submit({})), envelope('all', pause('x'.repeat(4_000_000))), envelope('', submit({}))];
+    const next = [
+      envelope('all', submit({})),
+      envelope('all', pause('x'.repeat(4_000_000))),
+      envelope('all', pause('last')),
+      envelope('', submit({})),
+    ];
     restored.apply(driver.apply(...next).slot, next);
     expect(restored.stateHash()).toBe(machine.recomputeStateHash());
     expect(audit('queue').length).toBeLessThan(MAX_AUDIT_RECORDS);

@@ -1,5 +1,5 @@
 import type { Command, CommandEnvelope } from '../../model/commands/commands.js';
-import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { FAIR_POOLS_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { withoutSecrets } from '../../model/records/secrets.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -7,7 +7,7 @@ import { withoutWebhookKey } from '../../model/records/webhook-keys.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import { auditEventOf } from './audit-event.js';
-import type { AuditRecord } from '../../model/records/audit.js';
+import type { AuditRecord, AuditSubject } from '../../model/records/audit.js';
 
 /** Applies a command, and writes an audit record if the command came from a user and changed something. */
 export function recordAuditEvent(
@@ -18,6 +18,8 @@ export function recordAuditEvent(
   const auditEvent = caller === undefined ? undefined : auditEventOf(body);
   if (caller === undefined || auditEvent === undefined) return apply();
   const former = formerOf(state, body);
+  const isFair = state.featureLevel >= FAIR_POOLS_LEVEL;
+  const place = isFair ? queueOf(state, auditEvent.subject, body) : {};
   const detail = [childOf(state, body), auditEvent.detail, applyOf(body)].filter((text) => text !== '').join(': ');
   const wasReleasing = state.hold?.progress !== undefined;
   const reply = apply();
@@ -30,7 +32,8 @@ export function recordAuditEvent(
   // a cluster is paused after a restore from backup, so alone it would give the audit record an outdated time.
   const atMs = Math.max(state.timeMs, stampMs);
   const alone = former.formerSchedule !== undefined && isStoredAlone(former.formerSchedule.job, state.featureLevel);
-  state.audit.add({ atMs, principal, address: caller.address, ...auditEvent, detail, count, ...former }, alone);
+  const record = { atMs, principal, address: caller.address, ...auditEvent, detail, count, ...former, ...place };
+  state.audit.add(record, { alone, isFair });
   return reply;
 }
 
@@ -65,6 +68,18 @@ function applyOf(command: Command): string {
   if (!('apply' in command) || command.apply === undefined) return '';
   const { set, force } = command.apply;
   return ['by apply', ...(set === '' ? [] : [`set ${set}`]), ...(force ? ['forced'] : [])].join(', ');
+}
+
+/** Finds the queue of the job or schedule that a command acts on. Call it before the command, which may remove them. */
+function queueOf(state: JobsState, subject: AuditSubject, command: Command): Pick<AuditRecord, 'queue'> {
+  if (subject === 'schedule' && 'scheduleId' in command) {
+    const job = command.type === 'setSchedule' ? command.spec.job : state.schedules.get(command.scheduleId)?.job;
+    return { queue: job?.queue ?? '' };
+  }
+  if (subject !== 'job') return {};
+  const inState = 'jobId' in command ? state.jobs.peek(command.jobId)?.terms : undefined;
+  const inHistory = command.type === 'retryJob' ? command.ended?.spec : undefined;
+  return { queue: (inState ?? inHistory)?.queue ?? '' };
 }
 
 function formerOf(state: JobsState, command: Command): Pick<AuditRecord, 'formerSchedule' | 'formerQueue'> {

@@ -2,6 +2,7 @@
 // leader has put into the log. A coordinator also checks with the limits that it knows, before it proposes a command.
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
+import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import { bundlesCharge } from '../../model/tables/backlog/memory-charges.js';
 import type { AttemptReserve, MemoryKind, MemoryLimit } from '../../model/records/backlog.js';
 
@@ -93,7 +94,7 @@ export function attemptReserve(state: JobsState, limits: readonly MemoryLimit[])
 }
 
 /** Returns the bounds on the finished jobs in the state. Coordinators with little memory keep fewer of them. */
-export function finishedBounds({ options, backlog }: JobsState) {
+export function finishedBounds({ options, backlog, featureLevel }: JobsState) {
   let limitBytes = Infinity;
   for (const { totalBytes, heapBytes } of backlog.memoryLimits)
     limitBytes = Math.min(limitBytes, totalBytes, heapBytes);
@@ -102,6 +103,7 @@ export function finishedBounds({ options, backlog }: JobsState) {
     maxFinishedTextUnits: Math.min(options.maxFinishedTextUnits, Math.floor(limitBytes / BYTES_PER_FINISHED_UNIT)),
     maxDeadLetters: options.maxDeadLetters,
     maxDeadLetterTextUnits: options.maxDeadLetterTextUnits,
+    isFair: featureLevel >= FAIR_POOLS_LEVEL,
   };
 }
 

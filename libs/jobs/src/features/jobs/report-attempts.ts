@@ -1,6 +1,7 @@
 import type { AttemptReport, ReportAttempts } from '../../model/commands/commands.js';
 import type { ReportOutcome, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
+import { emitInQueue } from '../../model/entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
 import { parseJobId } from '../../model/records/job-id.js';
 import type { AttemptEnd } from '../../model/records/job.js';
@@ -20,7 +21,8 @@ export function reportAttempts(state: JobsState, entry: EntryContext, command: R
   const outcomes = command.reports.map((report) => {
     const outcome = applyReport(state, entry, workerId, report);
     if (outcome === 'stale') {
-      entry.events.push({ type: 'reportRefused', jobId: report.jobId, attempt: report.attempt, workerId });
+      const { jobId, attempt } = report;
+      emitInQueue(entry, state.jobs.peek(jobId)?.terms.queue, { type: 'reportRefused', jobId, attempt, workerId });
     }
     return outcome;
   });

@@ -37,6 +37,12 @@ export function endSlice(state: JobsState, entry: EntryContext, slice: StagedSli
   if (slice.accepted === undefined) return;
   const { slot, firstIndex, principal, source } = slice.accepted;
   const origin = state.jobs.origins.of(principal, source);
-  const submission = { slot, timeMs: slice.atMs, nextJobIndex: firstIndex, events: entry.events };
+  const submission = {
+    slot,
+    timeMs: slice.atMs,
+    nextJobIndex: firstIndex,
+    events: entry.events,
+    eventQueues: entry.eventQueues,
+  };
   for (const spec of slice.specs) beginJob(state, entry, createJob(state, submission, state.specs.share(spec), origin));
 }

@@ -1,4 +1,4 @@
-import { NOTIFICATIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { FAIR_POOLS_LEVEL, NOTIFICATIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobRecord, JobSpec, JobState } from '../../model/records/job.js';
 import { signalText } from '../../model/records/signal.js';
 import { successOwedAfterMs } from '../../model/records/schedule.js';
@@ -107,9 +107,9 @@ export function noteWorkerBack(state: JobsState, workerId: string): void {
 /** Raises an alert for a step that has begun to wait for a signal. A filter may match the step or its workflow. */
 export function noteSignalWanted(state: JobsState, workflow: JobEntry, step: JobEntry, prompt: string): void {
   const names = [workflow, step].flatMap(({ spec }) => subscribers(state, 'signal', spec, workflow.firing?.scheduleId));
-  for (const name of new Set(names)) {
-    recordOccurrence(state, name, ofStep(step), { wait: { prompt, untilMs: step.waitsUntilMs, outcome: '' } });
-  }
+  const place = state.featureLevel >= FAIR_POOLS_LEVEL ? { queue: workflow.terms.queue } : {};
+  const wait = { prompt, untilMs: step.waitsUntilMs, outcome: '', ...place };
+  for (const name of new Set(names)) recordOccurrence(state, name, ofStep(step), { wait });
 }
 
 /** Ends the alerts for a step that stops waiting for a signal, and is about to finish in the state `final`. */

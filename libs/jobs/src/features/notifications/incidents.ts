@@ -1,6 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import { post } from './outbox.js';
-import { placeOfIncident } from '../../model/records/notification.js';
+import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
+import { placeOfIncident, userOfIncident } from '../../model/records/notification.js';
 import type { Ending, Facts, IncidentRecord, Subject } from '../../model/records/notification.js';
 
 // An incident groups repeated alerts about the same problem. It sends one message when it starts, at most one summary
@@ -20,7 +21,7 @@ const QUEUE_CALM_MS = 10 * 60_000;
  * worker may never come back.
  */
 export const QUIET_MS = 24 * 3_600_000;
-const MAX_INCIDENTS = 10_000;
+export const MAX_INCIDENTS = 10_000;
 /** The kinds of incident that stay open until their problem has gone away, however quiet they are. */
 const LASTING_KINDS: ReadonlySet<Subject['kind']> = new Set(['schedule', 'member', 'step', 'backlog', 'component']);
 
@@ -34,8 +35,9 @@ export function openIncident(state: JobsState, notification: string, subject: Su
 export function recordOccurrence(state: JobsState, notification: string, subject: Subject, facts: Facts): void {
   const { incidents, timeMs } = state;
   const known = incidents.get(placeOfIncident({ notification, subject }));
-  if (known === undefined && incidents.size >= MAX_INCIDENTS && subject.kind !== 'others')
-    return recordOccurrence(state, notification, { ...subject, kind: 'others', id: '' }, facts);
+  const needsRoom = known === undefined && incidents.size >= MAX_INCIDENTS && subject.kind !== 'others';
+  if (needsRoom && !makeRoomFor(state, userOfIncident({ notification, subject, facts })))
+    return recordAmongOthers(state, notification, subject, facts);
   const lasts = LASTING_KINDS.has(subject.kind);
   const ends = lasts ? undefined : ({ atMs: timeMs + QUIET_MS, ending: 'quiet' } as const);
   const latest = { facts, lastAtMs: timeMs, ends };
@@ -55,6 +57,25 @@ export function recordOccurrence(state: JobsState, notification: string, subject
     isOver: false,
   };
   notify(state, { ...begun, ...latest }, 'began');
+}
+
+/** Counts an alert in the one incident that collects the notification's alerts of this type that have no room. */
+function recordAmongOthers(state: JobsState, notification: string, subject: Subject, facts: Facts): void {
+  recordOccurrence(state, notification, { ...subject, kind: 'others', id: '' }, facts);
+}
+
+/**
+ * Makes room for an incident of `user`, by merging the oldest incident of the largest user into that user's collecting
+ * incident. Returns false, and changes nothing, if `user` would then be the largest itself.
+ */
+function makeRoomFor(state: JobsState, user: string): boolean {
+  const { incidents } = state;
+  const oldest = incidents.oldestOfLargestUser;
+  if (state.featureLevel < FAIR_POOLS_LEVEL || oldest === undefined) return false;
+  if (incidents.countOf(user) + 1 >= incidents.countOf(userOfIncident(oldest))) return false;
+  incidents.delete(oldest);
+  if (!oldest.isOver) recordAmongOthers(state, oldest.notification, oldest.subject, oldest.facts);
+  return true;
 }
 
 /**

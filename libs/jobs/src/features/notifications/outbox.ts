@@ -1,5 +1,6 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ReportMessage } from '../../model/commands/notification-commands.js';
+import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import type { IncidentRecord, OutboxMessage } from '../../model/records/notification.js';
 
 // All replicas must use the same values for these constants, or their states would diverge. So a change needs a new
@@ -13,7 +14,7 @@ const MAX_WAIT_MS = 15 * 60_000;
 /** Adds one message to the outbox for each receiver of the incident's notification. */
 export function post(state: JobsState, incident: IncidentRecord, phase: OutboxMessage['phase']): void {
   for (const to of state.notifications.get(incident.notification)?.spec.to ?? []) {
-    if (state.outbox.size >= MAX_OUTBOX_MESSAGES) dropOldest(state);
+    if (state.outbox.size >= MAX_OUTBOX_MESSAGES) makeRoom(state);
     state.outbox.set({
       order: state.nextOrder(),
       to,
@@ -54,8 +55,8 @@ export function resend({ outbox, timeMs }: JobsState, message: OutboxMessage, to
   outbox.set({ ...message, to, failedTries: 0, error: '', nextTryMs: timeMs });
 }
 
-function dropOldest({ outbox, notifications }: JobsState): void {
-  const { oldest } = outbox;
+function makeRoom({ outbox, notifications, featureLevel }: JobsState): void {
+  const oldest = featureLevel >= FAIR_POOLS_LEVEL ? outbox.oldestOfLargestUser : outbox.oldest;
   if (oldest === undefined) return;
   outbox.delete(oldest);
   const owner = notifications.get(oldest.incident.notification);

@@ -1,6 +1,7 @@
 import { unreachable } from '@synod/base';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
+import { emitJobEvent } from '../../model/entry-context.js';
 import type { FiringDecision, FiringReason, OverlapPolicy } from '../../model/records/schedule.js';
 import type { FiringOrigin, JobSpec } from '../../model/records/job.js';
 import { MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
@@ -58,7 +59,7 @@ export function fire(
   if (reason === 'due') beginJob(state, entry, job);
   else {
     state.jobs.waitForOthers(job);
-    entry.events.push({ type: 'jobWaitsForOthers', jobId: job.jobId });
+    emitJobEvent(entry, job, { type: 'jobWaitsForOthers', jobId: job.jobId });
   }
   return { ...base, outcome, jobId: job.jobId };
 }

@@ -1,5 +1,6 @@
 import type { CloseWorker } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
+import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import { noteWorkerLost } from '../notifications/alerts.js';
 import { failBroadcastsTo } from '../workflows/create-children.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
@@ -34,7 +35,7 @@ export function closeWorker(state: JobsState, entry: EntryContext, command: Clos
     recordLoss(state, entry, worker, jobs);
     noteWorkerLost(state, workerId, worker.description.host);
   }
-  state.workers.goOffline(worker, gone, state.nextOrder());
+  state.workers.goOffline(worker, gone, state.nextOrder(), state.featureLevel >= FAIR_POOLS_LEVEL);
   entry.events.push({ type: 'workerChanged', workerId, incarnation: worker.incarnation, state: gone });
   return { type: 'workerClosed' };
 }

@@ -1,6 +1,7 @@
 import type { RegisterNode } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 
 /**
@@ -12,7 +13,7 @@ export function registerNode(state: JobsState, entry: EntryContext, { node }: Re
   if (known !== undefined && node.incarnation < known.incarnation) {
     return { type: 'refused', refusal: { code: 'incarnationOutdated', newest: known.incarnation } };
   }
-  const dropped = state.nodes.set(node, state.nextOrder());
+  const dropped = state.nodes.set(node, state.nextOrder(), state.featureLevel >= FAIR_POOLS_LEVEL);
   if (dropped !== undefined) entry.events.push({ type: 'nodeChanged', nodeId: dropped.nodeId, present: false });
   entry.events.push({ type: 'nodeChanged', nodeId: node.nodeId, present: true });
   return { type: 'nodeRegistered' };

@@ -3,7 +3,7 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { ACTIVE_SCHEDULING } from '../../model/tables/workers/worker-entry.js';
-import type { SchedulingEntry, WorkerEntry } from '../../model/tables/workers/worker-entry.js';
+import type { SchedulingEntry } from '../../model/tables/workers/worker-entry.js';
 
 /**
  * Sets whether a worker receives new jobs. An operator's request always applies. A worker's request about itself
@@ -17,7 +17,7 @@ export function setWorkerScheduling(state: JobsState, entry: EntryContext, comma
   if (incarnation !== undefined) {
     const newest = worker.incarnation;
     if (newest !== incarnation) return { type: 'refused', refusal: { code: 'incarnationOutdated', newest } };
-    if (isOperators(worker)) return { type: 'workerSchedulingSet' };
+    if (worker.isClosedByOperator) return { type: 'workerSchedulingSet' };
   }
   const scheduled = schedulingOf(command);
   if (isSame(scheduled, worker.scheduled)) return { type: 'workerSchedulingSet' };
@@ -25,10 +25,6 @@ export function setWorkerScheduling(state: JobsState, entry: EntryContext, comma
   const { scheduling, evictAtMs, reason } = scheduled;
   entry.events.push({ type: 'workerSchedulingChanged', workerId, scheduling, evictAtMs, reason });
   return { type: 'workerSchedulingSet' };
-}
-
-function isOperators({ scheduled }: WorkerEntry): boolean {
-  return scheduled.scheduling !== 'active' && scheduled.incarnation === undefined;
 }
 
 function schedulingOf({ scheduling, evictAtMs, incarnation, reason }: SetWorkerScheduling): SchedulingEntry {

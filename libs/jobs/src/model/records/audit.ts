@@ -1,5 +1,5 @@
 import { queueSettings } from './queue.js';
-import { count, optional, text, word } from '../../record-declarations/cells.js';
+import { added, count, optional, text, word } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { scheduleSpec } from './schedule.js';
@@ -32,6 +32,11 @@ export const auditRecord = record({
    */
   formerSchedule: optional(scheduleSpec),
   formerQueue: optional(queueSettings),
+  /**
+   * The queue of the job or schedule that the action affected, which decides whose share of the audit log the record
+   * takes. Empty if the queue is unknown. Available since feature level 13.
+   */
+  queue: added(text),
 });
 /** One entry of the audit log: who did what, and from which address. */
 export type AuditRecord = ValueOf<typeof auditRecord>;

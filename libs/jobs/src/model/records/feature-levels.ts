@@ -48,7 +48,8 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 12, starts: 'ten million unfinished jobs, within a budget in bytes' },
   {
     level: 13,
-    starts: 'work bounded in bytes, memory limits, alerts about degraded components, and recovery before a slot',
+    starts:
+      'work bounded in bytes, pools whose largest user loses first, memory limits, alerts about degraded components, and recovery before a slot',
   },
 ];
 
@@ -114,6 +115,12 @@ export const SIZE_BOUNDS_LEVEL = 13;
 
 /** The feature level from which the state names the last runs of each schedule, and keeps their bundles. */
 export const KEPT_RUNS_LEVEL = 13;
+
+/**
+ * The feature level from which the largest user of a full pool loses its oldest entries. Below this level, the oldest
+ * entries of all are lost.
+ */
+export const FAIR_POOLS_LEVEL = 13;
 
 /** The feature level from which a degraded component of a coordinator raises an alert. */
 export const COMPONENT_ALERTS_LEVEL = 13;

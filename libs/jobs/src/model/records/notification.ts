@@ -98,9 +98,9 @@ const facts = record({
   unnamedWorkers: optional(count),
   /**
    * For an alert about a step that waits for a signal. `untilMs` is 0 if the step has no timeout, and `outcome` is
-   * empty until the wait ends. Available since feature level 10.
+   * empty until the wait ends. Available since feature level 10, and the workflow's `queue` since level 13.
    */
-  wait: added(record({ prompt: text, untilMs: count, outcome: text })),
+  wait: added(record({ prompt: text, untilMs: count, outcome: text, queue: added(text) })),
   /**
    * For an alert about the backlog: which limits are near, and what to do. For a degraded component: why it has failed.
    * Available since feature level 12.
@@ -177,4 +177,21 @@ export interface NotificationsView {
  */
 export function placeOfIncident({ notification, subject }: Pick<IncidentRecord, 'notification' | 'subject'>): string {
   return `${notification} ${subject.trouble} ${subject.kind} ${subject.id}`;
+}
+
+/**
+ * Returns whose share of the incidents an incident takes: one notification's alerts of one kind. Steps that wait for a
+ * signal are also told apart by queue, because a single queue can have any number of them.
+ */
+export function userOfIncident({
+  notification,
+  subject,
+  facts,
+}: Pick<IncidentRecord, 'notification' | 'subject' | 'facts'>): string {
+  return `${notification} ${subject.trouble} ${subject.kind} ${facts.wait?.queue ?? ''}`;
+}
+
+/** Returns whose share of the outbox a message takes. A receiver that is down fills only its own shares. */
+export function userOfMessage({ incident, to }: OutboxMessage): string {
+  return `${userOfIncident(incident)} ${to}`;
 }

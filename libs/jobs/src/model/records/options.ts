@@ -79,7 +79,7 @@ export interface JobsOptions {
   readonly idempotencyKeyLifetimeMs: number;
   /**
    * The maximum number of offline workers (lost or shut down) that are remembered. Default 10,000. At the limit, the
-   * worker that has been offline longest is forgotten.
+   * largest group of similar workers loses the one that has been offline longest.
    */
   readonly maxOfflineWorkers: number;
   /**
@@ -89,7 +89,7 @@ export interface JobsOptions {
   readonly maxSchedules: number;
   /**
    * The most processes that may be registered in the built-in service registry (the embedded node store). Default
-   * 10,000. At the limit, the oldest registration is dropped.
+   * 10,000. At the limit, the most numerous kind of process loses its oldest registration.
    */
   readonly maxNodes: number;
   /**

@@ -21,7 +21,7 @@ export class KeyedRows<Key, Value extends { readonly order: number }> {
 
   constructor(
     private readonly rows: RowTable<KeyedRow<Value>>,
-    private readonly keyOf: (value: Value) => Key,
+    protected readonly keyOf: (value: Value) => Key,
   ) {}
 
   get size(): number {

@@ -1,3 +1,5 @@
+import { FairPool } from '@synod/base';
+import { OrderedSequence } from '../../collections/ordered-sequence.js';
 import { auditRecord } from '../records/audit.js';
 import type { AuditRecord, AuditSubject } from '../records/audit.js';
 import { writeOne } from '../../record-declarations/shape.js';
@@ -33,12 +35,25 @@ export const AUDIT_ROWS: RowKind<AuditEntry, AuditRecord> = {
   rowsPerPage: 16,
 };
 
-type AuditCategory = AuditSubject | 'delivery';
+type AuditCategory = AuditSubject | 'delivery' | 'signal';
 
-interface Section {
-  /** The audit records of one category, oldest first. */
-  readonly entries: AuditEntry[];
-  characters: number;
+/** The audit records of one category. */
+class Section {
+  readonly oldestFirst = new OrderedSequence<AuditEntry, AuditEntry>(
+    (left, right) => left.record.sequence < right.record.sequence,
+  );
+  readonly pool = new FairPool<AuditEntry>({
+    userOf: ({ record }) => userOf(record),
+    orderOf: ({ record }) => record.sequence,
+    sizeOf: ({ characters }) => characters,
+  });
+}
+
+interface AddOptions {
+  /** Whether the record gets a checkpoint record of its own. */
+  readonly alone: boolean;
+  /** Whether a full category drops the records of its largest user. Otherwise it drops its oldest records. */
+  readonly isFair: boolean;
 }
 
 /** The audit log: a bounded list of the most recent actions by users. */
@@ -54,8 +69,8 @@ export class AuditTable {
 
   constructor(private readonly rows: RowTable<AuditEntry>) {}
 
-  /** Adds a record to the audit log. If `alone` is true, it gets a checkpoint record of its own. */
-  add(record: Omit<AuditRecord, 'sequence'>, alone = false): void {
+  /** Adds a record to the audit log. The new record is kept however large it is, at least until the next one comes. */
+  add(record: Omit<AuditRecord, 'sequence'>, { alone, isFair }: AddOptions): void {
     const same = this.foldable.get(foldKey(record));
     if (same !== undefined && record.atMs < same.record.atMs + FOLD_MS) {
       // Object.assign is faster than a spread here: on Node 20 it is slow to spread the result of a spread.
@@ -65,16 +80,16 @@ export class AuditTable {
     const entry = new AuditEntry({ sequence: this.lastSequence + 1, ...record });
     if (alone) this.rows.addAlone(entry);
     else this.rows.add(entry);
-    const section = this.file(entry);
-    const { entries } = section;
-    while (entries.length > MAX_AUDIT_RECORDS || (entries.length > 1 && section.characters > MAX_CHARACTERS))
-      this.dropOldest(section);
+    const section = this.sectionOf(entry.record);
+    if (isFair) this.makeRoom(section);
+    this.file(entry);
+    if (!isFair) this.dropOldest(section);
   }
 
   /** Returns the matching records, newest first. */
   find(matches: (record: AuditRecord) => boolean, limit: number): readonly AuditRecord[] {
-    const newest = [...this.sections.values()].flatMap(({ entries }) =>
-      entries.filter(({ record }) => matches(record)).slice(-limit),
+    const newest = [...this.sections.values()].flatMap(({ oldestFirst }) =>
+      [...oldestFirst.ascending()].filter(({ record }) => matches(record)).slice(-limit),
     );
     return newest
       .map(({ record }) => record)
@@ -95,26 +110,68 @@ export class AuditTable {
     this.restored = [];
   }
 
-  private file(entry: AuditEntry): Section {
-    const { record } = entry;
-    const category = record.action === DELIVERY_AUDIT_ACTION ? 'delivery' : record.subject;
-    const section = this.sections.get(category) ?? { entries: [], characters: 0 };
+  private sectionOf(record: AuditRecord): Section {
+    const category = categoryOf(record);
+    const section = this.sections.get(category) ?? new Section();
     this.sections.set(category, section);
-    section.entries.push(entry);
-    section.characters += entry.characters;
-    this.lastSequence = record.sequence;
-    const key = foldKey(record);
-    if (key !== '') this.foldable.set(key, entry);
     return section;
   }
 
-  private dropOldest(section: Section): void {
-    const oldest = section.entries.shift() as AuditEntry;
-    section.characters -= oldest.characters;
-    const key = foldKey(oldest.record);
-    if (this.foldable.get(key) === oldest) this.foldable.delete(key);
-    this.rows.remove(oldest);
+  private file(entry: AuditEntry): void {
+    const { record } = entry;
+    const section = this.sectionOf(record);
+    section.oldestFirst.insert(entry);
+    section.pool.add(entry);
+    this.lastSequence = record.sequence;
+    const key = foldKey(record);
+    if (key !== '') this.foldable.set(key, entry);
   }
+
+  /** Drops the oldest records of the largest users, until the section is within its limits and can take one more. */
+  private makeRoom(section: Section): void {
+    for (;;) {
+      const entry = section.pool.nextToEvict({ maxCount: MAX_AUDIT_RECORDS - 1, maxSize: MAX_CHARACTERS });
+      if (entry === undefined) return;
+      this.drop(section, entry);
+    }
+  }
+
+  private dropOldest(section: Section): void {
+    const { oldestFirst, pool } = section;
+    while (pool.count > MAX_AUDIT_RECORDS || (pool.count > 1 && pool.size > MAX_CHARACTERS))
+      this.drop(section, oldestFirst.first() as AuditEntry);
+  }
+
+  private drop(section: Section, entry: AuditEntry): void {
+    section.oldestFirst.remove(entry);
+    section.pool.remove(entry);
+    const key = foldKey(entry.record);
+    if (this.foldable.get(key) === entry) this.foldable.delete(key);
+    this.rows.remove(entry);
+  }
+}
+
+/**
+ * Signals, such as approvals, have a category of their own, so that they also outlast a bulk action that spreads over
+ * thousands of queues. A signal without a queue was recorded below feature level 13, and stays among the jobs.
+ */
+function categoryOf({ subject, action, queue }: AuditRecord): AuditCategory {
+  if (action === DELIVERY_AUDIT_ACTION) return 'delivery';
+  const isSignal = action === 'signalled' || action === 'rejected';
+  return isSignal && queue !== undefined ? 'signal' : subject;
+}
+
+/** The actions whose target is a queue, or a schedule that may be started as often as a queue gets jobs. */
+const SHARED_BY_TARGET: ReadonlySet<string> = new Set(['submitted', 'triggered', DELIVERY_AUDIT_ACTION]);
+
+/**
+ * Returns the user of the audit log that a record belongs to: one caller's actions of one kind in one queue. The caller
+ * alone would not do, because all callers of an open cluster have the same name. Nor would the target, because every
+ * record of a bulk action would then be a user of its own.
+ */
+function userOf({ subject, action, principal, target, queue = '' }: AuditRecord): string {
+  const place = subject === 'queue' || SHARED_BY_TARGET.has(action) ? target : queue;
+  return `${action}\n${principal}\n${place}`;
 }
 
 /**

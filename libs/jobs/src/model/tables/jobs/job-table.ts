@@ -29,6 +29,8 @@ export interface FinishedBounds {
   readonly maxFinishedTextUnits: number;
   readonly maxDeadLetters: number;
   readonly maxDeadLetterTextUnits: number;
+  /** Whether the largest queue loses its jobs first. */
+  readonly isFair: boolean;
 }
 
 /**
@@ -175,8 +177,7 @@ export class JobTable {
     const leaves = this.leaving.indexOf(job);
     if (leaves >= 0) this.leaving.splice(leaves, 1);
     else this.finishedOf(job).remove(job);
-    // Reset these fields only after removing the job from the list of finished jobs. That list tracks the total size of
-    // its jobs' text. On removal it must subtract the same size that it once added.
+    // Reset these fields only after removing the job from the list of finished jobs, which is sorted by `finishedOrder`.
     job.finishedAtMs = undefined;
     job.finishedOrder = 0;
     job.failedAttempts = 0;
@@ -355,8 +356,8 @@ export class JobTable {
 
   /**
    * Removes finished jobs from this table at the end of a log entry, and returns their records in finishing order. It
-   * removes the jobs that have just finished and are no longer needed. It also removes the oldest finished jobs while
-   * there are more than `bounds` allows.
+   * removes the jobs that have just finished and are no longer needed. It also evicts finished jobs while there
+   * are more than `bounds` allows.
    */
   retire(bounds: FinishedBounds): JobRecord[] {
     const { finished, deadLetters } = this;
@@ -365,7 +366,7 @@ export class JobTable {
     const settled = retired.length;
     const take = (jobs: FinishedJobs, maxJobs: number, maxTextUnits: number): void => {
       for (;;) {
-        const job = jobs.oldestAbove(maxJobs, maxTextUnits);
+        const job = jobs.nextToEvict(maxJobs, maxTextUnits, bounds.isFair);
         if (job === undefined) return;
         jobs.remove(job);
         this.drop(job);

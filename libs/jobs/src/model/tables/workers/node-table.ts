@@ -47,8 +47,11 @@ export class NodeTable {
     return this.byId.get(nodeId)?.node;
   }
 
-  /** Adds or replaces a node. If the table was full, returns the node that was dropped to make room. */
-  set(node: NodeRecord, order: number): NodeRecord | undefined {
+  /**
+   * Adds or replaces a node. If the table was full, returns the node that was dropped to make room. That is the oldest
+   * registration: of the most numerous kind of node if `isFair`, and otherwise of all.
+   */
+  set(node: NodeRecord, order: number, isFair: boolean): NodeRecord | undefined {
     const known = this.byId.get(node.nodeId);
     if (known !== undefined) {
       known.node = node;
@@ -56,7 +59,7 @@ export class NodeTable {
       this.rows.change(known);
       return undefined;
     }
-    const dropped = this.byId.size >= this.maxNodes ? this.registeredLongestAgo() : undefined;
+    const dropped = this.byId.size >= this.maxNodes ? this.registeredLongestAgo(isFair) : undefined;
     if (dropped !== undefined) this.remove(dropped.nodeId);
     const entry = new NodeEntry(node, order);
     this.byId.set(node.nodeId, entry);
@@ -84,9 +87,13 @@ export class NodeTable {
     return nodes.sort((left, right) => compareText(left.nodeId, right.nodeId));
   }
 
-  private registeredLongestAgo(): NodeRecord {
+  private registeredLongestAgo(isFair: boolean): NodeRecord {
+    const counts = { coordinator: 0, registry: 0, worker: 0 };
+    for (const { node } of this.byId.values()) counts[node.kind] += 1;
+    const most = Math.max(...Object.values(counts));
     let oldest: NodeEntry | undefined;
     for (const entry of this.byId.values()) {
+      if (isFair && counts[entry.node.kind] < most) continue;
       if (oldest === undefined || entry.registeredOrder < oldest.registeredOrder) oldest = entry;
     }
     assert(oldest !== undefined, 'there is a node to drop');

@@ -55,7 +55,7 @@ export class WorkerEntry extends Row {
   registeredAtMs = 0;
   /**
    * A sequence number that the worker gets when it goes offline; 0 while it is online. When the cluster has too many
-   * offline workers on record, it forgets the one with the lowest number first.
+   * offline workers on record, it forgets those with low numbers first.
    */
   offlineOrder = 0;
   scheduled = ACTIVE_SCHEDULING;
@@ -90,6 +90,11 @@ export class WorkerEntry extends Row {
 
   get incarnation(): number {
     return this.description.incarnation;
+  }
+
+  /** Whether an operator has cordoned or drained the worker, rather than the worker itself. */
+  get isClosedByOperator(): boolean {
+    return this.scheduled.scheduling !== 'active' && this.scheduled.incarnation === undefined;
   }
 
   describe(description: WorkerDescription): void {

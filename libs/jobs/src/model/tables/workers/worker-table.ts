@@ -1,4 +1,4 @@
-import { assert } from '@synod/base';
+import { assert, FairPool } from '@synod/base';
 import type { WorkerDescription, WorkerRecord, WorkerState } from '../../records/worker.js';
 import { compareText } from '../../../collections/compare.js';
 import type { AttemptEntry } from '../../storage/attempt-entry.js';
@@ -15,6 +15,7 @@ export class WorkerTable {
   private sorted: WorkerEntry[] | undefined = undefined;
   /** The offline workers, longest offline first (a Set keeps insertion order). */
   private readonly offline = new Set<WorkerEntry>();
+  private readonly offlineByGroup = new FairPool<WorkerEntry>({ userOf: groupOf, orderOf: (it) => it.offlineOrder });
   /** An index of the workers' holds, by worker id. */
   private readonly holdsById = new Map<string, WorkerHold>();
   private changes = 0;
@@ -53,7 +54,7 @@ export class WorkerTable {
 
   /** Marks the worker as online and updates its description. */
   goOnline(worker: WorkerEntry, description: WorkerDescription, coordinatorId: string, registeredAtMs: number): void {
-    this.offline.delete(worker);
+    this.removeOffline(worker);
     worker.state = 'online';
     worker.offlineOrder = 0;
     worker.loss = undefined;
@@ -100,6 +101,8 @@ export class WorkerTable {
 
   schedule(worker: WorkerEntry, scheduled: SchedulingEntry): void {
     worker.scheduled = scheduled;
+    // A cordon moves an offline worker to another group.
+    if (this.offlineByGroup.remove(worker)) this.offlineByGroup.add(worker);
     worker.forgetRecord();
     this.changed(worker);
   }
@@ -116,18 +119,18 @@ export class WorkerTable {
 
   /**
    * Marks the worker as offline. If that makes more than `maxOffline` offline workers, forgets the worker that has been
-   * offline longest.
+   * offline longest: in the largest group of workers if `isFair`, and otherwise of all.
    */
-  goOffline(worker: WorkerEntry, state: Exclude<WorkerState, 'online'>, order: number): void {
+  goOffline(worker: WorkerEntry, state: Exclude<WorkerState, 'online'>, order: number, isFair: boolean): void {
     assert(worker.activeJobs.size === 0, 'offline worker holds no attempt', () => worker.workerId);
-    this.offline.delete(worker);
-    this.offline.add(worker);
+    this.removeOffline(worker);
     this.setHold(worker.workerId, undefined);
     worker.state = state;
     worker.offlineOrder = order;
+    this.addOffline(worker);
     worker.forgetRecord();
     this.changed(worker);
-    if (this.offline.size > this.maxOffline) this.dropLongestGone();
+    if (this.offline.size > this.maxOffline) this.dropLongestGone(isFair);
   }
 
   /**
@@ -150,7 +153,7 @@ export class WorkerTable {
    */
   restoreOffline(workers: readonly WorkerEntry[]): void {
     assert(this.offline.size === 0, 'offline workers are restored once');
-    for (const worker of workers) this.offline.add(worker);
+    for (const worker of workers) this.addOffline(worker);
   }
 
   values(): IterableIterator<WorkerEntry> {
@@ -166,10 +169,21 @@ export class WorkerTable {
     return this.sorted.map((worker) => worker.toRecord());
   }
 
-  private dropLongestGone(): void {
-    const [longestGone] = this.offline;
+  private addOffline(worker: WorkerEntry): void {
+    this.offline.add(worker);
+    this.offlineByGroup.add(worker);
+  }
+
+  private removeOffline(worker: WorkerEntry): void {
+    this.offline.delete(worker);
+    this.offlineByGroup.remove(worker);
+  }
+
+  private dropLongestGone(isFair: boolean): void {
+    const [ofAll] = this.offline;
+    const longestGone = isFair ? this.offlineByGroup.nextToEvict({ maxCount: this.maxOffline }) : ofAll;
     assert(longestGone !== undefined, 'there is an offline worker to drop');
-    this.offline.delete(longestGone);
+    this.removeOffline(longestGone);
     this.byId.delete(longestGone.workerId);
     this.sorted = undefined;
     this.rows.remove(longestGone);
@@ -179,4 +193,14 @@ export class WorkerTable {
     this.changes += 1;
     this.rows.change(worker);
   }
+}
+
+/**
+ * Returns the group whose share of the offline workers a worker takes. An autoscaled program leaves a record with each
+ * process, so workers are grouped by what they run. An operator's cordon is forgotten with its worker, so such workers
+ * are a group of their own.
+ */
+function groupOf({ isClosedByOperator, description }: WorkerEntry): string {
+  if (isClosedByOperator) return 'closed';
+  return description.runsExec ? 'agents' : `handlers ${description.handlers.join(' ')}`;
 }
