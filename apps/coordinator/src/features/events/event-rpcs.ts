@@ -1,5 +1,6 @@
 import { watchEventsFromWire } from '@synod/contracts';
 import { serverStream, writeWithBackpressure } from '@synod/rpc';
+import { queuesOf } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -18,7 +19,7 @@ export function eventRpcs(modules: EventsRouteModules) {
         // a cursor starts from "now", and must not receive the events of those earlier writes.
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         for await (const response of visibleEvents(
-          modules.eventWatch.watch(query, call.signal),
+          modules.eventWatch.watch(query, call.signal, queuesOf(call)),
           call,
           modules.findJob,
         )) {

@@ -4,7 +4,8 @@ import type { EventPosition, WatchEventsQuery } from '@synod/contracts';
 import { resourceExhausted } from '@synod/rpc';
 import type { WireEventInput, WireWatchEventsResponseInput } from '@synod/wire';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
-import type { EventLog, PlacedEvent } from './event-log.js';
+import type { PlacedEvent } from './event-block.js';
+import type { EventLog } from './event-log.js';
 import { lastOfEach, wantedEvents } from './wanted-events.js';
 
 /**
@@ -42,9 +43,13 @@ export class EventWatch {
 
   /**
    * Yields the events that match `query` until `signal` aborts. Throws `cursorOutdated` if the reader falls behind the
-   * retained events.
+   * retained events. `visibleQueues` are the only queues whose events the caller passes on, if it is restricted.
    */
-  async *watch(query: WatchEventsQuery, signal: AbortSignal): AsyncGenerator<WireWatchEventsResponseInput> {
+  async *watch(
+    query: WatchEventsQuery,
+    signal: AbortSignal,
+    visibleQueues: readonly string[] = [],
+  ): AsyncGenerator<WireWatchEventsResponseInput> {
     if (this.watches >= MAX_WATCHES) {
       throw resourceExhausted(
         'TOO_MANY_WATCHES',
@@ -55,11 +60,14 @@ export class EventWatch {
     this.watches += 1;
     try {
       const position = query.after ?? this.log.now();
+      const queues = query.queue === undefined ? visibleQueues : [query.queue];
       // Read one event only to validate the starting position: `read` throws if the events after it are no longer kept.
       // Then send an empty response, whose cursor tells the client where the watch starts.
-      this.log.read(position, 1);
+      this.log.read(position, 1, queues);
       yield { events: [], cursor: cursorToWire(position) };
-      yield* query.everyMs === undefined ? this.follow(position, query, signal) : this.merge(position, query, signal);
+      yield* query.everyMs === undefined
+        ? this.follow(position, query, queues, signal)
+        : this.merge(position, query, signal);
     } finally {
       this.watches -= 1;
     }
@@ -68,11 +76,12 @@ export class EventWatch {
   private async *follow(
     position: EventPosition,
     query: WatchEventsQuery,
+    queues: readonly string[],
     signal: AbortSignal,
   ): AsyncGenerator<WireWatchEventsResponseInput> {
     let unwanted = 0;
     while (!signal.aborted) {
-      const read = this.log.read(position, MAX_EVENTS_PER_RESPONSE);
+      const read = this.log.read(position, MAX_EVENTS_PER_RESPONSE, queues);
       const last = read.at(-1);
       if (last === undefined) {
         await this.appended(signal);

@@ -1,6 +1,7 @@
 import type { Timers } from '@synod/base';
 import { EVENT_TYPES, watchEventsFromWire } from '@synod/contracts';
 import type { WireWatchEventsRequest, WireWatchEventsResponseInput } from '@synod/wire';
+import { queuesOf } from '../../api/access/caller.js';
 import { jsonFromWire, wireFromJson } from '../../api/http/message-json.js';
 import { duration, withTimes } from '../../api/http/query-time.js';
 import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
@@ -65,7 +66,7 @@ async function watchEvents(
   // A watch without a cursor starts at this coordinator's latest event. It must not deliver events from writes that
   // were acknowledged before the request. So first let this coordinator catch up with the leader.
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
-  const responses = visibleEvents(modules.eventWatch.watch(watch, signal), call, modules.findJob);
+  const responses = visibleEvents(modules.eventWatch.watch(watch, signal, queuesOf(call)), call, modules.findJob);
   // Read the first response before sending headers, so that an outdated cursor results in an HTTP error status.
   const first = await responses.next();
   // Release the watch even if the response is never sent, because the number of watches is limited.

@@ -1,5 +1,5 @@
 import type { JobRecord } from '@synod/jobs';
-import type { PlacedEvent } from './event-log.js';
+import type { PlacedEvent } from './event-block.js';
 import { wantedEvents } from './wanted-events.js';
 
 it("a schedule's events include those of the steps and items of its workflows", async () => {

@@ -3,10 +3,10 @@ import { childName } from '@synod/jobs';
 import type { ChildPlace, JobEvent, JobRecord } from '@synod/jobs';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { isChildName } from '../workflows/index.js';
-import type { PlacedEvent } from './event-log.js';
+import type { PlacedEvent } from './event-block.js';
 
 /**
- * Returns the events that match a watching client's filter. An event doesn't say which queue or schedule its job
+ * Returns the events that match a watching client's filter. An event doesn't say which schedule its job
  * belongs to, so the filter looks that up in the job's current record.
  */
 export async function wantedEvents(
@@ -16,16 +16,16 @@ export async function wantedEvents(
 ): Promise<readonly PlacedEvent[]> {
   const { types, queue, schedule } = query;
   const typed = events.filter(({ event }) => types.size === 0 || types.has(event.type));
-  const named = await eventsOfNamedJobs(typed, query, findJob);
-  if (queue === undefined && schedule === undefined) return named;
+  const inQueue = queue === undefined ? typed : typed.filter((placed) => placed.queue === queue);
+  const named = await eventsOfNamedJobs(inQueue, query, findJob);
+  if (schedule === undefined) return named;
   const jobs = new Map<string, JobRecord | undefined>();
   for (const jobId of new Set(named.map(({ event }) => jobIdOf(event))))
     if (jobId !== '') jobs.set(jobId, await findJob(jobId));
-  if (schedule !== undefined) await addAncestors(jobs, findJob);
+  await addAncestors(jobs, findJob);
   return named.filter(({ event }) => {
     const job = jobs.get(jobIdOf(event));
-    if (queue !== undefined && queue !== ('queue' in event ? event.queue : job?.spec.queue)) return false;
-    return schedule === undefined || schedule === ('scheduleId' in event ? event.scheduleId : scheduleOf(job, jobs));
+    return schedule === ('scheduleId' in event ? event.scheduleId : scheduleOf(job, jobs));
   });
 }
 

@@ -1,3 +1,4 @@
+import { EvictionMarks, FairPool } from '@synod/base';
 import type { Clock } from '@synod/base';
 import type { StatsQuery } from '@synod/contracts';
 import type { JobRecord, JobsView } from '@synod/jobs';
@@ -23,14 +24,28 @@ const MINUTE_MS = 60_000;
 const KEPT_MINUTES = 25 * 60;
 /**
  * The most per-queue statistics records to keep. There is one record per queue, minute and kind of job, of about 1 KB.
- * Above this limit, the oldest minutes lose their per-queue records and keep only the total over all queues.
+ * Above this limit, the queue with the most records loses its oldest. The totals over all queues stay whole.
  */
 const MAX_QUEUE_TALLIES = 50_000;
+/** How many queues are remembered to have lost records. */
+const MAX_MARKED_QUEUES = 20_000;
+
+/** The jobs of one kind that ended in one queue in one minute. */
+interface QueueTally {
+  readonly queue: string;
+  readonly kind: JobKind;
+  readonly minuteNumber: number;
+  readonly tally: Tally;
+}
 
 interface Minute {
   readonly all: Readonly<Record<JobKind, Tally>>;
   /** The tallies of single queues, by {@link queueKey}. */
-  queues: Map<string, Tally> | undefined;
+  readonly queues: Map<string, QueueTally>;
+}
+
+function noQueueTallies(): FairPool<QueueTally> {
+  return new FairPool<QueueTally>({ userOf: ({ queue }) => queue, orderOf: ({ minuteNumber }) => minuteNumber });
 }
 
 function queueKey(kind: JobKind, queue: string): string {
@@ -40,7 +55,7 @@ function queueKey(kind: JobKind, queue: string): string {
 /** Returns a minute's tallies for the given queues, or for all queues if the list is empty. */
 function talliesOf(minute: Minute, kind: JobKind, queues: readonly string[]): readonly Tally[] {
   if (queues.length === 0) return [minute.all[kind]];
-  return queues.flatMap((queue) => minute.queues?.get(queueKey(kind, queue)) ?? []);
+  return queues.flatMap((queue) => minute.queues.get(queueKey(kind, queue))?.tally ?? []);
 }
 
 /**
@@ -50,7 +65,9 @@ function talliesOf(minute: Minute, kind: JobKind, queues: readonly string[]): re
  */
 export class JobStats {
   private minutes = new Map<number, Minute>();
-  private queueTallies = 0;
+  private queueTallies = noQueueTallies();
+  /** The last minute that each queue has lost for lack of room. */
+  private evicted = new EvictionMarks(MAX_MARKED_QUEUES);
   /**
    * Set while the statistics still lack the jobs that ended before this coordinator loaded its state. `isStarted` is
    * true once those jobs are being read from the job history.
@@ -67,7 +84,8 @@ export class JobStats {
   /** Resets the statistics after the state was replaced by a checkpoint or snapshot, or after an error. */
   replaced(): void {
     this.minutes = new Map();
-    this.queueTallies = 0;
+    this.queueTallies = noQueueTallies();
+    this.evicted = new EvictionMarks(MAX_MARKED_QUEUES);
     this.earlierThroughMs = this.modules.view.timeMs;
     this.earlier = { isStarted: false };
   }
@@ -106,14 +124,14 @@ export class JobStats {
     const kinds: readonly JobKind[] = ['single', childJobs ? 'child' : 'parent'];
     const total = new Tally();
     const points: WireStatsPointInput[] = [];
-    let partial = this.earlier !== undefined && fromMs <= this.earlierThroughMs;
+    const lacksEarlier = this.earlier !== undefined && fromMs <= this.earlierThroughMs;
+    const partial = lacksEarlier || queues.some((queue) => this.evicted.through(queue) * MINUTE_MS >= fromMs);
     const nowMs = Math.max(this.modules.clock.wallMs(), fromMs);
     for (let startMs = fromMs; startMs <= nowMs; startMs += stepMs) {
       const step = new Tally();
       for (let atMs = startMs; atMs < startMs + stepMs; atMs += MINUTE_MS) {
         const minute = this.minutes.get(atMs / MINUTE_MS);
         if (minute === undefined) continue;
-        partial ||= queues.length > 0 && minute.queues === undefined;
         for (const tally of kinds.flatMap((kind) => talliesOf(minute, kind, queues))) step.include(tally);
       }
       total.include(step);
@@ -131,15 +149,18 @@ export class JobStats {
     if (kind === undefined) return;
     const number = Math.floor((job.finishedAtMs ?? 0) / MINUTE_MS);
     const minute = this.minutes.get(number) ?? this.open(number);
-    minute?.all[kind].add(job);
-    if (minute?.queues === undefined) return;
-    const key = queueKey(kind, job.spec.queue);
-    let tally = minute.queues.get(key);
-    if (tally === undefined) {
-      minute.queues.set(key, (tally = new Tally()));
-      if ((this.queueTallies += 1) > MAX_QUEUE_TALLIES) this.makeRoom();
+    if (minute === undefined) return;
+    minute.all[kind].add(job);
+    const { queue } = job.spec;
+    const key = queueKey(kind, queue);
+    let ofQueue = minute.queues.get(key);
+    if (ofQueue === undefined) {
+      ofQueue = { queue, kind, minuteNumber: number, tally: new Tally() };
+      minute.queues.set(key, ofQueue);
+      this.queueTallies.add(ofQueue);
+      this.makeRoom();
     }
-    tally.add(job);
+    ofQueue.tally.add(job);
   }
 
   /**
@@ -149,26 +170,23 @@ export class JobStats {
   private open(number: number): Minute | undefined {
     const oldest = this.modules.clock.wallMs() / MINUTE_MS - KEPT_MINUTES;
     if (number < oldest) return undefined;
-    for (const known of this.minutes.keys()) {
+    for (const [known, { queues }] of this.minutes) {
       if (known >= oldest) continue;
-      this.forgetQueues(known);
+      for (const ofQueue of queues.values()) this.queueTallies.remove(ofQueue);
       this.minutes.delete(known);
     }
     const all = { single: new Tally(), parent: new Tally(), child: new Tally() };
-    const minute = { all, queues: new Map<string, Tally>() };
+    const minute = { all, queues: new Map<string, QueueTally>() };
     this.minutes.set(number, minute);
     return minute;
   }
 
   private makeRoom(): void {
-    const withQueues = [...this.minutes].filter(([, { queues }]) => queues !== undefined);
-    this.forgetQueues(Math.min(...withQueues.map(([number]) => number)));
-  }
-
-  private forgetQueues(number: number): void {
-    const minute = this.minutes.get(number);
-    if (minute?.queues === undefined) return;
-    this.queueTallies -= minute.queues.size;
-    minute.queues = undefined;
+    const oldest = this.queueTallies.nextToEvict({ maxCount: MAX_QUEUE_TALLIES });
+    if (oldest === undefined) return;
+    const { queue, kind, minuteNumber } = oldest;
+    this.queueTallies.remove(oldest);
+    this.minutes.get(minuteNumber)?.queues.delete(queueKey(kind, queue));
+    this.evicted.note(queue, minuteNumber);
   }
 }
