@@ -74,6 +74,8 @@ export class QueuesClient {
    * Retries a queue's failed and expired jobs in the order in which they finished, at most 1,000 per call.
    * `filesExpired` counts the jobs that were left out because their files have expired, if there are any.
    * `duplicates` counts those that were left out because an unfinished job has their unique key.
+   * `moreInHistory` is set if older failed or expired jobs have moved to the history. A redrive doesn't reach them, but
+   * a bulk retry of the queue does.
    */
   async redrive(
     queue: string,
@@ -83,8 +85,9 @@ export class QueuesClient {
     readonly more: boolean;
     readonly filesExpired?: number;
     readonly duplicates?: number;
+    readonly moreInHistory?: boolean;
   }> {
-    const { redriven, more, filesExpired, duplicates } = await this.calls.change(
+    const { redriven, more, filesExpired, duplicates, moreInHistory } = await this.calls.change(
       ({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once),
       options,
     );
@@ -93,6 +96,7 @@ export class QueuesClient {
       more,
       ...(filesExpired !== undefined && { filesExpired }),
       ...(duplicates !== undefined && { duplicates }),
+      ...(moreInHistory !== undefined && { moreInHistory }),
     };
   }
 }

@@ -196,6 +196,7 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
     let redriven = 0;
     let filesExpired: number | undefined;
     let duplicates: number | undefined;
+    let moreInHistory = false;
     for (let more = true; more && redriven < most;) {
       const answer = await session.client.queues
         .redrive(name, { limit: Math.min(most - redriven, REDRIVEN_AT_ONCE) })
@@ -205,6 +206,7 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
       redriven += answer.redriven;
       filesExpired = answer.filesExpired;
       duplicates = answer.duplicates;
+      moreInHistory = answer.moreInHistory === true;
       more = answer.more && answer.redriven > 0;
     }
     if (duplicates !== undefined) {
@@ -216,14 +218,18 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
       filesExpired === undefined
         ? ''
         : `${counted(filesExpired, 'job was', 'jobs were')} left out: the files have expired, so submit again\n`;
+    const older = moreInHistory
+      ? `older dead letters have moved to the history, where redrive doesn't reach them; retry them with: synod bulk retry --queue ${name}\n`
+      : '';
     await session.show(
       {
         queue: name,
         redriven,
         ...(filesExpired !== undefined && { filesExpired }),
         ...(duplicates !== undefined && { duplicates }),
+        ...(moreInHistory && { moreInHistory }),
       },
-      () => `${counted(redriven, `job of queue ${name} runs`, `jobs of queue ${name} run`)} again\n${leftOut}`,
+      () => `${counted(redriven, `job of queue ${name} runs`, `jobs of queue ${name} run`)} again\n${leftOut}${older}`,
     );
   });
 }

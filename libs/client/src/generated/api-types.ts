@@ -1888,7 +1888,7 @@ export interface Queue {
   readonly ready: number;
   /** The number of jobs with an active attempt. These jobs count against the queue's limits. */
   readonly running: number;
-  /** The number of failed or expired jobs that are kept so that they can be retried. */
+  /** The number of failed or expired jobs that a redrive can retry. Older ones may be in the history. */
   readonly deadLetters: number;
   /** The number of ready jobs that wait for another job with the same `limitKey` to finish. */
   readonly waitingForKey: number;

@@ -230,6 +230,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "RecentRuns.scheduleId",
   "RedriveQueueResponse.duplicates",
   "RedriveQueueResponse.filesExpired",
+  "RedriveQueueResponse.moreInHistory",
   "ReleaseClusterResponse.beforeSlot",
   "RemoteFile.executable",
   "RemoteFile.sha256",

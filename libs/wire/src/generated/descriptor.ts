@@ -1196,6 +1196,11 @@ const schema: unknown = {
                   "oneof": [
                     "duplicates"
                   ]
+                },
+                "_moreInHistory": {
+                  "oneof": [
+                    "moreInHistory"
+                  ]
                 }
               },
               "fields": {
@@ -1217,6 +1222,13 @@ const schema: unknown = {
                 "duplicates": {
                   "type": "uint32",
                   "id": 100,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "moreInHistory": {
+                  "type": "bool",
+                  "id": 101,
                   "options": {
                     "proto3_optional": true
                   }

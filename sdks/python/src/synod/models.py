@@ -1695,7 +1695,7 @@ class Queue:
     running: int = 0
     """The number of jobs with an active attempt. These jobs count against the queue's limits."""
     dead_letters: int = 0
-    """The number of failed or expired jobs that are kept so that they can be retried."""
+    """The number of failed or expired jobs that a redrive can retry. Older ones may be in the history."""
     waiting_for_key: int = 0
     """The number of ready jobs that wait for another job with the same limit_key to finish."""
     tokens: int | None = None
@@ -1735,6 +1735,10 @@ class RedriveResult:
     duplicates: int | None = None
     """How many jobs were left out because an unfinished job has their unique key, if any. The count is
     complete when `more` is false."""
+    more_in_history: bool | None = None
+    """Set when `more` is false, if older failed or expired jobs of the queue have moved to the history, or
+    if that can't be ruled out. A redrive doesn't reach those jobs: call RetryJobs with the queue as its
+    filter."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -18,11 +18,11 @@ interface QueuesOptions {
  * Implements the queue operations: listing queues, setting their limits, pausing them, and retrying all their failed
  * jobs (a redrive).
  */
-export function queuesFeature({ view, reads, clock }: Kernel, { propose, workers }: QueuesOptions) {
+export function queuesFeature({ view, reads, history, clock }: Kernel, { propose, workers }: QueuesOptions) {
   const wallMs = () => clock.wallMs();
   return {
     rpcs: defineRpcs({
-      ...queueRpcs({ view, reads, propose, wallMs }),
+      ...queueRpcs({ view, reads, history, propose, wallMs }),
       ...explainQueueRpcs({ view, reads, wallMs, livenessReader: workers.livenessReader }),
     }),
     metrics: (registry) => addQueueMetrics(registry, view, clock),

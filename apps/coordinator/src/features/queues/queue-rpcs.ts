@@ -19,10 +19,20 @@ import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { headWaitsMs, readyForMs } from '../stats/index.js';
+import { hasOlderDeadLetters } from './older-dead-letters.js';
+import type { OlderDeadLettersModules } from './older-dead-letters.js';
 import { refuseDroppedSettings } from './older-edits.js';
 
+interface QueueRpcModules
+  extends Pick<RpcContext, 'view' | 'reads' | 'propose'>, Pick<OlderDeadLettersModules, 'history'> {
+  readonly wallMs: () => number;
+}
+
+/** The longest that a redrive searches the history. It also leaves the call half of its remaining time. */
+const HISTORY_SEARCH_MS = 5_000;
+
 /** The RPCs of QueueService. */
-export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'> & { readonly wallMs: () => number }) {
+export function queueRpcs(modules: QueueRpcModules) {
   const { view, reads, propose } = modules;
   const change = async (command: Command, call: CallContext) => {
     const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
@@ -159,11 +169,14 @@ export function queueRpcs(modules: Pick<RpcContext, 'view' | 'reads' | 'propose'
       },
       handler: unary(async (request, call) => {
         const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
+        const command = redriveQueueFromWire(request);
         const { redriven, more, filesExpired, duplicates } = expectReply(
-          await propose(redriveQueueFromWire(request), options, call),
+          await propose(command, options, call),
           'queueRedriven',
         );
-        return { redriven, more, filesExpired, duplicates };
+        const untilMs = modules.wallMs() + Math.min(HISTORY_SEARCH_MS, call.remainingMs / 2);
+        const hasOlder = !more && (await hasOlderDeadLetters(modules, command.queue, () => modules.wallMs() > untilMs));
+        return { redriven, more, filesExpired, duplicates, moreInHistory: hasOlder ? true : undefined };
       }),
     },
   });

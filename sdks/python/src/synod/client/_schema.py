@@ -653,6 +653,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "more": Field("more", "bool"),
         "files_expired": Field("filesExpired", "int32", has_presence=True),
         "duplicates": Field("duplicates", "int32", has_presence=True),
+        "more_in_history": Field("moreInHistory", "bool", has_presence=True),
     },
     "Schedule": {
         "schedule_id": Field("scheduleId", "string"),

@@ -6,8 +6,10 @@ export interface RedriveQueueResponse {
   'more'?: (boolean) | undefined;
   'filesExpired'?: (number) | undefined;
   'duplicates'?: (number) | undefined;
+  'moreInHistory'?: (boolean) | undefined;
   '_filesExpired'?: "filesExpired" | undefined;
   '_duplicates'?: "duplicates" | undefined;
+  '_moreInHistory'?: "moreInHistory" | undefined;
 }
 
 export interface RedriveQueueResponse__Output {
@@ -15,6 +17,8 @@ export interface RedriveQueueResponse__Output {
   'more': (boolean);
   'filesExpired'?: (number);
   'duplicates'?: (number);
+  'moreInHistory'?: (boolean);
   '_filesExpired'?: "filesExpired";
   '_duplicates'?: "duplicates";
+  '_moreInHistory'?: "moreInHistory";
 }
