@@ -282,7 +282,7 @@ export class SynodClient {
     jobId: string,
     { idempotencyKey, ...options }: CallOptions & Pick<SubmitOptions, 'idempotencyKey'> = {},
   ): Promise<SubmitResult> {
-    const request = { jobId, submitter: this.submittedBy, ...keyOf(idempotencyKey, undefined) };
+    const request = { jobId, submitter: this.submittedBy, ...keyOf(idempotencyKey) };
     return submitUnderKey(this.calls, request.idempotencyKey, options, ({ jobs }, once) =>
       callUnary(jobs, 'resubmitJob', request, once),
     ).then(submitResultOf);

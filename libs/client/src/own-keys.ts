@@ -1,22 +1,25 @@
 import { randomUUID } from 'node:crypto';
+import { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX } from '@synod/wire';
 import type { Calls, TryOptions } from './calls.js';
 import { clientError } from './errors.js';
 import { mayHaveTakenEffect, toClientError } from './faults.js';
 
-/**
- * How long the cluster remembers an idempotency key that this library generated for its own retries. It is one hour
- * because the cluster stores keys that live an hour or less under a separate size limit. The many generated keys
- * therefore can't displace users' own keys, which live a day by default.
- */
-export const OWN_KEY_LIFETIME_MS = 3_600_000;
+/** Returns a new idempotency key for this library's own retries, marked so that it can't displace a user's key. */
+export function generateKey(): string {
+  return GENERATED_KEY_PREFIX + randomUUID();
+}
 
 /** Returns the idempotency fields of a request: the caller's key, or else a generated key. */
 export function keyOf(
   idempotencyKey: string | undefined,
-  idempotencyKeyLifetimeMs: number | undefined,
+  lifetimeMs?: number,
 ): { readonly idempotencyKey: string; readonly idempotencyKeyLifetimeMs: number } {
-  if (idempotencyKey !== undefined) return { idempotencyKey, idempotencyKeyLifetimeMs: idempotencyKeyLifetimeMs ?? 0 };
-  return { idempotencyKey: randomUUID(), idempotencyKeyLifetimeMs: OWN_KEY_LIFETIME_MS };
+  if (idempotencyKey === undefined) {
+    return { idempotencyKey: generateKey(), idempotencyKeyLifetimeMs: GENERATED_KEY_LIFETIME_MS };
+  }
+  // With exactly one hour, the cluster would take the caller's key for one that an older library has generated.
+  const idempotencyKeyLifetimeMs = lifetimeMs === GENERATED_KEY_LIFETIME_MS ? lifetimeMs + 1 : (lifetimeMs ?? 0);
+  return { idempotencyKey, idempotencyKeyLifetimeMs };
 }
 
 /**

@@ -1,6 +1,5 @@
-import { randomUUID } from 'node:crypto';
 import { callUnary, decodeStatus } from '@synod/rpc';
-import { addedFieldsIn, SUBMIT_MAX_JOBS } from '@synod/wire';
+import { addedFieldsIn, GENERATED_KEY_LIFETIME_MS, SUBMIT_MAX_JOBS } from '@synod/wire';
 import type {
   WireJobSpecInput,
   WireSubmissionAnswer,
@@ -12,7 +11,7 @@ import type { Coordinator } from './channels.js';
 import { specsToWire } from './convert/spec.js';
 import { clientError, type SynodClientError } from './errors.js';
 import { isOverQueueCap, isRetryable, toClientError } from './faults.js';
-import { OWN_KEY_LIFETIME_MS } from './own-keys.js';
+import { generateKey } from './own-keys.js';
 import type { JobSpec } from './types.js';
 
 export interface SubmitterOptions {
@@ -106,7 +105,7 @@ export class Submitter {
   private readonly maxInFlightBatches: number;
   private readonly maxPendingJobs: number;
   private readonly submittedBy: string;
-  private readonly keyPrefix = randomUUID();
+  private readonly keyPrefix = generateKey();
   private nextRequest = 1;
   private readonly waiting = new UnitQueue();
   private readonly inFlight = new Map<string, Batch>();
@@ -372,7 +371,7 @@ export class Submitter {
 function submissionOf({ requestId, idempotencyKey, units }: Batch, submitter: string): WireSubmissionInput {
   const [first] = units;
   const specs = units.length === 1 && first ? [...first.specs] : units.flatMap((unit) => [...unit.specs]);
-  return { requestId, idempotencyKey, idempotencyKeyLifetimeMs: OWN_KEY_LIFETIME_MS, specs, submitter };
+  return { requestId, idempotencyKey, idempotencyKeyLifetimeMs: GENERATED_KEY_LIFETIME_MS, specs, submitter };
 }
 
 /** Estimates a value's encoded size. Strings count three bytes per UTF-16 code unit, which is the maximum in UTF-8. */

@@ -45,7 +45,8 @@ describe('submit', () => {
     const flags = ['--idempotency-key', 'mine', '--idempotency-key-lifetime', '5s'];
     await expect(run('submit', ...flags, '--', 'true')).resolves.toBe(0);
     expect(cluster.keys).toEqual(['report', 'report', 'mine', 'mine', 'mine']);
-    expect(cluster.keyLifetimesMs).toEqual(['3600000', '3600000', '3600000', '3600000', '5000']);
+    // Exactly one hour would make the cluster count these keys as generated.
+    expect(cluster.keyLifetimesMs).toEqual(['3600001', '3600001', '3600001', '3600001', '5000']);
     await expect(run('submit', '--idempotency-key-lifetime', '5s', '--', 'true')).resolves.toBe(2);
     expect(io.stderr.text).toContain('--idempotency-key-lifetime needs --idempotency-key');
   });

@@ -5,6 +5,8 @@ import type { JobFile, JobPlan } from '../api/types.js';
 
 type FileDefinition = JobFile['definitions'][number];
 
+const HOUR_MS = 3_600_000;
+
 export interface SavedDefinition {
   readonly section: 'schedules' | 'queues' | 'notifications' | 'workdays';
   readonly name: string;
@@ -52,9 +54,11 @@ function keyHeaders({ idempotencyKey, idempotencyKeyLifetimeMs }: JobFile): Reco
   if (!/^[!-~]([ -~]*[!-~])?$/.test(idempotencyKey)) {
     throw new Error('A browser can send an idempotencyKey only if it is plain ASCII. Change it, or use synod submit.');
   }
+  // With exactly one hour, the cluster would take the user's key for one that an older library has generated.
+  const lifetimeMs = idempotencyKeyLifetimeMs === String(HOUR_MS) ? String(HOUR_MS + 1) : idempotencyKeyLifetimeMs;
   return {
     'idempotency-key': idempotencyKey,
-    ...(idempotencyKeyLifetimeMs && { 'idempotency-key-lifetime-ms': idempotencyKeyLifetimeMs }),
+    ...(lifetimeMs && { 'idempotency-key-lifetime-ms': lifetimeMs }),
   };
 }
 

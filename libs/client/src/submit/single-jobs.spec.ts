@@ -86,7 +86,11 @@ describe('concurrent calls of submit', () => {
     expect(fresh).toEqual({ jobId: 'shared-c', replayed: false });
     expect(seen).toMatchObject([
       { idempotencyKey: 'known', idempotencyKeyLifetimeMs: '5000', submitter: 'billing', file: 'b.yaml' },
-      { idempotencyKey: expect.stringMatching(/.{36}/) as string, idempotencyKeyLifetimeMs: '3600000', file: '' },
+      {
+        idempotencyKey: expect.stringMatching(/^synod-auto-.{36}$/) as string,
+        idempotencyKeyLifetimeMs: '3600000',
+        file: '',
+      },
     ]);
   });
 

@@ -71,6 +71,7 @@ def test_a_submission_in_doubt_reports_its_key(client: Client, lossy_url: str, n
     job: JobSpec = {**LATER, "queue": name}
     with Client(lossy_url, deadline=timedelta(seconds=1)) as lossy, pytest.raises(errors.UnavailableError) as caught:
         lossy.submit(job)
+    assert str(caught.value.idempotency_key).startswith("synod-auto-")
     job_id = client.submit(job, idempotency_key=caught.value.idempotency_key)
     assert [job.job_id for job in client.list(queue=name)] == [job_id]
 

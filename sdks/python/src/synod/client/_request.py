@@ -21,6 +21,9 @@ PATIENT_TRY_SECONDS = 5.0
 _ANSWER_MARGIN_SECONDS = 0.25
 """The client waits this much longer than the coordinator, so that it learns why the coordinator gave up."""
 
+_OWN_KEY_PREFIX = "synod-auto-"
+"""Marks the keys that this library generates, so that they can't displace the keys of users."""
+
 _OWN_KEY_LIFETIME = timedelta(hours=1)
 
 
@@ -71,13 +74,16 @@ def path_of(collection: str, name: object, suffix: str = "") -> str:
 
 
 def key_or_random(key: str | None) -> str:
-    return header_value(key, "idempotency_key") if key else str(uuid.uuid4())
+    return header_value(key, "idempotency_key") if key else f"{_OWN_KEY_PREFIX}{uuid.uuid4()}"
 
 
 def submission(body: Mapping[str, Any], submitter: str, key: str | None, lifetime: timedelta | None) -> Request:
     """Create the request that submits a job, or a list of `jobs`. All its tries share one idempotency key."""
     if not key and lifetime is None:
         lifetime = _OWN_KEY_LIFETIME
+    elif key and lifetime == _OWN_KEY_LIFETIME:
+        # With exactly one hour, the cluster would take the caller's key for one that an older library has generated.
+        lifetime = _OWN_KEY_LIFETIME + timedelta(milliseconds=1)
     key = key_or_random(key)
     headers = {"Idempotency-Key": key}
     if lifetime is not None:
