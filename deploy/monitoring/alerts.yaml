@@ -93,6 +93,13 @@ groups:
         annotations:
           summary: 'Unfinished jobs take half of the memory of {{ $labels.instance }}.'
           description: 'Begin with: synod cluster backlog'
+      - alert: SynodIdempotencyKeysDropped
+        expr: max by (job, queue, kind) (synod_idempotency_problem) == 1
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: 'The queue {{ $labels.queue }} has lost idempotency keys early, so a repeated request may create a second job.'
+          description: 'Begin with: synod cluster status'
       - alert: SynodComponentDegraded
         expr: synod_component_degraded_since_timestamp_seconds > 0
         for: 1m

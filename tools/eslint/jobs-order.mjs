@@ -17,6 +17,7 @@ const ORDER = [
   'model/storage',
   'model/tables',
   'model/tables/backlog',
+  'model/tables/keys',
   'model/tables/queues',
   'model/tables/schedules',
   'model/tables/workers',
@@ -33,6 +34,7 @@ const ORDER = [
 
   // The features that may call the life cycle.
   'features/backlog',
+  'features/idempotency-keys',
   'features/bundles',
   'features/unique-jobs',
   'features/queues',

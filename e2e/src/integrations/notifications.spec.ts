@@ -123,6 +123,29 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     expect(new Set(receivers.with('/hook', title).map(({ headers }) => headers['webhook-id'])).size).toBe(1);
   });
 
+  it('name the queue that loses idempotency keys early, as the status and the metrics do', async () => {
+    const { client } = cluster;
+    const later = { exec: { command: 'true' }, delayMs: 86_400_000 };
+    const pay = () => client.submit({ ...later, queue: 'quiet' }, { idempotencyKey: 'invoice-17' });
+    const { jobId } = await pay();
+    // This budget has room for 2,441 keys, and a key with 999 duplicates counts as 201.
+    await client.setBacklogBudget(2 * 2 ** 20);
+    const burst = Array.from({ length: 1_000 }, () => ({ ...later, queue: 'busy', uniqueKey: 'u' }));
+    for (let at = 0; at < 13; at += 1) await client.submitMany(burst, { idempotencyKey: `burst-${at}` });
+    await client.setBacklogBudget(2 ** 32);
+
+    expect(await pay()).toEqual({ jobId, replayed: true });
+    const warning = 'the queue busy has lost idempotency keys early';
+    expect(await hook('The queue busy loses idempotency keys early')).toMatchObject({
+      type: 'cluster',
+      details: expect.arrayContaining([expect.stringContaining(warning)]) as unknown,
+    });
+    expect((await cluster.cli(['cluster', 'status'])).stdout).toContain(warning);
+    const metrics = await (await fetch(`${cluster.httpOf(await cluster.leader())}/metrics`)).text();
+    expect(metrics).toContain('synod_idempotency_dropped_keys{kind="user",queue="busy"} 1\n');
+    expect(metrics).toContain('synod_idempotency_problem{kind="user",queue="busy"} 1\n');
+  });
+
   it('can be tested, and a wrong one is refused with its line', async () => {
     receivers.answer = ({ to }) => (to === '/slack' ? 302 : 200);
     const tested = await cluster.client.notifications.test('ops');

@@ -162,6 +162,10 @@ export { bundlesOf } from './model/records/bundles-of-spec.js';
 export type { CommitBundle } from './model/records/bundle.js';
 export type { BundlesView } from './features/bundles/bundles-view.js';
 export { workerHold } from './model/records/worker-hold.js';
+export { USER_KEYS_SHARE } from './features/idempotency-keys/key-capacity.js';
+export type { KeyPoolUsage, KeysView } from './features/idempotency-keys/keys-view.js';
+export { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX } from './model/records/idempotency-key.js';
+export type { KeyDrops, KeyKind } from './model/records/idempotency-key.js';
 export { REPORT_RESERVE_BYTES } from './model/tables/backlog/memory-charges.js';
 export type {
   AttemptReserve,

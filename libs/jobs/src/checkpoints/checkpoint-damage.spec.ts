@@ -160,7 +160,7 @@ describe('a damaged checkpoint', () => {
   it('is whole before it is damaged', () => {
     expect(errorOf(records())).toBeUndefined();
     const kinds = new Set(records().map(({ key }) => key.slice(0, 2)));
-    expect(kinds).toEqual(new Set(['c', 'j/', 'k/', 'n/', 'q/', 's/', 't/', 'u/', 'w/']));
+    expect(kinds).toEqual(new Set(['c', 'j/', 'kb', 'n/', 'q/', 's/', 't/', 'u/', 'w/']));
     const sessions = records()
       .filter(({ key }) => key.startsWith('s/'))
       .flatMap(({ value }) => readAll(SESSION_ROWS.shape, (value as unknown[])[1], (value as number[])[0] as number));

@@ -81,6 +81,8 @@ export class StateRestore {
     yield* this.finishQueues();
     state.applied.finishRestore();
     yield* this.finishChildren();
+    yield* state.keys.finishRestore();
+    state.keyDrops.finishRestore();
     state.sweeps.finishRestore();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
       table.finishRestore();
@@ -111,8 +113,12 @@ export class StateRestore {
         case 'k':
           return rows.keys.restore(number, value, (row) => {
             this.orders.push(row.order);
-            return requireRestored(keys.restore(row));
+            return requireRestored(keys.earlier.restore(row));
           });
+        case 'kb':
+          return rows.keyBlocks.restore(number, value, (row) => requireRestored(keys.pools[row.kind].restore(row)));
+        case 'kd':
+          return rows.keyDrops.restore(number, value, (row) => requireRestored(this.state.keyDrops.restore(row)));
         case 'h':
           return rows.hold.restore(number, value, (row) => requireRestored(this.state.held.restore(row)));
         case 'm':

@@ -29,7 +29,10 @@ import { ARCHIVE_ROWS, BundleTable, CHUNK_ROWS } from './tables/bundle-table.js'
 import { ClientSessions, SESSION_ROWS } from './tables/client-sessions.js';
 import { HOLD_ROWS, HoldRow } from './tables/hold-row.js';
 import type { Hold } from './tables/hold-row.js';
-import { IdempotencyKeys, KEY_ROWS } from './tables/jobs/idempotency-keys.js';
+import { keyDrops, keyDropsId } from './records/idempotency-key.js';
+import { KEY_ROWS } from './tables/keys/earlier-keys.js';
+import { IdempotencyKeys } from './tables/keys/idempotency-keys.js';
+import { KEY_BLOCK_ROWS } from './tables/keys/key-blocks.js';
 import { COUNTERS_KEY } from './rows/checkpoint-keys.js';
 import { JobRows } from './storage/job-rows.js';
 import { JobStore } from './storage/job-store.js';
@@ -88,6 +91,8 @@ export class JobsState {
     chunks: new RowTable(CHUNK_ROWS, this.hash),
     incidents: new RowTable(keyedRowKind('i', incidentRecord), this.hash),
     keys: new RowTable(KEY_ROWS, this.hash),
+    keyBlocks: new RowTable(KEY_BLOCK_ROWS, this.hash),
+    keyDrops: new RowTable(keyedRowKind('kd', keyDrops), this.hash),
     keyBuckets: new RowTable(KEY_BUCKET_ROWS, this.hash),
     hold: new RowTable(HOLD_ROWS, this.hash),
     members: new RowTable(MEMBERS_ROWS, this.hash),
@@ -122,6 +127,7 @@ export class JobsState {
   readonly nodes: NodeTable;
   readonly sessions: ClientSessions;
   readonly keys: IdempotencyKeys;
+  readonly keyDrops = new KeyedRows(this.rows.keyDrops, (drops) => keyDropsId(drops));
   readonly activeByQueue = new ActiveByQueue();
   readonly parents = new Parents();
   readonly members: MembersRow;
@@ -181,7 +187,7 @@ export class JobsState {
     this.sessions = new ClientSessions(rows.sessions);
     this.members = new MembersRow(rows.members);
     this.held = new HoldRow(rows.hold);
-    this.keys = new IdempotencyKeys(options.maxIdempotencyKeys, options.idempotencyKeyLifetimeMs, rows.keys);
+    this.keys = new IdempotencyKeys(options, rows.keys, rows.keyBlocks);
   }
 
   /**

@@ -8,7 +8,7 @@ import { jobRecord } from '../model/records/job.js';
 import { JobsError } from './jobs-error.js';
 import { storedReply } from '../model/commands/replies.js';
 import { JOB_ROWS } from '../model/storage/job-entry.js';
-import { KEY_ROWS } from '../model/tables/jobs/idempotency-keys.js';
+import { KEY_ROWS } from '../model/tables/keys/earlier-keys.js';
 import { NODE_ROWS } from '../model/tables/workers/node-table.js';
 import { QUEUE_ROWS } from '../model/tables/queues/queue-setup.js';
 import { SCHEDULE_ROWS } from '../model/tables/schedules/schedule-entry.js';

@@ -16,6 +16,7 @@ export function advanceTime(state: JobsState, entry: EntryContext): StoredReply 
   const slice = state.staged.firstDue(entry.timeMs);
   if (slice !== undefined) endSlice(state, entry, slice);
   state.bundles.expire();
+  state.keys.forgetExpired(entry.timeMs, state.options.maxJobsPerSlice);
   fitSpareBundles(state);
   advanceSweep(state, entry);
   const fired = fireTimers(state, entry);

@@ -283,7 +283,9 @@ function checkBounds(state: JobsState): void {
   assert(state.queues.setupCount <= options.maxQueues, 'J8 queues are bounded');
   assert(state.staged.jobCount <= options.maxStagedJobs, 'J8 staged jobs are bounded');
   assert(workers.offlineCount <= options.maxOfflineWorkers, 'J8 offline workers are bounded');
-  assert(Math.max(...keys.sizes) <= options.maxIdempotencyKeys, 'J8 idempotency keys are bounded');
+  assert(Math.max(...keys.earlier.sizes) <= options.maxIdempotencyKeys, 'J8 idempotency keys are bounded');
+  assert(keys.pools.generated.size <= Math.max(1, options.maxIdempotencyKeys), 'J8 generated keys are bounded');
+  assert(keys.pools.user.size <= Math.max(1, options.maxUserKeys), "J8 users' keys are bounded");
   assert(nodes.size <= options.maxNodes, 'J8 nodes are bounded');
   state.sessions.check();
   for (const job of jobs.values()) {

@@ -19,6 +19,7 @@ import type { Omission } from '../features/backup/begin-hold.js';
 import type { Hold } from '../model/tables/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedule.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
+import type { KeysView } from '../features/idempotency-keys/keys-view.js';
 import type { MemoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
 import type { WorkdaySet } from '../model/records/workdays.js';
@@ -94,6 +95,7 @@ export interface JobsView {
   job(jobId: JobId): JobRecord | undefined;
   /** Whether the cluster still remembers a submission that it accepted with this idempotency key. */
   knowsKey(idempotencyKey: string): boolean;
+  readonly idempotencyKeys: KeysView;
   /**
    * Whether this job was accepted but doesn't exist yet. That happens because a large submission's jobs are created
    * gradually.

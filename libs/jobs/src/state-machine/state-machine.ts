@@ -1,6 +1,7 @@
 import { assert } from '@synod/base';
 import { accessView } from '../features/access/access-view.js';
 import { bundlesView } from '../features/bundles/bundles-view.js';
+import { keysView } from '../features/idempotency-keys/keys-view.js';
 import { definitionsView } from '../features/definitions/definitions-view.js';
 import { keptRunsView } from '../features/schedules/kept-runs-view.js';
 import { applyCommand } from './apply-command.js';
@@ -117,6 +118,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly workerHolds = workerHoldsView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
   readonly keptRuns = keptRunsView(() => this.state);
+  readonly idempotencyKeys = keysView(() => this.state);
   readonly memory = memoryView(() => this.state);
   readonly definitions = definitionsView(() => this.state);
   readonly notifications: NotificationsView = {

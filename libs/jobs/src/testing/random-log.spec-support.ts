@@ -26,6 +26,7 @@ export const TIGHT_OPTIONS: Partial<JobsOptions> = {
   maxDeadLetters: 4,
   maxUnfinishedJobs: 400,
   maxIdempotencyKeys: 3,
+  maxUserKeys: 3,
   idempotencyKeyLifetimeMs: 400,
   maxOfflineWorkers: 2,
   maxNodes: 3,

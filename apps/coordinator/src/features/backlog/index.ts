@@ -8,11 +8,13 @@ import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
 import { addBacklogMetrics } from './backlog-metrics.js';
 import { backlogRpcs } from './backlog-rpcs.js';
+import { addKeyMetrics } from './key-metrics.js';
 import { LimitPublisher } from './limit-publisher.js';
 import { MemoryReports } from './memory-reports.js';
 
 export { backlogWarnings, warningText } from './backlog-warnings.js';
 export type { MemberMemory } from './backlog-warnings.js';
+export { keyWarning, keyWarnings } from './key-warnings.js';
 
 export interface BacklogOptions {
   readonly propose: ProposeFor;
@@ -22,7 +24,7 @@ export interface BacklogOptions {
 /** How long another coordinator may take to report its memory. */
 const PEER_DEADLINE_MS = 2_000;
 
-/** Sets the budget for unfinished jobs, finds the voters' memory limits, and reports how near the jobs are to them. */
+/** Sets the budget for unfinished jobs, finds the voters' memory limits, and reports what is short of room. */
 export function backlogFeature(kernel: Kernel, { propose, transport }: BacklogOptions) {
   const { view, memory: own, memoryLimits: limits, identity, clock, timers, logger } = kernel;
   const ask = async (id: NodeId): Promise<Partial<ProcessMemory>> => {
@@ -42,7 +44,10 @@ export function backlogFeature(kernel: Kernel, { propose, transport }: BacklogOp
     rpcs: backlogRpcs(propose),
     exports: { memoryBytes: own.memoryBytes },
     leaderTasks: [new LimitPublisher({ view, limits, propose: kernel.proposeAsLeader, clock, timers, logger })],
-    metrics: (registry) => addBacklogMetrics(registry, () => view.backlog(limits.current), own.memoryBytes),
+    metrics: (registry) => {
+      addBacklogMetrics(registry, () => view.backlog(limits.current), own.memoryBytes);
+      addKeyMetrics(registry, view.idempotencyKeys, clock);
+    },
     status: () => own,
     start: () => reports.start(),
     drain: () => reports.stop(),

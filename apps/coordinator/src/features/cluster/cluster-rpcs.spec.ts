@@ -46,6 +46,7 @@ describe('the status of a cluster of three, two of which do not answer', () => {
       view: {
         counts: () => ({}),
         childCounts: () => ({}),
+        idempotencyKeys: { drops: () => [] },
         workers: () => [],
       },
       clock: { wallMs: () => 0 },

@@ -14,7 +14,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import { reachesMajority, ownMember } from '../../kernel/member-status.js';
 import type { OwnIdentity, OwnStatus } from '../../kernel/member-status.js';
 import type { MemberManager } from '../../kernel/members/member-manager.js';
-import { backlogWarnings, warningText } from '../backlog/index.js';
+import { backlogWarnings, keyWarnings, warningText } from '../backlog/index.js';
 import type { MemberMemory } from '../backlog/index.js';
 import { mergeBackupStatuses, wireHold } from '../backup/index.js';
 import { listedJobCounts } from '../jobs/index.js';
@@ -26,7 +26,7 @@ export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 't
   readonly clock: Clock;
   readonly memberManager: Pick<MemberManager, 'remove'>;
   readonly clusterId: string;
-  readonly view: Pick<JobsView, 'counts' | 'childCounts' | 'hold' | 'workers'>;
+  readonly view: Pick<JobsView, 'counts' | 'childCounts' | 'idempotencyKeys' | 'hold' | 'workers'>;
   readonly backlog: () => BacklogUsage;
   readonly base: number;
   /** Records a request in the audit log. */
@@ -74,7 +74,10 @@ export function clusterRpcs(modules: ClusterRpcModules) {
         const backup = mergeBackupStatuses([ownBackups, ...others]);
         const backlog = modules.backlog();
         const { jobs, maxJobs, usedBytes, budgetBytes, limitedBy } = backlog;
-        const warnings = backlogWarnings(backlog, knownMemories(members));
+        const warnings = [
+          ...backlogWarnings(backlog, knownMemories(members)),
+          ...keyWarnings(modules.view.idempotencyKeys.drops(), modules.clock.wallMs()),
+        ];
         const condition = {
           members,
           leaderId,

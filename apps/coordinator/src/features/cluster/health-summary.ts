@@ -11,7 +11,7 @@ export interface ClusterCondition {
   readonly isHeld: boolean;
   /** True if the cluster is held after a recovery that left out log entries, and not after a restore. */
   readonly isRecovered?: boolean;
-  /** The limits that the unfinished jobs are near. */
+  /** The limits that the unfinished jobs are near, and the queues that have lost idempotency keys. */
   readonly backlogProblems: readonly string[];
   readonly backupFailed: boolean;
   readonly nowMs: number;

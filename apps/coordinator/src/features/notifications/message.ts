@@ -1,5 +1,6 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Alert } from '@synod/jobs';
+import { keyWarning, warningText } from '../backlog/index.js';
 import { splitComponentId } from './component-ids.js';
 import type { FailedChild } from './failed-child.js';
 
@@ -126,6 +127,8 @@ export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] 
       return 'The cluster is running out of room for jobs';
     case 'component':
       return `${componentText(id)} is degraded`;
+    case 'keys':
+      return `The queue ${id} loses idempotency keys early`;
     case 'others':
       return `Too many "${trouble}" alerts to report separately`;
   }
@@ -202,18 +205,21 @@ const ENDINGS = {
   changed: ['It was changed or removed.'],
 };
 
-function details(
-  { facts: { nominalMs, workers = [], warnings = [] }, sinceMs, count, ends }: IncidentRecord,
-  phase: Message['status'],
-): readonly string[] {
+function details(incident: IncidentRecord, phase: Message['status']): readonly string[] {
+  const { facts, sinceMs, count, ends } = incident;
+  const { nominalMs, workers = [] } = facts;
   return [
     ...(nominalMs === undefined || phase === 'over' ? [] : [`No success since it was due at ${timeText(nominalMs)}`]),
     ...workers.map(({ workerId, host }) => `Lost: ${workerId}${host === '' ? '' : ` on ${host}`}`),
-    ...(phase === 'over' ? [] : warnings.map((warning) => `Warning: ${warning}`)),
+    ...(phase === 'over' ? [] : warningsOf(incident).map((warning) => `Warning: ${warning}`)),
     `Began: ${timeText(sinceMs)}`,
     ...(count > 1 ? [`Happened: ${count} times`] : []),
     ...(phase === 'over' && ends !== undefined ? ENDINGS[ends.ending] : []),
   ];
+}
+
+function warningsOf({ subject, facts: { warnings = [], keyKind } }: IncidentRecord): readonly string[] {
+  return keyKind === undefined ? warnings : [warningText(keyWarning(keyKind, [subject.id]))];
 }
 
 function pathOf({ kind, id }: Subject): string {
@@ -225,6 +231,7 @@ function pathOf({ kind, id }: Subject): string {
     member: '/cluster',
     backlog: '/cluster',
     component: '/cluster',
+    keys: '/cluster',
     step: `/jobs/${name.replace(/\..*/, '')}`,
     others: '/',
   }[kind];

@@ -4,7 +4,7 @@ import { memoryLimitOf, VoterLimits } from './voter-limits.js';
 
 const GIB = 2 ** 30;
 const SMALL = { memoryBytes: GIB, heapLimitBytes: GIB / 2 };
-const LARGE = { memoryBytes: 9 * GIB, heapLimitBytes: 2 * GIB };
+const LARGE = { memoryBytes: 10 * GIB, heapLimitBytes: 2 * GIB };
 
 function groupWith(logged: readonly MemoryLimit[]) {
   let changed = (): void => undefined;
@@ -22,7 +22,7 @@ function groupWith(logged: readonly MemoryLimit[]) {
 }
 
 describe('the memory limits of the voters', () => {
-  it('allow the default budget, and ten million small jobs on the heap, with 9 GiB of memory', () => {
+  it('allow the default budget with its idempotency keys, and ten million small jobs on the heap, with 10 GiB of memory', () => {
     const { totalBytes, heapBytes } = memoryLimitOf('c1', LARGE);
     expect(totalBytes).toBe(4 * GIB);
     expect(heapBytes).toBeGreaterThan(totalBytes / 4);

@@ -1,4 +1,5 @@
 import type { NodeId } from '@synod/consensus';
+import { USER_KEYS_SHARE } from '@synod/jobs';
 import type { JobsView, MemoryLimit } from '@synod/jobs';
 import type { Roster } from '../members/roster.js';
 import type { ProcessMemory } from './process-memory.js';
@@ -11,12 +12,14 @@ const WORKING_HEAP_BYTES = 256 * MIB;
 
 /**
  * Returns how much the state may be charged on a member (ADR 0041). A member that receives a snapshot holds two states,
- * so the state gets half of what the working memory leaves. A small member needs less working memory.
+ * so the state gets half of what the working memory leaves. Users' idempotency keys get their share in addition to
+ * the limit, so the limit leaves room for it. A small member needs less working memory.
  */
 export function memoryLimitOf(memberId: NodeId, { memoryBytes, heapLimitBytes }: ProcessMemory): MemoryLimit {
+  const stateBytes = (memoryBytes - WORKING_MEMORY_BYTES) / 2;
   return {
     memberId,
-    totalBytes: Math.floor(Math.max(memoryBytes / 6, (memoryBytes - WORKING_MEMORY_BYTES) / 2)),
+    totalBytes: Math.floor(Math.max(memoryBytes / 6, stateBytes / (1 + USER_KEYS_SHARE))),
     // Objects on the heap are charged three times their size, so two states at this limit take five sixths of the rest.
     heapBytes: Math.floor(Math.max(heapLimitBytes / 4, (heapLimitBytes - WORKING_HEAP_BYTES) * 1.25)),
   };

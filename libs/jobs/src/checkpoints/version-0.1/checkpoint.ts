@@ -2,7 +2,7 @@ import type { StateRecord } from '../../model/rows/state-record.js';
 import { writeOne } from '../../record-declarations/shape.js';
 import { SESSION_ROWS } from '../../model/tables/client-sessions.js';
 import type { SessionRow } from '../../model/tables/client-sessions.js';
-import { KEY_ROWS } from '../../model/tables/jobs/idempotency-keys.js';
+import { KEY_ROWS } from '../../model/tables/keys/earlier-keys.js';
 import { COUNTERS_KEY, checkpointKey } from '../../model/rows/checkpoint-keys.js';
 import { JOB_ROWS } from '../../model/storage/job-entry.js';
 import { stateCounters } from '../../model/jobs-state.js';

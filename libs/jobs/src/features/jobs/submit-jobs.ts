@@ -3,6 +3,8 @@ import { specsCharge } from '../../model/storage/charges.js';
 import { refuseOverBudget, refuseOverJobLimit, submissionGrowth } from '../backlog/limits.js';
 import { refuseOverMemory } from '../backlog/memory-limits.js';
 import { refuseSubmittedBundles } from '../bundles/check-bundles.js';
+import { rememberKey } from '../idempotency-keys/remember-key.js';
+import { poolKindOf } from '../../model/records/idempotency-key.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
@@ -57,8 +59,13 @@ export function submitJobs(
     entry.nextJobIndex += slice.specs.length;
   }
   if (idempotencyKey !== '') {
-    const keyed = { key: idempotencyKey, specsHashA, specsHashB, ...range, atMs, order: state.nextOrder() };
-    state.keys.add(lifetimeMs === undefined ? keyed : Object.assign(keyed, { lifetimeMs }));
+    rememberKey(state, {
+      key: idempotencyKey,
+      kind: poolKindOf(idempotencyKey, lifetimeMs),
+      queue: command.specs[0]?.queue ?? '',
+      lifetimeMs,
+      submission: { specsHashA, specsHashB, ...range },
+    });
   }
   return { type: 'submittedRange', ...range, replayed: false };
 }

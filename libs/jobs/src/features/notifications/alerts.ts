@@ -1,5 +1,6 @@
 import { FAIR_POOLS_LEVEL, NOTIFICATIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobRecord, JobSpec, JobState } from '../../model/records/job.js';
+import type { KeyKind } from '../../model/records/idempotency-key.js';
 import { signalText } from '../../model/records/signal.js';
 import { successOwedAfterMs } from '../../model/records/schedule.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -101,6 +102,13 @@ export function noteWorkerBack(state: JobsState, workerId: string): void {
     const changed = { ...incident, facts: { workers, unnamedWorkers } };
     state.incidents.set(changed);
     if (workers.length + unnamedWorkers === 0) recovered(state, changed);
+  }
+}
+
+/** Raises an alert for a queue that has lost an idempotency key too early. It ends after a day without such a loss. */
+export function noteKeyLost(state: JobsState, keyKind: KeyKind, queue: string): void {
+  for (const name of subscribers(state, 'cluster')) {
+    recordOccurrence(state, name, { trouble: 'cluster', kind: 'keys', id: queue }, { keyKind });
   }
 }
 

@@ -162,7 +162,7 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
   writer.flush();
   const { outcome, reason, jobId } = decision;
   if (idempotencyKey !== undefined && jobId !== undefined) {
-    rememberTriggerKey(state, entry, { ...command, idempotencyKey }, jobId);
+    rememberTriggerKey(state, { ...command, idempotencyKey }, jobId, schedule.job.queue);
   }
   return { type: 'scheduleTriggered', outcome, reason, jobId };
 }

@@ -7,6 +7,7 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import { mintJobId, parseJobId } from '../../model/records/job-id.js';
 import type { JobId } from '../../model/records/job.js';
 import type { SpecsHash } from '../../model/records/specs-hash.js';
+import { rememberKey } from '../idempotency-keys/remember-key.js';
 
 /**
  * Answers a trigger whose idempotency key is known: with the job of the earlier trigger, or with a refusal if that
@@ -36,20 +37,19 @@ export function isKnownTrigger(state: JobsState, { scheduleId, idempotencyKey }:
 /** Stores a trigger's idempotency key with the job that the trigger submitted. The key must be new. */
 export function rememberTriggerKey(
   state: JobsState,
-  entry: EntryContext,
   command: TriggerSchedule & { readonly idempotencyKey: string },
   jobId: JobId,
+  queue: string,
 ): void {
   const id = parseJobId(jobId);
   assert(id !== undefined, 'a triggered job has a valid id');
-  state.keys.add({
+  rememberKey(state, {
     key: storedKey(command.scheduleId, command.idempotencyKey),
-    ...hashOfValues(command),
-    slot: id.slot,
-    firstIndex: id.index,
-    count: 1,
-    atMs: entry.timeMs,
-    order: state.nextOrder(),
+    // No library generates keys for triggers.
+    kind: 'user',
+    queue,
+    lifetimeMs: undefined,
+    submission: { slot: id.slot, firstIndex: id.index, count: 1, ...hashOfValues(command) },
   });
 }
 

@@ -91,7 +91,7 @@ describe('a duplicate', () => {
   });
 
   it('counts towards the limit on idempotency keys', () => {
-    driver = new WorkflowDriver({ maxIdempotencyKeys: 5 });
+    driver = new WorkflowDriver({ maxUserKeys: 10 });
     const burst = Array.from({ length: 25 }, () => KEEP);
     for (const key of ['a', 'b', 'c']) submit(burst, key);
     expect(['a', 'b', 'c'].filter((key) => driver.machine.knowsKey(key))).toEqual(['c']);

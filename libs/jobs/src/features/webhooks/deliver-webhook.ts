@@ -3,6 +3,9 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { DecisionWriter, fire, scheduledInputs } from '../schedules/firing.js';
 import type { DeliverWebhook } from '../../model/records/webhook.js';
+import { DELIVERY_LIFETIME_MS } from '../../model/tables/delivery-table.js';
+import type { AcceptedDelivery } from '../../model/tables/delivery-table.js';
+import { noteDroppedKey } from '../idempotency-keys/dropped-keys.js';
 
 /**
  * While a schedule has this many unfinished jobs, its webhook refuses deliveries. Each job holds a request's body in
@@ -46,7 +49,13 @@ export function deliverWebhook(
   writer.flush();
   const { outcome, reason, jobId } = decision;
   if (jobId !== undefined && fingerprints.length > 0) {
-    deliveries.add({ scheduleId, fingerprints, jobId, atMs: entry.timeMs, order: state.nextOrder() });
+    const dropped = deliveries.add({ scheduleId, fingerprints, jobId, atMs: entry.timeMs, order: state.nextOrder() });
+    if (dropped !== undefined) noteDroppedDelivery(state, dropped);
   }
   return { type: 'scheduleTriggered', outcome, reason, jobId };
+}
+
+function noteDroppedDelivery(state: JobsState, { scheduleId, atMs }: AcceptedDelivery): void {
+  const queue = state.schedules.get(scheduleId)?.job.queue;
+  if (queue !== undefined) noteDroppedKey(state, 'webhook', { queue, atMs, lifetimeMs: DELIVERY_LIFETIME_MS });
 }

@@ -97,7 +97,7 @@ describe('a delivery', () => {
   });
 
   it("pushes out no user's idempotency key", () => {
-    const driver = withWebhook({}, new Driver({ maxIdempotencyKeys: 1 }));
+    const driver = withWebhook({}, new Driver({ maxUserKeys: 1 }));
     const submission: Command = { type: 'submitJobs', specs: [aSpec()], idempotencyKey: 'mine' };
     driver.command(submission);
     for (const id of ['a', 'b', 'c']) deliver(driver, [id]);
@@ -128,6 +128,12 @@ describe('the table of deliveries', () => {
 
   it("forgets a schedule's own oldest delivery at the schedule's limit", () => {
     expect(remembered({ perSchedule: 2, total: 9 }, ['quiet', 'busy', 'busy', 'busy'])).toEqual([0, 2, 3]);
+  });
+
+  it('returns the delivery that it forgets early, so that the loss can be reported', () => {
+    const table = new DeliveryTable(new RowTable(DELIVERY_ROWS, new HashSum()), { perSchedule: 1, total: 9 });
+    const add = (order: number) => table.add({ scheduleId: 's', fingerprints: [], jobId: 'j', atMs: 1, order });
+    expect([add(1), add(2)?.order]).toEqual([undefined, 1]);
   });
 
   it("forgets the busiest schedule's oldest delivery at the cluster's limit, and of equals the older one", () => {

@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, pools whose largest user loses first, memory limits, alerts about degraded components, and recovery before a slot',
+      'work bounded in bytes, pools whose largest user loses first, memory limits, pools of idempotency keys, alerts about degraded components, and recovery before a slot',
   },
 ];
 
@@ -121,6 +121,9 @@ export const KEPT_RUNS_LEVEL = 13;
  * entries of all are lost.
  */
 export const FAIR_POOLS_LEVEL = 13;
+
+/** The feature level from which users' idempotency keys and generated keys have a pool each, shared fairly by queues. */
+export const KEY_POOLS_LEVEL = 13;
 
 /** The feature level from which a degraded component of a coordinator raises an alert. */
 export const COMPONENT_ALERTS_LEVEL = 13;

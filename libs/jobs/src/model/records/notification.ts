@@ -1,3 +1,4 @@
+import { keyKind } from './idempotency-key.js';
 import { jobState } from './job.js';
 import {
   added,
@@ -71,7 +72,7 @@ const subject = record({
    * The kind of thing that the alert is about. When too many incidents are open, further alerts are collected under the
    * kind `others`.
    */
-  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step', 'backlog', 'component'),
+  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step', 'backlog', 'component', 'keys'),
   /**
    * The id of the schedule, queue or cluster member that the alert is about, a step such as `ID.approve`, or a member's
    * component such as `c2/history`.
@@ -106,6 +107,8 @@ const facts = record({
    * Available since feature level 12.
    */
   warnings: added(texts),
+  /** For an alert about a queue's idempotency keys: the kind of the key that was dropped last. Since feature level 13. */
+  keyKind: added(keyKind, 'keyKind'),
 });
 export type Facts = ValueOf<typeof facts>;
 

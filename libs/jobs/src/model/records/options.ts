@@ -71,10 +71,15 @@ export interface JobsOptions {
    */
   readonly maxQueues: number;
   /**
-   * The most idempotency keys remembered. Default 100,000. The limit applies separately to two groups: keys with a
-   * lifetime of up to an hour, and keys with a longer lifetime. In a full group, the key closest to expiry is dropped.
+   * The most idempotency keys that client libraries have generated. Default 100,000. Below feature level 13, the limit
+   * applies separately to the keys with a lifetime of up to an hour, and to all other keys.
    */
   readonly maxIdempotencyKeys: number;
+  /**
+   * The most idempotency keys that users have chosen, however large their share of the memory is. Default 100,000,000.
+   * Applies from feature level 13.
+   */
+  readonly maxUserKeys: number;
   /** How long an idempotency key is remembered, by the state machine's clock. Default 24 h. */
   readonly idempotencyKeyLifetimeMs: number;
   /**
@@ -116,6 +121,7 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
   maxDeadLetterTextUnits: 16 * 2 ** 20,
   maxQueues: 10_000,
   maxIdempotencyKeys: 100_000,
+  maxUserKeys: 100_000_000,
   idempotencyKeyLifetimeMs: 24 * 3_600_000,
   maxOfflineWorkers: 10_000,
   maxSchedules: 20_000,
@@ -155,6 +161,7 @@ const RANGES: Readonly<Record<keyof JobsOptions, readonly [minimum: number, maxi
   maxDeadLetterTextUnits: [0, 2 ** 40],
   maxQueues: [1, 1_000_000],
   maxIdempotencyKeys: [0, 10_000_000],
+  maxUserKeys: [0, 100_000_000],
   idempotencyKeyLifetimeMs: [0, 366 * 24 * 3_600_000],
   maxOfflineWorkers: [0, 1_000_000],
   maxSchedules: [0, 1_000_000],

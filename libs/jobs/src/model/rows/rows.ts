@@ -34,6 +34,8 @@ export interface RowKind<Entry, Value> {
    * faster, but a change to one row rewrites its whole page. A large row gets a page of its own.
    */
   readonly rowsPerPage: number;
+  /** For a kind whose rows each hold many items: how many ordinary rows one changed row counts as. Default 1. */
+  readonly changeWeight?: number;
 }
 
 /** A group of rows that were added one after another. Each page is stored as one record in a checkpoint. */
@@ -101,7 +103,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
    * (checkpoint records) plus the number of rows on those pages.
    */
   get changedCount(): number {
-    return this.changedRows + this.changed.length;
+    return this.changedRows * (this.kind.changeWeight ?? 1) + this.changed.length;
   }
 
   add(row: Entry): void {

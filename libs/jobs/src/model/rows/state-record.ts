@@ -4,7 +4,7 @@
  * created.
  *
  * The record with the key `c` holds the state machine's counters. Every other key consists of a letter for the kind of
- * data, and a page number. The letters include `j/` for jobs, `k/` for idempotency keys, `h/` for the pause after
+ * data, and a page number. The letters include `j/` for jobs, `kb/` for idempotency keys, `h/` for the pause after
  * restoring a backup, `m/` for members, `n/` for nodes, `q/` for queue settings, `s/` for client sessions with their
  * replies, `t/` for schedules and `w/` for workers.
  */

@@ -49,8 +49,11 @@ export class DeliveryTable {
       .find((delivery) => delivery !== undefined && !isExpired(delivery, nowMs))?.jobId;
   }
 
-  /** Remembers a delivery that repeats no other. It must be newer than all that were added before. */
-  add(delivery: AcceptedDelivery): void {
+  /**
+   * Remembers a delivery that repeats no other. It must be newer than all that were added before. Returns the delivery
+   * that was forgotten early to make room, if any.
+   */
+  add(delivery: AcceptedDelivery): AcceptedDelivery | undefined {
     for (const row of this.oldestFirst) {
       if (!isExpired(row.value, delivery.atMs)) break;
       this.forget(row);
@@ -58,8 +61,11 @@ export class DeliveryTable {
     const row = new KeyedRow(delivery);
     this.rows.add(row);
     const { oldestFirst } = this.file(row);
-    if (oldestFirst.size > this.limits.perSchedule) this.forget(oldestOf(oldestFirst));
-    if (this.oldestFirst.size > this.limits.total) this.forget(this.oldestOfBusiestSchedule());
+    const isScheduleFull = oldestFirst.size > this.limits.perSchedule;
+    if (!isScheduleFull && this.oldestFirst.size <= this.limits.total) return undefined;
+    const dropped = isScheduleFull ? oldestOf(oldestFirst) : this.oldestOfBusiestSchedule();
+    this.forget(dropped);
+    return dropped.value;
   }
 
   forgetSchedule(scheduleId: string): void {

@@ -60,7 +60,7 @@ export const KEY_ROWS: RowKind<KeyEntry, KeyedSubmission> = {
  * An idempotency key counts as short-lived if its lifetime is at most this long. The cluster has one limit on the
  * number of short-lived keys, and a separate limit for all other keys.
  */
-export const SHORT_KEY_LIFETIME_MS = 3_600_000;
+const SHORT_KEY_LIFETIME_MS = 3_600_000;
 
 /**
  * A key stores a job id for each duplicate in its submission. To bound that memory, every so many duplicates count as
@@ -79,14 +79,11 @@ class KeyExpiry extends TimerIndex {
 }
 
 /**
- * The idempotency keys of submissions. Keys expire by the state machine's clock. When there are too many, the keys
- * closest to expiry are dropped.
- *
- * Client libraries generate a short-lived key for each submission, so that they can retry when a response is lost.
- * Short-lived keys have a separate limit. Otherwise thousands per second would push out the keys that users chose to
- * last a day.
+ * The idempotency keys that were added below feature level 13. Short-lived keys and other keys have a limit each, at
+ * which the keys closest to expiry are dropped. From level 13 no key is added here, so the remaining ones all last until
+ * they expire.
  */
-export class IdempotencyKeys {
+export class EarlierKeys {
   private readonly byKey = new Map<string, KeyEntry>();
   private readonly expiry = new KeyExpiry();
   private readonly shortExpiry = new KeyExpiry();
@@ -96,10 +93,6 @@ export class IdempotencyKeys {
     private readonly lifetimeMs: number,
     private readonly rows: RowTable<KeyEntry>,
   ) {}
-
-  get size(): number {
-    return this.byKey.size;
-  }
 
   find(key: string, nowMs: number): KeyedSubmission | undefined {
     this.forgetExpired(nowMs);

@@ -1,0 +1,20 @@
+// All replicas must use the same values for the constants in this file, so a change needs a new feature level.
+import type { JobsState } from '../../model/jobs-state.js';
+import type { KeyPoolKind } from '../../model/records/idempotency-key.js';
+
+/** Users' keys may take this share of the backlog's budget, or of the voters' memory limit, in addition to the jobs. */
+export const USER_KEYS_SHARE = 1 / 8;
+/** What a key is charged: about 107 bytes, so that the default budget of 4 GiB allows exactly 5,000,000 keys. */
+const KEY_BYTES = (4 * 2 ** 30 * USER_KEYS_SHARE) / 5_000_000;
+/** Only the blocks of keys are on the JavaScript heap, and they take less than this fraction of the keys' charge. */
+const HEAP_FRACTION = 1 / 16;
+
+/** Returns how many keys a pool may hold. The result doesn't depend on the jobs, so neither can push out the other. */
+export function keyCapacity({ options, backlog }: JobsState, kind: KeyPoolKind): number {
+  if (kind === 'generated') return options.maxIdempotencyKeys;
+  let limitBytes = backlog.budgetBytes;
+  for (const { totalBytes, heapBytes } of backlog.memoryLimits) {
+    limitBytes = Math.min(limitBytes, totalBytes, heapBytes / HEAP_FRACTION);
+  }
+  return Math.min(options.maxUserKeys, Math.round((limitBytes * USER_KEYS_SHARE) / KEY_BYTES));
+}
