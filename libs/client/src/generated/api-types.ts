@@ -1100,7 +1100,10 @@ export interface Backlog {
    * budget.
    */
   readonly budgetBytes: number | undefined;
-  /** A human-readable line for each limit that is near, with advice. A coordinator's memory is such a limit too. */
+  /**
+   * A human-readable line for each limit that is near, with advice. A coordinator's memory is such a limit too.
+   * Further lines name the queues that have lost idempotency keys early.
+   */
   readonly warnings: readonly string[];
   /** What holds `budgetBytes` below the budget, such as `the memory of coordinator c2`. Unset if nothing does. */
   readonly limitedBy?: string | undefined;

@@ -2134,7 +2134,7 @@ class Backlog:
     the budget."""
     warnings: Sequence[str] = dataclasses.field(default_factory=list)
     """A human-readable line for each limit that is near, with advice. A coordinator's memory is such a
-    limit too."""
+    limit too. Further lines name the queues that have lost idempotency keys early."""
     limited_by: str | None = None
     """What holds budget_bytes below the budget, such as `the memory of coordinator c2`. Unset if nothing
     does."""
