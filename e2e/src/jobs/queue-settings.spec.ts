@@ -106,6 +106,21 @@ describe('the settings of queues that share a cluster', () => {
     expect((await synod('queue redrive dead')).stderr).toMatch(/only 1 job runs again.*try again in/);
   });
 
+  it("large dead letters push out only their own queue's, and a redrive says how to reach those", async () => {
+    const { client } = cluster;
+    await client.wait(await client.submit({ queue: 'quiet', exec: { command: 'false' } }));
+    await client.queues.pause('large');
+    const exec = { command: 'cat', stdin: Buffer.alloc(200_000) };
+    const jobs = Array.from({ length: 10 }, () => ({ queue: 'large', exec, scheduleToStartTimeoutMs: 1_000 }));
+    for (let batch = 0; batch < 7; batch += 1) await client.submitMany(jobs);
+    await untilPasses('all large jobs have expired', async () => {
+      const { stdout } = await synod('bulk retry --queue large --dry-run');
+      expect(stdout.trim().split('\n')).toHaveLength(70);
+    });
+    expect(await client.queues.redrive('quiet')).toEqual({ redriven: 1, more: false });
+    expect((await synod('queue redrive large')).stdout).toMatch(/history.*synod bulk retry --queue large/);
+  });
+
   it('`queue show` and the metrics have the share beside the weight', async () => {
     const { client } = cluster;
     await client.queues.set('heavy', { weight: 3 });

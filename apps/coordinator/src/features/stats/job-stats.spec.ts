@@ -65,6 +65,21 @@ describe('statistics', () => {
     });
   });
 
+  it("keep a quiet queue's day beside busy queues, which lose their oldest minutes and say so", () => {
+    const stats = statsOf();
+    const firstMinute = -1_440;
+    stats.ended([ended(firstMinute, 'failed', 1, 'nightly')]);
+    for (let minute = firstMinute; minute < 0; minute += 1) {
+      stats.ended(Array.from({ length: 36 }, (_, queue) => ended(minute, 'succeeded', 1, `busy-${queue}`)));
+    }
+    const day = { fromMs: START_MS + firstMinute * MINUTE_MS, stepMs: 60 * MINUTE_MS, childJobs: false };
+    const lastHour = { ...day, fromMs: START_MS - 60 * MINUTE_MS };
+    expect(stats.read(day, ['nightly'])).toMatchObject({ partial: false, total: { failed: 1 } });
+    expect(stats.read(day, ['busy-0']).partial).toBe(true);
+    expect(stats.read(lastHour, ['busy-0'])).toMatchObject({ partial: false, total: { succeeded: 60 } });
+    expect(stats.read(day, [])).toMatchObject({ partial: false, total: { succeeded: 36 * 1_440 } });
+  });
+
   it('have percentiles that are accurate to 10 %', () => {
     const stats = statsOf();
     stats.ended(Array.from({ length: 1_000 }, (_, at) => ended(at % 3, 'succeeded', 10 * (at + 1))));
