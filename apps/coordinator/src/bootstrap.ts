@@ -15,6 +15,7 @@ import { notifySettings } from './features/notifications/notify-options.js';
 import { checkStores } from './features/task-store/store-options.js';
 import { webhookSettings } from './features/webhooks/webhook-options.js';
 import { endProcess, writeToStderr } from './kernel/death.js';
+import { historyLimits } from './kernel/history/history-limits.js';
 import { openMember } from './open-member.js';
 import {
   checkAddresses,
@@ -79,7 +80,7 @@ export async function bootstrap(
     signal,
     featureLevel,
 
-    history: { maxRecords: options.historyJobs, keptForMs: options.historyFor },
+    history: historyLimits(options.historyJobs, options.historyFor),
     access: options.access,
     joining: joining(options),
     autoJoin,

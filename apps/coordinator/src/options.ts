@@ -2,6 +2,7 @@ import { formatAddress, MEMBER_ID, parseJoinToken } from '@synod/base';
 import {
   CONSUL_OPTIONS,
   defineOptions,
+  formatDuration,
   LOG_OPTIONS,
   option,
   PEER_OPTIONS,
@@ -138,17 +139,19 @@ export const COORDINATOR_OPTIONS = defineOptions({
       default: 1_000_000,
     }),
     historyJobs: option.integer({
-      summary: 'Number of most recently finished jobs kept in the history. Each coordinator keeps its own history',
+      summary:
+        'Number of finished jobs kept in each coordinator’s history. Above it, the queue with the most jobs loses its oldest. The last runs of schedules stay',
       unit: 'jobs',
       min: 0,
       max: 1_000_000_000,
       default: DEFAULT_HISTORY_LIMITS.maxRecords,
     }),
     historyFor: option.durationMs({
-      summary: 'How long finished jobs are kept in the history',
+      summary:
+        'How long finished jobs are kept in the history. The last runs of schedules and a queue’s longer retention outlast the default, but not a value that you set',
       minMs: 1_000,
       maxMs: 3_650 * DAY_MS,
-      default: DEFAULT_HISTORY_LIMITS.keptForMs,
+      defaultText: formatDuration(DEFAULT_HISTORY_LIMITS.keptForMs),
     }),
     keepLogsMib: option.integer({
       summary:

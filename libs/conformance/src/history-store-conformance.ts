@@ -1,5 +1,5 @@
 import { afterEach, beforeEach, describe, expect, test } from '@jest/globals';
-import type { BlockKey, HistoryBlock, HistoryExtent, HistoryStore } from '@synod/storage';
+import type { BatchChange, BlockKey, BlockShare, HistoryBlock, HistoryExtent, HistoryStore } from '@synod/storage';
 
 /** A HistoryStore adapter under test, with its own empty storage. */
 export interface HistoryStoreSubject {
@@ -10,12 +10,23 @@ export interface HistoryStoreSubject {
   dispose(): Promise<void>;
 }
 
+function share(group: string, jobs: number, atMs: number, numbers?: readonly number[]): BlockShare {
+  return { group, jobs, bytes: 10 * jobs, oldestMs: atMs, newestMs: atMs + 1, numbers };
+}
+
+const key = (slot: number): BlockKey => ({ slot, part: 0 });
+
+/** Removes the first blocks of these slots from the batch that starts with `batchSlot`. */
+function removal(batchSlot: number, slots: readonly number[]): BatchChange {
+  return { batch: key(batchSlot), removed: slots.map(key), replaced: [] };
+}
+
 /** Builds the history block for a log slot, containing the given jobs. */
 function block(slot: number, jobs: readonly string[], changes: Partial<HistoryBlock> = {}): HistoryBlock {
   return {
     slot,
     part: 0,
-    finishedAtMs: slot,
+    shares: [share('all', jobs.length, slot)],
     jobs: jobs.flatMap((job) => job.split('/').map(Number)),
     records: Buffer.from(`records of ${String(slot)}`),
     terms: new Map(),
@@ -30,7 +41,6 @@ const keysOf = (blocks: Iterable<BlockKey>): string[] =>
 const through =
   (throughSlot: number) =>
   (extent: HistoryExtent): HistoryExtent => ({ ...extent, throughSlot });
-const ALL = { maxJobs: 0, finishedBeforeMs: 0 };
 
 const listed = (store: HistoryStore, below?: string, limit = 100): string[] => {
   const [slot = 0, index = 0] = below?.split('/').map(Number) ?? [];
@@ -53,7 +63,7 @@ export function historyStoreConformance(name: string, open: () => Promise<Histor
 
     readTests(() => store);
     termTests(() => store);
-    pruneTests(() => store);
+    groupTests(() => store);
 
     test('blocks and extent are there after a reopening', async () => {
       expect([store.extent, store.jobCount]).toEqual([{ throughSlot: 0, missing: undefined }, 0]);
@@ -68,24 +78,21 @@ export function historyStoreConformance(name: string, open: () => Promise<Histor
       expect([store.extent, store.jobCount]).toEqual([{ throughSlot: 7, missing: undefined }, 2]);
     });
 
-    test('prunes no block from a slot on that is to be kept, though its write begins before', async () => {
-      for (const slots of [[1], [2, 3], [4]])
-        await store.write(
-          slots.map((slot) => block(slot, [`${String(slot)}/0`])),
-          through(4),
-        );
-      expect([await store.prune({ ...ALL, keptFromSlot: 0 }), await store.prune({ ...ALL, keptFromSlot: 3 })]).toEqual([
-        0, 1,
-      ]);
-      expect(keysOf(store.blocksFrom({ slot: 0, part: 0 }, 4, 1_000))).toEqual(['2.0', '3.0', '4.0']);
+    test('groups and notes are there after a reopening, and a note without a value is deleted', async () => {
+      await store.write([block(7, ['1/0', '1/1']), block(8, ['2/0'])], through(8));
+      await store.rewrite([removal(7, [7])], new Map(Object.entries({ first: { at: 1 }, second: { at: 2 } })));
+      await store.rewrite([], new Map([['first', undefined]]));
+      store = await subject.reopen();
+      expect([store.isGrouped, [...store.groups]]).toEqual([true, [['all', { jobs: 1, bytes: 10 }]]]);
+      expect([...store.notes]).toEqual([['second', { at: 2 }]]);
     });
 
     test('writes that are under way together are all there, and see each other’s extent', async () => {
       const slots = [1, 2, 3, 4, 5];
       const add = (slot: number) =>
         store.write([block(slot, ['1/0'])], (extent) => through(extent.throughSlot + slot)(extent));
-      await Promise.all([...slots.map(add), store.prune({ maxJobs: 100, finishedBeforeMs: 0 })]);
-      expect([store.jobCount, store.extent.throughSlot]).toEqual([5, 15]);
+      await Promise.all([...slots.map(add), store.rewrite([removal(1, [1])])]);
+      expect([store.jobCount, store.extent.throughSlot]).toEqual([4, 15]);
     });
   });
 }
@@ -175,39 +182,63 @@ function termTests(store: () => HistoryStore): void {
     expect(found([[2], [3]])).toEqual([]);
     expect(found([[4], [1]])).toEqual([]);
     expect(found([[1]], '255/8')).toEqual(['255/7', '1/0']);
-    await store().prune({ maxJobs: 2, finishedBeforeMs: 0 });
+    await store().rewrite([{ batch: key(900), removed: [], replaced: [block(900, ['255/7', '800/2'])] }]);
+    expect(found([[1]])).toEqual(['940/1', '800/2', '255/9', '255/8', '255/7']);
+    expect(found([[2]])).toEqual(['800/2', '255/8']);
+    await store().rewrite([removal(900, [900, 901])]);
     expect(found([[1]])).toEqual(['940/1', '255/8']);
     expect(store().isIndexed).toBe(true);
   });
 }
 
-function pruneTests(store: () => HistoryStore): void {
-  test('the oldest go, by number and by age, with all that leads to them', async () => {
-    for (const slot of [10, 20, 30, 40])
-      await store().write([block(slot, ['1/0', `${String(slot)}/1`])], through(slot));
-    expect(await store().prune({ maxJobs: 8, finishedBeforeMs: 10 })).toBe(0);
-    expect(await store().prune({ maxJobs: 5, finishedBeforeMs: 0 })).toBe(2);
-    expect([store().jobCount, keysOf(store().blocksFrom({ slot: 0, part: 0 }, 100, 1_000))]).toEqual([
-      6,
-      ['20.0', '30.0', '40.0'],
+function groupTests(store: () => HistoryStore): void {
+  const batchesOf = (group: string): string[] =>
+    keysOf(
+      store()
+        .sharesOf(group, undefined, 100)
+        .map(({ batch }) => batch),
+    );
+
+  test('a group has its total, and its batches in the order of their oldest jobs', async () => {
+    const mixed = [share('a', 2, 500, [0, 2]), share('ab', 1, 400, [1])];
+    const blocks = [
+      block(10, ['1/0', '1/1', '1/2'], { shares: mixed }),
+      block(11, ['2/0'], { shares: [share('a', 1, 300)] }),
+    ];
+    await store().write(blocks, through(11));
+    await store().write([block(20, ['3/0'], { shares: [share('a', 1, 100)] })], through(20));
+    expect(Object.fromEntries(store().groups)).toEqual({ a: { jobs: 4, bytes: 40 }, ab: { jobs: 1, bytes: 10 } });
+    const [first] = store().sharesOf('a', undefined, 1);
+    expect(first).toEqual({ batch: key(20), jobs: 1, bytes: 10, oldestMs: 100 });
+    expect(store().sharesOf('a', first, 10)).toEqual([{ batch: key(10), jobs: 3, bytes: 30, oldestMs: 300 }]);
+    expect(store().batch(key(10))[0]?.shares).toEqual(mixed);
+    expect([store().batchOf(key(10)), store().batchOf(key(11)), store().batchOf(key(12))]).toEqual([
+      key(10),
+      key(10),
+      undefined,
     ]);
-    expect(await store().prune({ maxJobs: 100, finishedBeforeMs: 31 })).toBe(4);
-    expect(keysOf(store().blocksOf({ slot: 1, index: 0 }))).toEqual(['40.0']);
-    expect(listed(store())).toEqual(['40/1 in 40.0', '1/0 in 40.0']);
-    expect(await store().prune(ALL)).toBe(2);
-    expect([store().jobCount, listed(store()), store().extent.throughSlot]).toEqual([0, [], 40]);
   });
 
-  test('more than one transaction takes is pruned in one call', async () => {
-    for (let write = 0; write < 7; write += 1) {
-      const slots = Array.from({ length: 300 }, (_none, index) => 1 + write * 300 + index);
-      await store().write(
-        slots.map((slot) => block(slot, [`${String(slot)}/0`])),
-        through(write * 300 + 300),
-      );
-    }
-    expect(await store().prune({ maxJobs: 300, finishedBeforeMs: 0 })).toBe(1_800);
-    expect([store().jobCount, listed(store(), undefined, 1_000).length]).toEqual([300, 300]);
-    expect(keysOf(store().blocksFrom({ slot: 0, part: 0 }, 1_801, 1_000))).toEqual(['1801.0']);
+  test('a batch that loses jobs keeps its name and its other jobs, and nothing leads to the lost ones', async () => {
+    await store().write([block(10, ['1/0']), block(11, ['1/1', '40/0']), block(12, ['1/0', '2/0'])], through(12));
+    const replacement = block(11, ['1/1'], { records: Buffer.from('fewer'), shares: [share('kept', 1, 11)] });
+    await store().rewrite([{ batch: key(10), removed: [key(10)], replaced: [replacement] }]);
+    expect(listed(store())).toEqual(['2/0 in 12.0', '1/1 in 11.0', '1/0 in 12.0']);
+    expect([...store().blocksOf({ slot: 1, index: 0 })]).toEqual([{ ...key(12), batch: key(10) }]);
+    expect([store().has(key(10)), text(store().records(key(11))), store().jobCount]).toEqual([false, 'fewer', 3]);
+    expect([batchesOf('all'), batchesOf('kept')]).toEqual([['10.0'], ['10.0']]);
+
+    await store().rewrite([removal(10, [11, 12])]);
+    expect([store().jobCount, listed(store()), store().groups.size, batchesOf('all')]).toEqual([0, [], 0, []]);
+    expect([store().batch(key(10)), store().extent.throughSlot]).toEqual([[], 12]);
+  });
+
+  test('blocks that are fetched again between the blocks of a batch leave that batch intact', async () => {
+    await store().write([block(10, ['1/0']), block(11, ['2/0']), block(12, ['3/0'])], through(12));
+    await store().rewrite([removal(10, [10, 11])]);
+    await store().write([block(10, ['1/0']), block(11, ['2/0'])], through(12));
+    expect([store().batchOf(key(11)), store().batchOf(key(12))]).toEqual([key(11), key(10)]);
+    await store().rewrite([removal(11, [11])]);
+    expect([store().jobCount, listed(store())]).toEqual([1, ['3/0 in 12.0']]);
   });
 }

@@ -261,6 +261,7 @@ export { describeFailedJob } from './features/notifications/alerts.js';
 export { hasEnded, ChildStates } from './model/records/child-states.js';
 export type { PartState } from './model/records/child-states.js';
 export { haveSameDependencies, keepsItems } from './features/workflows/correct-workflow.js';
+export { FAILED_JOB_LABEL } from './life-cycle/on-failure.js';
 export { retriedSteps, retriesAllItems } from './life-cycle/retry-children.js';
 export { isParent } from './model/storage/children-entry.js';
 export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './model/records/workflow.js';

@@ -89,6 +89,31 @@ export function* blocksIn(row: Buffer, job: JobPlace): Generator<BlockKey> {
 }
 
 /**
+ * Returns the entries of an index row whose jobs pass the test of their block. `row` is the index of the row's range of
+ * log slots.
+ */
+export function entriesWhere(
+  row: number,
+  entries: Buffer,
+  testOf: (block: BlockKey) => (job: JobPlace) => boolean,
+): Buffer {
+  const left = Buffer.allocUnsafe(entries.length);
+  let length = 0;
+  let last: { readonly block: BlockKey; readonly test: (job: JobPlace) => boolean } | undefined;
+  for (let at = 0; at < entries.length; at += ENTRY_BYTES) {
+    const block = readBlockKey(entries, at + 4);
+    if (last?.block.slot !== block.slot || last.block.part !== block.part) last = { block, test: testOf(block) };
+    const place = entries.readUInt32BE(at);
+    const slot = row * SLOTS_PER_ROW + Math.floor(place / INDEXES_PER_SLOT);
+    if (!last.test({ slot, index: place % INDEXES_PER_SLOT })) continue;
+    left.writeUInt32BE(place, length);
+    writeBlockKey(left, length + 4, block.slot, block.part);
+    length += ENTRY_BYTES;
+  }
+  return left.subarray(0, length);
+}
+
+/**
  * Reads an index row into `jobs`, which maps each job to the newest block that stores it. A job that is already in
  * `jobs` is left unchanged, so pass newer rows first.
  */

@@ -9,10 +9,56 @@ export interface BlockKey {
   readonly part: number;
 }
 
-/** A group of finished jobs that is stored as one value. A block has the same key on every member. */
-export interface HistoryBlock extends BlockKey {
-  /** When the last of the jobs finished, in Unix milliseconds. */
-  readonly finishedAtMs: number;
+/** How many finished jobs a group has, and about how many bytes their records take. */
+export interface GroupTotal {
+  readonly jobs: number;
+  readonly bytes: number;
+}
+
+/**
+ * The jobs of one block that belong to one group. The caller puts each job into a group, such as the succeeded jobs of
+ * one queue. The store counts the jobs of each group and finds its oldest, without reading any records.
+ */
+export interface BlockShare extends GroupTotal {
+  /** The group's name: 1 to 400 bytes. */
+  readonly group: string;
+  /** The earliest and the latest finish time of these jobs, in Unix milliseconds. */
+  readonly oldestMs: number;
+  readonly newestMs: number;
+  /** Which of the block's jobs these are, where 0 means its first job. Absent if the block has no other share. */
+  readonly numbers?: readonly number[] | undefined;
+}
+
+export interface BlockSummary extends BlockKey {
+  readonly shares: readonly BlockShare[];
+}
+
+/**
+ * The jobs of one group in one batch. A batch is the blocks that were written together. It is named by the key of its
+ * first block, and keeps that name if the block is removed.
+ */
+export interface BatchShare extends GroupTotal {
+  readonly batch: BlockKey;
+  readonly oldestMs: number;
+}
+
+export interface StoredBlock extends BlockKey {
+  readonly batch: BlockKey;
+}
+
+/** Takes jobs out of one batch, or moves them to other groups. Each named block must be in that batch. */
+export interface BatchChange {
+  readonly batch: BlockKey;
+  readonly removed: readonly BlockKey[];
+  /** The new content of blocks. A block can only lose jobs. */
+  readonly replaced: readonly Omit<HistoryBlock, 'terms'>[];
+}
+
+/**
+ * Finished jobs that are stored as one value. A block has the same key on every member, but each member removes jobs
+ * from it on its own.
+ */
+export interface HistoryBlock extends BlockSummary {
   /**
    * Identifies the block's jobs, as a flat list of pairs: `[slot, index, slot, index, …]`. `slot` is the log slot in
    * which a job was submitted, and `index` is the job's position among the jobs of that slot.
@@ -93,22 +139,6 @@ export interface HistoryExtent {
   readonly losses?: HistoryLosses | undefined;
 }
 
-export interface HistoryBounds {
-  /**
-   * The number of finished jobs to keep. Above this number, the oldest jobs are deleted, but never so many that fewer
-   * remain.
-   */
-  readonly maxJobs: number;
-  /** Jobs that finished before this time (Unix milliseconds) are pruned. */
-  readonly finishedBeforeMs: number;
-  /**
-   * A log slot. Jobs that moved to the history in this slot or later are never deleted, whatever the limits on count
-   * and age. Slightly older jobs may be kept too, because jobs that were written in one transaction are deleted
-   * together.
-   */
-  readonly keptFromSlot?: number;
-}
-
 /**
  * Stores finished jobs on disk, in blocks, indexed by the log slot in which each job was submitted. Its content is
  * derived from the replicated log, which remains the source of truth. Completed writes survive a crash, and a failed
@@ -122,11 +152,12 @@ export interface HistoryStore {
   /**
    * Writes blocks of finished jobs in one durable transaction. The blocks must be new and sorted by key. No block
    * already in the store may have a key between the first and the last of them. `change` receives the store's old
-   * `extent` (the range of blocks that it holds) and returns the new one.
+   * `extent` (the range of blocks that it holds) and returns the new one. A block that was removed from the store may
+   * be left out.
    */
   write(blocks: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void>;
   /** Returns the blocks that contain this job, newest first. */
-  blocksOf(job: JobPlace): Iterable<BlockKey>;
+  blocksOf(job: JobPlace): Iterable<StoredBlock>;
   /** Lists jobs older than `below`, newest first. Without `below`, starts at the newest job. */
   jobsBelow(below: JobPlace | undefined, limit: number): readonly ListedJob[];
   /**
@@ -145,8 +176,9 @@ export interface HistoryStore {
    */
   jobsWith(terms: JobTerms, below: JobPlace | undefined, from: number | undefined): FoundJobs;
   /**
-   * Completes the search index by adding the jobs that older Synod versions stored without indexing them. This may take
-   * minutes. It yields to other work meanwhile, and stops when the store is closed.
+   * Completes the search index and the groups, by adding the jobs that older Synod versions stored without them. This
+   * may take minutes. It yields to other work meanwhile, and stops when the store is closed. `describe` gets a damaged
+   * block with empty records. Only one call may run at a time.
    */
   index(describe: (block: BlockRecords) => HistoryBlock): Promise<void>;
   /** Whether the store has this block, even if it is damaged. */
@@ -166,10 +198,25 @@ export interface HistoryStore {
     onDamaged?: (key: BlockKey) => void,
   ): readonly BlockRecords[];
   /**
-   * Deletes the oldest blocks, in transactions of bounded size. Blocks that were written together are deleted together.
-   * Resolves with the number of jobs deleted.
+   * True if the groups cover all stored jobs. After an older Synod version has changed the store, or after damage, this
+   * is false until {@link index} has finished. Until then, the groups are incomplete, and no batch may be changed.
    */
-  prune(bounds: HistoryBounds): Promise<number>;
+  readonly isGrouped: boolean;
+  /** The totals of all groups that have jobs, by name. */
+  readonly groups: ReadonlyMap<string, GroupTotal>;
+  /** Returns up to `limit` batches with jobs of this group, ordered by `oldestMs`, starting after the share `after`. */
+  sharesOf(group: string, after: BatchShare | undefined, limit: number): readonly BatchShare[];
+  /** Returns the blocks of a batch in key order, or none if it is gone. Throws if its summary is damaged. */
+  batch(key: BlockKey): readonly BlockSummary[];
+  /** Returns the batch that holds a block, or undefined if the block is gone. */
+  batchOf(block: BlockKey): BlockKey | undefined;
+  /**
+   * Changes batches, each at most once, and sets notes, in one durable transaction. A removed job leaves no bytes in
+   * any block or index. A note without a value is deleted.
+   */
+  rewrite(changes: readonly BatchChange[], notes?: ReadonlyMap<string, object | undefined>): Promise<void>;
+  /** Small JSON values that the caller stores with the history, by name. All of them are held in memory. */
+  readonly notes: ReadonlyMap<string, object>;
   /** Closes the store. Safe to call more than once. */
   close(): Promise<void>;
 }

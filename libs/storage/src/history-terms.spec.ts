@@ -11,7 +11,8 @@ import { openHistoryStore } from './lmdb-history-store.js';
 const JOBS = 220;
 const describeBlock = (block: BlockRecords): HistoryBlock => {
   const number = Number(Buffer.from(block.records).toString());
-  return { ...block, finishedAtMs: number, jobs: [number, 0], terms: new Map([[number % 10, [0]]]) };
+  const shares = [{ group: 'all', jobs: 1, bytes: 1, oldestMs: number, newestMs: number }];
+  return { ...block, shares, jobs: [number, 0], terms: new Map([[number % 10, [0]]]) };
 };
 const blockOf = (number: number): HistoryBlock =>
   describeBlock({ slot: number, part: 0, records: Buffer.from(String(number)) });
@@ -55,7 +56,10 @@ describe('a history that a version without terms has written to', () => {
     const environment = openEnvironment({ path, treeNames: ['writes', 'terms', 'head'], mapSizeBytes: 2 ** 30 });
     const { writes, terms, head } = environment.trees;
     changeRows(writes, (row) => {
-      if ((row['finishedAtMs'] as number) >= slot) delete row['terms'];
+      if ((row['finishedAtMs'] as number) < slot) return;
+      delete row['terms'];
+      delete row['groups'];
+      delete row['contents'];
     });
     for (const key of [...terms.getKeys({})]) if (Buffer.from(key).readUInt32BE(14) >= slot) terms.removeSync(key);
     changeRows(head, (row) => {
@@ -95,8 +99,39 @@ describe('a history that a version without terms has written to', () => {
     await store.close();
     store = openHistoryStore(path);
     expect([store.isIndexed, found(3)]).toEqual([true, JOBS / 10 + 1]);
-    await store.prune({ maxJobs: 0, finishedBeforeMs: 0 });
-    expect(found(3)).toBe(0);
+    const batches = store.sharesOf('all', undefined, 1_000).map(({ batch }) => batch);
+    await store.rewrite(batches.map((batch) => ({ batch, removed: [batch], replaced: [] })));
+    expect([found(3), store.jobCount, store.groups.size]).toEqual([0, 0, 0]);
+  });
+
+  it('has the right groups again after a version without groups has deleted jobs', async () => {
+    const environment = openEnvironment({ path, treeNames: ['writes', 'blocks', 'head'], mapSizeBytes: 2 ** 30 });
+    const { writes, blocks, head } = environment.trees;
+    for (const tree of [writes, blocks]) for (const key of [...tree.getKeys({ limit: 2 })]) tree.removeSync(key);
+    changeRows(head, (row) => (row['jobCount'] = JOBS - 2));
+    await environment.close();
+    store = openHistoryStore(path);
+    expect([store.isIndexed, store.isGrouped]).toEqual([true, false]);
+    await store.index(describeBlock);
+    expect([store.isGrouped, store.groups.get('all')?.jobs]).toEqual([true, JOBS - 2]);
+    expect(store.sharesOf('all', undefined, 1)[0]?.batch.slot).toBe(3);
+  });
+
+  it('builds a damaged summary again from its blocks', async () => {
+    const environment = openEnvironment({ path, treeNames: ['writes'], mapSizeBytes: 2 ** 30 });
+    const { writes } = environment.trees;
+    for (const key of [...writes.getKeys({ limit: 1 })]) writes.putSync(Buffer.from(key), Buffer.from('garbage'));
+    await environment.close();
+    store = openHistoryStore(path);
+    const batch = { slot: 1, part: 0 };
+    expect(() => store.batch(batch)).toThrow('damaged');
+    await store.index(describeBlock);
+    await store.rewrite([{ batch, removed: [batch], replaced: [] }]);
+    expect([store.jobCount, found(1), [...store.blocksOf({ slot: 1, index: 0 })]]).toEqual([
+      JOBS - 1,
+      JOBS / 10 - 1,
+      [],
+    ]);
   });
 
   it('resumes where it stopped', async () => {

@@ -54,6 +54,44 @@ function encode(places: readonly number[]): Buffer {
   return row;
 }
 
+/** A set of jobs, held in the form in which the rows of the search index name them. */
+export class SpanPlaces {
+  private readonly spans = new Map<number, Set<number>>();
+
+  /** `jobs` is a flat list of slot and index pairs. */
+  static of(jobs: readonly number[]): SpanPlaces {
+    const places = new SpanPlaces();
+    for (let at = 0; at < jobs.length; at += 2) places.add({ slot: jobs[at] as number, index: jobs[at + 1] as number });
+    return places;
+  }
+
+  add(job: JobPlace): void {
+    const span = spanOf(job);
+    let places = this.spans.get(span);
+    if (places === undefined) this.spans.set(span, (places = new Set()));
+    places.add(placeInSpan(job));
+  }
+
+  has(job: JobPlace): boolean {
+    return this.spans.get(spanOf(job))?.has(placeInSpan(job)) === true;
+  }
+
+  /** Returns an index row of `span` with only the jobs of this set. */
+  filter(span: number, row: Buffer): Buffer {
+    const places = this.spans.get(span);
+    const left: number[] = [];
+    for (let at = 0; places !== undefined && at < row.length; at += PLACE_BYTES) {
+      const place = row.readUInt32BE(at);
+      if (places.has(place)) left.push(place);
+    }
+    return encode(left);
+  }
+}
+
+function placeInSpan({ slot, index }: JobPlace): number {
+  return (slot % SLOTS_PER_SPAN) * INDEXES_PER_SLOT + index;
+}
+
 /**
  * Builds the key of a row in the job history's search index. Keys sort by search term, then by `span` (the index of a
  * range of adjacent log slots), then by `first`. `first` identifies the write that added the row, so that different

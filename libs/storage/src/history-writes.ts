@@ -1,16 +1,17 @@
 import { seal, unseal } from './bytes.js';
-import { readBlockKey } from './history-index.js';
-import type { BlockRecords, HistoryBlock } from './history-store.js';
+import { indexRows, readBlockKey } from './history-index.js';
+import { countJobs } from './history-shares.js';
+import type { BlockRecords, BlockSummary, HistoryBlock } from './history-store.js';
 import { termsOfBlocks } from './history-terms.js';
 import type { SpanTerms } from './history-terms.js';
 import type { Tree } from './lmdb-environment.js';
 
 /**
- * History that was written without search terms is indexed in batches, one per transaction. This is the most writes to
- * the history that one batch examines, including writes that turn out to be indexed already.
+ * History that was written without search terms or groups is indexed in portions, one per transaction. This is the most
+ * writes that one portion examines, including writes that turn out to be indexed already.
  */
 const INDEXED_AT_ONCE = 200;
-/** A batch of history that is being added to the search index ends once its job records total this many bytes. */
+/** A portion of history that is being indexed ends once its job records total this many bytes. */
 const INDEXED_AT_ONCE_BYTES = 2 ** 20;
 
 /**
@@ -31,56 +32,117 @@ export interface Written {
    * which jobs were submitted. Absent if the write has not been indexed.
    */
   readonly terms?: readonly (readonly [span: number, terms: readonly number[]])[];
+  /** The names of the groups that `contents` refers to. Both are absent if an older version made the write. */
+  readonly groups?: readonly string[];
+  readonly contents?: readonly (readonly [slot: number, part: number, ...shares: StoredShare[]])[];
+}
+
+/** A `BlockShare` without the names of its fields, because a write may have thousands. */
+type StoredShare = readonly [
+  group: number,
+  jobs: number,
+  bytes: number,
+  oldestMs: number,
+  durationMs: number,
+  numbers?: readonly number[],
+];
+
+export function summarize(
+  blocks: readonly BlockSummary[],
+  rows: Written['rows'],
+  terms: NonNullable<Written['terms']>,
+): Written {
+  const groups = new Map<string, number>();
+  let finishedAtMs = 0;
+  const contents = blocks.map(({ slot, part, shares }) => {
+    const stored = shares.map(({ group, jobs, bytes, oldestMs, newestMs, numbers }): StoredShare => {
+      const number = groups.get(group) ?? groups.size;
+      groups.set(group, number);
+      finishedAtMs = Math.max(finishedAtMs, newestMs);
+      const durationMs = newestMs - oldestMs;
+      if (numbers === undefined) return [number, jobs, bytes, oldestMs, durationMs];
+      return [number, jobs, bytes, oldestMs, durationMs, numbers];
+    });
+    return [slot, part, ...stored] as const;
+  });
+  const jobs = countJobs(blocks);
+  return { blocks: blocks.length, jobs, finishedAtMs, rows, terms, groups: [...groups.keys()], contents };
+}
+
+/** Returns the blocks that a summary lists, or undefined if an older version wrote it. */
+export function blocksOfSummary({ groups = [], contents }: Written): readonly BlockSummary[] | undefined {
+  return contents?.map(([slot, part, ...stored]) => {
+    const shares = stored.map(([number, jobs, bytes, oldestMs, durationMs, numbers]) => {
+      const group = groups[number] as string;
+      return { group, jobs, bytes, oldestMs, newestMs: oldestMs + durationMs, numbers };
+    });
+    return { slot, part, shares };
+  });
 }
 
 export function namesOf(spans: readonly SpanTerms[]): NonNullable<Written['terms']> {
   return spans.map(({ span, places }) => [span, [...places.keys()]]);
 }
 
+export interface DescribedWrite {
+  readonly key: Buffer;
+  readonly blocks: readonly BlockSummary[];
+  /** The summary and the search terms to store. Absent if the stored summary is complete. */
+  readonly completed?: { readonly written: Written; readonly terms: readonly SpanTerms[] };
+}
+
 export interface DescribedWrites {
-  readonly writes: readonly { readonly key: Buffer; readonly written: Written; readonly terms: readonly SpanTerms[] }[];
-  /**
-   * The database key of the history write at which the next batch of indexing starts. Undefined if no writes remain.
-   */
+  readonly writes: readonly DescribedWrite[];
+  /** The database key of the write at which the next portion starts. Undefined if no writes remain. */
   readonly next: Buffer | undefined;
 }
 
 /**
- * Computes the search terms for one batch of job history that is not yet in the search index. The batch starts at the
- * database key `from`. Yields to the event loop after each block of job records. Returns undefined if the store was
- * closed in the meantime.
+ * Reads one portion of the writes, starting at the database key `from`, and completes the summaries that lack search
+ * terms or groups, or are damaged. Yields to the event loop after each block of job records that it reads. Returns
+ * undefined if the store was closed in the meantime.
  */
-export async function writesWithoutTerms(
+export async function describeWrites(
   trees: { readonly writes: Tree; readonly blocks: Tree },
   from: Buffer,
   describe: (block: BlockRecords) => HistoryBlock,
   isClosed: () => boolean,
 ): Promise<DescribedWrites | undefined> {
-  const range = trees.writes.getRange({ start: from, limit: INDEXED_AT_ONCE + 1 });
-  const found = [...range].map(({ key, value }) => ({ key: Buffer.from(key), written: fromJson<Written>(value) }));
-  const writes: DescribedWrites['writes'][number][] = [];
+  const keys = [...trees.writes.getKeys({ start: from, limit: INDEXED_AT_ONCE + 1 })].map((key) => Buffer.from(key));
+  const writes: DescribedWrite[] = [];
   let bytes = 0;
-  for (const [at, { key, written }] of found.slice(0, INDEXED_AT_ONCE).entries()) {
-    if (written === undefined || written.terms !== undefined) continue;
+  for (const key of keys.slice(0, INDEXED_AT_ONCE)) {
+    if (bytes >= INDEXED_AT_ONCE_BYTES) return { writes, next: key };
+    const row = trees.writes.getBinary(key);
+    const stored = fromJson<Written>(row);
+    const listed = stored?.terms === undefined ? undefined : blocksOfSummary(stored);
+    bytes += row?.length ?? 0;
+    if (listed !== undefined) {
+      writes.push({ key, blocks: listed });
+      continue;
+    }
     const blocks: HistoryBlock[] = [];
-    for (const block of blocksOfWrite(trees.blocks, key, written)) {
+    for (const block of blocksOfWrite(trees.blocks, key, nextWrite(trees.writes, key))) {
       blocks.push(describe(block));
       bytes += block.records.length;
       await new Promise((resolve) => setImmediate(resolve));
       if (isClosed()) return undefined;
     }
-    writes.push({ key, written, terms: termsOfBlocks(blocks) });
-    if (bytes >= INDEXED_AT_ONCE_BYTES) return { writes, next: found[at + 1]?.key };
+    const terms = stored?.terms === undefined ? termsOfBlocks(blocks) : [];
+    const written = summarize(blocks, stored?.rows ?? [...indexRows(blocks).keys()], stored?.terms ?? namesOf(terms));
+    writes.push({ key, blocks, completed: { written, terms } });
   }
-  return { writes, next: found[INDEXED_AT_ONCE]?.key };
+  return { writes, next: keys[INDEXED_AT_ONCE] };
 }
 
-function* blocksOfWrite(blocks: Tree, start: Buffer, { blocks: limit }: Written): Generator<BlockRecords> {
-  const keys = [...blocks.getKeys({ start, limit })].map((key) => Buffer.from(key));
-  for (const key of keys) {
-    const records = unseal(blocks.getBinary(key));
-    if (records !== undefined) yield { ...readBlockKey(key, 0), records };
-  }
+function nextWrite(writes: Tree, start: Buffer): Buffer | undefined {
+  for (const key of writes.getKeys({ start, exclusiveStart: true, limit: 1 })) return Buffer.from(key);
+  return undefined;
+}
+
+function* blocksOfWrite(blocks: Tree, start: Buffer, end: Buffer | undefined): Generator<BlockRecords> {
+  const keys = [...blocks.getKeys(end === undefined ? { start } : { start, end })].map((key) => Buffer.from(key));
+  for (const key of keys) yield { ...readBlockKey(key, 0), records: unseal(blocks.getBinary(key)) ?? Buffer.alloc(0) };
 }
 
 export function sealed(bytes: Uint8Array): Buffer {

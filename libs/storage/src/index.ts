@@ -6,11 +6,15 @@ export { diskHealth, levelOf, watermarksOf } from './disk-health.js';
 export type { DiskHealth, DiskHealthOptions, DiskLevel, Watermarks } from './disk-health.js';
 export type { JobPlace } from './history-index.js';
 export type {
+  BatchChange,
+  BatchShare,
   BlockKey,
   BlockRecords,
+  BlockShare,
+  BlockSummary,
   FoundJobs,
+  GroupTotal,
   HistoryBlock,
-  HistoryBounds,
   HistoryExtent,
   HistoryLosses,
   HistoryStore,
@@ -18,6 +22,7 @@ export type {
   ListedJob,
   MissingBlocks,
   SlotRange,
+  StoredBlock,
 } from './history-store.js';
 export { killOwnProcess } from './group-commit.js';
 export type {

@@ -1,23 +1,31 @@
 import { mkdirSync } from 'node:fs';
 import { readUint64, uint64Key, unseal } from './bytes.js';
+import { GroupIndex } from './history-group-index.js';
+import type { Update } from './history-group-index.js';
 import { addNewest, blockKey, blocksIn, indexRows, newestFirst, readBlockKey, rowKey, rowOf } from './history-index.js';
 import type { JobPlace } from './history-index.js';
-import { fromJson, namesOf, sealed, toJson, writesWithoutTerms } from './history-writes.js';
-import type { Written } from './history-writes.js';
+import { planRewrite } from './history-rewrite.js';
+import { countJobs } from './history-shares.js';
+import { blocksOfSummary, describeWrites, fromJson, namesOf, sealed, summarize, toJson } from './history-writes.js';
+import type { DescribedWrite, Written } from './history-writes.js';
 import { jobsOfSpan, spanOf, termKey, termsOfBlocks } from './history-terms.js';
 import type { SpanTerms } from './history-terms.js';
 import type {
+  BatchChange,
+  BatchShare,
   BlockKey,
   BlockRecords,
+  BlockSummary,
   FoundJobs,
+  GroupTotal,
   HistoryBlock,
-  HistoryBounds,
   HistoryExtent,
   HistoryLosses,
   HistoryStore,
   JobTerms,
   ListedJob,
   MissingBlocks,
+  StoredBlock,
 } from './history-store.js';
 import { openEnvironment } from './lmdb-environment.js';
 import type { Environment, WriteSink } from './lmdb-environment.js';
@@ -26,15 +34,14 @@ import { storeClosed, unsupportedFormat } from './storage-error.js';
 
 const FORMAT_VERSION = 1;
 const HEAD_KEY = Buffer.from('head');
-/** Roughly how many LMDB keys one transaction of `prune` removes, so that other writes can run in between. */
-const PRUNED_AT_ONCE = 1_000;
 
 /**
  * The names of the store's LMDB databases. `blocks` holds the records of finished jobs. `jobs` is the index by job id.
- * `terms` is the search index. `writes` holds a summary of each batch of records that was stored, so that old batches
- * can be deleted. `head` holds one record with the store's totals.
+ * `terms` is the search index. `writes` holds a summary of each batch of records that was stored. `groups` and `totals`
+ * are the index by group. `notes` belongs to the caller. `head` holds one record with the store's totals.
  */
-type TreeName = 'blocks' | 'jobs' | 'terms' | 'writes' | 'head';
+const TREE_NAMES = ['blocks', 'jobs', 'terms', 'writes', 'head', 'groups', 'totals', 'notes'] as const;
+type TreeName = (typeof TREE_NAMES)[number];
 
 interface Head {
   readonly formatVersion: number;
@@ -47,12 +54,16 @@ interface Head {
    * indexing them, and doesn't advance this field. So indexing resumes here after an upgrade.
    */
   readonly indexedThroughSlot?: number;
+  /**
+   * The {@link stampOf} this head when the groups last covered all jobs. An older Synod version adds and deletes jobs
+   * without updating the groups or this field, so the stamp no longer matches afterwards.
+   */
+  readonly groupedAt?: string | undefined;
 }
 
 /** One transaction: its changes, and the store's totals (`head`) after those changes. */
-interface Step {
+interface Step extends Update {
   readonly head: Head;
-  readonly change: (sink: WriteSink) => void;
 }
 
 /** Opens the history in `path`, or creates an empty one. The caller must ensure that only one process uses it. */
@@ -61,7 +72,7 @@ export function openHistoryStore(path: string): HistoryStore {
   checkLmdbFile(path);
   const environment = openEnvironment<TreeName>({
     path,
-    treeNames: ['blocks', 'jobs', 'terms', 'writes', 'head'],
+    treeNames: TREE_NAMES,
     mapSizeBytes: 2 ** 30,
   });
   const head = fromJson<Head>(environment.trees.head.getBinary(HEAD_KEY));
@@ -69,7 +80,7 @@ export function openHistoryStore(path: string): HistoryStore {
     throw unsupportedFormat(path, `history of format version ${String(head.formatVersion)}`);
   }
   const empty = { formatVersion: FORMAT_VERSION, jobCount: 0, throughSlot: 0, indexedThroughSlot: 0 };
-  return new LmdbHistoryStore(environment, head ?? empty);
+  return new LmdbHistoryStore(environment, head ?? { ...empty, groupedAt: stampOf(empty) });
 }
 
 class LmdbHistoryStore implements HistoryStore {
@@ -80,12 +91,21 @@ class LmdbHistoryStore implements HistoryStore {
   #lastStep: Promise<unknown> = Promise.resolve();
   #isClosed = false;
   #isIndexed: boolean;
+  #isGrouped: boolean;
+  readonly #groups: GroupIndex;
+  readonly notes = new Map<string, object>();
 
   constructor(
     private readonly environment: Environment<TreeName>,
     private head: Head,
   ) {
     this.#isIndexed = head.indexedThroughSlot === wholeThroughSlot(head);
+    this.#groups = new GroupIndex(environment.trees);
+    this.#isGrouped = head.groupedAt === stampOf(head) && !this.#groups.wasDamaged;
+    for (const { key, value } of environment.trees.notes.getRange({})) {
+      const note = fromJson<object>(value);
+      if (note !== undefined) this.notes.set(Buffer.from(key).toString(), note);
+    }
   }
 
   get extent(): HistoryExtent {
@@ -97,34 +117,38 @@ class LmdbHistoryStore implements HistoryStore {
     return this.head.jobCount;
   }
 
-  async write(blocks: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void> {
+  write(given: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void> {
     const { trees } = this.environment;
-    const rows = indexRows(blocks);
-    const terms = termsOfBlocks(blocks);
-    const written: Written = {
-      blocks: blocks.length,
-      jobs: blocks.reduce((sum, { jobs }) => sum + jobs.length / 2, 0),
-      finishedAtMs: blocks.reduce((latest, { finishedAtMs }) => Math.max(latest, finishedAtMs), 0),
-      rows: [...rows.keys()],
-      terms: namesOf(terms),
-    };
-    await this.#step(() => ({
-      head: { ...this.head, ...change(this.extent), jobCount: this.head.jobCount + written.jobs },
-      change: (sink) => {
-        const [first] = blocks;
-        if (first === undefined) return;
-        const key = blockKey(first);
-        for (const block of blocks) sink.put(trees.blocks, blockKey(block), sealed(block.records));
-        for (const [row, entries] of rows) sink.put(trees.jobs, rowKey(row, key), sealed(entries));
-        this.#putTerms(sink, terms, key);
-        sink.put(trees.writes, key, toJson(written));
-      },
-    }));
+    return this.#step(() => {
+      const head = { ...this.head, ...change(this.extent) };
+      // A batch keeps its name when its first block is removed. That block can't come back as the first of another.
+      const start = given.findIndex((block) => !trees.writes.doesExist(blockKey(block)) || this.#hasBlock(block));
+      const first = given[start];
+      if (first === undefined) return { head, change: () => undefined };
+      const blocks = given.slice(start);
+      const key = blockKey(first);
+      const rows = indexRows(blocks);
+      const terms = termsOfBlocks(blocks);
+      const written = summarize(blocks, [...rows.keys()], namesOf(terms));
+      const groups = this.#groups.update([{ key, before: [], after: blocks }]);
+      return {
+        head: { ...head, jobCount: head.jobCount + written.jobs },
+        change: (sink) => {
+          for (const block of blocks) sink.put(trees.blocks, blockKey(block), sealed(block.records));
+          for (const [row, entries] of rows) sink.put(trees.jobs, rowKey(row, key), sealed(entries));
+          this.#putTerms(sink, terms, key);
+          sink.put(trees.writes, key, toJson(written));
+          groups.change(sink);
+        },
+        done: groups.done,
+      };
+    });
   }
 
-  *blocksOf(job: JobPlace): Generator<BlockKey> {
+  *blocksOf(job: JobPlace): Generator<StoredBlock> {
     const row = rowOf(job.slot);
-    for (const { entries } of this.#rows(row, row)) yield* blocksIn(entries, job);
+    for (const { entries, key } of this.#rows(row, row))
+      for (const { slot, part } of blocksIn(entries, job)) yield { slot, part, batch: readBlockKey(key, 8) };
   }
 
   jobsBelow(below: JobPlace | undefined, limit: number): readonly ListedJob[] {
@@ -160,33 +184,28 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   async index(describe: (block: BlockRecords) => HistoryBlock): Promise<void> {
-    // Resume at the slot up to which the search index is complete. Jobs after that slot may be missing from the index,
-    // because older Synod versions store jobs without indexing them.
-    let from = blockKey({ slot: Math.min(this.head.indexedThroughSlot ?? 0, this.head.throughSlot), part: 0 });
-    const { trees } = this.environment;
-    while (!this.#isIndexed && !this.#isClosed) {
-      const some = await writesWithoutTerms(trees, from, describe, () => this.#isClosed);
+    if (this.#isIndexed && this.#isGrouped) return;
+    this.#isGrouped = false;
+    await this.#step(() => ({ head: this.head, ...this.#groups.clear() }));
+    // A call that follows an interrupted one starts over, but reads no records of the batches that were completed.
+    for (let from: Buffer | undefined = blockKey({ slot: 0, part: 0 }); from !== undefined;) {
+      if (this.#isClosed) return;
+      const some = await describeWrites(this.environment.trees, from, describe, () => this.#isClosed);
       if (some === undefined) return;
-      await this.#step(() => {
-        const end = some.next === undefined ? { indexedThroughSlot: wholeThroughSlot(this.head) } : {};
-        const change = (sink: WriteSink): void => {
-          // Skip any batch of job records that no longer exists. Old batches may have been deleted while this function
-          // was computing their search terms.
-          for (const { key, written, terms } of some.writes.filter((it) => trees.writes.doesExist(it.key))) {
-            this.#putTerms(sink, terms, key);
-            sink.put(trees.writes, key, toJson({ ...written, terms: namesOf(terms) }));
-          }
-        };
-        return { head: { ...this.head, ...end }, change };
-      });
-      if (some.next === undefined) this.#isIndexed = true;
-      else from = some.next;
+      await this.#step(() => this.#indexStep(some.writes));
+      from = some.next;
     }
+    await this.#step(() => {
+      this.#isIndexed = true;
+      this.#isGrouped = true;
+      const jobCount = [...this.groups.values()].reduce((sum, { jobs }) => sum + jobs, 0);
+      return { head: { ...this.head, jobCount }, change: () => undefined };
+    });
   }
 
   has(key: BlockKey): boolean {
     this.#assertOpen();
-    return this.environment.trees.blocks.doesExist(blockKey(key));
+    return this.#hasBlock(key);
   }
 
   repair(block: BlockRecords): Promise<void> {
@@ -221,19 +240,62 @@ class LmdbHistoryStore implements HistoryStore {
     return blocks;
   }
 
-  async prune(bounds: HistoryBounds): Promise<number> {
-    let pruned = 0;
-    for (;;) {
-      let jobs = 0;
-      await this.#step(() => {
-        const surplus = this.#surplus(bounds);
-        jobs = surplus.jobs;
-        const head = { ...this.head, jobCount: Math.max(0, this.head.jobCount - jobs) };
-        return surplus.writes.length === 0 ? undefined : { head, change: (sink) => this.#remove(sink, surplus) };
-      });
-      if (jobs === 0) return pruned;
-      pruned += jobs;
+  get isGrouped(): boolean {
+    return this.#isGrouped;
+  }
+
+  get groups(): ReadonlyMap<string, GroupTotal> {
+    return this.#groups.totals;
+  }
+
+  sharesOf(group: string, after: BatchShare | undefined, limit: number): readonly BatchShare[] {
+    this.#assertOpen();
+    return this.#groups.sharesOf(group, after, limit);
+  }
+
+  batch(key: BlockKey): readonly BlockSummary[] {
+    this.#assertOpen();
+    return this.#summary(key)?.blocks ?? [];
+  }
+
+  batchOf(block: BlockKey): BlockKey | undefined {
+    if (!this.has(block)) return undefined;
+    // The nearest batch may be one that was fetched later, and lies between the blocks of the wanted batch.
+    for (const key of this.environment.trees.writes.getKeys({ start: blockKey(block), reverse: true })) {
+      const batch = readBlockKey(key, 0);
+      if (this.batch(batch).some(({ slot, part }) => slot === block.slot && part === block.part)) return batch;
     }
+    return undefined;
+  }
+
+  rewrite(changes: readonly BatchChange[], notes: ReadonlyMap<string, object | undefined> = new Map()): Promise<void> {
+    const { trees } = this.environment;
+    return this.#step(() => {
+      const batches = changes.flatMap((change) => {
+        const summary = this.#summary(change.batch);
+        return summary === undefined ? [] : [planRewrite(trees, summary.written, summary.blocks, change)];
+      });
+      const groups = this.#groups.update(batches);
+      const removedJobs = batches.reduce((sum, { before, after }) => sum + countJobs(before) - countJobs(after), 0);
+      return {
+        head: { ...this.head, jobCount: Math.max(0, this.head.jobCount - removedJobs) },
+        change: (sink) => {
+          for (const batch of batches) batch.change(sink);
+          groups.change(sink);
+          for (const [name, note] of notes) {
+            if (note === undefined) sink.remove(trees.notes, Buffer.from(name));
+            else sink.put(trees.notes, Buffer.from(name), toJson(note));
+          }
+        },
+        done: () => {
+          groups.done();
+          for (const [name, note] of notes) {
+            if (note === undefined) this.notes.delete(name);
+            else this.notes.set(name, note);
+          }
+        },
+      };
+    });
   }
 
   async close(): Promise<void> {
@@ -243,48 +305,33 @@ class LmdbHistoryStore implements HistoryStore {
     await this.environment.close();
   }
 
-  /**
-   * Selects what to delete so that the history fits its retention limits. Records are deleted in the batches ("writes")
-   * in which they were stored, oldest first. It selects no more than one transaction should delete. The result also has
-   * the key of the first batch to keep.
-   */
-  #surplus({ maxJobs, finishedBeforeMs, keptFromSlot }: HistoryBounds): Surplus {
-    const held = keptFromSlot === undefined ? undefined : this.#writeAt(keptFromSlot);
-    const writes: Surplus['writes'][number][] = [];
-    let jobs = 0;
-    let rows = 0;
-    for (const { key, value } of this.environment.trees.writes.getRange({})) {
-      const written = fromJson<Written>(value) ?? { blocks: 1, jobs: 0, finishedAtMs: 0, rows: [] };
-      const isKept = this.head.jobCount - jobs - written.jobs < maxJobs && written.finishedAtMs >= finishedBeforeMs;
-      const isHeld = held !== undefined && Buffer.compare(key, held) >= 0;
-      if (isKept || isHeld || rows >= PRUNED_AT_ONCE) return { writes, jobs, end: Buffer.from(key) };
-      const { terms = [] } = written;
-      writes.push({ key: Buffer.from(key), rows: written.rows, terms });
-      jobs += written.jobs;
-      rows += written.blocks + written.rows.length + terms.reduce((sum, [, names]) => sum + names.length, 0);
-    }
-    return { writes, jobs, end: undefined };
+  #hasBlock(key: BlockKey): boolean {
+    return this.environment.trees.blocks.doesExist(blockKey(key));
   }
 
-  /**
-   * Finished jobs are stored in batches, one per write transaction. Returns the key of the first batch that may contain
-   * a job that moved to the history in log slot `slot` or later.
-   */
-  #writeAt(slot: number): Buffer {
-    const start = blockKey({ slot, part: 0 });
-    for (const key of this.environment.trees.writes.getKeys({ start, reverse: true, limit: 1 }))
-      return Buffer.from(key);
-    return start;
+  /** Returns undefined if there is no such batch. A damaged summary throws, and the next `index` builds it again. */
+  #summary(batch: BlockKey): { readonly written: Written; readonly blocks: readonly BlockSummary[] } | undefined {
+    const row = this.environment.trees.writes.getBinary(blockKey(batch));
+    if (row === undefined) return undefined;
+    const written = fromJson<Written>(row);
+    const blocks = written && blocksOfSummary(written);
+    if (written !== undefined && blocks !== undefined) return { written, blocks };
+    this.#isGrouped = false;
+    throw new Error(`the summary of the finished jobs from slot ${String(batch.slot)} on is damaged`);
   }
 
-  #remove(sink: WriteSink, { writes, end }: Surplus): void {
-    const { trees } = this.environment;
-    for (const key of trees.blocks.getKeys(end === undefined ? {} : { end })) sink.remove(trees.blocks, key);
-    for (const { key, rows, terms } of writes) {
-      for (const row of rows) sink.remove(trees.jobs, rowKey(row, key));
-      for (const [span, names] of terms) for (const term of names) sink.remove(trees.terms, termKey(term, span, key));
-      sink.remove(trees.writes, key);
-    }
+  /** Stores the summaries and search terms that were completed, and counts all these batches in their groups. */
+  #indexStep(writes: readonly DescribedWrite[]): Step {
+    const groups = this.#groups.update(writes.map(({ key, blocks }) => ({ key, before: blocks, after: blocks })));
+    const change = (sink: WriteSink): void => {
+      for (const { key, completed } of writes) {
+        if (completed === undefined) continue;
+        this.#putTerms(sink, completed.terms, key);
+        sink.put(this.environment.trees.writes, key, toJson(completed.written));
+      }
+      groups.change(sink);
+    };
+    return { head: this.head, change, done: groups.done };
   }
 
   /**
@@ -292,13 +339,13 @@ class LmdbHistoryStore implements HistoryStore {
    * jobs submitted in one range of log slots. Yields the rows from `highest` down to `lowest`. A row is yielded once
    * for each write transaction that added jobs to it, newest transaction first.
    */
-  *#rows(highest: number, lowest: number): Generator<{ row: number; entries: Buffer }> {
+  *#rows(highest: number, lowest: number): Generator<{ row: number; key: Buffer; entries: Buffer }> {
     this.#assertOpen();
     const start = highest === Infinity ? {} : { start: uint64Key(highest + 1) };
     const range = { ...start, end: uint64Key(lowest), reverse: true };
     for (const { key, value } of this.environment.trees.jobs.getRange(range)) {
       const entries = unseal(value);
-      if (entries !== undefined) yield { row: readUint64(key, 0) ?? 0, entries };
+      if (entries !== undefined) yield { row: readUint64(key, 0) ?? 0, key, entries };
     }
   }
 
@@ -311,12 +358,13 @@ class LmdbHistoryStore implements HistoryStore {
       const step = plan();
       if (step === undefined) return;
       const indexed = this.#isIndexed ? { indexedThroughSlot: wholeThroughSlot(step.head) } : {};
-      const head = { ...step.head, ...indexed };
+      const head = { ...step.head, ...indexed, groupedAt: this.#isGrouped ? stampOf(step.head) : undefined };
       await this.environment.commit((sink) => {
         step.change(sink);
         sink.put(this.environment.trees.head, HEAD_KEY, toJson(head));
       });
       this.head = head;
+      step.done?.();
     });
     this.#lastStep = done.catch(() => undefined);
     return done;
@@ -332,11 +380,9 @@ class LmdbHistoryStore implements HistoryStore {
   }
 }
 
-interface Surplus {
-  readonly writes: readonly ({ readonly key: Buffer } & Required<Pick<Written, 'rows' | 'terms'>>)[];
-  readonly jobs: number;
-  /** The key of the oldest stored batch of records that is kept. Undefined if all batches are deleted. */
-  readonly end: Buffer | undefined;
+/** Returns a text that changes when jobs are added or deleted. */
+function stampOf(head: Head): string {
+  return [head.jobCount, head.throughSlot, wholeThroughSlot(head)].join('/');
 }
 
 /** Returns the last log slot up to which the history has no gaps. */

@@ -1,15 +1,22 @@
 import type { JobPlace } from './history-index.js';
+import { countJobs, NO_JOBS, sharesByGroup, withShare } from './history-shares.js';
 import type {
+  BatchChange,
+  BatchShare,
   BlockKey,
   BlockRecords,
+  BlockSummary,
   FoundJobs,
+  GroupTotal,
   HistoryBlock,
-  HistoryBounds,
   HistoryExtent,
   HistoryStore,
   JobTerms,
   ListedJob,
+  StoredBlock,
 } from './history-store.js';
+
+type MemoryBlock = HistoryBlock & StoredBlock;
 
 /**
  * An in-memory {@link HistoryStore}. Closing it does nothing, so its contents survive as they would on a disk.
@@ -17,10 +24,13 @@ import type {
 export class MemoryHistoryStore implements HistoryStore {
   extent: HistoryExtent = { throughSlot: 0, missing: undefined };
   jobCount = 0;
-  private readonly writes: (readonly HistoryBlock[])[] = [];
-  private readonly byKey = new Map<string, HistoryBlock>();
+  readonly isGrouped = true;
+  readonly groups = new Map<string, GroupTotal>();
+  readonly notes = new Map<string, object>();
+  private readonly batches = new Map<string, readonly MemoryBlock[]>();
+  private readonly byKey = new Map<string, MemoryBlock>();
   /** For each job, the blocks that contain it, in no particular order. */
-  private readonly byJob = new Map<string, readonly HistoryBlock[]>();
+  private readonly byJob = new Map<string, readonly MemoryBlock[]>();
   /** A cached list of all jobs; undefined after a change. */
   private newestFirst: readonly ListedJob[] | undefined;
 
@@ -30,16 +40,19 @@ export class MemoryHistoryStore implements HistoryStore {
   async write(blocks: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void> {
     await this.flush();
     this.extent = change(this.extent);
-    if (blocks.length === 0) return;
-    this.newestFirst = undefined;
-    this.writes.push([...blocks]);
-    this.writes.sort(([left], [right]) => compare(left as BlockKey, right as BlockKey));
-    for (const block of blocks) this.add(block);
+    const start = blocks.findIndex((block) => !this.batches.has(textOfKey(block)));
+    const first = blocks[start];
+    if (first === undefined) return;
+    const batch = { slot: first.slot, part: first.part };
+    this.setBatch(
+      batch,
+      blocks.slice(start).map((block) => ({ ...block, batch })),
+    );
   }
 
-  blocksOf(job: JobPlace): readonly BlockKey[] {
+  blocksOf(job: JobPlace): readonly StoredBlock[] {
     const blocks = this.byJob.get(textOfJob(job)) ?? [];
-    return blocks.map(({ slot, part }) => ({ slot, part })).sort((left, right) => compare(right, left));
+    return blocks.map(({ slot, part, batch }) => ({ slot, part, batch })).sort((left, right) => compare(right, left));
   }
 
   jobsBelow(below: JobPlace | undefined, limit: number): readonly ListedJob[] {
@@ -85,18 +98,42 @@ export class MemoryHistoryStore implements HistoryStore {
       .filter(({ records }, index) => (bytes += records.length) <= maxBytes || index === 0);
   }
 
-  prune({ maxJobs, finishedBeforeMs, keptFromSlot = Infinity }: HistoryBounds): Promise<number> {
-    const before = this.jobCount;
-    for (;;) {
-      const [oldest = []] = this.writes;
-      const jobs = oldest.reduce((sum, block) => sum + block.jobs.length / 2, 0);
-      const isOld = oldest.every(({ finishedAtMs }) => finishedAtMs < finishedBeforeMs);
-      const isHeld = oldest.some(({ slot }) => slot >= keptFromSlot);
-      if (jobs === 0 || isHeld || (this.jobCount - jobs < maxJobs && !isOld))
-        return Promise.resolve(before - this.jobCount);
-      this.newestFirst = undefined;
-      this.writes.shift();
-      for (const block of oldest) this.forget(block);
+  sharesOf(group: string, after: BatchShare | undefined, limit: number): readonly BatchShare[] {
+    const shares = [...this.batches.values()].flatMap((blocks) => {
+      const share = sharesByGroup(blocks).get(group);
+      return share === undefined ? [] : [{ batch: (blocks[0] as MemoryBlock).batch, ...share }];
+    });
+    return shares
+      .filter((share) => after === undefined || compareShares(share, after) > 0)
+      .sort(compareShares)
+      .slice(0, limit);
+  }
+
+  batch(key: BlockKey): readonly BlockSummary[] {
+    return this.batches.get(textOfKey(key)) ?? [];
+  }
+
+  batchOf(block: BlockKey): BlockKey | undefined {
+    return this.byKey.get(textOfKey(block))?.batch;
+  }
+
+  async rewrite(
+    changes: readonly BatchChange[],
+    notes: ReadonlyMap<string, object | undefined> = new Map(),
+  ): Promise<void> {
+    await this.flush();
+    for (const { batch, removed, replaced } of changes) {
+      const gone = new Set(removed.map(textOfKey));
+      const replacements = new Map(replaced.map((block) => [textOfKey(block), block]));
+      const left = (this.batches.get(textOfKey(batch)) ?? []).filter((block) => !gone.has(textOfKey(block)));
+      this.setBatch(
+        batch,
+        left.map((block) => withReplacement(block, replacements.get(textOfKey(block)))),
+      );
+    }
+    for (const [name, note] of notes) {
+      if (note === undefined) this.notes.delete(name);
+      else this.notes.set(name, note);
     }
   }
 
@@ -104,14 +141,32 @@ export class MemoryHistoryStore implements HistoryStore {
     return Promise.resolve();
   }
 
-  private add(block: HistoryBlock): void {
-    this.jobCount += block.jobs.length / 2;
+  private setBatch(key: BlockKey, blocks: readonly MemoryBlock[]): void {
+    const before = this.batches.get(textOfKey(key)) ?? [];
+    this.newestFirst = undefined;
+    this.count(before, -1);
+    for (const block of before) this.forget(block);
+    this.count(blocks, 1);
+    for (const block of blocks) this.add(block);
+    if (blocks.length > 0) this.batches.set(textOfKey(key), blocks);
+    else this.batches.delete(textOfKey(key));
+  }
+
+  private count(blocks: readonly MemoryBlock[], sign: 1 | -1): void {
+    this.jobCount += sign * countJobs(blocks);
+    for (const [group, share] of sharesByGroup(blocks)) {
+      const total = withShare(this.groups.get(group) ?? NO_JOBS, share, sign);
+      if (total.jobs > 0) this.groups.set(group, total);
+      else this.groups.delete(group);
+    }
+  }
+
+  private add(block: MemoryBlock): void {
     this.byKey.set(textOfKey(block), block);
     for (const job of jobsOf(block)) this.byJob.set(job, [...(this.byJob.get(job) ?? []), block]);
   }
 
-  private forget(block: HistoryBlock): void {
-    this.jobCount -= block.jobs.length / 2;
+  private forget(block: MemoryBlock): void {
     this.byKey.delete(textOfKey(block));
     for (const job of jobsOf(block)) {
       const others = this.byJob.get(job)?.filter((other) => other !== block) ?? [];
@@ -130,8 +185,19 @@ export class MemoryHistoryStore implements HistoryStore {
   }
 
   private blocks(): readonly HistoryBlock[] {
-    return this.writes.flat();
+    return [...this.byKey.values()].sort(compare);
   }
+}
+
+/** Returns the block with the replacement's content, and with the search terms of the jobs that are left. */
+function withReplacement(block: MemoryBlock, replacement: BatchChange['replaced'][number] | undefined): MemoryBlock {
+  if (replacement === undefined) return block;
+  const numberOf = new Map(placesOf(replacement.jobs).map((job, number) => [textOfJob(job), number]));
+  const newNumbers = placesOf(block.jobs).map((job) => numberOf.get(textOfJob(job)));
+  const terms = new Map(
+    [...block.terms].map(([term, numbers]) => [term, numbers.flatMap((number) => newNumbers[number] ?? [])]),
+  );
+  return { ...replacement, terms, batch: block.batch };
 }
 
 function jobsOf({ jobs }: HistoryBlock): ReadonlySet<string> {
@@ -154,6 +220,10 @@ function textOfJob({ slot, index }: JobPlace): string {
 
 function compare(left: BlockKey, right: BlockKey): number {
   return left.slot - right.slot || left.part - right.part;
+}
+
+function compareShares(left: BatchShare, right: BatchShare): number {
+  return left.oldestMs - right.oldestMs || compare(left.batch, right.batch);
 }
 
 function compareJobs(left: JobPlace, right: JobPlace): number {

@@ -155,6 +155,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.view = replication.state.view;
     this.reads = replication.reads;
     this.history = history;
+    history.view = this.view;
     this.findJob = this.catchUp.findJob;
     const { view, reads } = this;
     const limits = new VoterLimits(view, roster);

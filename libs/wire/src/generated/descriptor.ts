@@ -8905,6 +8905,10 @@ const schema: unknown = {
                 "acceptsFragments": {
                   "type": "bool",
                   "id": 11
+                },
+                "acceptsRemovals": {
+                  "type": "bool",
+                  "id": 12
                 }
               },
               "reserved": [
@@ -8944,6 +8948,14 @@ const schema: unknown = {
                 "fragment": {
                   "type": "bytes",
                   "id": 5
+                },
+                "removals": {
+                  "type": "bytes",
+                  "id": 6
+                },
+                "sendsRemovals": {
+                  "type": "bool",
+                  "id": 7
                 }
               },
               "reserved": [

@@ -11,9 +11,13 @@ export interface BackupContent {
   readonly header: BackupHeader;
   /**
    * Reads the backup to its end. Yields the records of the state, and passes each block of finished jobs to
-   * `onHistory`. Call it only once. Throws {@link BackupError}.
+   * `onHistory`, and at last the history's removals, if it has them, to `onRemovals`. Call it only once.
+   * Throws {@link BackupError}.
    */
-  records(onHistory: (chunk: HistoryChunk) => Promise<void> | void): AsyncGenerator<readonly CheckpointRecord[]>;
+  records(
+    onHistory: (chunk: HistoryChunk) => Promise<void> | void,
+    onRemovals?: (removals: Uint8Array) => void,
+  ): AsyncGenerator<readonly CheckpointRecord[]>;
 }
 
 /** Throws {@link BackupError} if the source is not a backup, or the passphrase is wrong. */
@@ -24,10 +28,11 @@ export async function openBackup(source: AsyncIterable<Uint8Array>, passphrase: 
   const { header } = first.value;
   return {
     header,
-    async *records(onHistory) {
+    async *records(onHistory, onRemovals) {
       let count = 0;
       for await (const chunk of chunks) {
         if (chunk.kind === 'history') await onHistory(chunk);
+        if (chunk.kind === 'removals') onRemovals?.(chunk.data);
         if (chunk.kind !== 'state') continue;
         const records = stateRecordsOf(chunk.data);
         count += records.length;

@@ -17,19 +17,19 @@ const CHUNKS: readonly BackupChunk[] = [
   { kind: 'history', slot: 2 ** 40, part: 3, data: Buffer.from('finished') },
 ];
 
-async function written(passphrase: string, chunks = CHUNKS): Promise<Buffer> {
+async function written(passphrase: string, chunks = CHUNKS, removals?: Buffer): Promise<Buffer> {
   const encoder = await BackupEncoder.create(passphrase);
   const pieces = [encoder.start];
   for (const chunk of chunks) pieces.push(await encoder.chunk(chunk));
-  return Buffer.concat([...pieces, await encoder.end()]);
+  return Buffer.concat([...pieces, await encoder.end(removals)]);
 }
 
 /** Decodes a backup that arrives a few bytes at a time, as from a slow pipe. */
-async function read(bytes: Buffer, passphrase = ''): Promise<BackupChunk[]> {
+async function read(bytes: Buffer, passphrase = ''): Promise<object[]> {
   async function* pieces(): AsyncGenerator<Buffer> {
     for (let at = 0; at < bytes.length; at += 13) yield await Promise.resolve(bytes.subarray(at, at + 13));
   }
-  const chunks: BackupChunk[] = [];
+  const chunks: object[] = [];
   for await (const chunk of decodeBackup(pieces(), passphrase)) chunks.push(chunk);
   return chunks;
 }
@@ -37,6 +37,11 @@ async function read(bytes: Buffer, passphrase = ''): Promise<BackupChunk[]> {
 describe('a backup file', () => {
   it.each(['', 'a passphrase'])('is read as it was written, with the key "%s"', async (passphrase) => {
     expect(await read(await written(passphrase), passphrase)).toEqual(CHUNKS);
+  });
+
+  it('ends with what the history knows about the jobs that it has dropped', async () => {
+    const data = Buffer.from('[["all",{"completeFromMs":5}]]');
+    expect(await read(await written('', CHUNKS, data))).toEqual([...CHUNKS, { kind: 'removals', data }]);
   });
 
   it('shows nothing of what it holds when it is encrypted', async () => {

@@ -7,7 +7,8 @@ import { MAX_SNAPSHOT_CHUNK_BYTES } from '@synod/storage';
 
 // A backup file consists of an 8-byte magic number, a 16-byte salt, and frames. A frame is a 4-byte length followed by
 // one separately compressed chunk. With a passphrase, each frame is also encrypted, and its index in the file is
-// authenticated. The last frame holds the number of chunks before it and their digest.
+// authenticated. The last frame holds the number of chunks before it and their digest,
+// and what the history knows about the jobs that it has dropped.
 
 /** Identifies the cluster and the state that a backup was taken from. */
 export interface BackupHeader {
@@ -34,6 +35,12 @@ export type BackupChunk =
   | { readonly kind: 'header'; readonly header: BackupHeader }
   | { readonly kind: 'state'; readonly data: Uint8Array }
   | { readonly kind: 'history'; readonly slot: number; readonly part: number; readonly data: Uint8Array };
+
+/** What the history knew about the jobs that it had dropped. It follows the last chunk, except in backups of 0.2. */
+export interface BackupRemovals {
+  readonly kind: 'removals';
+  readonly data: Uint8Array;
+}
 
 export const BACKUP_FORMAT_VERSION = 1;
 const PLAIN = Buffer.from('synodBK1');
@@ -111,11 +118,10 @@ export class BackupEncoder {
     return this.frame('history', Buffer.concat([blockKey, chunk.data]));
   }
 
-  end(): Promise<Buffer> {
-    return this.frame(
-      'end',
-      Buffer.from(JSON.stringify({ parts: this.index, digest: this.digest.copy().digest('hex') })),
-    );
+  end(removals?: Uint8Array): Promise<Buffer> {
+    const digest = this.digest.copy().digest('hex');
+    const end = { parts: this.index, digest, removals: removals && Buffer.from(removals).toString() };
+    return this.frame('end', Buffer.from(JSON.stringify(end)));
   }
 
   private async frame(kind: (typeof KINDS)[number], data: Uint8Array): Promise<Buffer> {
@@ -141,7 +147,7 @@ export class BackupEncoder {
 export async function* decodeBackup(
   source: AsyncIterable<Uint8Array>,
   passphrase: string,
-): AsyncGenerator<BackupChunk> {
+): AsyncGenerator<BackupChunk | BackupRemovals> {
   const bytes = new ByteReader(source);
   const magic = await bytes.take(PLAIN.length);
   const salt = await bytes.take(SALT_BYTES);
@@ -157,7 +163,8 @@ export async function* decodeBackup(
     const kind = KINDS[content[0] ?? KINDS.length];
     const data = content.subarray(1);
     if (kind === 'end') {
-      checkEnd(data, index, digest.digest('hex'));
+      const { removals } = checkEnd(data, index, digest.digest('hex'));
+      if (removals !== undefined) yield { kind: 'removals', data: Buffer.from(removals) };
       return await refuseSecondBackup(bytes);
     }
     digest.update(content);
@@ -190,9 +197,10 @@ function parseChunk(kind: 'header' | 'state' | 'history', data: Buffer): BackupC
   throw new BackupError({ code: 'backupFormatUnsupported', formatVersion }, message);
 }
 
-function checkEnd(data: Buffer, chunks: number, digest: string): void {
-  const end = parseObject(data, 'its digest') as { readonly parts: number; readonly digest: string };
+function checkEnd(data: Buffer, chunks: number, digest: string): { readonly removals?: string } {
+  const end = parseObject(data, 'its digest') as { parts: number; digest: string; removals?: string };
   if (end.parts !== chunks || end.digest !== digest) throw damaged('its digest');
+  return end;
 }
 
 /** Throws if another backup follows, which would be the newer one. Other trailing bytes, such as padding, are ignored. */

@@ -75,13 +75,16 @@ async function* encodeBackup(modules: BackupModules, passphrase: string): AsyncG
       yield await encode({ kind: 'state', data: (await snapshot.chunk(index)).data });
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
-    const query = { jobId: '', fromSlot: '0', fromPart: 0, throughSlot: String(info.slot) };
-    for await (const { blocks = [] } of modules.history(query)) {
+    const query = { jobId: '', fromSlot: '0', fromPart: 0, throughSlot: String(info.slot), acceptsRemovals: true };
+    let removals: Uint8Array | undefined;
+    for await (const response of modules.history(query)) {
+      const { blocks = [] } = response;
+      if (response.removals instanceof Uint8Array) removals = response.removals;
       for (const { slot: at, part = 0, records: data } of blocks ?? []) {
         if (data instanceof Uint8Array) yield await encode({ kind: 'history', slot: Number(at), part, data });
       }
     }
-    yield await encoder.end();
+    yield await encoder.end(removals);
   } finally {
     await snapshot.close();
   }

@@ -69,8 +69,13 @@ export class BackupReader {
     const { header, content } = this;
     const finished = new HistoryWriter(history);
     async function* records(): AsyncGenerator<readonly CheckpointRecord[]> {
-      yield* content.records((chunk) => finished.add(chunk));
+      let removals: Uint8Array | undefined;
+      yield* content.records(
+        (chunk) => finished.add(chunk),
+        (data) => (removals = data),
+      );
       await finished.write();
+      await history.inheritRemovals(removals);
     }
     const machine = await restoreState(header, records(), modules).catch((error: unknown) => {
       throw asUsageError(this.path, asBackupDamage(error));

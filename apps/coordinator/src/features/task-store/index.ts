@@ -3,6 +3,7 @@ import { cacheRecords, describeRedis, openRedisTaskStore, parseRedisUrl } from '
 import type { CachedTaskStore } from '@synod/task-store';
 import type { Rpcs } from '../../api/rpc.js';
 import type { FeatureHooks } from '../../kernel/feature-hooks.js';
+import { DEFAULT_HISTORY_LIMITS } from '../../kernel/history/history-limits.js';
 import type { History } from '../../kernel/history/history.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
@@ -16,8 +17,8 @@ export interface TaskStoreOptions {
   /** The URL of the Redis that stores finished jobs, or undefined if there is no task store. */
   readonly taskStore: string | undefined;
   readonly recordCache: string | undefined;
-  /** How long finished jobs stay in the store, in milliseconds. */
-  readonly historyFor: number;
+  /** How long finished jobs stay in the store, in milliseconds. Undefined for the history's default. */
+  readonly historyFor: number | undefined;
 }
 
 /** Finds and lists finished jobs, in this coordinator's own history or in the external database (the task store). */
@@ -37,7 +38,7 @@ export function taskStoreFeature(
   const { view, history, clock, timers, logger } = kernel;
   if (options?.taskStore === undefined) return { rpcs: {}, exports: { findJob: kernel.findJob, history } };
 
-  const { taskStore: url, recordCache, historyFor: keptForMs } = options;
+  const { taskStore: url, recordCache, historyFor: keptForMs = DEFAULT_HISTORY_LIMITS.keptForMs } = options;
   // Name the Redis data after the cluster id. That keeps the data of different clusters apart, even if a new cluster
   // reuses an old one's addresses.
   const name = kernel.identity.clusterId;

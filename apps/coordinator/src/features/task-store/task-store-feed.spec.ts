@@ -127,7 +127,7 @@ describe('the feed of a task store', () => {
     await advance(clock, 200);
     expect([...store.jobs.keys()]).toEqual(ids);
     for (let minute = 0; minute < 3; minute += 1) await advance(clock, 60_000);
-    expect(ids.filter((id) => history.find(id))).toEqual(ids.slice(-2));
+    expect(ids.filter((id) => history.find(id))).toEqual(ids.slice(-1));
   });
 
   it('sends each finished job in full soon after it ended, and only while this coordinator leads', async () => {

@@ -50,8 +50,9 @@ function tryDecode(block: BlockRecords): { records: readonly JobRecord[]; block:
 }
 
 /**
- * Puts each job into the block that the store's index names for it, unless it can be read there. Members with
- * different versions may split the jobs of one slot differently, so the fetched block can't simply replace the local one.
+ * Puts each job into the block that the store's index names for it, unless it can be read there. Members drop
+ * different jobs from a block, and other versions may split a slot differently, so the fetched block can't simply replace
+ * the local one.
  */
 async function repair(store: HistoryStore, fetched: BlockRecords, records: readonly JobRecord[]): Promise<void> {
   const stored = store.records(fetched);
@@ -73,7 +74,8 @@ async function repair(store: HistoryStore, fetched: BlockRecords, records: reado
   }
 }
 
-function readableRecords(store: HistoryStore, key: BlockKey): readonly JobRecord[] {
+/** Returns no records if the block is damaged. */
+export function readableRecords(store: HistoryStore, key: BlockKey): readonly JobRecord[] {
   const records = store.records(key);
   const decoded = records && tryDecode({ ...key, records });
   return decoded !== undefined && 'records' in decoded ? decoded.records : [];

@@ -1,8 +1,9 @@
 import { assert } from '@synod/base';
-import { encodeJobRecords, encodeJobRecordsWithin } from '@synod/contracts';
+import { decodeJobRecords, encodeJobRecords, encodeJobRecordsWithin } from '@synod/contracts';
 import { parseJobId } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { BlockRecords, HistoryBlock } from '@synod/storage';
+import { firstPlacement, OTHER_GROUP, sharesOf } from './history-groups.js';
 import { termsOf } from './history-terms.js';
 
 /** The most jobs in one block of the job history. Reading one job decodes its whole block, so blocks must be small. */
@@ -39,16 +40,33 @@ function encodeIfOneBlock(records: readonly JobRecord[]): Uint8Array | undefined
 
 /**
  * Returns a block of finished jobs together with the metadata that the history store indexes: the jobs' ids, their
- * latest finish time and their search terms.
+ * groups and their search terms.
  */
 export function describeBlock(block: BlockRecords, records: readonly JobRecord[]): HistoryBlock {
+  const shares = sharesOf(records.map(firstPlacement), block.records.length);
+  return Object.assign({}, block, { shares, jobs: placesOf(records), terms: termsOf(records) });
+}
+
+/**
+ * Describes a block that is already stored. A block that can't be read counts as one very old job. The next pruning
+ * then meets the damage, and has it repaired.
+ */
+export function describeStoredBlock(block: BlockRecords): HistoryBlock {
+  try {
+    return describeBlock(block, decodeJobRecords(block.records));
+  } catch {
+    const shares = sharesOf([{ group: OTHER_GROUP, atMs: 0 }], block.records.length);
+    return { ...block, shares, jobs: [], terms: new Map() };
+  }
+}
+
+/** Returns the ids of these jobs as a flat list of slot and index pairs. */
+export function placesOf(records: readonly JobRecord[]): readonly number[] {
   const jobs: number[] = [];
-  let latestMs = 0;
-  for (const { jobId, finishedAtMs = 0 } of records) {
+  for (const { jobId } of records) {
     const place = parseJobId(jobId);
     assert(place !== undefined, 'a job in history has an id of the log', () => jobId);
     jobs.push(place.slot, place.index);
-    if (finishedAtMs > latestMs) latestMs = finishedAtMs;
   }
-  return Object.assign({}, block, { finishedAtMs: latestMs, jobs, terms: termsOf(records) });
+  return jobs;
 }

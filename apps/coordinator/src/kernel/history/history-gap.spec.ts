@@ -22,6 +22,8 @@ interface Peer {
   appliedSlot: number;
   /** How many responses the peer sends before its stream breaks. */
   breaksAfter: number;
+  /** True for a peer of version 0.2, which ignores the request for removals. */
+  readonly isOlder?: boolean;
 }
 
 /**
@@ -58,7 +60,8 @@ class Harness {
     if (peer === undefined) throw new Error('unreachable');
     const modules = { history: peer.history, appliedSlot: () => peer.appliedSlot, timers: this.clock };
     const request = FetchHistory.requestDeserialize(FetchHistory.requestSerialize(query));
-    for await (const response of serveHistory(modules, request)) {
+    const acceptsRemovals = request.acceptsRemovals && peer.isOlder !== true;
+    for await (const response of serveHistory(modules, { ...request, acceptsRemovals })) {
       if (peer.breaksAfter-- <= 0) throw failedPrecondition('BROKEN', 'broken');
       yield FetchHistory.responseDeserialize(FetchHistory.responseSerialize(response));
     }
@@ -108,6 +111,45 @@ describe('a gap in history', () => {
     harness.gap.startFilling();
     await advance(harness.clock, 100);
     expect([harness.gap.isOpen, harness.ids]).toEqual([false, [7, 50].map(idOf)]);
+  });
+
+  it('a new member learns how far back the history is complete', async () => {
+    const harness = new Harness();
+    const { history } = harness.peer('c2', [10]);
+    await history.inheritRemovals(Buffer.from('[["queue web",{"completeFromMs":7,"setting":"keepSucceeded"}]]'));
+    await harness.gap.open(60, 'c2');
+    harness.gap.startFilling();
+    await advance(harness.clock, 100);
+    expect(harness.history.horizon({ queue: 'web' })).toEqual({ completeFromMs: 7, setting: 'keepSucceeded' });
+    expect(harness.history.horizon({ queue: 'other' })).toBeUndefined();
+  });
+
+  it.each([
+    ['last, because it has dropped kept runs', [10, 20], undefined],
+    ['if no other member answers', [20], 'historyFor'],
+  ])('a member of an older version is asked %s', async (_when, jobs, setting) => {
+    const harness = new Harness();
+    harness.peer('c2', [20], { isOlder: true });
+    if (setting === undefined) harness.peer('c3', [10, 20]);
+    await harness.gap.open(60, 'c2');
+    harness.gap.startFilling();
+    await advance(harness.clock, 100);
+    expect([harness.gap.isOpen, harness.ids]).toEqual([false, jobs.map(idOf)]);
+    expect(harness.history.horizon()?.setting).toBe(setting);
+  });
+
+  it('a repair brings back no job that was removed, and drops a block that the other member no longer has', async () => {
+    const harness = new Harness();
+    const { history, store } = harness;
+    const { history: peer } = harness.peer('c2', []);
+    for (const member of [history, peer]) member.retired(11, [record(1), record(2)]);
+    history.retired(12, [record(3)]);
+    await history.remove([idOf(1)]);
+    for (const slot of [11, 12]) await store.repair({ slot, part: 0, records: Buffer.from('garbage') });
+    expect([history.find(idOf(2)), history.find(idOf(3)), harness.gap.isOpen]).toEqual([undefined, undefined, true]);
+    await advance(harness.clock, 2_000, 100);
+    expect((await history.list({ states: [], queue: '' }, undefined, 10)).records).toEqual([record(2)]);
+    expect([harness.gap.isOpen, store.jobCount, history.find(idOf(1))]).toEqual([false, 1, undefined]);
   });
 
   it('a broken transfer resumes from another member', async () => {

@@ -10,12 +10,25 @@ import type { History } from './history.js';
  * A request for finished jobs from another member's history: either one job by id, or all jobs from a range of log
  * slots.
  */
-export type HistoryQuery = Pick<WireFetchHistoryRequestInput, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'>;
+export type HistoryQuery = Pick<
+  WireFetchHistoryRequestInput,
+  'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot' | 'acceptsRemovals'
+>;
 
 export interface HistoryGapModules {
   readonly history: Pick<
     History,
-    'missing' | 'isWritable' | 'component' | 'onMissing' | 'skipTo' | 'fetched' | 'inheritLosses' | 'abandonMissing'
+    | 'missing'
+    | 'isWritable'
+    | 'component'
+    | 'onMissing'
+    | 'skipTo'
+    | 'fetched'
+    | 'inheritLosses'
+    | 'inheritRemovals'
+    | 'damagedBlocks'
+    | 'discardUnrepaired'
+    | 'abandonMissing'
   >;
   /** False while the state is loading, when `peerIds` may lack the members that joined later. */
   readonly knowsMembers: () => boolean;
@@ -156,12 +169,15 @@ export class HistoryGap {
     const { history, knowsMembers, logger } = this.modules;
     const peers = this.peersInOrder();
     let isHopeless = knowsMembers();
-    for (const peer of peers) {
+    // A member of an older version drops kept runs and the jobs of quiet queues, so it is asked last.
+    const turns = peers.map((peer) => ({ peer, mayBeOlder: peers.length === 1 }));
+    for (const { peer, mayBeOlder } of turns) {
       // Keep fetching until no finished jobs are missing. One fetch may not be enough: if a snapshot is installed
       // meanwhile, the jobs that left the replicated state before that snapshot are missing too.
       let outcome = 'supplied';
-      while (this.isOpen && !this.stopped && outcome === 'supplied') outcome = await this.fillFrom(peer);
-      isHopeless &&= outcome === 'lacking';
+      while (this.isOpen && !this.stopped && outcome === 'supplied') outcome = await this.fillFrom(peer, mayBeOlder);
+      if (outcome === 'older') turns.push({ peer, mayBeOlder: true });
+      else isHopeless &&= outcome === 'lacking';
     }
     if (!this.isOpen || this.stopped) return;
     // Jobs that are missing only because of a snapshot are never given up: the member that sent it has or counts them.
@@ -176,18 +192,24 @@ export class HistoryGap {
 
   /**
    * Fetches the finished jobs that this coordinator's history lacks from one member. `lacking` means that the member
-   * has answered, but doesn't have all of them.
+   * has answered, but doesn't have all of them. `older` means that it runs an older version, and nothing was fetched.
    */
-  private async fillFrom(peer: NodeId): Promise<'supplied' | 'lacking' | 'failed'> {
+  private async fillFrom(peer: NodeId, mayBeOlder: boolean): Promise<'supplied' | 'lacking' | 'older' | 'failed'> {
     const { history, logger } = this.modules;
     const { missing } = history;
     if (missing === undefined) return 'supplied';
     const { from, throughSlot } = missing;
+    const damaged = history.damagedBlocks.filter(
+      ({ slot, part }) => slot <= throughSlot && (slot > from.slot || (slot === from.slot && part >= from.part)),
+    );
     let count = 0;
+    let removals: Uint8Array | undefined;
     try {
       const query = { fromSlot: String(from.slot), fromPart: from.part, throughSlot: String(throughSlot) };
-      for await (const response of this.modules.fetch(peer, query)) {
+      for await (const response of this.modules.fetch(peer, { ...query, acceptsRemovals: true })) {
         if (this.stopped) return 'failed';
+        if (!response.sendsRemovals && !mayBeOlder) return 'older';
+        if (response.removals.length > 0) removals = response.removals;
         const blocks = response.blocks.map((block) => ({ ...block, slot: unsignedFromWire(block.slot, 'slot') }));
         const lostJobs = Number(response.lostJobs ?? 0);
         if (lostJobs > 0) await history.inheritLosses({ fromSlot: from.slot, throughSlot }, lostJobs);
@@ -195,6 +217,9 @@ export class HistoryGap {
         if (last !== undefined) await history.fetched(blocks, { slot: last.slot, part: last.part + 1 });
         count += blocks.length;
       }
+      if (removals === undefined && !mayBeOlder) return 'older';
+      await history.discardUnrepaired(damaged);
+      await history.inheritRemovals(removals);
       await history.fetched([], { slot: throughSlot + 1, part: 0 });
       logger.info({ peer, blocks: count }, 'fetched the missing finished jobs');
       return 'supplied';

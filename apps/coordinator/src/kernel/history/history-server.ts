@@ -5,7 +5,7 @@ import type { WireFetchHistoryRequest, WireFetchHistoryResponseInput } from '@sy
 import type { History } from './history.js';
 
 export interface HistoryServerModules {
-  readonly history: Pick<History, 'find' | 'missing' | 'losses' | 'blocksFrom'>;
+  readonly history: Pick<History, 'find' | 'missing' | 'losses' | 'blocksFrom' | 'removals'>;
   readonly appliedSlot: () => number;
   readonly timers: Timers;
 }
@@ -16,6 +16,7 @@ export interface HistoryServerModules {
  */
 export type HistoryQuery = Pick<WireFetchHistoryRequest, 'jobId' | 'fromSlot' | 'fromPart' | 'throughSlot'> & {
   readonly acceptsFragments?: boolean;
+  readonly acceptsRemovals?: boolean;
 };
 
 /**
@@ -35,7 +36,7 @@ export async function* serveHistory(
   { history, appliedSlot, timers }: HistoryServerModules,
   request: HistoryQuery,
 ): AsyncGenerator<WireFetchHistoryResponseInput> {
-  const { jobId, fromPart } = request;
+  const { jobId, fromPart, acceptsRemovals = false } = request;
   const askedThrough = unsignedFromWire(request.throughSlot, 'through_slot');
   if (jobId !== '') {
     const record = history.find(jobId);
@@ -46,16 +47,20 @@ export async function* serveHistory(
   let from = { slot: unsignedFromWire(request.fromSlot, 'from_slot'), part: fromPart };
   const { losses } = history;
   const hasLosses = losses !== undefined && losses.fromSlot <= askedThrough && losses.throughSlot >= from.slot;
-  const lost = hasLosses ? { lostJobs: String(losses.jobs) } : {};
+  const common = { ...(hasLosses && { lostJobs: String(losses.jobs) }), sendsRemovals: acceptsRemovals };
   for (let isFirst = true; ; isFirst = false) {
     const { missing } = history;
     const lacksSome = missing !== undefined && missing.from.slot <= askedThrough && missing.throughSlot >= from.slot;
     if (lacksSome || appliedSlot() < askedThrough) throw incomplete();
     const blocks = history.blocksFrom(from, askedThrough, MAX_RESPONSE_BYTES);
     const last = blocks.at(-1);
-    if (last === undefined && isFirst && hasLosses) yield lost;
-    if (last === undefined) return;
-    yield { blocks: blocks.map(({ slot, part, records }) => ({ slot: String(slot), part, records })), ...lost };
+    if (last === undefined) {
+      // The removals come last, so that they cover the jobs that were dropped during the transfer.
+      if (acceptsRemovals) yield { ...common, removals: history.removals(askedThrough) };
+      else if (isFirst && hasLosses) yield common;
+      return;
+    }
+    yield { blocks: blocks.map(({ slot, part, records }) => ({ slot: String(slot), part, records })), ...common };
     from = { slot: last.slot, part: last.part + 1 };
     await new Promise<void>((resolve) => timers.after(RESPONSE_INTERVAL_MS, resolve));
   }

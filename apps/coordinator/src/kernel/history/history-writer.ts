@@ -8,7 +8,7 @@ import type { Loss } from './history-losses.js';
 import type { UnwrittenFile } from './unwritten-file.js';
 
 export interface HistoryWriterModules {
-  readonly store: HistoryStore;
+  readonly store: Pick<HistoryStore, 'extent' | 'write'>;
   readonly component: Component;
   readonly clock: Clock;
   readonly timers: Timers;

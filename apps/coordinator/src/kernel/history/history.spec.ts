@@ -7,6 +7,7 @@ import { MemoryHistoryStore, openHistoryStore } from '@synod/storage';
 import { VirtualClock } from '@synod/testkit';
 import { listJobs } from './list-jobs.js';
 import {
+  advance,
   aFinishedJob as record,
   anEnd,
   aSpec,
@@ -263,13 +264,13 @@ describe('history', () => {
       history.retired(slot, [record(slot, { finishedAtMs: clock.wallMs() + 60_000 })]);
       await history.written();
     }
-    clock.advance(60_000);
+    await advance(clock, 60_000, 5_000);
     expect(store.jobCount).toBe(5);
-    clock.advance(60_000);
+    await advance(clock, 60_000, 5_000);
     expect(store.jobCount).toBe(0);
     history.retired(10, records(9));
     await history.stop();
-    clock.advance(600_000);
+    await advance(clock, 600_000, 60_000);
     expect(store.jobCount).toBe(9);
   });
 });

@@ -7,6 +7,7 @@ import type {
   BlockKey,
   BlockRecords,
   HistoryBlock,
+  HistoryExtent,
   HistoryLosses,
   HistoryStore,
   JobPlace,
@@ -16,20 +17,25 @@ import type {
 import { Component } from '../components/component.js';
 import type { CountLoaded } from '../memory/read-memory.js';
 import { DecodedBlocks } from './decoded-blocks.js';
-import { repairAndSelect } from './fetched-blocks.js';
-import { describeBlock } from './history-blocks.js';
+import { readableRecords, repairAndSelect } from './fetched-blocks.js';
+import { describeStoredBlock } from './history-blocks.js';
+import { HistoryEditor, textOfKey } from './history-editor.js';
+import { MAX_GROUPS } from './history-groups.js';
+import { encodeRemovals, horizonOf, outdatedJobs } from './history-horizons.js';
+import type { HistoryHorizon, HorizonScope } from './history-horizons.js';
+import type { HistoryLimits } from './history-limits.js';
 import { addLoss, droppedBlocks } from './history-losses.js';
+import { HistoryPruner } from './history-pruner.js';
+import type { HistoryReader } from './history-pruner.js';
 import { scanHistory, searchHistory } from './history-search.js';
 import type { HistoryPage, SearchedHistory } from './history-search.js';
 import { HistoryWriter, MAX_HOLD_BACK_MS } from './history-writer.js';
 import type { Unwritten } from './history-writer.js';
+import { admitGroup } from './retention-rules.js';
+import type { RetentionView } from './retention-rules.js';
 
-export interface HistoryLimits {
-  readonly maxRecords: number;
-  readonly keptForMs: number;
-}
-
-export const DEFAULT_HISTORY_LIMITS: HistoryLimits = { maxRecords: 1_000_000, keptForMs: 30 * 24 * 3_600_000 };
+export { DEFAULT_HISTORY_LIMITS } from './history-limits.js';
+export type { HistoryLimits, HistoryReader };
 
 export interface HistoryModules {
   readonly groupId: number;
@@ -39,23 +45,9 @@ export interface HistoryModules {
   readonly limits: HistoryLimits;
 }
 
-/** An external store that copies finished jobs from the history. */
-export interface HistoryReader {
-  /**
-   * Returns the log slot at which the external store continues copying. The jobs that moved to the history in this slot
-   * or later still have to be copied. Never rejects.
-   */
-  neededFromSlot(): Promise<number>;
-  /** Called when the history has deleted `jobs` finished jobs that the external store may not have copied yet. */
-  missed(jobs: number): void;
-}
-
-/**
- * How many extra finished jobs, beyond `maxRecords`, are kept while an external store has not copied them yet. The
- * limit keeps the disk from filling up if that store stays unreachable.
- */
-const MAX_HELD_JOBS = 1_000_000;
 const READ_AT_ONCE_BYTES = 64 * 1024;
+/** How often the queues' retention is applied, and how often all limits are. */
+const RETENTION_INTERVAL_MS = 5_000;
 const PRUNE_INTERVAL_MS = 60_000;
 
 /**
@@ -66,13 +58,20 @@ const PRUNE_INTERVAL_MS = 60_000;
  */
 export class History {
   readonly component: Component;
-  /**
-   * An external store that copies finished jobs from this history. Up to `MAX_HELD_JOBS` extra jobs are kept from
-   * deletion while they wait to be copied.
-   */
+  /** An external store that copies finished jobs from this history. Pruning waits for it, within a limit. */
   reader: HistoryReader | undefined;
+  /** The replicated state, which has the queues' retention and the schedules' kept runs. */
+  view: RetentionView | undefined;
   private cancelPrune: CancelTimer | undefined;
+  private isPruning = false;
+  /** When all limits were last applied, and how many jobs that left. */
+  private lastPrune = { atMs: 0, jobs: 0 };
+  private indexing: Promise<void> | undefined;
   private readonly writer: HistoryWriter;
+  private readonly editor: HistoryEditor;
+  private readonly pruner: HistoryPruner;
+  /** The damaged blocks that reads have met, until a fetch has covered them. */
+  private readonly damaged = new Map<string, BlockKey>();
   private decoded = new DecodedBlocks(decodeJobRecords);
   /** How often a read has met a damaged block. A read during which this rises has an incomplete result. */
   private damagedReads = 0;
@@ -84,9 +83,29 @@ export class History {
     private readonly modules: HistoryModules,
     unwritten?: Unwritten,
   ) {
-    const { clock, timers } = modules;
+    const { clock, timers, limits } = modules;
     this.component = new Component('history', modules);
-    this.writer = new HistoryWriter({ store, component: this.component, clock, timers }, unwritten);
+    const writtenStore = {
+      get extent() {
+        return store.extent;
+      },
+      write: this.write.bind(this),
+    };
+    this.writer = new HistoryWriter({ store: writtenStore, component: this.component, clock, timers }, unwritten);
+    this.editor = new HistoryEditor({
+      store,
+      read: (block) => this.recordsToEdit(block),
+      changed: () => (this.decoded = new DecodedBlocks(decodeJobRecords)),
+    });
+    this.pruner = new HistoryPruner({
+      store,
+      editor: this.editor,
+      limits,
+      clock,
+      view: () => this.view,
+      findInHistory: (jobId) => this.find(jobId),
+      hasGap: () => this.missing !== undefined,
+    });
   }
 
   /** The range of job records that must still be fetched from other members, or undefined if none are missing. */
@@ -97,6 +116,14 @@ export class History {
   /** The finished jobs that this history lacks for good. They are forgotten when they would have been pruned. */
   get losses(): HistoryLosses | undefined {
     return this.writer.losses;
+  }
+
+  /**
+   * Says from which time on the history has every job of a queue, of a schedule, or without a scope of the whole
+   * cluster. Returns undefined if it has never dropped such a job.
+   */
+  horizon(scope: HorizonScope = {}): HistoryHorizon | undefined {
+    return horizonOf(this.store.notes, scope);
   }
 
   /** False while writes to the disk fail. */
@@ -230,12 +257,12 @@ export class History {
   /** Stores job records fetched from another member. `next` is the first block of records that is still missing. */
   async fetched(blocks: readonly BlockRecords[], next: BlockKey): Promise<void> {
     await this.writeWaiting();
-    const { runs, unreadable } = await repairAndSelect(this.store, blocks);
+    const { runs, unreadable } = await this.editor.exclusive(() => repairAndSelect(this.store, blocks));
     // The cache may hold blocks from before their repair.
     this.decoded = new DecodedBlocks(decodeJobRecords);
-    for (const run of runs.slice(0, -1)) await this.store.write(run, (extent) => extent);
+    for (const run of runs.slice(0, -1)) await this.write(run, (extent) => extent);
     for (const { slot, error } of unreadable) this.component.fail(error, `lost the finished jobs of slot ${slot}`);
-    await this.store.write(runs.at(-1) ?? [], ({ throughSlot, missing, losses }) => {
+    await this.write(runs.at(-1) ?? [], ({ throughSlot, missing, losses }) => {
       const isFilled = missing === undefined || next.slot > missing.throughSlot;
       for (const { slot } of unreadable) {
         const loss = { fromSlot: slot, throughSlot: slot, jobs: 1, isAbandoned: true };
@@ -243,6 +270,55 @@ export class History {
       }
       return { throughSlot, missing: isFilled ? undefined : { ...missing, from: next }, losses };
     });
+  }
+
+  /** The damaged blocks that wait for their repair. */
+  get damagedBlocks(): readonly BlockKey[] {
+    return [...this.damaged.values()];
+  }
+
+  /**
+   * Call this with damaged blocks after another member has sent all that it has of their slots. Removes those that are
+   * still damaged, because that member has already dropped their jobs, or counts them as lost.
+   */
+  async discardUnrepaired(blocks: readonly BlockKey[]): Promise<void> {
+    const unrepaired = blocks.filter((key) => readableRecords(this.store, key).length === 0);
+    if (unrepaired.length > 0) {
+      await this.indexed();
+      await this.editor.removeBlocks(unrepaired);
+    }
+    for (const key of blocks) this.damaged.delete(textOfKey(key));
+  }
+
+  /** Encodes what this history knows about the jobs that it has dropped, for a copy that ends at `throughSlot`. */
+  removals(throughSlot: number): Uint8Array {
+    return encodeRemovals(this.store.notes, throughSlot);
+  }
+
+  /**
+   * Takes over the `removals` of the member or the backup that has just supplied blocks. Pass undefined if that was of
+   * an older version, which doesn't say what it has dropped.
+   */
+  async inheritRemovals(removals: Uint8Array | undefined): Promise<void> {
+    if (removals === undefined) await this.assumeEarlierPruning();
+    else await this.editor.note((notes) => notes.inherit(removals));
+    // The last record of a retried job may have come and gone while this member was away.
+    const outdated = outdatedJobs(this.store.notes);
+    if (outdated.size === 0) return;
+    await this.indexed();
+    await this.editor.remove(outdated);
+  }
+
+  /**
+   * Durably removes all records of these jobs that entered the history up to `throughSlot`, from blocks and indexes.
+   * Child jobs must be listed too, and unknown ids are ignored. Rejects if the history can't be written, or if a block
+   * must be repaired first. While blocks are missing, another member may still send a record of these jobs.
+   */
+  async remove(jobIds: readonly JobId[], throughSlot = Infinity): Promise<void> {
+    await this.writeWaiting();
+    await this.indexed();
+    const isRemoved = await this.editor.remove(new Map(jobIds.map((jobId) => [jobId, throughSlot])));
+    if (!isRemoved) throw incomplete('has found damaged records of finished jobs');
   }
 
   /** Notes that the member or the backup that supplies the blocks of `range` has itself lost `jobs` jobs. */
@@ -268,17 +344,27 @@ export class History {
   }
 
   /**
-   * Starts deleting old jobs periodically. Also starts a background task that adds the jobs stored by older Synod
-   * versions to the search index.
+   * Starts pruning periodically. Also starts a background task that adds the jobs stored by older Synod versions to the
+   * indexes.
    */
   start(): void {
-    const { component } = this;
-    this.index().catch((error: unknown) => {
-      component.failUntilRestart(error, 'could not index the finished jobs, so filters scan all of them');
-    });
-    this.cancelPrune ??= this.modules.timers.every(PRUNE_INTERVAL_MS, () => {
-      this.prune().catch((error: unknown) => component.fail(error, 'could not prune old jobs'));
-    });
+    if (this.cancelPrune !== undefined) return;
+    this.lastPrune = { atMs: this.modules.clock.monotonicMs(), jobs: 0 };
+    this.cancelPrune = this.modules.timers.every(RETENTION_INTERVAL_MS, () => this.pruneIfDue());
+    this.indexed().catch((error: unknown) => this.failUnlessStopped(error, 'could not index the finished jobs'));
+  }
+
+  /** Applies all limits once. After `start`, that happens every minute. */
+  async prune(): Promise<void> {
+    const { store } = this;
+    const { limits, clock } = this.modules;
+    if (!this.knowsSettings()) return;
+    this.lastPrune = { atMs: clock.monotonicMs(), jobs: store.jobCount };
+    await this.indexed();
+    await this.pruner.applyAllLimits(this.reader);
+    this.lastPrune.jobs = store.jobCount;
+    if ((store.extent.losses?.lastAtMs ?? Infinity) < clock.wallMs() - limits.keptForMs)
+      await store.write([], (extent) => ({ ...extent, losses: undefined }));
   }
 
   async stop(): Promise<void> {
@@ -302,12 +388,55 @@ export class History {
     yield* this.store.blocksOf(place);
   }
 
+  private write(blocks: readonly HistoryBlock[], change: (extent: HistoryExtent) => HistoryExtent): Promise<void> {
+    return this.store.write(
+      blocks.map((block) => this.withAdmittedGroups(block)),
+      change,
+    );
+  }
+
+  private withAdmittedGroups(block: HistoryBlock): HistoryBlock {
+    const { store } = this;
+    if (store.groups.size < MAX_GROUPS) return block;
+    const sources = { store, view: () => this.view };
+    return { ...block, shares: block.shares.map((share) => ({ ...share, group: admitGroup(share.group, sources) })) };
+  }
+
+  /** Resolves when the store's indexes cover all jobs. No job can be removed before that. */
+  private indexed(): Promise<void> {
+    if (this.indexing === undefined && !(this.store.isIndexed && this.store.isGrouped))
+      this.indexing = this.index().finally(() => (this.indexing = undefined));
+    return this.indexing ?? Promise.resolve();
+  }
+
   private async index(): Promise<void> {
-    if (this.store.isIndexed) return;
+    const { store } = this;
     const { logger } = this.modules;
-    logger.info({ jobs: this.store.jobCount }, 'finished jobs of an earlier version are being indexed');
-    await this.store.index((block) => describeBlock(block, decodeJobRecords(block.records)));
-    if (this.store.isIndexed) logger.info({}, 'all finished jobs are indexed');
+    logger.info({ jobs: store.jobCount }, 'finished jobs of an earlier version are being indexed');
+    await this.assumeEarlierPruning();
+    await store.index((block) => this.withAdmittedGroups(describeStoredBlock(block)));
+    if (!store.isGrouped) throw incomplete('is stopping');
+    logger.info({}, 'all finished jobs are indexed');
+  }
+
+  /** An older version doesn't note what it drops. So this assumes that it has dropped all that these limits allow. */
+  private assumeEarlierPruning(): Promise<void> {
+    const { store } = this;
+    const { limits, clock } = this.modules;
+    return this.editor.note((notes) => {
+      notes.droppedFromAll({ completeFromMs: Math.max(0, clock.wallMs() - limits.keptForMs), setting: 'historyFor' });
+      if (store.jobCount < limits.maxRecords) return;
+      const [oldest] = store.blocksFrom({ slot: 0, part: 0 }, Number.MAX_SAFE_INTEGER - 1, 0);
+      const times = oldest === undefined ? [] : describeStoredBlock(oldest).shares.map(({ newestMs }) => newestMs);
+      notes.droppedFromAll({ completeFromMs: Math.max(0, ...times), setting: 'historyJobs' });
+    });
+  }
+
+  /** Returns undefined if the block is damaged and may yet be repaired. */
+  private recordsToEdit(block: BlockKey): readonly JobRecord[] | undefined {
+    const { damagedReads } = this;
+    const records = [...this.recordsOf(block).values()];
+    return this.damagedReads > damagedReads ? undefined : records;
   }
 
   private recordsOf(block: BlockKey & Partial<BlockRecords>): ReadonlyMap<JobId, JobRecord> {
@@ -327,10 +456,11 @@ export class History {
   }
 
   /** Marks a damaged block as missing, so that it is fetched from another member. */
-  private foundDamage({ slot }: BlockKey, error: unknown): void {
+  private foundDamage({ slot, part }: BlockKey, error: unknown): void {
     const isCounted = this.losses?.abandoned.some((range) => range.fromSlot <= slot && slot <= range.throughSlot);
     if (isCounted === true) return;
     this.damagedReads += 1;
+    this.damaged.set(textOfKey({ slot, part }), { slot, part });
     const { missing } = this;
     if (missing?.droppedJobs !== undefined && missing.from.slot <= slot && slot <= missing.throughSlot) return;
     this.component.fail(error, `the finished jobs of slot ${slot} are damaged`);
@@ -351,19 +481,32 @@ export class History {
     if (!(await this.writer.write())) throw incomplete("can't write its records of finished jobs");
   }
 
-  private async prune(): Promise<void> {
-    const { store, reader } = this;
-    const { limits, clock } = this.modules;
-    const finishedBeforeMs = clock.wallMs() - limits.keptForMs;
-    // First delete the jobs that are past the age limit, even if the external store (`reader`) has not copied them yet.
-    // That store would delete such old jobs too.
-    await store.prune({ maxJobs: reader ? Infinity : limits.maxRecords, finishedBeforeMs });
-    if ((store.extent.losses?.lastAtMs ?? Infinity) < finishedBeforeMs)
-      await store.write([], (extent) => ({ ...extent, losses: undefined }));
-    if (reader === undefined) return;
-    await store.prune({ maxJobs: limits.maxRecords, finishedBeforeMs, keptFromSlot: await reader.neededFromSlot() });
-    const dropped = await store.prune({ maxJobs: limits.maxRecords + MAX_HELD_JOBS, finishedBeforeMs });
-    if (dropped > 0) reader.missed(dropped);
+  /** False while the state is behind the history, as after the loss of a checkpoint. It may lack settings then. */
+  private knowsSettings(): boolean {
+    return this.view === undefined || this.view.appliedSlot >= this.store.extent.throughSlot;
+  }
+
+  private pruneIfDue(): void {
+    if (this.isPruning || !this.knowsSettings()) return;
+    const isDue = this.isPruneDue();
+    if (!isDue && (this.view?.retentions.size ?? 0) === 0) return;
+    this.isPruning = true;
+    (isDue ? this.prune() : this.indexed().then(() => this.pruner.applyRetention()))
+      .catch((error: unknown) => this.failUnlessStopped(error, 'could not prune old jobs'))
+      .finally(() => (this.isPruning = false));
+  }
+
+  private isPruneDue(): boolean {
+    const { clock, limits } = this.modules;
+    const { jobCount } = this.store;
+    // A small history can grow to many times its limit within a minute. A reader relies on the full minute, though.
+    const hasOutgrown = jobCount > limits.maxRecords && jobCount - this.lastPrune.jobs > limits.maxRecords / 2;
+    return (hasOutgrown && this.reader === undefined) || clock.monotonicMs() - this.lastPrune.atMs >= PRUNE_INTERVAL_MS;
+  }
+
+  /** Work that is under way fails when the store closes. */
+  private failUnlessStopped(error: unknown, what: string): void {
+    if (this.cancelPrune !== undefined) this.component.fail(error, what);
   }
 }
 

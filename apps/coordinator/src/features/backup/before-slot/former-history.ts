@@ -2,6 +2,7 @@ import { join } from 'node:path';
 import type { Slot } from '@synod/consensus';
 import { RpcError } from '@synod/rpc';
 import { openHistoryStore } from '@synod/storage';
+import { encodeRemovals } from '../../../kernel/history/history-horizons.js';
 import type { History } from '../../../kernel/history/history.js';
 
 const BATCH_BYTES = 4 * 2 ** 20;
@@ -18,12 +19,12 @@ export function hasHistoryIn(history: Pick<History, 'blocksFrom'>, fromSlot: Slo
 
 /**
  * Copies the jobs that finished before `beforeSlot` from the history in `directory` into an empty history. The new
- * history also reports the jobs that the old one had lost, or can't read.
+ * history also reports the jobs that the old one had dropped, had lost, or can't read.
  */
 export async function copyHistoryBefore(
   beforeSlot: Slot,
   directory: string,
-  target: Pick<History, 'fetched' | 'inheritLosses'>,
+  target: Pick<History, 'fetched' | 'inheritLosses' | 'inheritRemovals'>,
 ): Promise<void> {
   const source = openHistoryStore(join(directory, 'history', 'blocks'));
   try {
@@ -41,6 +42,7 @@ export async function copyHistoryBefore(
     const { losses, missing } = source.extent;
     const lostJobs = (losses?.jobs ?? 0) + (missing?.droppedJobs ?? 0) + damaged.size;
     await target.inheritLosses({ fromSlot: 0, throughSlot }, lostJobs);
+    await target.inheritRemovals(source.isGrouped ? encodeRemovals(source.notes, throughSlot) : undefined);
   } finally {
     await source.close();
   }

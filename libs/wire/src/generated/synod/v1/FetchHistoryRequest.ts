@@ -12,6 +12,7 @@ export interface FetchHistoryRequest {
   'fromPart'?: (number) | undefined;
   'throughSlot'?: (number | string | Long) | undefined;
   'acceptsFragments'?: (boolean) | undefined;
+  'acceptsRemovals'?: (boolean) | undefined;
 }
 
 export interface FetchHistoryRequest__Output {
@@ -24,4 +25,5 @@ export interface FetchHistoryRequest__Output {
   'fromPart': (number);
   'throughSlot': (string);
   'acceptsFragments': (boolean);
+  'acceptsRemovals': (boolean);
 }

@@ -7,6 +7,8 @@ export interface FetchHistoryResponse {
   'blocks'?: readonly (_synod_v1_HistoryBlock)[] | undefined;
   'lostJobs'?: (number | string | Long) | undefined;
   'fragment'?: (Buffer | Uint8Array | string) | undefined;
+  'removals'?: (Buffer | Uint8Array | string) | undefined;
+  'sendsRemovals'?: (boolean) | undefined;
   '_lostJobs'?: "lostJobs" | undefined;
 }
 
@@ -14,5 +16,7 @@ export interface FetchHistoryResponse__Output {
   'blocks': (_synod_v1_HistoryBlock__Output)[];
   'lostJobs'?: (string);
   'fragment': (Buffer);
+  'removals': (Buffer);
+  'sendsRemovals': (boolean);
   '_lostJobs'?: "lostJobs";
 }

@@ -1,0 +1,167 @@
+import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
+import { parseJobId } from '@synod/jobs';
+import type { JobId, JobRecord } from '@synod/jobs';
+import type { BatchChange, BlockKey, BlockSummary, HistoryStore, StoredBlock } from '@synod/storage';
+import { editBlock } from './block-edits.js';
+import type { BlockEdit, EditJob } from './block-edits.js';
+import { NoteChanges } from './history-horizons.js';
+
+export interface HistoryEditorModules {
+  readonly store: HistoryStore;
+  /** Returns a block's jobs: none if they are lost, and undefined if the block is damaged and may yet be repaired. */
+  readonly read: (block: BlockKey) => readonly JobRecord[] | undefined;
+  /** Called after blocks have changed. */
+  readonly changed: () => void;
+}
+
+/** Says what becomes of a block: it is removed unread, or each of its jobs is edited. Undefined leaves it alone. */
+export type PlanBlock = (block: BlockSummary, notes: NoteChanges) => 'removed' | EditJob | undefined;
+
+export interface BatchPlan {
+  readonly batch: BlockKey;
+  readonly planBlock: PlanBlock;
+}
+
+/** How much work is done in one turn of the event loop, in the units of `SlicedWork`: a few milliseconds. */
+const UNITS_PER_TURN = 200;
+/**
+ * Roughly how many LMDB keys or pages one transaction changes, so that other writes can run in between. A transaction
+ * takes at least one batch.
+ */
+const CHANGED_AT_ONCE = 1_000;
+const KEYS_PER_BATCH = 10;
+const PAGE_BYTES = 4_096;
+/** The work of looking up one job in the index, whose rows may list thousands. */
+const LOOKUP_UNITS = 5;
+
+/** Takes jobs out of the stored blocks, in transactions of bounded size, and without blocking the event loop. */
+export class HistoryEditor {
+  private lastStep: Promise<unknown> = Promise.resolve();
+  private units = 0;
+
+  constructor(private readonly modules: HistoryEditorModules) {}
+
+  /** Accounts for work, and lets the event loop turn when enough was done. */
+  readonly pace = async (units: number): Promise<void> => {
+    this.units += units;
+    if (this.units < UNITS_PER_TURN) return;
+    this.units = 0;
+    await yieldToEventLoop();
+  };
+
+  /** Runs `step` after all earlier steps. Code that reads a block and writes it back must run this way. */
+  exclusive<Result>(step: () => Promise<Result>): Promise<Result> {
+    const result = this.lastStep.then(step);
+    this.lastStep = result.catch(() => undefined);
+    return result;
+  }
+
+  /** Changes only the notes. */
+  note(change: (notes: NoteChanges) => void): Promise<void> {
+    return this.exclusive(async () => {
+      const notes = new NoteChanges(this.modules.store.notes);
+      change(notes);
+      await this.commit([], notes);
+    });
+  }
+
+  /** Carries out plans for different batches, oldest first. Resolves with false if a damaged block was left alone. */
+  async edit(plans: Iterable<BatchPlan>): Promise<boolean> {
+    const waiting = [...plans].sort((left, right) => compareKeys(right.batch, left.batch));
+    let isComplete = true;
+    while (waiting.length > 0) isComplete = (await this.exclusive(() => this.editSome(waiting))) && isComplete;
+    return isComplete;
+  }
+
+  /**
+   * Removes the records of these jobs, each up to the slot that it is mapped to. Resolves with false if a damaged block
+   * may still hold one.
+   */
+  async remove(jobs: ReadonlyMap<JobId, number>): Promise<boolean> {
+    const blocks: StoredBlock[] = [];
+    for (const [jobId, throughSlot] of jobs) {
+      for (const block of this.blocksOf(jobId)) if (block.slot <= throughSlot) blocks.push(block);
+      await this.pace(LOOKUP_UNITS);
+    }
+    const editOf =
+      ({ slot }: BlockKey): EditJob =>
+      ({ jobId }) =>
+        slot <= (jobs.get(jobId) ?? -1) ? 'removed' : undefined;
+    return this.edit(plansFor(blocks, editOf));
+  }
+
+  /** Removes whole blocks, without reading them. */
+  async removeBlocks(keys: readonly BlockKey[]): Promise<void> {
+    const blocks = keys.flatMap(({ slot, part }) => {
+      const batch = this.modules.store.batchOf({ slot, part });
+      return batch === undefined ? [] : [{ slot, part, batch }];
+    });
+    await this.edit(plansFor(blocks, () => 'removed'));
+  }
+
+  /** Returns the stored blocks that hold a record of the job. */
+  blocksOf(jobId: JobId): readonly StoredBlock[] {
+    const place = parseJobId(jobId);
+    return place === undefined ? [] : [...this.modules.store.blocksOf(place)];
+  }
+
+  /** Takes plans from the end of `waiting`, as many as one transaction should hold. */
+  private async editSome(waiting: BatchPlan[]): Promise<boolean> {
+    const { store, read } = this.modules;
+    const notes = new NoteChanges(store.notes);
+    const changes: BatchChange[] = [];
+    let isComplete = true;
+    for (let weight = 0; weight < CHANGED_AT_ONCE && waiting.length > 0;) {
+      const { batch, planBlock } = waiting.pop() as BatchPlan;
+      const blocks = store.batch(batch);
+      const removed: BlockKey[] = [];
+      const replaced: BatchChange['replaced'][number][] = [];
+      for (const block of blocks) {
+        const plan = planBlock(block, notes);
+        let edit: BlockEdit = plan === 'removed' ? plan : undefined;
+        if (typeof plan === 'function') {
+          const records = read(block);
+          isComplete &&= records !== undefined;
+          edit = records && (await editBlock(block, records, plan, this.pace));
+          await this.pace(weightOf([block]));
+        }
+        if (edit === 'removed') removed.push(block);
+        else if (edit !== undefined) replaced.push(edit);
+      }
+      if (removed.length + replaced.length > 0) changes.push({ batch, removed, replaced });
+      weight += KEYS_PER_BATCH + weightOf(blocks);
+      await this.pace(1 + blocks.length / 10);
+    }
+    await this.commit(changes, notes);
+    return isComplete;
+  }
+
+  private async commit(changes: readonly BatchChange[], noteChanges: NoteChanges): Promise<void> {
+    const notes = noteChanges.finish();
+    if (changes.length === 0 && notes.size === 0) return;
+    await this.modules.store.rewrite(changes, notes);
+    if (changes.length > 0) this.modules.changed();
+  }
+}
+
+/** Returns one plan for each batch, which changes only the given blocks. */
+function plansFor(blocks: readonly StoredBlock[], planOf: (block: BlockKey) => 'removed' | EditJob): BatchPlan[] {
+  const wanted = new Set(blocks.map(textOfKey));
+  const batches = new Map(blocks.map(({ batch }) => [textOfKey(batch), batch]));
+  const planBlock: PlanBlock = (block) => (wanted.has(textOfKey(block)) ? planOf(block) : undefined);
+  return [...batches.values()].map((batch) => ({ batch, planBlock }));
+}
+
+function weightOf(blocks: readonly BlockSummary[]): number {
+  let weight = blocks.length;
+  for (const { shares } of blocks) for (const { bytes } of shares) weight += bytes / PAGE_BYTES;
+  return weight;
+}
+
+export function textOfKey({ slot, part }: BlockKey): string {
+  return `${String(slot)}.${String(part)}`;
+}
+
+function compareKeys(left: BlockKey, right: BlockKey): number {
+  return left.slot - right.slot || left.part - right.part;
+}

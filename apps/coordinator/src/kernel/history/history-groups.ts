@@ -1,0 +1,83 @@
+import { FAILED_JOB_LABEL } from '@synod/jobs';
+import type { JobRecord, JobState } from '@synod/jobs';
+import type { BlockShare } from '@synod/storage';
+
+// The store counts finished jobs by group, and finds each group's oldest jobs. All jobs of a group fall under the same
+// limits, so pruning can choose what to drop without reading records (ADR 0045).
+
+export interface Group {
+  /** The queue that the jobs count against, and whose retention applies. For a child job, that may be its parent's. */
+  readonly queue: string;
+  /** Which retention applies. `pending` stands for the child jobs of a parent that was unfinished at the last look. */
+  readonly outcome: 'succeeded' | 'failed' | 'pending';
+  /**
+   * A `plain` job is dropped unread. The record of a `linked` job is read first, because its fate depends on a schedule,
+   * a parent or an earlier record. A `child` job is linked too, and has not been moved to its parent's group yet.
+   */
+  readonly kind: 'plain' | 'linked' | 'child';
+  /** The schedule that keeps these jobs, after a limit would have dropped them. */
+  readonly keptBy?: string | undefined;
+}
+
+/** A job's group, and the time that orders it there. A child job takes the time at which its parent finished. */
+export interface Placement {
+  readonly group: string;
+  readonly atMs: number;
+}
+
+/** No name of a queue or a schedule contains this. */
+const SEPARATOR = '\n';
+
+/** The totals of all groups are held in memory. Beyond this number, the jobs of further queues share one group. */
+export const MAX_GROUPS = 50_000;
+/** Stands for all queues without a group of their own, and for the jobs of blocks that can't be read. */
+export const OTHER_QUEUES = '*';
+export const OTHER_GROUP = nameOfGroup({ queue: OTHER_QUEUES, outcome: 'failed', kind: 'linked' });
+
+export function nameOfGroup({ queue, outcome, kind, keptBy }: Group): string {
+  const name = queue + SEPARATOR + outcome + SEPARATOR + kind;
+  return keptBy === undefined ? name : name + SEPARATOR + keptBy;
+}
+
+export function parseGroup(name: string): Group {
+  const [queue, outcome, kind, keptBy] = name.split(SEPARATOR);
+  return { queue, outcome, kind, keptBy } as Group;
+}
+
+export function outcomeOf(state: JobState): 'succeeded' | 'failed' {
+  return state === 'succeeded' ? 'succeeded' : 'failed';
+}
+
+export function kindOf({ part, firing, retriedAtMs, spec }: JobRecord): Group['kind'] {
+  if (part !== undefined) return 'child';
+  const isLinked = firing !== undefined || retriedAtMs !== undefined || spec.labels[FAILED_JOB_LABEL] !== undefined;
+  return isLinked ? 'linked' : 'plain';
+}
+
+/** Returns where a job is placed when it enters the history. */
+export function firstPlacement(record: JobRecord): Placement {
+  const group = nameOfGroup({ queue: record.spec.queue, outcome: outcomeOf(record.state), kind: kindOf(record) });
+  return { group, atMs: record.finishedAtMs ?? 0 };
+}
+
+/** Returns the shares of a block of `blockBytes` whose jobs have these placements. Each job counts with equal bytes. */
+export function sharesOf(placements: readonly Placement[], blockBytes: number): readonly BlockShare[] {
+  const groups = new Map<string, { numbers: number[]; oldestMs: number; newestMs: number }>();
+  for (const [number, { group, atMs }] of placements.entries()) {
+    const found = groups.get(group);
+    if (found === undefined) {
+      groups.set(group, { numbers: [number], oldestMs: atMs, newestMs: atMs });
+      continue;
+    }
+    found.numbers.push(number);
+    found.oldestMs = Math.min(found.oldestMs, atMs);
+    found.newestMs = Math.max(found.newestMs, atMs);
+  }
+  const shares: BlockShare[] = [];
+  for (const [group, { numbers, oldestMs, newestMs }] of groups) {
+    const jobs = numbers.length;
+    const bytes = Math.ceil((blockBytes * jobs) / placements.length);
+    shares.push({ group, jobs, bytes, oldestMs, newestMs, numbers: groups.size === 1 ? undefined : numbers });
+  }
+  return shares;
+}
