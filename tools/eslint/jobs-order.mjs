@@ -47,6 +47,7 @@ const ORDER = [
   'features/workdays',
   'features/definitions',
   'features/jobs',
+  'features/deletion',
   'features/feature-levels',
   'features/backup',
   'features/access',

@@ -5,6 +5,7 @@ import type { StatusDescription, StatusName } from '@synod/wire';
 import { describeBacklogRefusal, describeMemoryRefusal } from './describe-backlog-refusal.js';
 import { describeBundleRefusal } from './describe-bundle-refusal.js';
 import { describeCapRefusal } from './describe-cap-refusal.js';
+import { describeDeletionRefusal } from './describe-deletion-refusal.js';
 import { conflictText } from './definition-conflicts.js';
 import { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 import type { ContractFacts, RequestRefusal } from './errors.js';
@@ -141,6 +142,9 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
           : `Job ${refusal.jobId} is ${refusal.state}: only a job that has ended or waits can be retried, only one that no worker has can be changed, and only one that waits or is ready can be delayed.`,
         { metadata: { jobId: refusal.jobId, state: refusal.state } },
       );
+    case 'jobUnfinished':
+    case 'tooManyDeletions':
+      return describeDeletionRefusal(refusal);
     case 'jobAwaitsSignal':
       return status(
         'FAILED_PRECONDITION',

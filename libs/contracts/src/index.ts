@@ -67,6 +67,7 @@ export {
   jobIdFromWire,
   jobLogsFromWire,
   listJobsFromWire,
+  deleteJobFromWire,
   resubmitJobFromWire,
   correctedSpecFromWire,
   retryJobFromWire,
@@ -182,6 +183,7 @@ export {
   cancelJobsFromWire,
   changeJobsFromWire,
   countJobsFromWire,
+  deleteJobsFromWire,
   retryJobsFromWire,
   statsFromWire,
 } from './job-sets.js';

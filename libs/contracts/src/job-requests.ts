@@ -6,6 +6,7 @@ import type {
   WireGetJobLogsRequest,
   WireJobSpec,
   WireListJobsRequest,
+  WireDeleteJobRequest,
   WireResubmitJobRequest,
   WireRetryJobRequest,
   WireSubmitJobRequest,
@@ -221,6 +222,17 @@ export function retryJobFromWire(
   const ifRevision = readRevision(request.ifRevision, violations);
   violations.throwIfAny();
   return { type: 'retryJob', jobId, ifRevision, ...(request.failedItemsOnly && { failedItemsOnly: true }) };
+}
+
+export function deleteJobFromWire(request: WireDeleteJobRequest): {
+  readonly jobId: string;
+  readonly ifRevision: number | undefined;
+} {
+  const violations = new Violations();
+  const jobId = violations.text('', 'job_id', request.jobId, JOB_ID_RULE);
+  const ifRevision = readRevision(request.ifRevision, violations);
+  violations.throwIfAny();
+  return { jobId, ifRevision };
 }
 
 /** Reads the corrected spec of a RetryJob request, and where that spec comes from. */

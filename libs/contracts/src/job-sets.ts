@@ -1,9 +1,11 @@
-import type { ChangeJob, JobFilter } from '@synod/jobs';
+import { parseJobId } from '@synod/jobs';
+import type { ChangeJob, JobFilter, JobId } from '@synod/jobs';
 import { BULK_MAX_JOBS, ENUM_NAMES } from '@synod/wire';
 import type {
   WireCancelJobsRequest,
   WireChangeJobsRequest,
   WireCountJobsRequest,
+  WireDeleteJobsRequest,
   WireGetStatsRequest,
   WireRetryJobsRequest,
 } from '@synod/wire';
@@ -75,9 +77,15 @@ export interface Selection {
   readonly jobIds: readonly string[];
   readonly filter: JobFilter;
   readonly dryRun: boolean;
+  /** If set, the filter selects only jobs with lower ids. An earlier call has covered the others. */
+  readonly beforeJobId: JobId | undefined;
 }
 
 export function retryJobsFromWire(request: WireRetryJobsRequest): Selection {
+  return selectionOf(request, new Violations());
+}
+
+export function deleteJobsFromWire(request: WireDeleteJobsRequest): Selection {
   return selectionOf(request, new Violations());
 }
 
@@ -104,6 +112,11 @@ function selectionOf(request: WireRetryJobsRequest, violations: Violations): Sel
   const isAll = request.jobIds.length === 0 && states.length === 0 && queue === '' && Object.keys(others).length === 0;
   if (isAll && !request.dryRun)
     violations.add('', 'filter', 'is missing: say which jobs, by their ids or by a filter; for all, name their states');
+  const beforeJobId = request.cursor || undefined;
+  if (beforeJobId !== undefined && parseJobId(beforeJobId) === undefined)
+    violations.add('', 'cursor', 'is not one that this action returned: pass on next_cursor unchanged');
+  if (beforeJobId !== undefined && jobIds.length > 0)
+    violations.add('', 'cursor', 'continues the search of a filter, so it excludes job_ids');
   violations.throwIfAny();
-  return { jobIds: [...new Set(jobIds)], filter, dryRun: request.dryRun };
+  return { jobIds: [...new Set(jobIds)], filter, dryRun: request.dryRun, beforeJobId };
 }

@@ -18,6 +18,7 @@ import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
 import { GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
 import { GOLDEN_BACKLOG_COMMANDS } from './golden-backlog.spec-support.js';
+import { GOLDEN_DELETION_COMMANDS } from './golden-deletions.spec-support.js';
 import { GOLDEN_WORKDAYS_COMMANDS } from './golden-workdays.spec-support.js';
 import { GOLDEN_WORKER_HOLD_COMMANDS } from './golden-worker-holds.spec-support.js';
 import { decodeCommand, encodeCommand, stampCommand } from './index.js';
@@ -39,6 +40,7 @@ const GOLDEN = [
   ...GOLDEN_SIGNAL_COMMANDS,
   ...GOLDEN_WORKER_HOLD_COMMANDS,
   ...GOLDEN_BACKLOG_COMMANDS,
+  ...GOLDEN_DELETION_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

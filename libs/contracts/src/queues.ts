@@ -21,6 +21,7 @@ import type {
   WireSetQueueRequest,
 } from '@synod/wire';
 import {
+  DELAY_MAX_MS,
   LOST_AFTER_MAX_MS,
   LOST_AFTER_MIN_MS,
   MAX_RUNNING_MAX,
@@ -72,6 +73,7 @@ function readSettings(wire: WireQueueSettings, violations: Violations): QueueSet
     placement: readGivenPlacement(wire, 'settings', violations),
     lostAfterMs,
     ...readSharingSettings(wire, violations),
+    ...readRetention(wire, violations),
   };
 }
 
@@ -88,6 +90,22 @@ function readSharingSettings(wire: WireQueueSettings, violations: Violations): P
     ...(wire.ratePerKey && { ratePerKey: readRate(wire.ratePerKey, 'rate_per_key', violations) }),
     ...(maxUnfinished > 0 && { maxUnfinished }),
     ...(maxPriority !== undefined && { maxPriority }),
+  };
+}
+
+/** Reads the settings that need feature level 13. Unused settings are left out, so that older clusters accept the rest. */
+function readRetention(wire: WireQueueSettings, violations: Violations): Partial<QueueSettings> {
+  const duration = (field: string, value: unknown) => {
+    if (value === undefined || value === null) return undefined;
+    const durationMs = violations.unsigned('settings', field, value);
+    if (durationMs > DELAY_MAX_MS) violations.add('settings', field, `must be at most 366 days, not ${durationMs} ms`);
+    return durationMs;
+  };
+  const keepSucceededMs = duration('keep_succeeded_ms', wire.keepSucceededMs);
+  const keepFailedMs = duration('keep_failed_ms', wire.keepFailedMs);
+  return {
+    ...(keepSucceededMs !== undefined && { keepSucceededMs }),
+    ...(keepFailedMs !== undefined && { keepFailedMs }),
   };
 }
 

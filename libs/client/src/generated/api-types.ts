@@ -740,6 +740,17 @@ export interface QueueSettings {
    * If unset, there is no cap; 0 is a cap like any other.
    */
   readonly maxPriority?: number | undefined;
+  /**
+   * How long a job is kept after it has succeeded, in milliseconds, at most 366 days. With 0, it is kept only for
+   * the 30 seconds in which a waiting caller fetches its result. If unset, the limits of the job history apply.
+   * Needs feature level 13.
+   */
+  readonly keepSucceededMs?: number | undefined;
+  /**
+   * How long a job is kept after it has failed, expired or been cancelled, in milliseconds, at most 366 days. It
+   * also applies to dead letters. If unset, the limits of the job history apply. Needs feature level 13.
+   */
+  readonly keepFailedMs?: number | undefined;
 }
 
 /**
@@ -1149,11 +1160,13 @@ export interface BulkResult {
     /** A human-readable reason why the job was skipped. */
     readonly reason: string;
   }[];
-  /**
-   * True if more jobs match the filter than one call can handle. When retrying jobs, narrow the filter before the
-   * next call. Otherwise a job that this call retried, and that has failed again, would be retried a second time.
-   */
+  /** True if more jobs match the filter than one call can handle. This call has handled the newest. */
   readonly more: boolean;
+  /**
+   * Set if `more` is true. Repeat the request with this value as its `cursor`. No job is then handled twice, not
+   * even one that was retried and has failed again.
+   */
+  readonly nextCursor?: string | undefined;
 }
 
 /** The caller's identity and permissions. */
@@ -1327,6 +1340,14 @@ export interface DegradedComponent {
   readonly reason: string;
   /** True if the part recovers only when the member is restarted. Other parts recover when they stop failing. */
   readonly needsRestart: boolean;
+}
+
+export interface DeleteResult {
+  /**
+   * Set if the job was a child job: the workflow or array that still holds the job's definition, and any result
+   * that later steps read. Delete that job to remove these too.
+   */
+  readonly parent?: string | undefined;
 }
 
 /** A summary of durations, in milliseconds. Percentiles are accurate to within 10%. */

@@ -84,6 +84,7 @@ export class StateRestore {
     yield* state.keys.finishRestore();
     state.keyDrops.finishRestore();
     state.sweeps.finishRestore();
+    state.deletions.finishRestore();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
       table.finishRestore();
     if (!state.bundles.isConsistent()) throw checkpointDamaged('', 'a bundle or one of its chunks is missing');
@@ -172,6 +173,12 @@ export class StateRestore {
           return rows.sweeps.restore(number, value, (row) => requireRestored(this.state.sweeps.restore(row)));
         case 'd':
           return rows.workdays.restore(number, value, (row) => requireRestored(this.state.workdays.restore(row)));
+        case 'dj':
+          return rows.deletions.restore(number, value, (row) => this.state.deletions.restore(row));
+        case 'dp':
+          return rows.purges.restore(number, value, (row) =>
+            requireRestored(this.state.deletions.restoreProgress(row)),
+          );
         case 'e':
           return rows.backlog.restore(number, value, (row) => requireRestored(this.state.backlog.restore(row)));
         case 'f':

@@ -21,6 +21,8 @@ export interface EntryContext {
   createdSteps?: number;
   /** Bounds the child jobs that this log entry creates and cancels. Absent until the first of them. */
   childBudget?: WorkBudget;
+  /** True once a command of this log entry has deleted a job. */
+  hasDeleted?: boolean;
   /**
    * What the current command has last worked on: a job, or a text such as `schedule nightly`. It is only reported if the
    * command throws, because a command such as `advanceTime` doesn't name what it acts on.

@@ -56,6 +56,7 @@ import { STAGED_ROWS, StagedJobs } from './tables/jobs/staged-jobs.js';
 import { compareText } from '../collections/compare.js';
 import { TimerIndex } from '../collections/timer-index.js';
 import { DELIVERY_ROWS, DeliveryTable } from './tables/delivery-table.js';
+import { DELETION_ROWS, DeletionTable, PURGE_ROWS } from './tables/deletion-table.js';
 import { workdaySet } from './records/workdays.js';
 import { WORKER_ROWS } from './tables/workers/worker-entry.js';
 import { WorkerTable } from './tables/workers/worker-table.js';
@@ -86,6 +87,8 @@ export class JobsState {
   readonly rows = {
     sweeps: new RowTable(keyedRowKind('c', sweepRecord), this.hash),
     workdays: new RowTable(keyedRowKind('d', workdaySet), this.hash),
+    deletions: new RowTable(DELETION_ROWS, this.hash),
+    purges: new RowTable(PURGE_ROWS, this.hash),
     backlog: new RowTable(BACKLOG_ROWS, this.hash),
     archives: new RowTable(ARCHIVE_ROWS, this.hash),
     chunks: new RowTable(CHUNK_ROWS, this.hash),
@@ -132,6 +135,7 @@ export class JobsState {
   readonly parents = new Parents();
   readonly members: MembersRow;
   readonly held: HoldRow;
+  readonly deletions = new DeletionTable(this.rows.deletions, this.rows.purges);
   readonly access = new AccessTable(this.rows.access, this.rows.tokens);
   readonly deliveries = new DeliveryTable(this.rows.deliveries);
   readonly audit = new AuditTable(this.rows.audit);
@@ -212,13 +216,18 @@ export class JobsState {
   }
 
   /**
-   * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle expires.
-   * Undefined if none of these is pending. The next slice of a sweep is always due.
+   * The earliest time at which a timer fires, a large submission creates its next batch of jobs, or a bundle or a
+   * finished job expires. Undefined if none of these is pending. The next slice of a sweep is always due.
    */
   get nextDueMs(): number | undefined {
     if (this.sweeps.size > 0) return this.timeMs;
     const { nextTimerMs, staged, bundles } = this;
-    const dueMs = Math.min(nextTimerMs, staged.nextDueMs ?? Infinity, bundles.nextDueMs);
+    const dueMs = Math.min(
+      nextTimerMs,
+      staged.nextDueMs ?? Infinity,
+      bundles.nextDueMs,
+      this.jobs.retentionEnds.nextDueMs,
+    );
     return dueMs === Infinity ? undefined : dueMs;
   }
 

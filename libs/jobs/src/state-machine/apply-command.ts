@@ -16,6 +16,7 @@ import { cancelJob } from '../features/jobs/cancel-job.js';
 import { changeJob, retryJob } from '../features/jobs/change-job.js';
 import { pauseQueue, redriveQueue, resetQueue, setQueue } from '../features/queues/handlers.js';
 import { closeWorker } from '../features/workers/close-worker.js';
+import { deleteJob } from '../features/deletion/delete-job.js';
 import { deregisterNode } from '../features/workers/deregister-node.js';
 import { evictWorker } from '../features/workers/evict-worker.js';
 import { fireSchedules } from '../features/schedules/fire-schedules.js';
@@ -108,6 +109,14 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return changeJob(state, entry, body);
     case 'signalJob':
       return signalJob(state, entry, body, envelope);
+    case 'deleteJob':
+      return deleteJob(state, entry, body);
+    case 'confirmPurge':
+      state.deletions.confirm(body.memberId, body.throughOrder);
+      return { type: 'purgeNoted' };
+    case 'forgetDeletions':
+      state.deletions.forget(body.throughOrder);
+      return { type: 'purgeNoted' };
     case 'setQueue':
       return setQueue(state, entry, body);
     case 'pauseQueue':

@@ -16,6 +16,7 @@ import type { SharingView } from '../model/tables/queues/sharing.js';
 import type { DefinitionsView } from '../features/definitions/definitions-view.js';
 import type { KeptRunsView } from '../features/schedules/kept-runs-view.js';
 import type { Omission } from '../features/backup/begin-hold.js';
+import type { DeletionsView } from '../model/tables/deletion-table.js';
 import type { Hold } from '../model/tables/hold-row.js';
 import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedule.js';
 import type { WorkerHoldsView } from '../features/worker-holds/worker-holds-view.js';
@@ -68,6 +69,7 @@ export interface JobsView {
    */
   readonly hold: Hold | undefined;
   readonly definitions: DefinitionsView;
+  readonly deletions: DeletionsView;
   readonly sharing: SharingView;
   readonly access: AccessView;
   readonly bundles: BundlesView;

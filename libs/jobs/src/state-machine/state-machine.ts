@@ -4,6 +4,8 @@ import { bundlesView } from '../features/bundles/bundles-view.js';
 import { keysView } from '../features/idempotency-keys/keys-view.js';
 import { definitionsView } from '../features/definitions/definitions-view.js';
 import { keptRunsView } from '../features/schedules/kept-runs-view.js';
+import { redactAlerts } from '../features/deletion/redact-alerts.js';
+import type { DeletionsView } from '../model/tables/deletion-table.js';
 import { applyCommand } from './apply-command.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
@@ -174,6 +176,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.queues;
   }
 
+  get deletions(): DeletionsView {
+    return this.state.deletions;
+  }
+
   get retentions(): ReadonlyMap<string, QueueRetention> {
     return this.state.queues.retentions;
   }
@@ -223,6 +229,7 @@ class StateMachine implements CheckedJobsStateMachine {
     });
     this.currentEntry = undefined;
     this.commandIndex = undefined;
+    if (entry.hasDeleted) redactAlerts(state);
     const retired = state.jobs.retire(finishedBounds(state));
     state.jobRows.repackLoaded();
     state.appliedSlot = slot;

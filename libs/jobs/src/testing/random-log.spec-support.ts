@@ -8,6 +8,7 @@ import type { JobsView } from '../state-machine/state-machine-port.js';
 import { ACCESS_GENERATORS, someCaller } from './generators/access.spec-support.js';
 import { BUNDLE_GENERATORS } from './generators/bundles.spec-support.js';
 import { CLUSTER_GENERATORS } from './generators/cluster.spec-support.js';
+import { DELETION_GENERATORS } from './generators/deletions.spec-support.js';
 import { Dice } from './generators/dice.spec-support.js';
 import { JOB_GENERATORS } from './generators/jobs.spec-support.js';
 import { NOTIFICATION_GENERATORS } from './generators/notifications.spec-support.js';
@@ -24,6 +25,7 @@ export const TIGHT_OPTIONS: Partial<JobsOptions> = {
   maxFinishedJobs: 4,
   maxFinishedTextUnits: 1_500,
   maxDeadLetters: 4,
+  maxPendingDeletions: 4,
   maxUnfinishedJobs: 400,
   maxIdempotencyKeys: 3,
   maxUserKeys: 3,
@@ -43,6 +45,7 @@ export const GENERATORS: Generators<CommandType> = {
   ...BUNDLE_GENERATORS,
   ...ACCESS_GENERATORS,
   ...CLUSTER_GENERATORS,
+  ...DELETION_GENERATORS,
 };
 
 /** How often a type of command is drawn, relative to the others. The default is 1. */

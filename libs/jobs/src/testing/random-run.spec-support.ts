@@ -26,6 +26,8 @@ const PREREQUISITES: Partial<Record<CommandType, CommandType>> = {
   deregisterNode: 'registerNode',
   revokeToken: 'createToken',
   deleteWorkdays: 'setWorkdays',
+  confirmPurge: 'deleteJob',
+  forgetDeletions: 'deleteJob',
 };
 
 /** With these options, a slice ends because of the size of its jobs, after one or a few of them. */
@@ -199,6 +201,11 @@ function contentOf(machine: CheckedJobsStateMachine): string {
     machine.queues().map(({ settings, paused }) => [settings, paused]),
     machine.listSchedules('', 1_000),
     machine.workdaySets(),
+    [
+      machine.deletions.after(0),
+      machine.deletions.purgedThroughOrder('c1'),
+      machine.deletions.purgedThroughOrder('c2'),
+    ],
     machine.backlog(),
     machine.memory.limits(),
     bundles.usage(),

@@ -29,6 +29,10 @@ import type { CheckFenceRequest as _synod_v1_CheckFenceRequest, CheckFenceReques
 import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResponse__Output as _synod_v1_CheckFenceResponse__Output } from './synod/v1/CheckFenceResponse.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from './synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from './synod/v1/CountJobsResponse.js';
+import type { DeleteJobRequest as _synod_v1_DeleteJobRequest, DeleteJobRequest__Output as _synod_v1_DeleteJobRequest__Output } from './synod/v1/DeleteJobRequest.js';
+import type { DeleteJobResponse as _synod_v1_DeleteJobResponse, DeleteJobResponse__Output as _synod_v1_DeleteJobResponse__Output } from './synod/v1/DeleteJobResponse.js';
+import type { DeleteJobsRequest as _synod_v1_DeleteJobsRequest, DeleteJobsRequest__Output as _synod_v1_DeleteJobsRequest__Output } from './synod/v1/DeleteJobsRequest.js';
+import type { DeleteJobsResponse as _synod_v1_DeleteJobsResponse, DeleteJobsResponse__Output as _synod_v1_DeleteJobsResponse__Output } from './synod/v1/DeleteJobsResponse.js';
 import type { DownloadAttemptBundleRequest as _synod_v1_DownloadAttemptBundleRequest, DownloadAttemptBundleRequest__Output as _synod_v1_DownloadAttemptBundleRequest__Output } from './synod/v1/DownloadAttemptBundleRequest.js';
 import type { DownloadAttemptBundleResponse as _synod_v1_DownloadAttemptBundleResponse, DownloadAttemptBundleResponse__Output as _synod_v1_DownloadAttemptBundleResponse__Output } from './synod/v1/DownloadAttemptBundleResponse.js';
 import type { DownloadBundleRequest as _synod_v1_DownloadBundleRequest, DownloadBundleRequest__Output as _synod_v1_DownloadBundleRequest__Output } from './synod/v1/DownloadBundleRequest.js';
@@ -187,6 +191,10 @@ export interface ProtoGrpcType {
       ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
       CountJobsResponse: MessageTypeDefinition<_synod_v1_CountJobsResponse, _synod_v1_CountJobsResponse__Output>
+      DeleteJobRequest: MessageTypeDefinition<_synod_v1_DeleteJobRequest, _synod_v1_DeleteJobRequest__Output>
+      DeleteJobResponse: MessageTypeDefinition<_synod_v1_DeleteJobResponse, _synod_v1_DeleteJobResponse__Output>
+      DeleteJobsRequest: MessageTypeDefinition<_synod_v1_DeleteJobsRequest, _synod_v1_DeleteJobsRequest__Output>
+      DeleteJobsResponse: MessageTypeDefinition<_synod_v1_DeleteJobsResponse, _synod_v1_DeleteJobsResponse__Output>
       DownloadAttemptBundleRequest: MessageTypeDefinition<_synod_v1_DownloadAttemptBundleRequest, _synod_v1_DownloadAttemptBundleRequest__Output>
       DownloadAttemptBundleResponse: MessageTypeDefinition<_synod_v1_DownloadAttemptBundleResponse, _synod_v1_DownloadAttemptBundleResponse__Output>
       DownloadBundleRequest: MessageTypeDefinition<_synod_v1_DownloadBundleRequest, _synod_v1_DownloadBundleRequest__Output>

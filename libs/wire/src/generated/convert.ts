@@ -1331,6 +1331,8 @@ export interface ReadQueueSettings {
   readonly ratePerKey?: ReadRateLimit;
   readonly maxUnfinished?: number;
   readonly maxPriority?: number;
+  readonly keepSucceededMs?: number;
+  readonly keepFailedMs?: number;
 }
 
 export function readQueueSettings(wire: WireQueueSettings): ReadQueueSettings {
@@ -1344,6 +1346,8 @@ export function readQueueSettings(wire: WireQueueSettings): ReadQueueSettings {
   if (wire.ratePerKey) read.ratePerKey = readRateLimit(wire.ratePerKey);
   if (wire.maxUnfinished) read.maxUnfinished = wire.maxUnfinished;
   if (wire.maxPriority !== undefined) read.maxPriority = wire.maxPriority;
+  if (wire.keepSucceededMs !== undefined) read.keepSucceededMs = Number(wire.keepSucceededMs);
+  if (wire.keepFailedMs !== undefined) read.keepFailedMs = Number(wire.keepFailedMs);
   return read;
 }
 
@@ -2990,6 +2994,8 @@ export interface GivenQueueSettings {
   readonly ratePerKey?: GivenRateLimit | null | undefined;
   readonly maxUnfinished?: number | undefined;
   readonly maxPriority?: number | undefined;
+  readonly keepSucceededMs?: number | string | undefined;
+  readonly keepFailedMs?: number | string | undefined;
 }
 
 export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettingsInput {
@@ -3005,6 +3011,8 @@ export function writeQueueSettings(given: GivenQueueSettings): WireQueueSettings
     ratePerKey: given.ratePerKey && writeRateLimit(given.ratePerKey),
     maxUnfinished: given.maxUnfinished,
     maxPriority: given.maxPriority,
+    keepSucceededMs: given.keepSucceededMs,
+    keepFailedMs: given.keepFailedMs,
   };
 }
 

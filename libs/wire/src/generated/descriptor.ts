@@ -778,6 +778,16 @@ const schema: unknown = {
                   "oneof": [
                     "maxPriority"
                   ]
+                },
+                "_keepSucceededMs": {
+                  "oneof": [
+                    "keepSucceededMs"
+                  ]
+                },
+                "_keepFailedMs": {
+                  "oneof": [
+                    "keepFailedMs"
+                  ]
                 }
               },
               "fields": {
@@ -827,6 +837,20 @@ const schema: unknown = {
                 "maxPriority": {
                   "type": "sint32",
                   "id": 11,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "keepSucceededMs": {
+                  "type": "uint64",
+                  "id": 12,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "keepFailedMs": {
+                  "type": "uint64",
+                  "id": 13,
                   "options": {
                     "proto3_optional": true
                   }
@@ -4567,6 +4591,10 @@ const schema: unknown = {
                   "requestType": "ChangeJobsRequest",
                   "responseType": "ChangeJobsResponse"
                 },
+                "DeleteJobs": {
+                  "requestType": "DeleteJobsRequest",
+                  "responseType": "DeleteJobsResponse"
+                },
                 "ResubmitJob": {
                   "requestType": "ResubmitJobRequest",
                   "responseType": "ResubmitJobResponse"
@@ -4586,6 +4614,10 @@ const schema: unknown = {
                 "ChangeJob": {
                   "requestType": "ChangeJobRequest",
                   "responseType": "ChangeJobResponse"
+                },
+                "DeleteJob": {
+                  "requestType": "DeleteJobRequest",
+                  "responseType": "DeleteJobResponse"
                 },
                 "SignalJob": {
                   "requestType": "SignalJobRequest",
@@ -5084,6 +5116,36 @@ const schema: unknown = {
                 "revision": {
                   "type": "uint64",
                   "id": 1
+                }
+              }
+            },
+            "DeleteJobRequest": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "ifRevision": {
+                  "type": "uint64",
+                  "id": 2
+                }
+              }
+            },
+            "DeleteJobResponse": {
+              "oneofs": {
+                "_parent": {
+                  "oneof": [
+                    "parent"
+                  ]
+                }
+              },
+              "fields": {
+                "parent": {
+                  "type": "string",
+                  "id": 1,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -5861,6 +5923,10 @@ const schema: unknown = {
                 "reason": {
                   "type": "string",
                   "id": 4
+                },
+                "cursor": {
+                  "type": "string",
+                  "id": 5
                 }
               }
             },
@@ -5886,6 +5952,10 @@ const schema: unknown = {
                 "dryRun": {
                   "type": "bool",
                   "id": 3
+                },
+                "cursor": {
+                  "type": "string",
+                  "id": 4
                 }
               }
             },
@@ -5929,6 +5999,10 @@ const schema: unknown = {
                 "queue": {
                   "type": "string",
                   "id": 5
+                },
+                "cursor": {
+                  "type": "string",
+                  "id": 6
                 }
               }
             },
@@ -5940,7 +6014,43 @@ const schema: unknown = {
                 }
               }
             },
+            "DeleteJobsRequest": {
+              "fields": {
+                "jobIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "filter": {
+                  "type": "JobFilter",
+                  "id": 2
+                },
+                "dryRun": {
+                  "type": "bool",
+                  "id": 3
+                },
+                "cursor": {
+                  "type": "string",
+                  "id": 4
+                }
+              }
+            },
+            "DeleteJobsResponse": {
+              "fields": {
+                "result": {
+                  "type": "BulkResult",
+                  "id": 1
+                }
+              }
+            },
             "BulkResult": {
+              "oneofs": {
+                "_nextCursor": {
+                  "oneof": [
+                    "nextCursor"
+                  ]
+                }
+              },
               "fields": {
                 "jobIds": {
                   "rule": "repeated",
@@ -5955,6 +6065,13 @@ const schema: unknown = {
                 "more": {
                   "type": "bool",
                   "id": 3
+                },
+                "nextCursor": {
+                  "type": "string",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -187,6 +187,8 @@ export type { ResubmitJobRequest as WireResubmitJobRequestInput, ResubmitJobRequ
 export type { ResubmitJobResponse as WireResubmitJobResponseInput, ResubmitJobResponse__Output as WireResubmitJobResponse } from './synod/v1/ResubmitJobResponse.js';
 export type { ChangeJobRequest as WireChangeJobRequestInput, ChangeJobRequest__Output as WireChangeJobRequest } from './synod/v1/ChangeJobRequest.js';
 export type { ChangeJobResponse as WireChangeJobResponseInput, ChangeJobResponse__Output as WireChangeJobResponse } from './synod/v1/ChangeJobResponse.js';
+export type { DeleteJobRequest as WireDeleteJobRequestInput, DeleteJobRequest__Output as WireDeleteJobRequest } from './synod/v1/DeleteJobRequest.js';
+export type { DeleteJobResponse as WireDeleteJobResponseInput, DeleteJobResponse__Output as WireDeleteJobResponse } from './synod/v1/DeleteJobResponse.js';
 export type { SignalJobRequest as WireSignalJobRequestInput, SignalJobRequest__Output as WireSignalJobRequest } from './synod/v1/SignalJobRequest.js';
 export type { SignalOutcome as WireSignalOutcomeInput, SignalOutcome__Output as WireSignalOutcome } from './synod/v1/SignalOutcome.js';
 export type { SignalJobResponse as WireSignalJobResponseInput, SignalJobResponse__Output as WireSignalJobResponse } from './synod/v1/SignalJobResponse.js';
@@ -223,6 +225,8 @@ export type { RetryJobsRequest as WireRetryJobsRequestInput, RetryJobsRequest__O
 export type { RetryJobsResponse as WireRetryJobsResponseInput, RetryJobsResponse__Output as WireRetryJobsResponse } from './synod/v1/RetryJobsResponse.js';
 export type { ChangeJobsRequest as WireChangeJobsRequestInput, ChangeJobsRequest__Output as WireChangeJobsRequest } from './synod/v1/ChangeJobsRequest.js';
 export type { ChangeJobsResponse as WireChangeJobsResponseInput, ChangeJobsResponse__Output as WireChangeJobsResponse } from './synod/v1/ChangeJobsResponse.js';
+export type { DeleteJobsRequest as WireDeleteJobsRequestInput, DeleteJobsRequest__Output as WireDeleteJobsRequest } from './synod/v1/DeleteJobsRequest.js';
+export type { DeleteJobsResponse as WireDeleteJobsResponseInput, DeleteJobsResponse__Output as WireDeleteJobsResponse } from './synod/v1/DeleteJobsResponse.js';
 export type { BulkResult as WireBulkResultInput, BulkResult__Output as WireBulkResult } from './synod/v1/BulkResult.js';
 export type { SkippedJob as WireSkippedJobInput, SkippedJob__Output as WireSkippedJob } from './synod/v1/SkippedJob.js';
 export type { GetStatsRequest as WireGetStatsRequestInput, GetStatsRequest__Output as WireGetStatsRequest } from './synod/v1/GetStatsRequest.js';

@@ -923,6 +923,13 @@ class ChangeOptions(TypedDict, total=False):
     retry. With 0, the job may start at once. At most 366 days. Needs feature level 10."""
 
 
+class DeleteOptions(TypedDict, total=False):
+    """The fields of the message DeleteJobRequest."""
+
+    if_revision: int
+    """If not 0, the call fails with ABORTED unless the job has this revision."""
+
+
 class SignalOptions(TypedDict, total=False):
     """The fields of the message SignalJobRequest."""
 
@@ -1034,6 +1041,13 @@ class QueueSettings(TypedDict, total=False):
     max_priority: int
     """The highest priority with which the queue's jobs compete against other queues and keys, from -1,000
     to 1,000. If unset, there is no cap; 0 is a cap like any other."""
+    keep_succeeded: dt.timedelta
+    """How long a job is kept after it has succeeded, at most 366 days. With 0, it is kept only for the 30
+    seconds in which a waiting caller fetches its result. If unset, the limits of the job history apply.
+    Needs feature level 13."""
+    keep_failed: dt.timedelta
+    """How long a job is kept after it has failed, expired or been cancelled, at most 366 days. It also
+    applies to dead letters. If unset, the limits of the job history apply. Needs feature level 13."""
 
 
 class RateLimit(TypedDict, total=False):
@@ -1462,6 +1476,38 @@ class WorkflowCorrection:
     """The changed steps that run again."""
     kept_steps: Sequence[str] = dataclasses.field(default_factory=list)
     """The changed steps that don't run again. They keep their outcomes and results."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class DeleteResult:
+    """The fields of the message DeleteJobResponse."""
+
+    parent: str | None = None
+    """Set if the job was a child job: the workflow or array that still holds the job's definition, and any
+    result that later steps read. Delete that job to remove these too."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class BulkResult:
+    """The result of an action on many jobs."""
+
+    job_ids: Sequence[str] = dataclasses.field(default_factory=list)
+    """The jobs that were changed, or that a dry run would change. At most 10,000."""
+    skipped: Sequence[SkippedJob] = dataclasses.field(default_factory=list)
+    more: bool = False
+    """True if more jobs match the filter than one call can handle. This call has handled the newest."""
+    next_cursor: str | None = None
+    """Set if `more` is true. Repeat the request with this value as its `cursor`. No job is then handled
+    twice, not even one that was retried and has failed again."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SkippedJob:
+    """The fields of the message SkippedJob."""
+
+    job_id: str = ""
+    reason: str = ""
+    """A human-readable reason why the job was skipped."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -17,6 +17,8 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
       return auditEvent('job', command.jobId, 'cancelled', command.reason);
     case 'retryJob':
       return auditEvent('job', command.jobId, 'retried', command.corrected && 'with a corrected workflow');
+    case 'deleteJob':
+      return auditEvent('job', command.jobId, 'deleted', given({ queue: command.queues[0] }));
     case 'changeJob':
       return auditEvent(
         'job',
@@ -89,6 +91,8 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'deregisterNode':
     case 'setFeatureLevel':
     case 'setMemoryLimits':
+    case 'confirmPurge':
+    case 'forgetDeletions':
     case 'advanceTime':
     case 'fireSchedules':
       return undefined;

@@ -55,6 +55,7 @@ function checkWorker(state: JobsState, command: Command, tokenId: string | undef
 
 /** Returns all queues that a command touches, either by name or through the jobs and schedules that it changes. */
 function queuesOf(state: JobsState, command: Command): readonly (string | undefined)[] {
+  if (command.type === 'deleteJob') return command.queues;
   const specs: readonly (JobSpec | undefined)[] = [
     ...('specs' in command ? command.specs : []),
     ...('specs' in command ? command.specs.filter(hasUniqueKey).map((it) => state.jobs.unique.pending(it)?.spec) : []),

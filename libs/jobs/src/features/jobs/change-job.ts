@@ -67,7 +67,10 @@ function runAgain(
 ): StoredReply {
   const { jobId, ifRevision } = command;
   if (ended.jobId !== jobId || !FINAL_JOB_STATES.has(ended.state)) return jobUnknown(jobId);
-  if (ifRevision !== undefined && ifRevision !== ended.revision) return revisionMismatch(ended.revision);
+  if (state.deletions.covers(ended)) return jobUnknown(jobId);
+  const mayBeDeleted = (command.lastDeletion ?? 0) < state.deletions.forgottenThroughOrder;
+  if (mayBeDeleted || (ifRevision !== undefined && ifRevision !== ended.revision))
+    return revisionMismatch(ended.revision);
   if (!mayRunAgain(ended, command)) return unfit(ended);
   const refused =
     refuseReopening(state, ended, command.corrected) ??

@@ -1,5 +1,6 @@
 import { accessMode, commandCaller, newToken } from '../records/tokens.js';
 import { commitBundleCommand, stageBundleCommand } from '../records/bundle.js';
+import { confirmPurgeCommand, deleteJobCommand, forgetDeletionsCommand } from '../records/deletion.js';
 import { applyTerms } from '../records/definition.js';
 import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from '../records/job.js';
 import { NOTIFICATION_COMMANDS } from './notification-commands.js';
@@ -103,6 +104,11 @@ const retryJob = record({
   corrected: optional(since(10, jobSpec)),
   /** Who wrote the `corrected` spec, and in which job file. */
   source: optional(since(7, jobSource)),
+  /**
+   * The `order` of the newest deletion that was applied before `ended` was read, if any job was ever deleted. The copy is
+   * refused if a later deletion, which may have named the job, is already forgotten.
+   */
+  lastDeletion: optional(since(13, count)),
 });
 /**
  * Runs a finished job again under the same job id. Attempt numbers continue from the job's last attempt. If the job is
@@ -485,6 +491,9 @@ export const COMMANDS = {
   setWorkerHolds: since(11, setWorkerHoldsCommand),
   setBacklogBudget: since(12, setBacklogBudgetCommand),
   setMemoryLimits: since(13, setMemoryLimitsCommand),
+  deleteJob: since(13, deleteJobCommand),
+  confirmPurge: since(13, confirmPurgeCommand),
+  forgetDeletions: since(13, forgetDeletionsCommand),
 };
 
 export const command = choice('type', COMMANDS);

@@ -51,7 +51,8 @@ it('generated commands need the feature level that version 0.2 decided for them'
   const reached = new Set<number>();
   for (let level = 3; level <= RELEASED_LEVEL; level += 1) {
     machine.apply(machine.appliedSlot + 1, [generator.plainEnvelope({ type: 'setFeatureLevel', level })]);
-    const types = COMMAND_TYPES.filter((type) => type !== 'setFeatureLevel' && type !== 'setMemoryLimits');
+    const isReleased = (type: string) => (command.levels.members?.[type]?.since ?? 0) <= RELEASED_LEVEL;
+    const types = COMMAND_TYPES.filter((type) => type !== 'setFeatureLevel' && isReleased(type));
     for (const type of Array.from({ length: 15 }, () => types).flat()) {
       const envelope = generator.envelope({ type, seed: dice.integer(0, 2 ** 31) });
       const { body } = envelope;

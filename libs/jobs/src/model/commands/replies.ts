@@ -58,6 +58,10 @@ const commandRefusal = choice('code', {
   revisionMismatch: record({ code: only('revisionMismatch'), revision: count }),
   /** The job's current state does not allow the requested action. */
   jobStateUnfit: record({ code: only('jobStateUnfit'), jobId: text, state: jobState }),
+  /** The job can't be deleted, because the job `unfinishedId` has not finished. That is the job itself or a parent. */
+  jobUnfinished: record({ code: only('jobUnfinished'), jobId: text, unfinishedId: text, state: jobState }),
+  /** As many deletions as `limit` have not been purged by every member yet. */
+  tooManyDeletions: record({ code: only('tooManyDeletions'), limit: count }),
   /** The job is a `wait` step, whose wait can't be ended by a retry or a new delay. */
   jobAwaitsSignal: record({ code: only('jobAwaitsSignal'), jobId: text }),
   /** A job can't be retried or moved, because the unfinished job `jobId` has the same unique key in `queue`. */
@@ -249,6 +253,8 @@ export const storedReply = choice('type', {
   /** The reply to a chunk of a bundle's archive. The upload continues at the offset `receivedBytes`. */
   bundleStaged: record({ type: only('bundleStaged'), receivedBytes: count }),
   bundleCommitted: record({ type: only('bundleCommitted'), keptUntilMs: count }),
+  jobDeleted: record({ type: only('jobDeleted') }),
+  purgeNoted: record({ type: only('purgeNoted') }),
   workerHoldsSet: record({ type: only('workerHoldsSet') }),
   requestNoted: record({ type: only('requestNoted') }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),

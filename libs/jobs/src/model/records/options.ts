@@ -66,6 +66,11 @@ export interface JobsOptions {
    */
   readonly maxDeadLetterTextUnits: number;
   /**
+   * How many deleted jobs the state remembers until every member has purged them. Default 100,000. At the limit, further
+   * deletions are refused.
+   */
+  readonly maxPendingDeletions: number;
+  /**
    * The maximum number of queues that may have stored settings. Default 10,000. At the limit, configuring another queue
    * is refused.
    */
@@ -119,6 +124,7 @@ export const DEFAULT_JOBS_OPTIONS: JobsOptions = {
   maxFinishedTextUnits: 64 * 2 ** 20,
   maxDeadLetters: 20_000,
   maxDeadLetterTextUnits: 16 * 2 ** 20,
+  maxPendingDeletions: 100_000,
   maxQueues: 10_000,
   maxIdempotencyKeys: 100_000,
   maxUserKeys: 100_000_000,
@@ -159,6 +165,7 @@ const RANGES: Readonly<Record<keyof JobsOptions, readonly [minimum: number, maxi
   maxFinishedTextUnits: [0, 2 ** 40],
   maxDeadLetters: [0, 10_000_000],
   maxDeadLetterTextUnits: [0, 2 ** 40],
+  maxPendingDeletions: [1, 10_000_000],
   maxQueues: [1, 1_000_000],
   maxIdempotencyKeys: [0, 10_000_000],
   maxUserKeys: [0, 100_000_000],

@@ -53,6 +53,7 @@ export const JOB_GENERATORS: Generators<
       jobId: idOf(situation, job),
       ifRevision: dice.chance(0.2) ? seenRevision(situation, job?.revision) : undefined,
       ...(ended !== undefined && { ended }),
+      ...(ended !== undefined && uses(situation, 13, 0.9) && { lastDeletion: situation.view.deletions.lastOrder }),
       ...(job?.parts !== undefined && retryOfChildren(situation, job)),
     };
   },

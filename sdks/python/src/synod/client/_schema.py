@@ -300,6 +300,9 @@ FIELDS: dict[str, dict[str, Field]] = {
         "queue": Field("queue", "string"),
         "delay": Field("delayMs", "duration", has_presence=True),
     },
+    "DeleteOptions": {
+        "if_revision": Field("ifRevision", "int64"),
+    },
     "SignalOptions": {
         "reject": Field("reject", "bool"),
         "reason": Field("reason", "string"),
@@ -345,6 +348,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "rate_per_key": Field("ratePerKey", "RateLimit", has_presence=True),
         "max_unfinished": Field("maxUnfinished", "int32"),
         "max_priority": Field("maxPriority", "int32", has_presence=True),
+        "keep_succeeded": Field("keepSucceededMs", "duration", has_presence=True),
+        "keep_failed": Field("keepFailedMs", "duration", has_presence=True),
     },
     "RateLimit": {
         "tokens": Field("tokens", "int32"),
@@ -538,6 +543,19 @@ FIELDS: dict[str, dict[str, Field]] = {
     "WorkflowCorrection": {
         "retried_steps": Field("retriedSteps", "string", is_list=True),
         "kept_steps": Field("keptSteps", "string", is_list=True),
+    },
+    "DeleteResult": {
+        "parent": Field("parent", "string", has_presence=True),
+    },
+    "BulkResult": {
+        "job_ids": Field("jobIds", "string", is_list=True),
+        "skipped": Field("skipped", "SkippedJob", is_list=True),
+        "more": Field("more", "bool"),
+        "next_cursor": Field("nextCursor", "string", has_presence=True),
+    },
+    "SkippedJob": {
+        "job_id": Field("jobId", "string"),
+        "reason": Field("reason", "string"),
     },
     "SignalResult": {
         "outcome": Field("outcome", "SignalOutcome"),

@@ -21,6 +21,7 @@ import type { QueueTable } from '../queues/queue-table.js';
 import type { ReadyIndex } from '../queues/ready-index.js';
 import type { ScheduleTable } from '../schedules/schedule-table.js';
 import type { ClassifiedSpec, SharedSpec } from '../../storage/shared-specs.js';
+import { RetentionEnds } from './retention-ends.js';
 import { UniqueKeys } from './unique-keys.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
 
@@ -62,6 +63,9 @@ export class JobTable {
   readonly index: JobIndex;
   readonly unique: UniqueKeys;
   readonly timers: JobTimers;
+  readonly retentionEnds: RetentionEnds;
+  /** The finished child jobs that stay in this table, in no particular order. */
+  readonly finishedChildren = new Set<JobEntry>();
   private readonly byState = noJobsByState();
   private readonly childrenByState = noJobsByState();
 
@@ -77,6 +81,7 @@ export class JobTable {
     this.index = new JobIndex(this.jobs, this.store, this.byState);
     this.unique = new UniqueKeys(this.store);
     this.timers = new JobTimers(this.store);
+    this.retentionEnds = new RetentionEnds(queues);
   }
 
   get size(): number {
@@ -174,9 +179,7 @@ export class JobTable {
    */
   reopen(job: JobEntry, timeMs: number): void {
     assert(FINAL_JOB_STATES.has(job.state), 'a job is reopened after it has ended', () => job.jobId);
-    const leaves = this.leaving.indexOf(job);
-    if (leaves >= 0) this.leaving.splice(leaves, 1);
-    else this.finishedOf(job).remove(job);
+    this.takeFromFinished(job);
     // Reset these fields only after removing the job from the list of finished jobs, which is sorted by `finishedOrder`.
     job.finishedAtMs = undefined;
     job.finishedOrder = 0;
@@ -279,7 +282,39 @@ export class JobTable {
     job.finishedOrder = order;
     this.move(job, state);
     if (this.settledLeave && isSettled(job)) this.leaving.push(job);
-    else this.finishedOf(job).add(job);
+    else this.keepFinished(job);
+  }
+
+  /** Makes a finished job move to the history at the end of the current log entry. */
+  letLeave(job: JobEntry): void {
+    this.stopKeeping(job);
+    this.leaving.push(job);
+  }
+
+  /** Removes a finished job at once. It does not move to the history. */
+  delete(job: JobEntry): void {
+    assert(FINAL_JOB_STATES.has(job.state), 'a job is deleted after it has ended', () => job.jobId);
+    this.takeFromFinished(job);
+    this.drop(job);
+  }
+
+  private keepFinished(job: JobEntry): void {
+    this.finishedOf(job).add(job);
+    this.retentionEnds.add(job);
+    if (job.part !== undefined) this.finishedChildren.add(job);
+  }
+
+  private stopKeeping(job: JobEntry): void {
+    this.finishedOf(job).remove(job);
+    this.retentionEnds.remove(job);
+    this.finishedChildren.delete(job);
+  }
+
+  /** Removes a finished job from the list that holds it, whether the job stays or is about to leave. */
+  private takeFromFinished(job: JobEntry): void {
+    const leaves = this.leaving.indexOf(job);
+    if (leaves >= 0) this.leaving.splice(leaves, 1);
+    else this.stopKeeping(job);
   }
 
   /**
@@ -289,11 +324,7 @@ export class JobTable {
   letSettledLeave(): void {
     if (this.settledLeave) return;
     this.settledLeave = true;
-    for (const job of [...this.finished.values()]) {
-      if (!isSettled(job)) continue;
-      this.finished.remove(job);
-      this.leaving.push(job);
-    }
+    for (const job of [...this.finished.values()]) if (isSettled(job)) this.letLeave(job);
   }
 
   /**
@@ -304,7 +335,7 @@ export class JobTable {
     const job = this.entryOf({ ...record, finishedOrder: order }, shared);
     if (job === undefined) return undefined;
     this.add(job);
-    this.finishedOf(job).add(job);
+    this.keepFinished(job);
     // The job is in the table again, so subtract it from the count of removed jobs. That count may already be 0,
     // because jobs removed before feature level 4 were never counted.
     if (this.countsAsLeft(job) && (job.state === 'succeeded' || job.state === 'cancelled'))
@@ -351,7 +382,7 @@ export class JobTable {
    */
   restoreFinished(jobs: readonly JobEntry[]): void {
     assert(this.finished.size + this.deadLetters.size === 0, 'finished jobs are restored once');
-    for (const job of jobs) this.finishedOf(job).add(job);
+    for (const job of jobs) this.keepFinished(job);
   }
 
   /**
@@ -368,7 +399,7 @@ export class JobTable {
       for (;;) {
         const job = jobs.nextToEvict(maxJobs, maxTextUnits, bounds.isFair);
         if (job === undefined) return;
-        jobs.remove(job);
+        this.stopKeeping(job);
         this.drop(job);
         retired.push(job);
       }

@@ -6,10 +6,14 @@ export interface BulkResult {
   'jobIds'?: readonly (string)[] | undefined;
   'skipped'?: readonly (_synod_v1_SkippedJob)[] | undefined;
   'more'?: (boolean) | undefined;
+  'nextCursor'?: (string) | undefined;
+  '_nextCursor'?: "nextCursor" | undefined;
 }
 
 export interface BulkResult__Output {
   'jobIds': (string)[];
   'skipped': (_synod_v1_SkippedJob__Output)[];
   'more': (boolean);
+  'nextCursor'?: (string);
+  '_nextCursor'?: "nextCursor";
 }

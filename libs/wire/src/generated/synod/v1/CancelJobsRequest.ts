@@ -7,6 +7,7 @@ export interface CancelJobsRequest {
   'filter'?: (_synod_v1_JobFilter | null) | undefined;
   'dryRun'?: (boolean) | undefined;
   'reason'?: (string) | undefined;
+  'cursor'?: (string) | undefined;
 }
 
 export interface CancelJobsRequest__Output {
@@ -14,4 +15,5 @@ export interface CancelJobsRequest__Output {
   'filter': (_synod_v1_JobFilter__Output | null);
   'dryRun': (boolean);
   'reason': (string);
+  'cursor': (string);
 }

@@ -8,6 +8,7 @@ export interface ChangeJobsRequest {
   'dryRun'?: (boolean) | undefined;
   'priority'?: (number) | undefined;
   'queue'?: (string) | undefined;
+  'cursor'?: (string) | undefined;
   '_priority'?: "priority" | undefined;
 }
 
@@ -17,5 +18,6 @@ export interface ChangeJobsRequest__Output {
   'dryRun': (boolean);
   'priority'?: (number);
   'queue': (string);
+  'cursor': (string);
   '_priority'?: "priority";
 }

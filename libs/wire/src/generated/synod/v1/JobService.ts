@@ -14,6 +14,10 @@ import type { CheckFenceRequest as _synod_v1_CheckFenceRequest, CheckFenceReques
 import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResponse__Output as _synod_v1_CheckFenceResponse__Output } from '../../synod/v1/CheckFenceResponse.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from '../../synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from '../../synod/v1/CountJobsResponse.js';
+import type { DeleteJobRequest as _synod_v1_DeleteJobRequest, DeleteJobRequest__Output as _synod_v1_DeleteJobRequest__Output } from '../../synod/v1/DeleteJobRequest.js';
+import type { DeleteJobResponse as _synod_v1_DeleteJobResponse, DeleteJobResponse__Output as _synod_v1_DeleteJobResponse__Output } from '../../synod/v1/DeleteJobResponse.js';
+import type { DeleteJobsRequest as _synod_v1_DeleteJobsRequest, DeleteJobsRequest__Output as _synod_v1_DeleteJobsRequest__Output } from '../../synod/v1/DeleteJobsRequest.js';
+import type { DeleteJobsResponse as _synod_v1_DeleteJobsResponse, DeleteJobsResponse__Output as _synod_v1_DeleteJobsResponse__Output } from '../../synod/v1/DeleteJobsResponse.js';
 import type { ExplainJobRequest as _synod_v1_ExplainJobRequest, ExplainJobRequest__Output as _synod_v1_ExplainJobRequest__Output } from '../../synod/v1/ExplainJobRequest.js';
 import type { ExplainJobResponse as _synod_v1_ExplainJobResponse, ExplainJobResponse__Output as _synod_v1_ExplainJobResponse__Output } from '../../synod/v1/ExplainJobResponse.js';
 import type { GetJobLinesRequest as _synod_v1_GetJobLinesRequest, GetJobLinesRequest__Output as _synod_v1_GetJobLinesRequest__Output } from '../../synod/v1/GetJobLinesRequest.js';
@@ -105,6 +109,24 @@ export interface JobServiceClient extends grpc.Client {
   countJobs(argument: _synod_v1_CountJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
   countJobs(argument: _synod_v1_CountJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
   countJobs(argument: _synod_v1_CountJobsRequest, callback: grpc.requestCallback<_synod_v1_CountJobsResponse__Output>): grpc.ClientUnaryCall;
+  
+  DeleteJob(argument: _synod_v1_DeleteJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
+  DeleteJob(argument: _synod_v1_DeleteJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
+  DeleteJob(argument: _synod_v1_DeleteJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
+  DeleteJob(argument: _synod_v1_DeleteJobRequest, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
+  deleteJob(argument: _synod_v1_DeleteJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
+  deleteJob(argument: _synod_v1_DeleteJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
+  deleteJob(argument: _synod_v1_DeleteJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
+  deleteJob(argument: _synod_v1_DeleteJobRequest, callback: grpc.requestCallback<_synod_v1_DeleteJobResponse__Output>): grpc.ClientUnaryCall;
+  
+  DeleteJobs(argument: _synod_v1_DeleteJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobsResponse__Output>): grpc.ClientUnaryCall;
+  DeleteJobs(argument: _synod_v1_DeleteJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_DeleteJobsResponse__Output>): grpc.ClientUnaryCall;
+  DeleteJobs(argument: _synod_v1_DeleteJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobsResponse__Output>): grpc.ClientUnaryCall;
+  DeleteJobs(argument: _synod_v1_DeleteJobsRequest, callback: grpc.requestCallback<_synod_v1_DeleteJobsResponse__Output>): grpc.ClientUnaryCall;
+  deleteJobs(argument: _synod_v1_DeleteJobsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobsResponse__Output>): grpc.ClientUnaryCall;
+  deleteJobs(argument: _synod_v1_DeleteJobsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_DeleteJobsResponse__Output>): grpc.ClientUnaryCall;
+  deleteJobs(argument: _synod_v1_DeleteJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_DeleteJobsResponse__Output>): grpc.ClientUnaryCall;
+  deleteJobs(argument: _synod_v1_DeleteJobsRequest, callback: grpc.requestCallback<_synod_v1_DeleteJobsResponse__Output>): grpc.ClientUnaryCall;
   
   ExplainJob(argument: _synod_v1_ExplainJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ExplainJobResponse__Output>): grpc.ClientUnaryCall;
   ExplainJob(argument: _synod_v1_ExplainJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ExplainJobResponse__Output>): grpc.ClientUnaryCall;
@@ -271,6 +293,10 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   CountJobs: grpc.handleUnaryCall<_synod_v1_CountJobsRequest__Output, _synod_v1_CountJobsResponse>;
   
+  DeleteJob: grpc.handleUnaryCall<_synod_v1_DeleteJobRequest__Output, _synod_v1_DeleteJobResponse>;
+  
+  DeleteJobs: grpc.handleUnaryCall<_synod_v1_DeleteJobsRequest__Output, _synod_v1_DeleteJobsResponse>;
+  
   ExplainJob: grpc.handleUnaryCall<_synod_v1_ExplainJobRequest__Output, _synod_v1_ExplainJobResponse>;
   
   GetJob: grpc.handleUnaryCall<_synod_v1_GetJobRequest__Output, _synod_v1_GetJobResponse>;
@@ -316,6 +342,8 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   ChangeJobs: MethodDefinition<_synod_v1_ChangeJobsRequest, _synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsRequest__Output, _synod_v1_ChangeJobsResponse__Output>
   CheckFence: MethodDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceResponse, _synod_v1_CheckFenceRequest__Output, _synod_v1_CheckFenceResponse__Output>
   CountJobs: MethodDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsResponse, _synod_v1_CountJobsRequest__Output, _synod_v1_CountJobsResponse__Output>
+  DeleteJob: MethodDefinition<_synod_v1_DeleteJobRequest, _synod_v1_DeleteJobResponse, _synod_v1_DeleteJobRequest__Output, _synod_v1_DeleteJobResponse__Output>
+  DeleteJobs: MethodDefinition<_synod_v1_DeleteJobsRequest, _synod_v1_DeleteJobsResponse, _synod_v1_DeleteJobsRequest__Output, _synod_v1_DeleteJobsResponse__Output>
   ExplainJob: MethodDefinition<_synod_v1_ExplainJobRequest, _synod_v1_ExplainJobResponse, _synod_v1_ExplainJobRequest__Output, _synod_v1_ExplainJobResponse__Output>
   GetJob: MethodDefinition<_synod_v1_GetJobRequest, _synod_v1_GetJobResponse, _synod_v1_GetJobRequest__Output, _synod_v1_GetJobResponse__Output>
   GetJobLines: MethodDefinition<_synod_v1_GetJobLinesRequest, _synod_v1_GetJobLinesResponse, _synod_v1_GetJobLinesRequest__Output, _synod_v1_GetJobLinesResponse__Output>

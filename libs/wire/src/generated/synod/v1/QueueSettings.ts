@@ -3,6 +3,7 @@
 import type { RateLimit as _synod_v1_RateLimit, RateLimit__Output as _synod_v1_RateLimit__Output } from '../../synod/v1/RateLimit.js';
 import type { PlacementPolicy as _synod_v1_PlacementPolicy, PlacementPolicy__Output as _synod_v1_PlacementPolicy__Output } from '../../synod/v1/PlacementPolicy.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from '../../synod/v1/PlacementOptions.js';
+import type { Long } from '@grpc/proto-loader';
 
 export interface QueueSettings {
   'maxRunning'?: (number) | undefined;
@@ -16,8 +17,12 @@ export interface QueueSettings {
   'ratePerKey'?: (_synod_v1_RateLimit | null) | undefined;
   'maxUnfinished'?: (number) | undefined;
   'maxPriority'?: (number) | undefined;
+  'keepSucceededMs'?: (number | string | Long) | undefined;
+  'keepFailedMs'?: (number | string | Long) | undefined;
   '_weight'?: "weight" | undefined;
   '_maxPriority'?: "maxPriority" | undefined;
+  '_keepSucceededMs'?: "keepSucceededMs" | undefined;
+  '_keepFailedMs'?: "keepFailedMs" | undefined;
 }
 
 export interface QueueSettings__Output {
@@ -32,6 +37,10 @@ export interface QueueSettings__Output {
   'ratePerKey': (_synod_v1_RateLimit__Output | null);
   'maxUnfinished': (number);
   'maxPriority'?: (number);
+  'keepSucceededMs'?: (string);
+  'keepFailedMs'?: (string);
   '_weight'?: "weight";
   '_maxPriority'?: "maxPriority";
+  '_keepSucceededMs'?: "keepSucceededMs";
+  '_keepFailedMs'?: "keepFailedMs";
 }

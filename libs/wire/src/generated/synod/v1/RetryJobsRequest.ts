@@ -6,10 +6,12 @@ export interface RetryJobsRequest {
   'jobIds'?: readonly (string)[] | undefined;
   'filter'?: (_synod_v1_JobFilter | null) | undefined;
   'dryRun'?: (boolean) | undefined;
+  'cursor'?: (string) | undefined;
 }
 
 export interface RetryJobsRequest__Output {
   'jobIds': (string)[];
   'filter': (_synod_v1_JobFilter__Output | null);
   'dryRun': (boolean);
+  'cursor': (string);
 }

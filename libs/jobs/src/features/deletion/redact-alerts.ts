@@ -1,0 +1,26 @@
+import type { JobsState } from '../../model/jobs-state.js';
+import type { Facts, IncidentRecord } from '../../model/records/notification.js';
+
+/** Removes the texts of deleted jobs from incidents and unsent messages. The alerts themselves stay, and are still sent. */
+export function redactAlerts(state: JobsState): void {
+  const { incidents, outbox } = state;
+  for (const incident of incidents.all()) {
+    const facts = redactedFacts(state, incident);
+    if (facts !== undefined) incidents.set({ ...incident, facts });
+  }
+  for (const message of outbox.all()) {
+    const facts = redactedFacts(state, message.incident);
+    if (facts !== undefined) outbox.set({ ...message, incident: { ...message.incident, facts } });
+  }
+}
+
+/** Returns undefined if the incident is not about a deleted job. */
+function redactedFacts({ deletions }: JobsState, { facts, subject }: IncidentRecord): Facts | undefined {
+  const { job, wait } = facts;
+  if (job !== undefined && deletions.has(job.jobId))
+    return { ...facts, job: { ...job, message: '', stdoutTail: '', stderrTail: '' } };
+  // The subject of a wait is a step, such as `ID.approve`.
+  if (wait !== undefined && deletions.has(subject.id.split('.')[0] ?? ''))
+    return { ...facts, wait: { ...wait, prompt: '', outcome: 'deleted' } };
+  return undefined;
+}

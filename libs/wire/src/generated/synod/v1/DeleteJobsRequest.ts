@@ -1,0 +1,17 @@
+// Original file: synod/v1/job_sets.proto
+
+import type { JobFilter as _synod_v1_JobFilter, JobFilter__Output as _synod_v1_JobFilter__Output } from '../../synod/v1/JobFilter.js';
+
+export interface DeleteJobsRequest {
+  'jobIds'?: readonly (string)[] | undefined;
+  'filter'?: (_synod_v1_JobFilter | null) | undefined;
+  'dryRun'?: (boolean) | undefined;
+  'cursor'?: (string) | undefined;
+}
+
+export interface DeleteJobsRequest__Output {
+  'jobIds': (string)[];
+  'filter': (_synod_v1_JobFilter__Output | null);
+  'dryRun': (boolean);
+  'cursor': (string);
+}
