@@ -148,6 +148,17 @@ function pruneTests(store: () => TaskStore, listed: Listed): void {
     expect((await store().stats()).blobBytes).toBe(0);
   });
 
+  test('deleting records takes their blobs along, ignores unknown jobs, and leaves the others', async () => {
+    await store().putRecords([record('j1', 1), record('j10', 2)]);
+    for (const name of ['j1/log', 'j10/log']) await store().putBlob(name, bytes('four'));
+    expect(text(await store().getRecord('j1'))).toBe('record of j1');
+    await store().deleteRecords(['j1', 'unknown', 'j1']);
+    expect([await store().getRecord('j1'), await store().getBlob('j1/log')]).toEqual([undefined, undefined]);
+    expect(await listed({ limit: 10 })).toEqual(['j10']);
+    expect(await store().stats()).toEqual({ records: 1, blobs: 1, blobBytes: 4 });
+    expect(await store().prune({ maxRecords: 0 })).toBe(1);
+  });
+
   test('prune of more records than one transaction takes drops them all', async () => {
     const many = Array.from({ length: 1_203 }, (_, index) => record(`j${String(index).padStart(5, '0')}`, index));
     await store().putRecords(many);

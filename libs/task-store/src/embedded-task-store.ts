@@ -157,6 +157,17 @@ class EmbeddedTaskStore implements TaskStore {
     return listed;
   }
 
+  async deleteRecords(jobIds: readonly string[]): Promise<void> {
+    // A transaction can't read its own writes, so a repeated id would subtract the size of its blobs twice.
+    const keys = [...new Set(jobIds)].map((jobId) => nameKey(jobId, 'jobId', MAX_JOB_ID_BYTES));
+    for (let at = 0; at < keys.length; at += PRUNED_AT_ONCE) {
+      await this.#write(0, () => {
+        for (const key of keys.slice(at, at + PRUNED_AT_ONCE))
+          this.#dropRecord(finishKey(finishedAtOf(key, this.trees.records.getBinary(key)) ?? 0, key));
+      });
+    }
+  }
+
   async putBlob(name: string, source: BlobSource): Promise<void> {
     this.#assertOpen();
     const key = nameKey(name, 'name', MAX_NAME_BYTES);

@@ -14,6 +14,7 @@ export type {
   ListedRecord,
   ListRecordsOptions,
   PruneOptions,
+  RecordNote,
   TaskRecord,
   TaskStore,
   TaskStoreStats,

@@ -66,6 +66,8 @@ export interface TaskStore {
   getRecord(jobId: string): Promise<Uint8Array | undefined>;
   /** Lists records, newest job first. */
   listRecords(options: ListRecordsOptions): Promise<readonly ListedRecord[]>;
+  /** Deletes records with their blobs, in transactions of limited size. A missing record is not an error. */
+  deleteRecords(jobIds: readonly string[]): Promise<void>;
   /**
    * Creates or replaces a blob atomically. A blob named `<jobId>/<what>` belongs to that job, and is deleted when the
    * job's record is pruned.
@@ -87,6 +89,15 @@ export interface TaskStore {
   close(): Promise<void>;
 }
 
+/** What a store needs to know about a record in order to delete it at the right time. */
+export interface RecordNote {
+  readonly jobId: string;
+  /** The job's parent. Deleting the parent's record deletes this record too. */
+  readonly parentId?: string | undefined;
+  /** When `dueJobIds` starts to return the job, in Unix milliseconds. Undefined means never. */
+  readonly dueAtMs?: number | undefined;
+}
+
 /**
  * An external store into which the leader copies finished jobs from the replicated log. The store itself remembers how
  * far the copying has got. A new leader can therefore resume at the right point, even if the store has lost its latest
@@ -104,6 +115,10 @@ export interface FedTaskStore extends TaskStore {
    * call.
    */
   feed(records: readonly TaskRecord[], from: string, to: string): Promise<string>;
+  /** Stores notes about records, which need not exist yet. A job's due time replaces its earlier one. */
+  putNotes(notes: readonly RecordNote[]): Promise<void>;
+  /** Returns up to `limit` jobs whose due time is at most `nowMs`. A job stays due until it is deleted or noted again. */
+  dueJobIds(nowMs: number, limit: number): Promise<readonly string[]>;
   /**
    * Returns the storage server's policy for evicting keys when memory is full, and how many keys it has evicted since
    * it started. The count includes the keys of other applications on that server.

@@ -77,6 +77,10 @@ export function cacheRecords(store: FedTaskStore, { url, name, patienceMs }: Rec
       forget(records);
       return position;
     },
+    deleteRecords: async (jobIds) => {
+      await store.deleteRecords(jobIds);
+      forget(jobIds.map((jobId) => ({ jobId })));
+    },
     close: async () => {
       for (const connection of connections) connection.close();
       await store.close();
@@ -88,6 +92,8 @@ export function cacheRecords(store: FedTaskStore, { url, name, patienceMs }: Rec
         .map(({ server, problem }) => `${formatAddress(server)}: ${problem}`)
         .join('; '),
     position: () => store.position(),
+    putNotes: (notes) => store.putNotes(notes),
+    dueJobIds: (nowMs, limit) => store.dueJobIds(nowMs, limit),
     evictions: () => store.evictions(),
     listRecords: (options) => store.listRecords(options),
     putBlob: (name, source) => store.putBlob(name, source),

@@ -8,6 +8,7 @@ import type {
   ListedRecord,
   ListRecordsOptions,
   PruneOptions,
+  RecordNote,
   TaskRecord,
   TaskStoreStats,
 } from '../task-store.js';
@@ -15,7 +16,7 @@ import { packRecords } from './pack-records.js';
 import { parseRedisUrl } from './redis-address.js';
 import { RedisConnection } from './redis-connection.js';
 import type { RedisArgument } from './redis-connection.js';
-import { FEED, LIST_RECORDS, PRUNE, PUT_BLOB, PUT_RECORDS } from './scripts.js';
+import { DELETE_RECORDS, FEED, LIST_RECORDS, PRUNE, PUT_BLOB, PUT_NOTES, PUT_RECORDS } from './scripts.js';
 
 export interface RedisTaskStoreOptions {
   /** The URL of the Redis server. `REDIS_URL_FORM` describes the accepted forms. */
@@ -80,6 +81,24 @@ class RedisTaskStore implements FedTaskStore {
       listed.push({ jobId: textOf(jobId), finishedAtMs: Number(textOf(finishedAtMs)), bytes: bytesOf(bytes) });
     }
     return listed;
+  }
+
+  async deleteRecords(jobIds: readonly string[]): Promise<void> {
+    for (const jobId of jobIds) nameKey(jobId, 'jobId', MAX_JOB_ID_BYTES);
+    for (let done = 0; done < jobIds.length;) {
+      const batch = jobIds.slice(done, done + PRUNED_AT_ONCE);
+      done += Number(await this.#run(DELETE_RECORDS, 'jobs', PRUNED_AT_ONCE, ...batch));
+    }
+  }
+
+  async putNotes(notes: readonly RecordNote[]): Promise<void> {
+    const rows = notes.map(({ jobId, parentId = '', dueAtMs }) => [jobId, parentId, String(dueAtMs ?? '')]);
+    if (rows.length > 0) await this.#run(PUT_NOTES, 'due', this.options.keptForMs, JSON.stringify(rows));
+  }
+
+  async dueJobIds(nowMs: number, limit: number): Promise<readonly string[]> {
+    const due = await this.redis.call('ZRANGEBYSCORE', this.#key('due'), '-inf', nowMs, 'LIMIT', 0, limit);
+    return (due as readonly unknown[]).map(textOf);
   }
 
   async putBlob(name: string, source: BlobSource): Promise<void> {

@@ -101,3 +101,46 @@ for at = 1, #oldest, 2 do
 end
 return #oldest / 2
 `;
+
+/**
+ * Stores notes about records. KEYS: the sorted set of jobs by due time. ARGV: key prefix, the lifetime of a record in
+ * milliseconds, and a JSON list with an id, a parent's id and a due time for each job. An empty text means none.
+ */
+export const PUT_NOTES = `
+for _, note in ipairs(cjson.decode(ARGV[3])) do
+  local id, parent, dueAtMs = note[1], note[2], note[3]
+  if parent ~= '' then
+    redis.call('ZADD', ARGV[1] .. 'children:' .. parent, 0, id)
+    redis.call('PEXPIRE', ARGV[1] .. 'children:' .. parent, ARGV[2])
+  end
+  if dueAtMs == '' then redis.call('ZREM', KEYS[1], id) else redis.call('ZADD', KEYS[1], dueAtMs, id) end
+end
+`;
+
+/**
+ * Deletes records with their blobs and their children's records, until it has deleted a batch. Children go first, so a
+ * later call continues where this one stops. Returns how many of the given jobs are done. KEYS: the sorted set of job
+ * ids. ARGV: key prefix, batch size, then the ids.
+ */
+export const DELETE_RECORDS = `${PUT_BLOB_FUNCTION}
+local prefix, left = ARGV[1], tonumber(ARGV[2])
+local function delete(id)
+  local children = prefix .. 'children:' .. id
+  while left > 0 do
+    local child = redis.call('ZRANGE', children, 0, 0)[1]
+    if not child then
+      redis.call('UNLINK', prefix .. 'job:' .. id)
+      for _, list in ipairs({'jobs', 'finished', 'due'}) do redis.call('ZREM', prefix .. list, id) end
+      for _, name in ipairs(redis.call('ZRANGEBYLEX', prefix .. 'blobs', '[' .. id .. '/', '(' .. id .. '0')) do putBlob(prefix, name) end
+      left = left - 1
+      return true
+    end
+    if delete(child) then redis.call('ZREM', children, child) end
+  end
+  return false
+end
+for at = 3, #ARGV do
+  if not delete(ARGV[at]) then return at - 3 end
+end
+return #ARGV - 2
+`;
