@@ -14,6 +14,7 @@ import type { BundleSettings } from './features/bundles/bundle-options.js';
 import { bundlesFeature } from './features/bundles/index.js';
 import { clusterFeature } from './features/cluster/index.js';
 import { definitionsFeature } from './features/definitions/index.js';
+import { deletionsFeature } from './features/deletions/index.js';
 import { discoveryFeature } from './features/discovery/index.js';
 import type { DiscoverySettings } from './features/discovery/node-stores.js';
 import type { EventLog } from './features/events/event-log.js';
@@ -120,6 +121,9 @@ export function createFeatures(
     transport,
     failed: (call, status) => gate.failed(call, status),
   });
+  const deletions = kernel.createFeature('deletions', deletionsFeature, {
+    deleteStored: taskStore.exports.deleteStored,
+  });
   const schedules = kernel.createFeature('schedules', schedulesFeature, {
     propose,
     findJob,
@@ -197,6 +201,7 @@ export function createFeatures(
     logs,
     placement,
     jobs,
+    deletions,
     schedules,
     webhooks,
     queues,

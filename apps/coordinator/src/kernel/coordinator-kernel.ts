@@ -7,6 +7,7 @@ import type { DiskLevel, LogIdentity, RecoveredLog } from '@synod/storage';
 import type { Component } from './components/component.js';
 import { Components } from './components/components.js';
 import { guardedCallbacks } from './components/guarded-callbacks.js';
+import { DeletionPurger } from './deletions/deletion-purger.js';
 import type { FeatureHooks, FeatureStatus } from './feature-hooks.js';
 import type { History } from './history/history.js';
 import { addKernelMetrics } from './kernel-metrics.js';
@@ -61,6 +62,8 @@ export type ProcessStatus = Pick<OwnStatus, 'httpAddress' | 'certificate' | 'dis
 
 /** How long a stopping leader waits for another member to take over. */
 const HAND_OVER_MS = 2_000;
+/** How long the confirmation of a purge waits for a leader. Further purges wait meanwhile. */
+const CONFIRMATION_TIMEOUT_MS = 5_000;
 
 /**
  * The core of a coordinator: it holds one replica of the cluster's state, and starts and stops the features that use
@@ -80,6 +83,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   readonly view: JobsView;
   readonly reads: ReadGate;
   readonly history: History;
+  readonly deletions: DeletionPurger;
   readonly findJob: FindJob;
   readonly propose: Kernel['propose'];
   readonly proposeAsLeader: Kernel['proposeAsLeader'];
@@ -120,7 +124,9 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       clock,
       timers,
       logger,
-      historySecured: () => history.secured(),
+      historySecured: async () => {
+        await Promise.all([history.secured(), this.deletions.secured()]);
+      },
       send: (message) => transport.send(message),
       openForward: (leader) => transport.openForward(leader),
       snapshots: {
@@ -185,6 +191,17 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     );
 
     replication.state.onApplied(history.component.guard(({ slot, retired }) => history.retired(slot, retired)));
+    this.deletions = new DeletionPurger({
+      memberId: this.identity.nodeId,
+      view,
+      history,
+      propose: (command) => this.propose(command, { sheddable: false, timeoutMs: CONFIRMATION_TIMEOUT_MS }),
+      component: components.get('deletions'),
+      timers,
+    });
+    history.isDeleted = (job) => this.deletions.covers(job);
+    this.onApplied(() => this.deletions.notice());
+    this.onReplaced(() => this.deletions.repeatAll());
     this.onApplied((applied) => this.jobChanges.applied(applied));
     this.onReplaced(() => this.jobChanges.replaced());
   }
@@ -308,6 +325,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   /** Starts the replica and then the features. `recovered` is the result of `load`. */
   start(recovered: RecoveredLog): void {
     this.replication.start(recovered);
+    this.deletions.start();
     this.stopLostStateReports = reportLostState({
       status: () => this.replicaStatus(),
       checkpoint: this.options.storage.checkpoint,
@@ -364,6 +382,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.stopLostStateReports?.();
     this.catchUp.fetcher.stop();
     this.catchUp.gap.stop();
+    this.deletions.stop();
     host.stop();
   }
 

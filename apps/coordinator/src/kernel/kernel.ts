@@ -4,6 +4,7 @@ import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import type { LogIdentity } from '@synod/storage';
 import type { ProposeOptions } from './commands/gateway-options.js';
 import type { Component } from './components/component.js';
+import type { DeletionPurger } from './deletions/deletion-purger.js';
 import type { History } from './history/history.js';
 import type { LeaderLink } from './leadership/leader-link.js';
 import type { ReadGate } from './leadership/read-gate.js';
@@ -61,6 +62,8 @@ export interface Kernel {
   readonly reads: Pick<ReadGate, 'pass'>;
   /** The store of finished jobs, which are moved there from the replicated state. */
   readonly history: History;
+  /** Says which jobs are deleted, and tells a feature when to remove what it has stored about them. */
+  readonly deletions: Pick<DeletionPurger, 'covers' | 'onPurge' | 'purged'>;
   /**
    * Finds a job in the replicated state or in the history of finished jobs. While this coordinator's history is
    * incomplete, it also asks the other coordinators.

@@ -77,6 +77,7 @@ const RESUME_GRACE_MS = 150;
  */
 export class SchedulerChecker {
   readonly jobs = new Map<string, KnownJob>();
+  readonly deletedJobIds = new Set<string>();
   readonly acknowledgedCommands = new Set<string>();
   readonly digest = new Digest();
   reigns = 0;
@@ -307,6 +308,7 @@ export class SchedulerChecker {
       if (body.type === 'assignJobs' && body.assignments.some(({ prefetch }) => prefetch)) {
         this.view.event('prefetchProposed');
       }
+      if (body.type === 'deleteJob' && reply?.type === 'jobDeleted') this.deletedJobIds.add(body.jobId);
       if (body.type === 'reportAttempts') {
         for (const { jobId } of body.reports) current.set(jobId, this.jobs.get(jobId)?.active);
       }

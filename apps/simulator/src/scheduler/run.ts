@@ -145,6 +145,7 @@ export class SchedulerRun {
     this.watchers = new Watchers({
       caller: { machine, process: watching, streams: this.streams },
       coordinators: ids,
+      isDeleted: (jobId) => this.checker.deletedJobIds.has(jobId),
       event,
       wait: (delayMs) => new Promise((resolve) => watching.after(delayMs, resolve)),
       go: (work) => void work.catch((error: unknown) => this.fail(error)),
@@ -287,7 +288,9 @@ export class SchedulerRun {
       checker.expect(ended, 'no acknowledged job is lost', () => `${jobId} is ${state}`);
       for (const node of this.coordinators) {
         const seen = node.job(jobId)?.state;
-        checker.expect(seen === state, 'no acknowledged job is lost', () => `${jobId} is ${seen} at ${node.nodeId}`);
+        const at = (): string => `${jobId} is ${seen} at ${node.nodeId}`;
+        if (checker.deletedJobIds.has(jobId)) checker.expect(seen === undefined, 'a deleted job stays deleted', at);
+        else checker.expect(seen === state, 'no acknowledged job is lost', at);
       }
     }
     for (const { nodeId, machine, parts } of this.coordinators) {

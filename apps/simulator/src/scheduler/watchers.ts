@@ -12,11 +12,13 @@ interface Expected {
   readonly position: EventPosition;
   readonly cursor: string;
   readonly type: string;
+  readonly jobId: string | undefined;
 }
 
 export interface WatcherModules {
   readonly caller: Caller;
   readonly coordinators: readonly string[];
+  readonly isDeleted: (jobId: string) => boolean;
   readonly wait: (delayMs: number) => Promise<void>;
   readonly go: (work: Promise<void>) => void;
   readonly event: (name: string) => void;
@@ -48,7 +50,7 @@ export class Watchers {
       const position = { slot, index };
       const cursor = cursorToWire(position);
       if (eventToWire(event, { cursor, timeMs }) === undefined) continue;
-      this.expected.push({ position, cursor, type: event.type });
+      this.expected.push({ position, cursor, type: event.type, jobId: 'jobId' in event ? event.jobId : undefined });
     }
   }
 
@@ -60,7 +62,7 @@ export class Watchers {
 
   /** Whether every watcher has received all events so far. */
   get caughtUp(): boolean {
-    return this.watchers.every((watcher) => watcher.next === this.expected.length);
+    return this.watchers.every((watcher) => watcher.isCaughtUp);
   }
 
   describe(): string {
@@ -78,6 +80,12 @@ class Watcher {
     private readonly expected: readonly Expected[],
     private readonly number: number,
   ) {}
+
+  get isCaughtUp(): boolean {
+    let next = this.next;
+    while (this.mayBeRemoved(this.expected[next])) next += 1;
+    return next === this.expected.length;
+  }
 
   async follow(): Promise<void> {
     const { coordinators, wait, event } = this.modules;
@@ -104,6 +112,7 @@ class Watcher {
   }
 
   private see(cursor: string): void {
+    while (this.expected[this.next]?.cursor !== cursor && this.mayBeRemoved(this.expected[this.next])) this.next += 1;
     const due = this.expected[this.next];
     if (due?.cursor !== cursor) {
       const { slot, index } = cursorFromWire(cursor);
@@ -111,6 +120,11 @@ class Watcher {
       throw new Violation('a watcher sees every event once, in order', `${slot}/${index} in place of ${instead}`);
     }
     this.next += 1;
+  }
+
+  /** Of a deleted job, only the event of its end is kept. */
+  private mayBeRemoved(event: Expected | undefined): boolean {
+    return event?.jobId !== undefined && event.type !== 'jobFinished' && this.modules.isDeleted(event.jobId);
   }
 
   /**

@@ -78,6 +78,7 @@ function backupSource(kernel: Kernel & KernelInternals, version: string): Backup
     snapshots: kernel.snapshots,
     readPoint: async () => {
       await kernel.reads.pass(READ_WAIT_MS);
+      await kernel.deletions.purged();
       return kernel.view.appliedSlot;
     },
     waitForCheckpoint: () => kernel.replication.checkpointWriter.flush(),

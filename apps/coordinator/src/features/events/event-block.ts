@@ -15,7 +15,8 @@ export interface PlacedEvent {
 export interface EventBlock {
   readonly slot: number;
   readonly timeMs: number;
-  readonly events: readonly JobEvent[];
+  /** A removed event leaves undefined behind, so that the others keep their positions. */
+  readonly events: (JobEvent | undefined)[];
   /** The queue of each event's job, at the event's index. */
   readonly jobQueues: readonly (string | undefined)[];
   readonly bytes: number;
@@ -38,15 +39,23 @@ export function blockOf(applied: AppliedEntry): EventBlock | undefined {
   return { slot, timeMs, events: events.slice(), jobQueues: jobQueues.slice(), bytes: estimateBytes(events) };
 }
 
-export function placedEvent(block: EventBlock, index: number): PlacedEvent {
+/** Returns undefined if the event was removed. */
+export function placedEvent(block: EventBlock, index: number): PlacedEvent | undefined {
   const { slot, timeMs, events } = block;
-  return { position: { slot, index }, timeMs, event: events[index] as JobEvent, queue: queueAt(block, index) };
+  const event = events[index];
+  return event && { position: { slot, index }, timeMs, event, queue: queueAt(block, index) };
+}
+
+export function removeEvents(events: EventBlock['events'], isUnwanted: (event: JobEvent) => boolean): void {
+  events.forEach((event, index) => {
+    if (event !== undefined && isUnwanted(event)) events[index] = undefined;
+  });
 }
 
 /** Returns the queue that an event belongs to. Events about workers and schedules have none. */
 export function queueAt({ events, jobQueues }: EventBlock, index: number): string | undefined {
-  const event = events[index] as JobEvent;
-  return 'queue' in event ? event.queue : jobQueues[index];
+  const event = events[index];
+  return event !== undefined && 'queue' in event ? event.queue : jobQueues[index];
 }
 
 const END_OF_ENTRY = 999_999_999;

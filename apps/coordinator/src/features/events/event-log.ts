@@ -1,7 +1,7 @@
 import { compareEventPositions, cursorToWire, RequestRefusedError } from '@synod/contracts';
 import type { EventPosition } from '@synod/contracts';
-import type { AppliedEntry } from '@synod/jobs';
-import { blockOf, endOf, placedEvent } from './event-block.js';
+import type { AppliedEntry, JobEvent } from '@synod/jobs';
+import { blockOf, endOf, placedEvent, removeEvents } from './event-block.js';
 import type { EventBlock, PlacedEvent } from './event-block.js';
 import { OlderEvents } from './older-events.js';
 
@@ -72,6 +72,12 @@ export class EventLog {
     for (const wake of [...this.readers]) wake();
   }
 
+  /** Removes events. Readers skip them, and the other events keep their positions. */
+  remove(isUnwanted: (event: JobEvent) => boolean): void {
+    for (const { events } of this.blocks) removeEvents(events, isUnwanted);
+    this.older.remove(isUnwanted);
+  }
+
   /** Returns the current end of the event log. Reading from this position gives only future events. */
   now(): EventPosition {
     return endOf(this.lastSlot);
@@ -108,6 +114,7 @@ export class EventLog {
       const block = this.blocks[at] as EventBlock;
       for (let index = block.events.length - 1; index >= 0; index -= 1) {
         const placed = placedEvent(block, index);
+        if (placed === undefined) continue;
         if (compareEventPositions(placed.position, after) <= 0) return { events, isAll: true };
         if (events.length === limit) return { events, isAll: false };
         events.push(placed);
@@ -169,6 +176,7 @@ const EMPTY: EventBlock = { slot: 0, timeMs: 0, events: [], jobQueues: [], bytes
 function collect(block: EventBlock, after: EventPosition, limit: number, into: PlacedEvent[]): void {
   const first = block.slot === after.slot ? after.index + 1 : 0;
   for (let index = first; index < block.events.length && into.length < limit; index++) {
-    into.push(placedEvent(block, index));
+    const placed = placedEvent(block, index);
+    if (placed !== undefined) into.push(placed);
   }
 }

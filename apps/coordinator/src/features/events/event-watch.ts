@@ -1,6 +1,7 @@
 import { setTimeout } from 'node:timers/promises';
 import { compareEventPositions, cursorToWire, eventToWire } from '@synod/contracts';
 import type { EventPosition, WatchEventsQuery } from '@synod/contracts';
+import type { JobEvent } from '@synod/jobs';
 import { resourceExhausted } from '@synod/rpc';
 import type { WireEventInput, WireWatchEventsResponseInput } from '@synod/wire';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
@@ -34,6 +35,8 @@ export class EventWatch {
   constructor(
     private readonly log: EventLog,
     private readonly findJob: FindJob,
+    /** Picks the events that are about to be removed from the log. */
+    private readonly isDeleted: (event: JobEvent) => boolean = () => false,
   ) {}
 
   /** The number of open WatchEvents streams. */
@@ -88,7 +91,7 @@ export class EventWatch {
         continue;
       }
       position = last.position;
-      const events = toWire(await wantedEvents(read, query, this.findJob));
+      const events = toWire(await this.wanted(read, query));
       unwanted = events.length > 0 ? 0 : unwanted + read.length;
       if (events.length > 0) yield { events, cursor: cursorToWire(position) };
       else if (unwanted >= MAX_UNWANTED_EVENTS) {
@@ -114,13 +117,18 @@ export class EventWatch {
       const { events: read, isAll } = this.log.newest(position, MAX_EVENTS_PER_RESPONSE);
       position = this.log.now();
       const cursor = cursorToWire(position);
-      const changes = lastOfEach(await wantedEvents(read, query, this.findJob));
+      const changes = lastOfEach(await this.wanted(read, query));
       const events = toWire(changes.slice(0, MAX_MERGED_EVENTS).reverse());
       if (!isAll || changes.length > MAX_MERGED_EVENTS)
         events.push({ type: CHANGES_OMITTED, cursor, timeMs: read[0]?.timeMs });
       if (events.length > 0) yield { events, cursor };
       await setTimeout(query.everyMs, undefined, { signal }).catch(() => undefined);
     }
+  }
+
+  private wanted(read: readonly PlacedEvent[], query: WatchEventsQuery): Promise<readonly PlacedEvent[]> {
+    const kept = read.filter(({ event }) => !this.isDeleted(event));
+    return wantedEvents(kept, query, this.findJob);
   }
 
   private appended(signal: AbortSignal): Promise<void> {

@@ -1,3 +1,4 @@
+import type { JobEvent } from '@synod/jobs';
 import { addGauge } from '../../kernel/kernel-metrics.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
@@ -20,7 +21,11 @@ export function eventsFeature(kernel: Kernel, { findJob, keptEvents }: EventsOpt
   const { memoryBytes, heapLimitBytes } = kernel.memory;
   const fittingEvents = Math.floor(Math.min(heapLimitBytes, memoryBytes / 2) / HEAP_BYTES_PER_EVENT);
   const log = new EventLog(keptEvents ?? Math.min(DEFAULT_MAX_EVENTS, fittingEvents));
-  const eventWatch = new EventWatch(log, findJob);
+  // The event that a deleted job has finished stays, because a caller that waits for it would otherwise never wake up.
+  const isDeleted = (event: JobEvent) =>
+    'jobId' in event && event.type !== 'jobFinished' && kernel.deletions.covers(event);
+  const eventWatch = new EventWatch(log, findJob, isDeleted);
+  kernel.deletions.onPurge(() => log.remove(isDeleted));
   kernel.onApplied((applied) => log.append(applied));
   kernel.onReplaced((slot) => log.skipTo(slot));
   return {

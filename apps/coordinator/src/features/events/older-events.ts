@@ -3,7 +3,7 @@ import { compareEventPositions } from '@synod/contracts';
 import type { EventPosition } from '@synod/contracts';
 import { estimateBytes } from '@synod/jobs';
 import type { JobEvent } from '@synod/jobs';
-import { endOf, queueAt } from './event-block.js';
+import { endOf, queueAt, removeEvents } from './event-block.js';
 import type { EventBlock, PlacedEvent } from './event-block.js';
 
 /** One queue's events of one log entry. */
@@ -11,7 +11,7 @@ interface Batch {
   readonly queue: string;
   readonly slot: number;
   readonly timeMs: number;
-  readonly events: readonly JobEvent[];
+  readonly events: EventBlock['events'];
   /** The index of each event among all events of its entry. */
   readonly indexes: readonly number[];
   readonly bytes: number;
@@ -48,7 +48,7 @@ export class OlderEvents {
     const { slot, timeMs } = block;
     for (const [queue, indexes] of indexesByQueue(block)) {
       const isWhole = indexes.length === block.events.length;
-      const events = isWhole ? block.events : indexes.map((index) => block.events[index] as JobEvent);
+      const events = isWhole ? block.events : indexes.map((index) => block.events[index]);
       this.batches.add({ queue, slot, timeMs, events, indexes, bytes: isWhole ? block.bytes : estimateBytes(events) });
     }
     for (;;) {
@@ -57,6 +57,11 @@ export class OlderEvents {
       this.batches.remove(batch);
       this.evicted.note(batch.queue, batch.slot);
     }
+  }
+
+  remove(isUnwanted: (event: JobEvent) => boolean): void {
+    for (const queue of this.batches.users())
+      for (const { events } of this.batches.itemsOf(queue)) removeEvents(events, isUnwanted);
   }
 
   /** Returns the position after which no event of these queues is missing. */
@@ -78,8 +83,9 @@ export class OlderEvents {
     for (const { slot, timeMs, events, indexes } of this.batches.itemsOf(queue)) {
       if (slot < after.slot) continue;
       for (const [at, index] of indexes.entries()) {
-        if (slot === after.slot && index <= after.index) continue;
-        found.push({ position: { slot, index }, timeMs, event: events[at] as JobEvent, queue });
+        const event = events[at];
+        if (event === undefined || (slot === after.slot && index <= after.index)) continue;
+        found.push({ position: { slot, index }, timeMs, event, queue });
         if (found.length === limit) return found;
       }
     }

@@ -2,6 +2,7 @@ import {
   cancelJobsFromWire,
   changeJobsFromWire,
   CommandRefusedError,
+  deleteJobsFromWire,
   RequestRefusedError,
   retryJobsFromWire,
 } from '@synod/contracts';
@@ -11,24 +12,26 @@ import type { JobRecord, JobState } from '@synod/jobs';
 import { failedPrecondition, RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { BULK_MAX_JOBS } from '@synod/wire';
-import type { StatusDescription, WireBulkResultInput, WireSkippedJobInput } from '@synod/wire';
+import type { StatusDescription, WireBulkResultInput } from '@synod/wire';
 import { checkQueue, maySeeSpec } from '../../api/access/caller.js';
 import { SUBMIT_MANY } from '../../api/access/permissions.js';
 import type { Route } from '../../api/http/route.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
-import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
+import type { History } from '../../kernel/history/history.js';
 import { MAX_HELD_BYTES, pacedFindJob } from '../../kernel/history/read-sizes.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { cancelOfChild, changeOfChild } from '../workflows/index.js';
 import { BulkRetry } from './bulk-retry.js';
+import { deleteJob, refusalOfDeletion } from './delete-job.js';
+import type { DeleteModules } from './delete-job.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { matchingJobs } from './matching-jobs.js';
-import type { MatchingModules } from './matching-jobs.js';
 
-export interface BulkModules extends RpcContext, Pick<MatchingModules, 'ownHistory'> {
+export interface BulkModules extends DeleteModules {
+  readonly ownHistory: Pick<History, 'find' | 'scan' | 'missing'>;
   readonly workingMemory: Pick<WorkingMemory, 'waitForCheckpoint'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
 }
@@ -185,7 +188,41 @@ export function bulkRpcs(modules: BulkModules) {
         });
       }),
     },
+
+    deleteJobs: {
+      permission: SUBMIT_MANY,
+      http: (tools) =>
+        withEmptyLists(
+          tools.unaryRoute({
+            method: 'POST',
+            path: '/v1/jobs:delete',
+            tag: 'jobs',
+            summary: 'Delete many finished jobs',
+            bodyRequired: true,
+            responseField: 'result',
+            problems: [409],
+            example: { filter: { queue: 'mail' }, dryRun: true },
+          }),
+        ),
+      handler: unary((request, call) =>
+        act(modules, deleteJobsFromWire(request), call, {
+          states: [...FINAL_JOB_STATES],
+          denial: () => undefined,
+          refusal(job) {
+            const refusal = refusalOfDeletion(job, ownAncestorsOf(modules, job));
+            return refusal && reasonOf(modules, new CommandRefusedError(refusal));
+          },
+          apply: async (_jobModules, job) => void (await deleteJob(modules, job, call)),
+        }),
+      ),
+    },
   });
+}
+
+/** Returns a child job's parent and that job's parent, as far as this coordinator has them itself. */
+function ownAncestorsOf(modules: BulkModules, { part }: JobRecord): readonly JobRecord[] {
+  const parent = part && (modules.view.job(part.parent) ?? modules.ownHistory.find(part.parent));
+  return parent === undefined ? [] : [parent, ...ownAncestorsOf(modules, parent)];
 }
 
 async function act(
@@ -197,11 +234,10 @@ async function act(
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const byFilter = selection.jobIds.length === 0;
   const wanted = withStates(selection, action);
-  const skipped: WireSkippedJobInput[] = [];
-  const found = byFilter ? await find(modules, wanted, action, call, skipped) : selection.jobIds;
-  const chosen = found.slice(0, BULK_MAX_JOBS);
-  const more = found.length > chosen.length;
-  if (byFilter && selection.dryRun) return { result: { jobIds: chosen, skipped, more } };
+  const found: Found = byFilter ? await find(modules, wanted, action, call) : { jobIds: selection.jobIds, skipped: [] };
+  const { jobIds: chosen, skipped, nextCursor } = found;
+  const rest = nextCursor === undefined ? { more: false } : { more: true, nextCursor };
+  if (byFilter && selection.dryRun) return { result: { jobIds: [...chosen], skipped, ...rest } };
   const jobIds: string[] = [];
   for (let at = 0; at < chosen.length;) {
     throwIfAborted(call);
@@ -220,7 +256,7 @@ async function act(
     await new Promise((resolve) => setImmediate(resolve));
     await modules.workingMemory.waitForCheckpoint();
   }
-  return { result: { jobIds, skipped, more } };
+  return { result: { jobIds, skipped, ...rest } };
 }
 
 /**
@@ -262,31 +298,56 @@ function withStates(selection: Selection, { states, defaultStates = states }: Ac
     : { ...selection, filter: { ...selection.filter, states: defaultStates } };
 }
 
+interface Found {
+  readonly jobIds: readonly string[];
+  readonly skipped: SkippedJob[];
+  /** Set if older jobs match too. It is the id of the oldest job in `jobIds`. */
+  readonly nextCursor?: string;
+}
+
+interface SkippedJob {
+  readonly jobId: string;
+  readonly reason: string;
+}
+
 /**
- * Returns the ids of matching jobs that the action applies to. Stops once there are more than `BULK_MAX_JOBS`. Jobs
- * that the cluster would refuse are added to `skipped` instead, so that they can't crowd out the others.
+ * Finds the newest `BULK_MAX_JOBS` matching jobs that the action applies to, newest first. Jobs that the cluster would
+ * refuse are added to `skipped` instead, so that they can't crowd out the others. Going by id lets a cursor reach each
+ * job once, even if jobs move between the state and the history.
  */
 async function find(
   modules: BulkModules,
-  { filter }: Selection,
+  { filter, beforeJobId }: Selection,
   action: Action,
   call: CallContext,
-  skipped: WireSkippedJobInput[],
-): Promise<readonly string[]> {
-  const jobIds: string[] = [];
+): Promise<Found> {
+  let jobIds: string[] = [];
+  const skipped: SkippedJob[] = [];
   const reservedMs = call.remainingMs * RESERVED_SHARE;
-  for await (const jobs of matchingJobs(modules, filter, call)) {
+  // One job more than a call can handle shows that there are more.
+  const isFarEnough = (jobId: string) => jobId <= (jobIds[BULK_MAX_JOBS] ?? '');
+  for await (const jobs of matchingJobs(modules, filter, call, { beforeJobId, isFarEnough })) {
     for (const job of jobs) {
       if (denialOf(job, action) !== undefined) continue;
       const reason = action.refusal?.(job);
       if (reason === undefined) jobIds.push(job.jobId);
       else if (skipped.length < BULK_MAX_JOBS) skipped.push({ jobId: job.jobId, reason });
     }
-    if (jobIds.length > BULK_MAX_JOBS) break;
+    if (jobIds.length > BULK_MAX_JOBS) jobIds = newestFirst(jobIds).slice(0, BULK_MAX_JOBS + 1);
     throwIfAborted(call);
     if (call.remainingMs < reservedMs) throw searchTimedOut();
   }
-  return jobIds;
+  if (jobIds.length <= BULK_MAX_JOBS) return { jobIds: newestFirst(jobIds), skipped };
+  const nextCursor = jobIds[BULK_MAX_JOBS - 1] as string;
+  return {
+    jobIds: jobIds.slice(0, BULK_MAX_JOBS),
+    skipped: skipped.filter(({ jobId }) => jobId > nextCursor),
+    nextCursor,
+  };
+}
+
+function newestFirst(jobIds: readonly string[]): string[] {
+  return jobIds.toSorted().reverse();
 }
 
 function searchTimedOut(): Error {

@@ -17,9 +17,19 @@ export interface EndedJobModules {
 }
 
 /** Binds `propose` and `findJob` to a call, so that they act with the caller's identity and permissions. */
-export function changingFor({ propose, findJob }: RpcContext, call: CallContext): EndedJobModules {
+export function changingFor({ propose, findJob, view }: RpcContext, call: CallContext): EndedJobModules {
   const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
-  return { propose: (command) => propose(command, options, call), findJob: findJobFor(call, findJob) };
+  const lastDeletion = view.deletions.lastOrder;
+  return {
+    propose: (command) => propose(withLastDeletion(command, lastDeletion), options, call),
+    findJob: findJobFor(call, findJob),
+  };
+}
+
+/** Lets the state machine tell whether the job in a retry may have been deleted since it was read from the history. */
+function withLastDeletion(command: Command, lastDeletion: number): Command {
+  const hasRecord = command.type === 'retryJob' && command.ended !== undefined;
+  return hasRecord && lastDeletion > 0 ? { ...command, lastDeletion } : command;
 }
 
 /** Cancels a job. Returns true if the job had already ended. */

@@ -62,6 +62,8 @@ export function jobsFeature(
       history: finishedJobs,
       ownHistory: kernel.history,
       wallMs: () => clock.wallMs(),
+      stampClock: kernel.stampClock,
+      timers,
       submissions: new Submissions({ view, propose, memoryCheck, jobChanges, clock, timers, pacing }),
       livenessReader: workers.livenessReader,
       relayedElsewhere: () => (kernel.hasHistoryGap() ? otherJobClients(kernel, transport) : undefined),

@@ -30,7 +30,6 @@ import { answerEach } from '../../api/grpc/answer-each.js';
 import { duration } from '../../api/http/query-time.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { leaderWaitMs, patienceOf, readableBy } from '../../api/rpc-context.js';
-import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
@@ -47,6 +46,8 @@ import { bulkRpcs } from './bulk-actions.js';
 import { changeRpcs } from './change-job.js';
 import { checkFenceHandler } from './check-fence.js';
 import { countRpcs } from './count-jobs.js';
+import { deleteRpcs } from './delete-job.js';
+import type { DeleteModules } from './delete-job.js';
 import { specToResubmit } from './ended-jobs.js';
 import { explainJobHandler, queueDefaults } from './explain-job.js';
 import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
@@ -59,7 +60,7 @@ import type { Submissions } from './submissions.js';
 import { submitRoute } from './submit-route.js';
 import { untilEnded } from './until-ended.js';
 
-export interface JobRpcModules extends RpcContext {
+export interface JobRpcModules extends DeleteModules {
   readonly submissions: Submissions;
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly workingMemory: Pick<WorkingMemory, 'enter' | 'beginRead' | 'waitForCheckpoint'>;
@@ -67,7 +68,7 @@ export interface JobRpcModules extends RpcContext {
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list'>;
   /** The finished jobs on this coordinator's own disk. Excludes jobs that are kept only in an external database. */
-  readonly ownHistory: Pick<History, 'list' | 'scan' | 'missing'>;
+  readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly wallMs: () => number;
   readonly describe: (error: unknown) => StatusDescription | undefined;
@@ -197,6 +198,8 @@ export function jobRpcs(modules: JobRpcModules) {
     },
 
     ...changeRpcs(modules),
+
+    ...deleteRpcs(modules),
 
     explainJob: {
       permission: READ,

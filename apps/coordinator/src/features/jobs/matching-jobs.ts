@@ -12,17 +12,26 @@ export interface MatchingModules {
   readonly ownHistory: Pick<History, 'scan' | 'missing'>;
 }
 
+/** Limits a search to a range of job ids. */
+export interface SearchRange {
+  /** Only jobs with lower ids are found. */
+  readonly beforeJobId?: JobId | undefined;
+  /** Whether the caller has no use for jobs older than this one. Some of those may still be yielded. */
+  readonly isFarEnough?: (jobId: JobId) => boolean;
+}
+
 /** How many jobs are scanned before yielding to the event loop. One batch takes a few milliseconds. */
 const SCAN_BATCH_SIZE = 2_000;
 
 /**
  * Yields each job that matches the filter and is visible to the caller exactly once: first from the active state, then
- * from the history. Batches may be empty.
+ * from the history. Each of the two is searched from new to old. Batches may be empty.
  */
 export async function* matchingJobs(
   { view, ownHistory }: MatchingModules,
   filter: JobFilter,
   call: CallContext,
+  { beforeJobId, isFarEnough = () => false }: SearchRange = {},
 ): AsyncGenerator<readonly JobRecord[]> {
   if (filter.queue !== '') checkQueue(call, filter.queue);
   const needsHistory = filter.states.length === 0 || filter.states.some((state) => FINAL_JOB_STATES.has(state));
@@ -30,17 +39,20 @@ export async function* matchingJobs(
   const isVisible = ({ spec }: JobRecord): boolean => maySeeSpec(call, spec);
   // An active job may move to the history during the scan, so remember its id to avoid yielding it twice.
   const seen = new SeenJobIds();
-  let before: JobId | undefined;
+  let before = beforeJobId;
   do {
     const { jobs, next } = view.findJobs(filter, before, SCAN_BATCH_SIZE, SCAN_BATCH_SIZE);
     if (needsHistory) seen.add(jobs.map(({ jobId }) => jobId));
     yield jobs.filter(isVisible);
     before = next;
     await yieldToEventLoop();
-  } while (before !== undefined);
+  } while (before !== undefined && !isFarEnough(before));
   if (!needsHistory) return;
-  for await (const jobs of ownHistory.scan(filter))
+  for await (const jobs of ownHistory.scan(filter, beforeJobId)) {
     yield jobs.filter((job) => isVisible(job) && !seen.has(job.jobId) && view.job(job.jobId) === undefined);
+    const oldest = jobs.at(-1);
+    if (oldest !== undefined && isFarEnough(oldest.jobId)) return;
+  }
 }
 
 export function historyIncomplete(): Error {

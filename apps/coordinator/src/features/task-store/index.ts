@@ -1,4 +1,5 @@
 import { parseJobId } from '@synod/jobs';
+import type { JobId, JobRecord } from '@synod/jobs';
 import { cacheRecords, describeRedis, openRedisTaskStore, parseRedisUrl } from '@synod/task-store';
 import type { CachedTaskStore } from '@synod/task-store';
 import type { Rpcs } from '../../api/rpc.js';
@@ -10,6 +11,8 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
 import { SharedHistory } from './shared-history.js';
 import { RetainedJobs } from './retained-jobs.js';
+import { retentionEndMs } from './record-notes.js';
+import { StoreCleaner } from './store-cleaner.js';
 import { MAX_RECORD_BYTES } from './task-records.js';
 import { TaskStoreFeed } from './task-store-feed.js';
 
@@ -25,6 +28,8 @@ export interface TaskStoreOptions {
 export interface FinishedJobs {
   readonly findJob: FindJob;
   readonly history: Pick<History, 'list'>;
+  /** Removes jobs and their children from the task store. Rejects while that store is unreachable. */
+  readonly deleteStored: (jobIds: readonly JobId[]) => Promise<void>;
 }
 
 /**
@@ -36,7 +41,8 @@ export function taskStoreFeature(
   options: TaskStoreOptions | undefined,
 ): FeatureHooks & { readonly rpcs: Pick<Rpcs, never>; readonly exports: FinishedJobs } {
   const { view, history, clock, timers, logger } = kernel;
-  if (options?.taskStore === undefined) return { rpcs: {}, exports: { findJob: kernel.findJob, history } };
+  if (options?.taskStore === undefined)
+    return { rpcs: {}, exports: { findJob: kernel.findJob, history, deleteStored: () => Promise.resolve() } };
 
   const { taskStore: url, recordCache, historyFor: keptForMs = DEFAULT_HISTORY_LIMITS.keptForMs } = options;
   // Name the Redis data after the cluster id. That keeps the data of different clusters apart, even if a new cluster
@@ -47,6 +53,8 @@ export function taskStoreFeature(
   const store = cached ?? redis;
   const retained = new RetainedJobs(view);
   const place = describeRedis(parseRedisUrl(url));
+  const isDeleted = (job: JobRecord) => kernel.deletions.covers(job);
+  const cleaner = new StoreCleaner({ store, view, isDeleted, clock, timers });
   const feed = new TaskStoreFeed({
     store,
     place,
@@ -54,6 +62,7 @@ export function taskStoreFeature(
     retained,
     keptForMs,
     appliedSlot: () => view.appliedSlot,
+    admit: (jobs) => cleaner.admit(jobs),
     component: kernel.component,
     clock,
     timers,
@@ -69,13 +78,21 @@ export function taskStoreFeature(
     feed.wake();
   });
 
-  const shared = new SharedHistory({ own: history, store, logger });
+  const isKept = async (job: JobRecord): Promise<boolean> => {
+    if (isDeleted(job)) return false;
+    // A parent finishes after its children, so it is the last to expire. If it is gone, it has taken them along.
+    if (job.part !== undefined) return (await findJob(job.part.parent)) !== undefined;
+    return (retentionEndMs(job, view) ?? Infinity) > clock.wallMs();
+  };
+  const shared = new SharedHistory({ own: history, store, isKept, logger });
+  // Reading a deleted job would put its record into the cache again.
+  const mayBeStored = (jobId: JobId) => parseJobId(jobId) !== undefined && !view.deletions.has(jobId);
   const findJob: FindJob = async (jobId) =>
-    (await kernel.findJob(jobId)) ?? (parseJobId(jobId) === undefined ? undefined : shared.find(jobId));
+    (await kernel.findJob(jobId)) ?? (mayBeStored(jobId) ? shared.find(jobId) : undefined);
   return {
     rpcs: {},
-    exports: { findJob, history: shared },
-    leaderTasks: [feed],
+    exports: { findJob, history: shared, deleteStored: (jobIds) => store.deleteRecords(jobIds) },
+    leaderTasks: [feed, cleaner],
     status: () => ({ stores: [feed.status, cached && statusOfCache(cached)].filter((status) => status !== undefined) }),
     stop: () => store.close(),
   };

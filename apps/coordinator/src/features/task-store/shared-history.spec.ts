@@ -19,6 +19,7 @@ const sharing = (own: readonly number[], stored: readonly number[], unreachable 
     unreachable ? Promise.reject(new Error('unreachable')) : Promise.resolve(value);
   return new SharedHistory({
     logger: quiet,
+    isKept: () => Promise.resolve(true),
     own: {
       list: (filter: JobFilter, before: string | undefined, limit: number): Promise<HistoryPage> => {
         const records = ownPages(before, limit);

@@ -12,6 +12,8 @@ export interface SharedHistoryModules {
   /** This coordinator's local history. */
   readonly own: Pick<History, 'list'>;
   readonly store: Pick<TaskStore, 'getRecord' | 'listRecords'>;
+  /** False for a job that is deleted or past its retention. The store removes such a job only some time later. */
+  readonly isKept: (job: JobRecord) => Promise<boolean>;
   readonly logger: Logger;
 }
 
@@ -34,7 +36,8 @@ export class SharedHistory {
   async find(jobId: JobId): Promise<JobRecord | undefined> {
     try {
       const bytes = await this.modules.store.getRecord(jobId);
-      return bytes === undefined ? undefined : decodeJobJson(bytes);
+      const job = bytes === undefined ? undefined : decodeJobJson(bytes);
+      return job !== undefined && (await this.modules.isKept(job)) ? job : undefined;
     } catch (error) {
       this.modules.logger.warn({ error, jobId }, 'a job could not be looked for in the task store');
       return undefined;
@@ -82,7 +85,9 @@ export class SharedHistory {
         });
         const listedBytes = listed.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
         const decoded = listed.flatMap(({ bytes }) => (bytes === undefined ? [] : [decodeJobJson(bytes)]));
-        const matching = decoded.filter((record) => matchesFilter(record, filter));
+        const matching: JobRecord[] = [];
+        for (const record of decoded)
+          if (matchesFilter(record, filter) && (await this.modules.isKept(record))) matching.push(record);
         records.push(...matching);
         scanned += listed.length;
         scannedBytes += listedBytes;

@@ -59,7 +59,16 @@ function setUp(maxRecords = 1e9) {
     listJobs: () => deadLetters,
   });
   const feedOf = () =>
-    new TaskStoreFeed({ ...time, store, retained, history, place: 'Redis', appliedSlot: () => slot, keptForMs: 1e9 });
+    new TaskStoreFeed({
+      ...time,
+      store,
+      retained,
+      history,
+      admit: (jobs) => Promise.resolve(jobs),
+      place: 'Redis',
+      appliedSlot: () => slot,
+      keptForMs: 1e9,
+    });
   const feed = feedOf();
   /** Finishes `count` jobs, each in its own log entry, and returns their ids. */
   const end = (count: number, changes: Partial<JobRecord> = {}): string[] =>

@@ -19,6 +19,8 @@ export interface TaskStoreFeedModules {
   readonly history: Pick<History, 'blocksFrom' | 'missing'>;
   readonly retained: Pick<RetainedJobs, 'isEmpty' | 'take' | 'reset'>;
   readonly appliedSlot: () => number;
+  /** Prepares the store for these jobs, and returns those that belong there. */
+  readonly admit: (jobs: readonly JobRecord[]) => Promise<readonly JobRecord[]>;
   readonly keptForMs: number;
   readonly component: Component;
   readonly clock: Clock;
@@ -180,9 +182,9 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
    * that an interrupted batch is sent again.
    */
   private async feed(jobs: readonly JobRecord[], from: string, to: string): Promise<string> {
-    const { store } = this.modules;
+    const { store, admit } = this.modules;
     let held: readonly TaskRecord[] = [];
-    for (const records of this.writesOf(jobs)) {
+    for (const records of this.writesOf(await admit(jobs))) {
       const position = held.length === 0 ? from : await store.feed(held, from, from);
       if (position !== from) return position;
       held = records;
@@ -200,8 +202,8 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
    * one.
    */
   private async sendRetained(): Promise<boolean> {
-    const { store, retained } = this.modules;
-    for (const records of this.writesOf(retained.take())) await store.putRecords(records);
+    const { store, retained, admit } = this.modules;
+    for (const records of this.writesOf(await admit(retained.take()))) await store.putRecords(records);
     return !retained.isEmpty;
   }
 

@@ -79,11 +79,15 @@ export async function searchHistory(
 }
 
 /** Yields all finished jobs that match the filter, newest first, in batches that may be empty. */
-export async function* scanHistory(history: SearchedHistory, filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
+export async function* scanHistory(
+  history: SearchedHistory,
+  filter: JobFilter,
+  beforeJobId?: JobId,
+): AsyncGenerator<readonly JobRecord[]> {
   const { store, idOf, recordOf } = history;
   // Fetch the first `FOUND_BY_INDEX` matching jobs through the search index, which is the fastest way when few jobs
   // match. If more jobs match than that, scan the rest of the history sequentially, which is faster for many matches.
-  const { records, nextBeforeJobId } = await searchHistory(history, filter, undefined, FOUND_BY_INDEX);
+  const { records, nextBeforeJobId } = await searchHistory(history, filter, beforeJobId, FOUND_BY_INDEX);
   yield records;
   if (nextBeforeJobId === undefined) return;
   const batch: JobRecord[] = [];

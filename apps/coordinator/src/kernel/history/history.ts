@@ -62,6 +62,8 @@ export class History {
   reader: HistoryReader | undefined;
   /** The replicated state, which has the queues' retention and the schedules' kept runs. */
   view: RetentionView | undefined;
+  /** Picks the deleted jobs, which `find`, `list` and `scan` leave out until they have been removed. */
+  isDeleted: (job: JobRecord) => boolean = () => false;
   private cancelPrune: CancelTimer | undefined;
   private isPruning = false;
   /** When all limits were last applied, and how many jobs that left. */
@@ -161,6 +163,11 @@ export class History {
 
   /** Returns a finished job's record. A job that was retried can have several, and the latest is returned. */
   find(jobId: JobId): JobRecord | undefined {
+    const record = this.findStored(jobId);
+    return record === undefined || this.isDeleted(record) ? undefined : record;
+  }
+
+  private findStored(jobId: JobId): JobRecord | undefined {
     const place = parseJobId(jobId);
     if (place === undefined) return undefined;
     const { damagedReads } = this;
@@ -186,14 +193,20 @@ export class History {
     const checkDamage = this.damageCheck();
     const page = await searchHistory(this.searched(), filter, beforeJobId, limit, countLoaded);
     checkDamage();
-    return page;
+    return { ...page, records: page.records.filter((record) => !this.isDeleted(record)) };
   }
 
-  /** Yields all jobs that match the filter, newest first, in small batches. */
-  async *scan(filter: JobFilter): AsyncGenerator<readonly JobRecord[]> {
+  /** Yields all jobs that match the filter and have ids below `beforeJobId`, newest first, in small batches. */
+  async *scan(filter: JobFilter, beforeJobId?: JobId): AsyncGenerator<readonly JobRecord[]> {
+    for await (const jobs of this.scanWithDeleted(filter, beforeJobId))
+      yield jobs.filter((job) => !this.isDeleted(job));
+  }
+
+  /** Like `scan`, but includes the deleted jobs that have not been removed yet. */
+  async *scanWithDeleted(filter: JobFilter, beforeJobId?: JobId): AsyncGenerator<readonly JobRecord[]> {
     await this.writeWaiting();
     const checkDamage = this.damageCheck();
-    yield* scanHistory(this.searched(), filter);
+    yield* scanHistory(this.searched(), filter, beforeJobId);
     checkDamage();
   }
 
@@ -219,7 +232,7 @@ export class History {
     const { store, modules } = this;
     const idOf = ({ slot, index }: JobPlace): JobId => mintJobId(modules.groupId, slot, index);
     const recordOf = (jobId: JobId, block: BlockKey | undefined): JobRecord | undefined =>
-      block === undefined ? this.find(jobId) : this.recordsOf(block).get(jobId);
+      block === undefined ? this.findStored(jobId) : this.recordsOf(block).get(jobId);
     return { store, idOf, recordOf };
   }
 

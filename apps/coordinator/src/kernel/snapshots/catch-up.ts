@@ -112,11 +112,16 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
   });
   const { view } = replication.state;
   const appliedSlot = () => view.appliedSlot;
+  const findElsewhere = async (jobId: JobId) => {
+    // The member that answers may not have applied a deletion yet.
+    const job = await gap.find(jobId);
+    return job === undefined || history.isDeleted(job) ? undefined : job;
+  };
   return {
     server,
     fetcher,
     gap,
-    findJob: async (jobId) => view.job(jobId) ?? history.find(jobId) ?? gap.find(jobId),
+    findJob: async (jobId) => view.job(jobId) ?? history.find(jobId) ?? findElsewhere(jobId),
     serveHistory: (request) => {
       const responses = serveHistory({ history, appliedSlot, timers }, request);
       return request.acceptsFragments ? inFragments(responses) : responses;

@@ -5,6 +5,7 @@ import type { CountEvent, LearnedEntry } from '../workload.js';
 /** The commands that can't occur in this world, each with the reason. Every other command must be reached. */
 export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>> = {
   release: 'only a group that was restored or recovered is held, and this world keeps its first group',
+  forgetDeletions: 'a deletion is remembered for eleven minutes, which is longer than a run',
 };
 
 /** The uses of a command that are features of their own. */

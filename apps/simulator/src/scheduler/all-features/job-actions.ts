@@ -59,6 +59,17 @@ export const runRelease: Action = async (scene) => {
   await signal();
 };
 
+/** Deletes a job, often while a retry brings it back. Other users don't know the job, so they never miss it. */
+export const deleteOwnJob: Action = async (scene) => {
+  const { api, random, wait } = scene;
+  const spec = command({ ...scene, bundles: [] }, { failureRate: 0.5 });
+  const [jobId] = await submit({ ...scene, jobIds: [] }, [spec]);
+  if (jobId === undefined) return;
+  await api.call('GetJob', { jobId, waitMs: 2_500 });
+  await wait(2_000);
+  await Promise.all([api.call('DeleteJob', { jobId }), random.chance(0.5) && api.call('RetryJob', { jobId })]);
+};
+
 export const JOB_ACTIONS: readonly Action[] = [
   (scene) => scene.api.call('CancelJob', { jobId: jobOrChild(scene), reason: 'simulated' }),
   (scene) => scene.api.call('RetryJob', { jobId: jobOrChild(scene) }),

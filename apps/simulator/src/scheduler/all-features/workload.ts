@@ -2,7 +2,14 @@ import type { SchedulerPlan } from '../plan.js';
 import type { CountEvent, Workload, WorkloadClients } from '../workload.js';
 import { ApiClient } from './api-client.js';
 import { countCommands } from './coverage.js';
-import { JOB_ACTIONS, runRelease, submitLargeBatch, submitLargeJob, submitSomeJobs } from './job-actions.js';
+import {
+  deleteOwnJob,
+  JOB_ACTIONS,
+  runRelease,
+  submitLargeBatch,
+  submitLargeJob,
+  submitSomeJobs,
+} from './job-actions.js';
 import { cleanUp, OPERATOR_ACTIONS, setNotification, uploadBundle } from './operator-actions.js';
 import { READ_ACTIONS } from './read-actions.js';
 import type { Action, Scene } from './scene.js';
@@ -18,6 +25,7 @@ const USERS: readonly User[] = [
   { actions: [submitSomeJobs], meanPauseMs: 500 },
   { actions: [runRelease], meanPauseMs: 200 },
   { actions: [submitLargeJob], meanPauseMs: 8_000 },
+  { actions: [deleteOwnJob], meanPauseMs: 300 },
   { actions: JOB_ACTIONS, meanPauseMs: 150 },
   { actions: SCHEDULE_ACTIONS, meanPauseMs: 200 },
   { actions: OPERATOR_ACTIONS, meanPauseMs: 300 },

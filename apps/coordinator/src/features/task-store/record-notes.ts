@@ -1,0 +1,21 @@
+import { retainedUntilMs } from '@synod/jobs';
+import type { JobRecord, JobsView } from '@synod/jobs';
+import type { RecordNote } from '@synod/task-store';
+
+/**
+ * Returns when the retention of a job's queue ends. Undefined if the queue has none, and for a child job, whose record
+ * the store deletes with its parent's.
+ */
+export function retentionEndMs(job: JobRecord, { retentions }: Pick<JobsView, 'retentions'>): number | undefined {
+  return job.part === undefined ? retainedUntilMs(job, retentions, () => undefined) : undefined;
+}
+
+/** Tells the task store when to delete a job's record. */
+export function noteOf(job: JobRecord, view: Pick<JobsView, 'retentions'>): RecordNote {
+  return { jobId: job.jobId, parentId: job.part?.parent, dueAtMs: retentionEndMs(job, view) };
+}
+
+/** Most jobs need no note. A job that was retried may have one from its earlier end, which must be replaced. */
+export function needsNote(job: JobRecord, view: Pick<JobsView, 'retentions'>): boolean {
+  return job.part !== undefined || job.retriedAtMs !== undefined || retentionEndMs(job, view) !== undefined;
+}
