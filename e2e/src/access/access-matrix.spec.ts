@@ -25,6 +25,7 @@ const SUBMITTER = [
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
   ...names('setWorkdays deleteWorkdays uploadBundle'),
   ...names('applyDefinition pruneDefinition checkJobFile'),
+  ...names('deleteJob deleteJobs'),
 ];
 const OPERATOR = [
   ...SUBMITTER,

@@ -121,6 +121,8 @@ export class FakeCoordinator {
       resubmitJob: unimplemented,
       cancelJobs: unimplemented,
       retryJobs: unimplemented,
+      deleteJob: unimplemented,
+      deleteJobs: unimplemented,
       changeJobs: unimplemented,
       explainJob: unimplemented,
       planJobs: unimplemented,

@@ -31,6 +31,7 @@ export type {
   DstRule,
   DuplicatePolicy,
   DegradedComponent,
+  DeleteResult,
   Durations,
   ExecLimits,
   ExecTaskSpec,

@@ -21,6 +21,8 @@ export interface JobSelection {
    * submitted since, pass their ids as `jobIds` in a second call.
    */
   readonly dryRun?: boolean | undefined;
+  /** The `nextCursor` of the previous call, to continue with the older jobs that match the same filter. */
+  readonly cursor?: string | undefined;
 }
 
 const NOTHING: BulkResult = { jobIds: [], skipped: [], more: false };
@@ -74,8 +76,16 @@ export class JobSets {
     return this.act('changeJobs', checked('ChangeJobsRequest', selection), options);
   }
 
+  /**
+   * Deletes the selected jobs, as `client.delete` does. By default, jobs in all final states are deleted. Unfinished jobs
+   * are never deleted.
+   */
+  async delete(selection: JobSelection, options: CallOptions = {}): Promise<BulkResult> {
+    return this.act('deleteJobs', checked('DeleteJobsRequest', selection), options);
+  }
+
   private async act(
-    method: 'cancelJobs' | 'retryJobs' | 'changeJobs',
+    method: 'cancelJobs' | 'retryJobs' | 'changeJobs' | 'deleteJobs',
     { filter = {}, ...rest }: JobSelection,
     options: CallOptions,
   ): Promise<BulkResult> {
@@ -87,6 +97,8 @@ export class JobSets {
       ({ jobs }, once) => callUnary(jobs, method, request, once),
       options,
     );
-    return answer.result ?? NOTHING;
+    if (answer.result === null) return NOTHING;
+    const { jobIds, skipped, more, nextCursor } = answer.result;
+    return { jobIds, skipped, more, ...(nextCursor !== undefined && { nextCursor }) };
   }
 }

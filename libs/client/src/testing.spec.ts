@@ -62,6 +62,21 @@ describe('a client for tests', () => {
     await expect(endless.wait(jobId)).resolves.toMatchObject({ cancelRequested: true });
   });
 
+  it('deletes only finished jobs, keeps their idempotency keys, and never reuses their ids', async () => {
+    const own = new TestClient({ handlers: { noop: async () => undefined } });
+    const spec = { handler: { handler: 'noop' }, queue: 'mail' };
+    const { jobId } = await own.submit(spec, { idempotencyKey: 'k' });
+    const pending = await own.submit({ exec: { command: 'true' }, queue: 'mail' });
+    await own.wait(jobId);
+    await own.delete(jobId);
+    await expect(own.get(jobId)).rejects.toMatchObject({ code: 'notFound' });
+    await expect(own.delete(pending.jobId)).rejects.toMatchObject({ code: 'failedPrecondition' });
+    await expect(own.submit(spec, { idempotencyKey: 'k' })).resolves.toEqual({ jobId, replayed: true });
+    const later = await own.wait((await own.submit(spec)).jobId);
+    await expect(own.bulk.delete({ filter: { queue: 'mail' } })).resolves.toMatchObject({ jobIds: [later.jobId] });
+    await expect(own.get(pending.jobId)).resolves.toMatchObject({ state: 'ready' });
+  });
+
   it('rejects calls that need a cluster', async () => {
     const { jobId } = await client.submit({ exec: { command: 'true' } });
     await expect(client.get(jobId)).resolves.toMatchObject({ state: 'ready', spec: { exec: { command: 'true' } } });

@@ -1,7 +1,7 @@
 import type { CallOptions } from './calls.js';
 import { SynodClient } from './client.js';
 import type { SubmitOptions } from './client.js';
-import type { Bundle, Job, JobFilter, LogChunk } from './generated/api-types.js';
+import type { Bundle, DeleteResult, Job, JobFilter, LogChunk } from './generated/api-types.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
 import type { SubmitResult } from './submit/submit-results.js';
 import type { Submitter } from './submitter.js';
@@ -23,6 +23,7 @@ export class TestClient extends SynodClient {
   constructor({ handlers = {} }: { readonly handlers?: WorkerHandlers } = {}) {
     super({}, { channels: new NoChannels() });
     this.jobs = new TestJobs(handlers);
+    this.bulk.delete = async (selection) => this.jobs.deleteMany(selection);
   }
 
   override async submit(spec: JobSpec, { idempotencyKey }: SubmitOptions = {}): Promise<SubmitResult> {
@@ -72,6 +73,11 @@ export class TestClient extends SynodClient {
     { reason = '' }: CallOptions & { readonly reason?: string } = {},
   ): Promise<{ readonly alreadyFinal: boolean }> {
     return { alreadyFinal: this.jobs.cancel(jobId, reason) };
+  }
+
+  override async delete(jobId: string, _options?: CallOptions): Promise<DeleteResult> {
+    this.jobs.delete(jobId);
+    return {};
   }
 
   override wait(jobId: string, options: WaitOptions = {}): Promise<Job> {

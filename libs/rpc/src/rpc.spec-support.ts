@@ -36,6 +36,8 @@ export function jobHandlers(handlers: Partial<JobHandlers>): JobHandlers {
     resubmitJob: none,
     cancelJobs: none,
     retryJobs: none,
+    deleteJob: none,
+    deleteJobs: none,
     changeJobs: none,
     explainJob: none,
     planJobs: none,

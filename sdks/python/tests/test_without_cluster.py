@@ -141,3 +141,18 @@ async def test_cancelling_a_job_cancels_its_handlers_task() -> None:
     await started.wait()
     await client.cancel(job_id)
     assert (await waiting).state == "cancelled"
+
+
+def test_only_finished_jobs_are_deleted_and_their_keys_stay(client: TestClient) -> None:
+    job = divide.job((1, 1))
+    first, pending = client.submit(job, idempotency_key="k"), client.submit(job)
+    client.wait(first)
+    client.delete(first)
+    with pytest.raises(synod.NotFoundError):
+        client.get(first)
+    with pytest.raises(synod.ConflictError):
+        client.delete(pending)
+    assert client.submit(job, idempotency_key="k") == first
+    later = client.wait(client.submit(job))
+    assert client.delete_many(queue="maths").job_ids == [later.job_id]
+    assert [listed.job_id for listed in client.list()] == [pending]

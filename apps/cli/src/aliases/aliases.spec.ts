@@ -88,7 +88,7 @@ describe('aliases from other tools', () => {
     ['cronjobs', 'schedule list'],
     ['kill ID', '?synod job cancel ID'],
     ['kill -9 ID', '?synod job cancel ID'],
-    ['rm ID', '?synod job cancel ID'],
+    ['rm ID', '?synod job delete ID'],
     ['enqueue -f jobs.yaml', '?synod submit jobs.yaml'],
     ['pause mail', '?synod queue pause mail, or synod schedule pause mail, or synod worker cordon mail'],
     ['delete schedule backup', 'schedule delete backup'],

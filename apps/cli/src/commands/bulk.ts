@@ -14,13 +14,14 @@ const MOST_NAMED = 10;
 interface BulkFlags extends FilterFlags, SearchTimeoutFlag {
   readonly idsFrom?: string;
   readonly dryRun?: boolean;
+  readonly cursor?: string;
   readonly reason?: string;
   readonly priority?: number;
   readonly toQueue?: string;
 }
 
 export function addBulkCommand(root: UsageCommand, session: CliSession): void {
-  const bulk = root.command('bulk').summary('cancel, retry or change many jobs at once');
+  const bulk = root.command('bulk').summary('cancel, retry, change or delete many jobs at once');
   const add = (
     name: string,
     summary: string,
@@ -37,6 +38,7 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
         'only jobs whose ids are in this file, as printed by --dry-run; - reads standard input',
       )
       .option('--dry-run', 'print the ids of the matching jobs and change nothing')
+      .option('--cursor <cursor>', 'continue with the older jobs that the previous call left for this cursor')
       .action(async (flags: BulkFlags) => {
         const ids = flags.idsFrom ? ((await readText(session.io, flags.idsFrom)).match(/\S+/g) ?? []) : undefined;
         await show(session, await act(selectionOf(ids, flags), flags), flags.dryRun ? `would be ${done}` : done);
@@ -72,6 +74,14 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
   withExamples(change, [
     ['synod bulk change --label customer=42 --priority 100', "move one customer's jobs ahead of the others"],
   ]);
+
+  const remove = add('delete', 'delete finished jobs that match a filter', 'deleted', (selection, { timeout }) =>
+    session.client.bulk.delete(selection, { deadlineMs: timeout }),
+  );
+  withExamples(remove, [
+    ['synod bulk delete --label customer=42 --dry-run', "list one customer's finished jobs"],
+    ['synod bulk delete --queue mail --state failed --until 7d', 'delete the failed jobs submitted over a week ago'],
+  ]);
 }
 
 function selectionOf(jobIds: readonly string[] | undefined, flags: BulkFlags): JobSelection {
@@ -82,16 +92,22 @@ function selectionOf(jobIds: readonly string[] | undefined, flags: BulkFlags): J
       { code: 'invalidValue', option: `--${empty}` },
       `--${empty} is empty: give a value, or leave it out`,
     );
-  return { jobIds, filter: filterOf(flags), dryRun: flags.dryRun };
+  return { jobIds, filter: filterOf(flags), dryRun: flags.dryRun, cursor: flags.cursor };
 }
 
 async function show(session: CliSession, result: BulkResult, done: string): Promise<void> {
-  const { jobIds, skipped, more } = result;
+  const { jobIds, skipped } = result;
   await session.show(result, () => jobIds.map((jobId) => `${jobId}\n`).join(''));
   if (session.structured) return;
   for (const { jobId, reason } of skipped.slice(0, MOST_NAMED)) session.note(`job ${jobId} is skipped: ${reason}`);
   const others = skipped.length === 0 ? '' : `, ${skipped.length} skipped`;
-  session.note(
-    `${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${more ? '; there are more: repeat the command, and add --until if it finds the same jobs again' : ''}`,
-  );
+  session.note(`${counted(jobIds.length, 'job', 'jobs')} ${done}${others}${moreText(result)}`);
+}
+
+function moreText({ more, nextCursor }: BulkResult): string {
+  if (!more) return '';
+  // Coordinators before version 0.3 return no cursor.
+  return nextCursor === undefined
+    ? '; there are more: repeat the command, and add --until if it finds the same jobs again'
+    : `; there are more: repeat the command with --cursor ${nextCursor}`;
 }

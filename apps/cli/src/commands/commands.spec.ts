@@ -54,6 +54,8 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
   'job lines': { text: /^hi\n$/, json: { lines: [{ text: 'hi' }], stdout: { sizeBytes: 3 } } },
   'job resubmit': { text: /^j2\n$/, json: { jobId: 'j2' } },
+  'job delete': { text: /^job j1 is deleted\n$/, json: { jobId: 'j1' } },
+  'bulk delete': { text: '1 job deleted', json: { jobIds: ['j1'] } },
   'bulk cancel': {
     text: /^j1\n.*j2 is skipped.*1 job cancelled, 1 skipped; there are more/s,
     json: { jobIds: ['j1'], more: true },

@@ -11,6 +11,7 @@ import { waitForJob, waitTimeout } from '../waiting/timed-wait.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
 import { changesText } from './audit.js';
 import { addJobChangeCommands } from './job-change.js';
+import { addDelete } from './job-delete.js';
 import { addCheckFence } from './job-fence.js';
 import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
@@ -19,7 +20,7 @@ import { addSignal } from './job-signal.js';
 import { stepWarning } from './step-warning.js';
 
 export function addJobCommand(root: UsageCommand, session: CliSession): void {
-  const job = root.command('job').summary('inspect, cancel, retry, change or wait for a job');
+  const job = root.command('job').summary('inspect, cancel, retry, change, delete or wait for a job');
   addShow(job, session);
   addLogs(job, session);
   addLines(job, session);
@@ -28,6 +29,7 @@ export function addJobCommand(root: UsageCommand, session: CliSession): void {
   addSignal(job, session);
   addCheckFence(job, session);
   addJobChangeCommands(job, session);
+  addDelete(job, session);
 }
 
 function addShow(job: UsageCommand, session: CliSession): void {

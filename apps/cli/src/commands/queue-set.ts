@@ -1,6 +1,6 @@
 import type { PlacementPolicy, Queue, QueueSettings, RateLimit } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
-import { InvalidValue } from '@synod/job-file';
+import { anyDelay, InvalidValue } from '@synod/job-file';
 import {
   ENUM_NAMES,
   MAX_RUNNING_MAX,
@@ -34,6 +34,8 @@ interface SetFlags {
   readonly ratePerKey?: RateLimit | 'none';
   readonly maxUnfinished?: number | 'none';
   readonly maxPriority?: number | 'none';
+  readonly keepSucceeded?: number | 'none';
+  readonly keepFailed?: number | 'none';
 }
 
 export function addQueueSet(queue: UsageCommand, session: CliSession): void {
@@ -83,6 +85,16 @@ export function addQueueSet(queue: UsageCommand, session: CliSession): void {
       integerOrNone('--max-priority', -PRIORITY_MAX, PRIORITY_MAX),
     )
     .option(
+      '--keep-succeeded <duration>',
+      'how long jobs are kept after they have succeeded: 0 to 366d; none removes it',
+      durationOrNone('--keep-succeeded'),
+    )
+    .option(
+      '--keep-failed <duration>',
+      'how long failed, expired and cancelled jobs are kept: 0 to 366d; none removes it',
+      durationOrNone('--keep-failed'),
+    )
+    .option(
       '--lost-after <duration>',
       "default --lost-after for the queue's jobs: 3s to 24h",
       checked('--lost-after', lostAfter),
@@ -101,6 +113,7 @@ export function addQueueSet(queue: UsageCommand, session: CliSession): void {
     ],
     ['synod queue set web --weight 3', 'get three times the workers of another busy queue'],
     ['synod queue set import --fair --rate-per-key 10/1s', 'serve customers in turn, with ten starts per second each'],
+    ['synod queue set web --keep-succeeded 1h --keep-failed 30d', 'drop finished jobs sooner, also the existing ones'],
   ]);
   command.action(async (name: string, flags: SetFlags) => {
     if (Object.keys(flags).length === 0) {
@@ -120,7 +133,7 @@ async function current(session: CliSession, name: string): Promise<Pick<Queue, '
 
 function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
   const { maxRunning: most, maxRunningPerKey: perKey, rate, placement, lostAfter: lostAfterMs } = flags;
-  const { weight, fair, ratePerKey, maxUnfinished, maxPriority } = flags;
+  const { weight, fair, ratePerKey, maxUnfinished, maxPriority, keepSucceeded, keepFailed } = flags;
   return {
     ...settings,
     ...(most === undefined ? {} : { maxRunning: most }),
@@ -135,6 +148,8 @@ function changed(settings: QueueSettings, flags: SetFlags): QueueSettings {
     ...(ratePerKey === undefined ? {} : { ratePerKey: unlessNone(ratePerKey) }),
     ...(maxUnfinished === undefined ? {} : { maxUnfinished: unlessNone(maxUnfinished) ?? 0 }),
     ...(maxPriority === undefined ? {} : { maxPriority: unlessNone(maxPriority) }),
+    ...(keepSucceeded === undefined ? {} : { keepSucceededMs: unlessNone(keepSucceeded) }),
+    ...(keepFailed === undefined ? {} : { keepFailedMs: unlessNone(keepFailed) }),
   };
 }
 
@@ -145,6 +160,11 @@ function integerOrNone(flag: string, min: number, max: number): (text: string) =
     if (/^-?\d+$/.test(text) && value >= min && value <= max) return value;
     throw new InvalidValue(`an integer from ${min} to ${max}, or none`);
   });
+}
+
+function durationOrNone(flag: string): (text: string) => number | 'none' | undefined {
+  const duration = checked(flag, anyDelay);
+  return (text) => (text === 'none' ? text : duration(text));
 }
 
 function unlessNone<Value>(value: Value | 'none'): Value | undefined {

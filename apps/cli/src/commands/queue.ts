@@ -51,7 +51,7 @@ function runningText({ running, settings }: Queue): string {
 
 function limitsText(settings: QueueSettings): string {
   const { maxRunningPerKey: perKey = 0, rate, placement, lostAfterMs = 0 } = settings;
-  const { weight, fair, ratePerKey, maxUnfinished = 0, maxPriority } = settings;
+  const { weight, fair, ratePerKey, maxUnfinished = 0, maxPriority, keepSucceededMs, keepFailedMs } = settings;
   const parts = [
     ...(weight === undefined ? [] : [`weight ${weight}`]),
     ...(fair ? ['keys take turns'] : []),
@@ -62,6 +62,8 @@ function limitsText(settings: QueueSettings): string {
     ...(maxPriority === undefined ? [] : [`priority at most ${maxPriority}`]),
     ...(placement === undefined ? [] : [placement]),
     ...(lostAfterMs === 0 ? [] : [`lost after ${formatDuration(lostAfterMs)}`]),
+    ...(keepSucceededMs === undefined ? [] : [`succeeded kept ${formatDuration(keepSucceededMs)}`]),
+    ...(keepFailedMs === undefined ? [] : [`failed kept ${formatDuration(keepFailedMs)}`]),
   ];
   return parts.join('; ') || '-';
 }

@@ -24,6 +24,8 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'job explain': ['j1'],
   'job lines': ['j1'],
   'job resubmit': ['j1'],
+  'job delete': ['j1'],
+  'bulk delete': ['--queue', 'mail'],
   'bulk cancel': ['--queue', 'mail'],
   'bulk retry': ['--queue', 'mail'],
   'bulk change': ['--queue', 'mail', '--priority', '3'],

@@ -13,6 +13,8 @@ export const JOB_SET_ANSWERS = {
   cancelJobs: bulk(),
   retryJobs: bulk(),
   changeJobs: bulk(),
+  deleteJobs: bulk(),
+  deleteJob: unary(async () => ({})),
   countJobs: unary(async () => ({ total: 12 })),
   getStats: unary(async () => ({ points: [point], total: point })),
   resubmitJob: unary(async () => ({ jobId: 'j2' })),

@@ -4,7 +4,7 @@ import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job } from '../api/types.js';
 import { Action } from '../components/action.js';
-import { DialogButton, ReasonDialog } from '../components/dialog.js';
+import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { navigate } from '../shell/router.js';
 import { ResubmitDialog } from '../start/resubmit-dialog.js';
@@ -31,6 +31,16 @@ export function JobActions({ job }: { job: Job }) {
       If it runs, it is asked to end, and killed when its grace is over.
     </ReasonDialog>
   );
+  const remove = async () => {
+    await change('DELETE', `${at}?ifRevision=${revision}`);
+    navigate('/jobs');
+    return `${jobId} is deleted.`;
+  };
+  const deleteDialog = (
+    <Dialog title="Delete this job" confirm="Delete the job" isDangerous run={remove}>
+      <p>Its payload, its output and its child jobs are removed too. This can't be undone.</p>
+    </Dialog>
+  );
   const canRunNow =
     state === 'waiting' &&
     job.waitReason !== undefined &&
@@ -51,6 +61,11 @@ export function JobActions({ job }: { job: Job }) {
       {!hasEnded(job) && may('cancelJob', spec?.queue) && (
         <DialogButton class="bad" dialog={cancelDialog}>
           Cancel
+        </DialogButton>
+      )}
+      {hasEnded(job) && !job.parent && may('deleteJob', spec?.queue) && (
+        <DialogButton class="bad" dialog={deleteDialog}>
+          Delete
         </DialogButton>
       )}
     </>

@@ -9,8 +9,8 @@ import { Loaded } from '../components/layout.js';
 import { counted, number } from '../text/format.js';
 import { filterBody, type JobFilter } from './job-filter.js';
 
-export const VERBS = ['Retry', 'Change', 'Cancel'] as const;
-const DONE = { Retry: 'run again', Change: 'changed', Cancel: 'cancelled' };
+export const VERBS = ['Retry', 'Change', 'Cancel', 'Delete'] as const;
+const DONE = { Retry: 'run again', Change: 'changed', Cancel: 'cancelled', Delete: 'deleted' };
 const MOST_NAMED = 6;
 
 interface Props {
@@ -57,9 +57,10 @@ export function BulkDialog({ verb, filter, ids, onDone }: Props) {
       title={`${verb} ${ids.length > 0 ? 'the selected jobs' : 'all jobs that match'}`}
       confirm={confirm}
       run={run}
-      isDangerous={verb === 'Cancel'}
+      isDangerous={verb === 'Cancel' || verb === 'Delete'}
     >
       {verb === 'Cancel' && <Field label="Reason" {...bind('reason')} />}
+      {verb === 'Delete' && <p>Finished jobs are removed with their payloads and output. This can't be undone.</p>}
       {verb === 'Change' && (
         <div class="fields">
           <Field label="New priority" type="number" hint="-1,000 to 1,000; higher goes first." {...bind('priority')} />

@@ -5,7 +5,7 @@ import { Dialog } from '../components/dialog.js';
 import { Field, Select, useFields } from '../components/fields.js';
 import { POLICIES } from '../placement/policies.js';
 import { navigate } from '../shell/router.js';
-import { durationField, parseDuration } from '../text/durations.js';
+import { durationField, exactly, parseDuration } from '../text/durations.js';
 
 /**
  * A dialog that edits a queue, or creates one if `queue` is absent. Settings that the form doesn't show are preserved.
@@ -15,6 +15,7 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
   const rate = before?.rate;
   const keyRate = before?.ratePerKey;
   const text = (value: number | undefined) => (value ? String(value) : '');
+  const retention = (keptMs: string | undefined) => (keptMs === undefined ? '' : exactly(keptMs));
   const [form, bind] = useFields({
     name: queue?.queue ?? '',
     placement: before?.placement ?? '',
@@ -30,6 +31,8 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
     keyOrder: before?.fair ? 'turns' : 'age',
     maxUnfinished: text(before?.maxUnfinished),
     maxPriority: String(before?.maxPriority ?? ''),
+    keepSucceeded: retention(before?.keepSucceededMs),
+    keepFailed: retention(before?.keepFailedMs),
   });
   const save = async () => {
     const placement = form.placement || undefined;
@@ -53,6 +56,8 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
       fair: form.keyOrder === 'turns',
       maxUnfinished: Number(form.maxUnfinished),
       maxPriority: form.maxPriority === '' ? undefined : Number(form.maxPriority),
+      keepSucceededMs: parseRetention(form.keepSucceeded, 'Keep succeeded'),
+      keepFailedMs: parseRetention(form.keepFailed, 'Keep failed'),
       // Placement options belong to one policy, so clear them when the policy changes.
       ...(placement !== before?.placement && { placement, placementOptions: undefined }),
     };
@@ -81,7 +86,14 @@ export function QueueEditor({ queue }: { queue?: Queue }) {
         />
         <Field label="Priority cap" type="number" placeholder="no limit" {...bind('maxPriority')} />
         <Field label="Unfinished jobs" type="number" placeholder="no limit" {...bind('maxUnfinished')} />
+        <Field label="Keep succeeded" hint="Such as 1h. Older jobs are deleted." {...bind('keepSucceeded')} />
+        <Field label="Keep failed" hint="Also expired and cancelled jobs." {...bind('keepFailed')} />
       </div>
     </Dialog>
   );
+}
+
+/** An empty field sets no retention, whereas 0 is the shortest one. */
+function parseRetention(text: string, field: string): number | undefined {
+  return text.trim() === '0' ? 0 : parseDuration(text, field);
 }

@@ -78,6 +78,8 @@ function Standing({ settings, ...it }: Queue) {
           'Rate per key': keyRate && `${number(keyRate.tokens)} in ${exactly(keyRate.perMs)}`,
           'Order of keys': settings?.fair && 'they take turns',
           'Priority cap': settings?.maxPriority?.toString(),
+          'Keep succeeded': settings?.keepSucceededMs && exactly(settings.keepSucceededMs),
+          'Keep failed': settings?.keepFailedMs && exactly(settings.keepFailedMs),
           Unfinished:
             settings?.maxUnfinished && `${number(it.unfinished ?? 0)} of at most ${number(settings.maxUnfinished)}`,
           Placement: POLICIES[settings?.placement ?? 'leastLoaded'],

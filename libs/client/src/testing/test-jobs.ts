@@ -16,7 +16,8 @@ import { invalid } from '../convert/checks.js';
 import { jobFromWire } from '../convert/job.js';
 import { specsToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
-import type { Job, JobFilter, LogChunk } from '../generated/api-types.js';
+import type { BulkResult, Job, JobFilter, LogChunk } from '../generated/api-types.js';
+import type { JobSelection } from '../job-sets.js';
 import type { SubmitResult } from '../submit/submit-results.js';
 import { systemTime } from '../system-time.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
@@ -46,6 +47,7 @@ export class TestJobs {
   private readonly keys = new Map<string, readonly SubmitResult[]>();
   private readonly runner: AttemptRunner;
   private nextToken = 1;
+  private nextJobNumber = 1;
   private stopSweep: (() => void) | undefined;
 
   constructor(handlers: WorkerHandlers) {
@@ -77,15 +79,14 @@ export class TestJobs {
   }
 
   get(jobId: string): Job {
-    const { GetJob } = methods();
-    const { job } = GetJob.responseDeserialize(GetJob.responseSerialize({ job: this.find(jobId).job }));
-    return jobFromWire(job);
+    return recordOf(this.find(jobId).job);
   }
 
   *list({ states, queue, labels = {}, awaitingSignal }: JobFilter): Generator<Job, void, undefined> {
     // Only the steps of a workflow wait for signals, and there are no workflows here.
     if (awaitingSignal) return;
     for (const jobId of [...this.jobs.keys()].reverse()) {
+      if (!this.jobs.has(jobId)) continue;
       const job = this.get(jobId);
       if (states !== undefined && !states.includes(job.state)) continue;
       if (queue !== undefined && job.spec.queue !== queue) continue;
@@ -103,13 +104,40 @@ export class TestJobs {
     return false;
   }
 
+  delete(jobId: string): void {
+    const { state } = this.get(jobId);
+    if (!isFinal(state)) {
+      const message = `job ${jobId} is ${state}, so it can't be deleted yet: wait for it, or cancel it`;
+      throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
+    }
+    this.jobs.delete(jobId);
+  }
+
+  deleteMany({ jobIds, filter = {}, dryRun = false }: JobSelection): BulkResult {
+    const { states = [], queue = '', labels = {}, ...others } = filter;
+    // Ignoring a condition would delete too much.
+    const [unsupported] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
+    if (unsupported !== undefined)
+      throw clientError('unimplemented', `a TestClient can't select jobs by ${unsupported}: use synod dev`);
+    const isAll = jobIds === undefined && states.length === 0 && queue === '' && Object.keys(labels).length === 0;
+    if (isAll && !dryRun) throw invalid('filter', 'is missing: say which jobs, by their ids or by a filter');
+    const matching = [...this.list({ labels, ...(states.length > 0 && { states }), ...(queue !== '' && { queue }) })];
+    const finishedIds = matching.filter(({ state }) => isFinal(state)).map(({ jobId }) => jobId);
+    const chosen = jobIds?.filter((jobId) => finishedIds.includes(jobId)) ?? finishedIds;
+    const skipped = (jobIds ?? [])
+      .filter((jobId) => !chosen.includes(jobId))
+      .map((jobId) => ({ jobId, reason: 'it is not a finished job that matches the filter' }));
+    if (!dryRun) for (const jobId of chosen) this.jobs.delete(jobId);
+    return { jobIds: chosen, skipped, more: false };
+  }
+
   async wait(jobId: string, options: WaitOptions): Promise<Job> {
-    const { spec, ended } = this.find(jobId);
+    const { spec, job, ended } = this.find(jobId);
     if (!spec.handler && !isFinal(this.get(jobId).state))
       throw clientError('unimplemented', `job ${jobId} has no handler: a TestClient runs nothing else`);
     return withWaitLimits(systemTime, jobId, options, async (signal) => {
       await unlessAborted(ended, signal);
-      return this.get(jobId);
+      return recordOf(job);
     });
   }
 
@@ -159,7 +187,7 @@ export class TestJobs {
 
   private add(given: WireJobSpec): string {
     const spec = { ...given, queue: given.queue || 'default' };
-    const jobId = `j${this.jobs.size + 1}`;
+    const jobId = `j${this.nextJobNumber++}`;
     const job = {
       jobId,
       spec,
@@ -184,6 +212,7 @@ export class TestJobs {
 
   /** Starts a handler job's first attempt, unless another job with its unique key has started. */
   private startIfFree(jobId: string): void {
+    if (!this.jobs.has(jobId)) return;
     const { spec, job } = this.find(jobId);
     if (!spec.handler || job.attempts.length > 0 || job.finishedAtMs !== undefined) return;
     if (this.withKeyOf(spec).some((other) => other.job.attempts.length > 0)) {
@@ -246,6 +275,11 @@ export class TestJobs {
     if (next) this.begin(this.add({ ...next, labels: { ...next.labels, 'synod.failed-job': jobId } }));
     for (const waiting of this.withKeyOf(spec)) this.startIfFree(waiting.job.jobId);
   }
+}
+
+function recordOf(stored: WireJobInput): Job {
+  const { GetJob } = methods();
+  return jobFromWire(GetJob.responseDeserialize(GetJob.responseSerialize({ job: stored })).job);
 }
 
 function isTriedAgain({ retry }: WireJobSpec, { state, errorType = '' }: WireAttemptInput, tries: number): boolean {

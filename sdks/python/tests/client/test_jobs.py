@@ -154,3 +154,15 @@ def test_an_oversized_batch_is_refused_and_not_taken_for_an_outage(client: Clien
     large: JobSpec = {"exec": {"command": "cat", "stdin": bytes(200_000)}}
     with pytest.raises(errors.InvalidArgumentError):
         client.submit_many([large] * 100)
+
+
+def test_finished_jobs_are_deleted_one_by_one_or_by_a_filter(client: Client, name: str) -> None:
+    first, second, pending = client.submit_many([{**LATER, "queue": name}] * 3)
+    client.cancel(first)
+    client.cancel(second)
+    with pytest.raises(errors.ConflictError):
+        client.delete(pending)
+    assert client.delete(first).parent is None
+    assert client.delete_many([], queue=name).job_ids == []
+    assert client.delete_many(queue=name).job_ids == [second]
+    assert [job.job_id for job in client.list(queue=name)] == [pending]

@@ -3,7 +3,7 @@
 import json
 import math
 import uuid
-from collections.abc import Mapping
+from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any
@@ -62,6 +62,13 @@ class Request:
             content=content,
             extensions={"timeout": timeout.as_dict()},
         )
+
+
+def id_list(job_ids: Iterable[str] | None) -> list[str] | None:
+    """Return the ids that a bulk action is limited to. An empty list selects no job, and None sets no limit."""
+    if isinstance(job_ids, str):
+        raise InvalidArgumentError("job_ids must be a list of ids, not one str")
+    return None if job_ids is None else list(job_ids)
 
 
 def path_of(collection: str, name: object, suffix: str = "") -> str:

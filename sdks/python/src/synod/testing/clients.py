@@ -17,6 +17,7 @@ from synod.client._async.calls import AsyncCalls
 from synod.client._async.queues import AsyncQueues
 from synod.client._async.schedules import AsyncSchedules
 from synod.client._job_id import TypedJob
+from synod.client._request import id_list
 from synod.client._settings import Settings
 from synod.client._sync.calls import Calls
 from synod.client._sync.queues import Queues
@@ -85,6 +86,19 @@ class TestClient(Client):
     def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
         return self._jobs.cancel(job_id, options.get("reason", ""))
 
+    def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
+        return self._jobs.delete(job_id)
+
+    def delete_many(
+        self,
+        job_ids: Iterable[str] | None = None,
+        *,
+        dry_run: bool = False,
+        cursor: str | None = None,
+        **conditions: Unpack[models.JobFilter],
+    ) -> models.BulkResult:
+        return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
+
 
 class AsyncTestClient(AsyncClient):
     """Like `TestClient`. An `async def` handler runs in the caller's event loop, and a `def` handler in a thread."""
@@ -136,6 +150,19 @@ class AsyncTestClient(AsyncClient):
 
     async def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
         return self._jobs.cancel(job_id, options.get("reason", ""))
+
+    async def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
+        return self._jobs.delete(job_id)
+
+    async def delete_many(
+        self,
+        job_ids: Iterable[str] | None = None,
+        *,
+        dry_run: bool = False,
+        cursor: str | None = None,
+        **conditions: Unpack[models.JobFilter],
+    ) -> models.BulkResult:
+        return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
 
 
 class _NoCalls(Calls):

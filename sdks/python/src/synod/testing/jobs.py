@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import itertools
 import threading
 import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
@@ -14,9 +15,21 @@ from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._job_id import JobId, ResultDecoder
 from synod.context import Cancelled, Context, Snoozed
-from synod.errors import ConflictError, JobFailedError, NotFoundError
+from synod.errors import ConflictError, InvalidArgumentError, JobFailedError, NotFoundError
 from synod.handlers import Handler
-from synod.models import Attempt, CancelResult, HasSpec, Job, JobSpec, JobState, ListOptions
+from synod.models import (
+    Attempt,
+    BulkResult,
+    CancelResult,
+    DeleteResult,
+    HasSpec,
+    Job,
+    JobFilter,
+    JobSpec,
+    JobState,
+    ListOptions,
+    SkippedJob,
+)
 from synod.testing.snooze import with_snooze
 
 _DEFAULT_MAX_ATTEMPTS = 3
@@ -54,6 +67,7 @@ class InMemoryJobs:
     def __init__(self, handlers: Mapping[str, Handler[Any, Any]]) -> None:
         self._handlers = handlers
         self._jobs: dict[str, Job] = {}
+        self._numbers = itertools.count(1)
         self._submissions: dict[str, _Submission] = {}
         self._running: dict[str, Context] = {}
         self._lock = threading.RLock()
@@ -96,14 +110,36 @@ class InMemoryJobs:
                 self._finish(job_id, "cancelled")
         return CancelResult()
 
+    def delete(self, job_id: str) -> DeleteResult:
+        with self._lock:
+            job = self.get(job_id)
+            if job.finished_at is None:
+                message = f"job {job_id} is {job.state}, so it can't be deleted yet: wait for it, or cancel it"
+                raise ConflictError(message, reason="JOB_STATE_UNFIT")
+            del self._jobs[job_id]
+        return DeleteResult()
+
+    def delete_many(self, job_ids: list[str] | None, conditions: JobFilter, *, dry_run: bool) -> BulkResult:
+        if job_ids is None and not any(conditions.values()) and not dry_run:
+            raise InvalidArgumentError("say which jobs to delete, by their ids or by conditions")
+        with self._lock:
+            finished = [job.job_id for job in self.matching(ListOptions(**conditions)) if job.finished_at is not None]
+            chosen = [job_id for job_id in finished if job_ids is None or job_id in job_ids]
+            if not dry_run:
+                for job_id in chosen:
+                    del self._jobs[job_id]
+        reason = "it is not a finished job that meets the conditions"
+        skipped = [SkippedJob(job_id=job_id, reason=reason) for job_id in job_ids or () if job_id not in chosen]
+        return BulkResult(job_ids=chosen, skipped=skipped)
+
     def to_drain(self) -> Iterator[str]:
         """Yields the ids of runnable jobs, oldest first, until none is left. Then raises the first failure."""
         drained: list[str] = []
         while ids := [job.job_id for job in self._jobs.copy().values() if job.state == "ready" and _is_call(job.spec)]:
             yield from ids
             drained += ids
-        for job in map(self.get, drained):
-            if job.state == "failed":
+        for job in map(self._jobs.get, drained):
+            if job is not None and job.state == "failed":
                 raise JobFailedError(job)
 
     @contextmanager
@@ -189,7 +225,7 @@ class InMemoryJobs:
         return JobId(job_id)
 
     def _add(self, spec: JobSpec) -> str:
-        job_id = f"j{len(self._jobs) + 1}"
+        job_id = f"j{next(self._numbers)}"
         self._jobs[job_id] = Job(job_id=job_id, spec=spec, state="ready", revision=1, submitted_at=_now())
         return job_id
 

@@ -18,7 +18,7 @@ from synod.client._async.waits import result_of, timeout_seconds_of, wait_for_jo
 from synod.client._decode import decode
 from synod.client._encode import encode, encode_query, json_text, to_seconds
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
-from synod.client._request import Request, key_or_random, path_of, submission
+from synod.client._request import Request, id_list, key_or_random, path_of, submission
 from synod.client._settings import header_value, resolve_settings
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
@@ -226,6 +226,37 @@ class AsyncClient:
     async def change(self, job_id: str, **changes: Unpack[models.ChangeOptions]) -> None:
         """Change the `priority`, `queue` or `delay` of a job that no worker has yet."""
         await self._calls.send_patiently(Request("PATCH", path_of("jobs", job_id), encode("ChangeOptions", changes)))
+
+    async def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
+        """Delete a finished job with its payload, its output and its child jobs. Its idempotency key stays in force.
+
+        For a job that has only just finished, the call takes up to two seconds, so that waiting callers get the result.
+
+        Raises:
+            ConflictError: The job or its parent has not finished.
+            NotFoundError: There is no such job.
+        """
+        request = Request("DELETE", path_of("jobs", job_id), query=encode_query("DeleteOptions", options))
+        return decode(models.DeleteResult, await self._calls.send_once(request))
+
+    async def delete_many(
+        self,
+        job_ids: Iterable[str] | None = None,
+        *,
+        dry_run: bool = False,
+        cursor: str | None = None,
+        **conditions: Unpack[models.JobFilter],
+    ) -> models.BulkResult:
+        """Delete up to 10,000 finished jobs, as in `delete_many(labels={"customer": "42"})`.
+
+        Args:
+            job_ids: If given, only these jobs are deleted, and only if they meet the conditions.
+            dry_run: Only return the ids of the jobs that would be deleted.
+            cursor: The previous result's `next_cursor`, which is set if more jobs meet the conditions.
+        """
+        body = {"jobIds": id_list(job_ids), "filter": encode("JobFilter", conditions), "dryRun": dry_run}
+        request = Request("POST", "/v1/jobs:delete", {**body, "cursor": cursor})
+        return decode(models.BulkResult, await self._calls.send_once(request))
 
     async def signal(
         self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]
