@@ -53,7 +53,7 @@ import type {
   Worker,
 } from './generated/api-types.js';
 import { JobSets } from './job-sets.js';
-import { checkFence, getJob, listJobs } from './jobs.js';
+import { checkFence, getJob, listJobs, type ListOptions } from './jobs.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
 import { keyOf, submitUnderKey } from './own-keys.js';
 import { getLines } from './lines.js';
@@ -303,8 +303,8 @@ export class SynodClient {
   }
 
   /** Iterates over the jobs that match `filter`, newest first. Pages are fetched on demand. */
-  list(filter: JobFilter = {}): AsyncIterableIterator<Job> {
-    return listJobs(this.calls, filter);
+  list(filter: JobFilter = {}, options: ListOptions = {}): AsyncIterableIterator<Job> {
+    return listJobs(this.calls, filter, options);
   }
 
   /**

@@ -3,6 +3,7 @@ export type { ClientSecurity } from './channels.js';
 export { SynodClient } from './client.js';
 export type { SubmitResult } from './submit/submit-results.js';
 export type { RetryOptions, SubmitOptions, SynodClientOptions } from './client.js';
+export type { ListOptions } from './jobs.js';
 export { container } from './container.js';
 export { script } from './script.js';
 export type {
@@ -42,6 +43,7 @@ export type {
   FiringOutcome,
   HealthAlert,
   Hindrance,
+  HistoryStatus,
   Hold,
   HttpTaskSpec,
   Incident,
@@ -68,6 +70,7 @@ export type {
   MemberRemoval,
   MemberRole,
   NewToken,
+  NotKept,
   NotificationChange,
   OverlapPolicy,
   Parameter,

@@ -1,9 +1,9 @@
 import { callUnary } from '@synod/rpc';
-import { readCheckFenceResponse, writeListJobsRequest, type GivenListJobsRequest } from '@synod/wire';
+import { readCheckFenceResponse, readNotKept, writeListJobsRequest, type GivenListJobsRequest } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked } from './convert/checks.js';
 import { jobFromWire } from './convert/job.js';
-import type { FenceCheck, Job, JobFilter } from './generated/api-types.js';
+import type { FenceCheck, Job, JobFilter, NotKept } from './generated/api-types.js';
 
 /** Reads a job linearizably. With `waitMs`, the coordinator waits up to that long for the job to finish. */
 export async function getJob(
@@ -31,8 +31,17 @@ export async function checkFence(
   return readCheckFenceResponse(response);
 }
 
+export interface ListOptions {
+  /** Called before the jobs of each page that reaches back to a time from which some jobs are no longer kept. */
+  readonly onNotKept?: (notKept: NotKept) => void;
+}
+
 /** Iterates over the matching jobs, newest first, fetching one page at a time. */
-export async function* listJobs(calls: Calls, filter: JobFilter): AsyncGenerator<Job, void, undefined> {
+export async function* listJobs(
+  calls: Calls,
+  filter: JobFilter,
+  { onNotKept }: ListOptions = {},
+): AsyncGenerator<Job, void, undefined> {
   // The cast is needed because the filter's type allows the job state `unknown`. `checked` rejects that state.
   const request = writeListJobsRequest(checked('ListJobsRequest', filter as GivenListJobsRequest));
   let pageToken = '';
@@ -40,6 +49,7 @@ export async function* listJobs(calls: Calls, filter: JobFilter): AsyncGenerator
     const page = await calls.withFailover(({ jobs }, once) =>
       callUnary(jobs, 'listJobs', { ...request, pageToken }, once),
     );
+    if (page.notKept) onNotKept?.(readNotKept(page.notKept));
     for (const job of page.jobs) yield jobFromWire(job);
     pageToken = page.nextPageToken;
   } while (pageToken !== '');

@@ -72,6 +72,11 @@ export interface ScheduleSpec {
   readonly params?: readonly Parameter[];
   /** Lets a verified request to `POST /v1/hooks/SCHEDULE_ID` trigger the schedule. */
   readonly webhook?: WebhookSpec;
+  /**
+   * How many of the last runs are kept with their steps, output and files, from 0 to 10,000. Defaults to 100, which the
+   * cluster leaves out when it returns a schedule.
+   */
+  readonly keepRuns?: number;
 }
 
 export interface Schedule {

@@ -9,7 +9,7 @@ import { jobSpecToWire } from './job-spec.js';
 import { childrenToWire } from './child-jobs.js';
 import { fitsReply, withoutSteps } from './reply-sizes.js';
 
-type ShownJob = JobRecord & { readonly skipped?: true };
+type ShownJob = JobRecord & { readonly skipped?: true; readonly attemptsNotKept?: true };
 
 /**
  * Converts a job for API responses, with its secrets masked. A workflow that would not fit a reply loses the specs of
@@ -68,6 +68,7 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   if (tookMs !== undefined) wire.durationMs = tookMs;
   const date = inputsOf(record)?.date;
   if (date !== undefined) wire.date = date;
+  if (record.attemptsNotKept) wire.attemptsNotKept = true;
   const { part, parts, skipped } = record;
   const { task } = record.spec;
   if (part !== undefined) Object.assign(wire, { parent: part.parent, part: childName(part), skipped });

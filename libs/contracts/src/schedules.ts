@@ -9,7 +9,7 @@ import type {
   SetSchedule,
   TriggerSchedule,
 } from '@synod/jobs';
-import { ON_REQUEST_TIMING, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
+import { DEFAULT_KEEP_RUNS, ON_REQUEST_TIMING, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
 import {
   ENUM_NAMES,
   writeSchedule,
@@ -17,6 +17,7 @@ import {
   writeTiming,
   DELAY_MAX_MS,
   JITTER_MAX_MS,
+  KEEP_RUNS_MAX,
   REPLY_ITEM_MAX_BYTES,
 } from '@synod/wire';
 import type {
@@ -133,6 +134,7 @@ function readSpec(
     ...readWorkdays(wire.workdays, 'spec', violations),
     ...(params.length === 0 ? {} : { params }),
     ...readWebhook(wire.webhook, violations),
+    ...readKeepRuns(wire, violations),
   };
   return { when, rest };
 }
@@ -153,6 +155,12 @@ function readLate({ lateMs }: WireScheduleSpec, violations: Violations): { reado
   return {
     lateMs: violations.integer('spec', 'late_ms', Number(lateMs), { min: 1_000, max: DELAY_MAX_MS, unit: 'ms' }),
   };
+}
+
+/** The default is left out, so that naming it changes no definition, and older clients can still edit the schedule. */
+function readKeepRuns({ keepRuns }: WireScheduleSpec, violations: Violations): { readonly keepRuns?: number } {
+  if (keepRuns === undefined || keepRuns === DEFAULT_KEEP_RUNS) return {};
+  return { keepRuns: violations.integer('spec', 'keep_runs', keepRuns, { min: 0, max: KEEP_RUNS_MAX }) };
 }
 
 function readBounds(

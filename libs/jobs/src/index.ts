@@ -133,7 +133,7 @@ export type { DeletedJob, DeleteJob, Deletion, JobWithParent } from './model/rec
 export type { DeletionsView } from './model/tables/deletion-table.js';
 export { withFiring } from './features/schedules/firing-facts.js';
 export type { KeptRunsView } from './features/schedules/kept-runs-view.js';
-export { DEFAULT_KEEP_RUNS, MAX_KEEP_RUNS, runRefOf } from './model/records/kept-runs.js';
+export { DEFAULT_KEEP_RUNS, runRefOf } from './model/records/kept-runs.js';
 export type { RunRef } from './model/records/kept-runs.js';
 export { firingTimeMs } from './features/schedules/schedule-times.js';
 export {

@@ -148,6 +148,9 @@ export const PRIORITY_MAX = 1_000;
  * hasn't started expires.
  */
 export const DELAY_MAX_MS = 366 * 86_400_000;
+/** How many of its last runs a schedule keeps, by default and at most. */
+export const KEEP_RUNS_DEFAULT = 100;
+export const KEEP_RUNS_MAX = 10_000;
 
 /** The highest `maxSnoozes` of an HTTP task. */
 export const HTTP_SNOOZES_MAX = 10_000;

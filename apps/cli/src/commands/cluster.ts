@@ -5,6 +5,7 @@ import { EXIT } from '../errors/failure.js';
 import { withExamples } from '../flags/flags.js';
 import { paintState } from '../output/colours.js';
 import { adviceFor, clockText, diskText, levelText } from '../output/member-text.js';
+import { historyText } from '../output/not-kept-text.js';
 import { storesText } from '../output/store-text.js';
 import { renderTable } from '../output/table.js';
 import { localTime } from '../output/times.js';
@@ -133,7 +134,8 @@ function statusText(session: CliSession, status: ClusterStatus): string {
   const verdict = status.verdict === '' ? '' : `${status.verdict}\n\n`;
   const backup = status.backup === undefined ? '' : `\nbackup:  ${backupText(status.backup, paint)}`;
   const backlog = status.backlog === undefined ? '' : `\nbacklog: ${backlogText(status.backlog)}`;
-  const head = `${verdict}cluster: ${status.clusterId}\nleader:  ${leader}\njobs:    ${jobs.join(', ') || 'none'}${backlog}${backup}${storesText(status, paint)}`;
+  const history = status.history === undefined ? '' : `\nhistory: ${historyText(status.history)}`;
+  const head = `${verdict}cluster: ${status.clusterId}\nleader:  ${leader}\njobs:    ${jobs.join(', ') || 'none'}${backlog}${history}${backup}${storesText(status, paint)}`;
   const { backupMs, beforeSlot = 0 } = status.hold ?? {};
   const origin =
     beforeSlot === 0

@@ -6,6 +6,11 @@ const cli = useCli();
 const { run } = cli;
 const fated = (fate: Fate) => (cli.cluster.fate = fate);
 const printed = () => cli.printed();
+const NOT_KEPT = {
+  beforeMs: 1_700_000_000_000,
+  setting: 'historyJobs',
+  reason: 'the history is full (--history-jobs)',
+};
 
 describe('looking at jobs', () => {
   it('jobs lists an array with --output json, filters by state and queue, and stops at the limit', async () => {
@@ -81,6 +86,29 @@ describe('looking at jobs', () => {
       .split('\n')
       .map((line) => JSON.parse(line) as object);
     expect(lines).toMatchObject([{ jobId: 'j1', stream: 'stdout' }, { jobId: 'j2' }]);
+  });
+
+  it('a list says on stderr that jobs are no longer kept, and its JSON stays an array', async () => {
+    cli.cluster.notKept = NOT_KEPT;
+    await expect(run('jobs', '--output', 'json')).resolves.toBe(0);
+    expect(printed()).toEqual([]);
+    expect(cli.io.stderr.text).toContain(`no longer kept, because ${NOT_KEPT.reason}`);
+  });
+
+  it('schedule logs says "has not run yet" only of a schedule without runs', async () => {
+    const noteAfter = async (fired: number) => {
+      cli.cluster.schedules = [{ scheduleId: 'backup', fired }];
+      cli.freshIo();
+      await run('schedule', 'logs', 'backup');
+      return cli.io.stderr.text;
+    };
+    cli.cluster.notKept = NOT_KEPT;
+    expect(await noteAfter(0)).toContain('backup has not run yet');
+    expect(await noteAfter(2)).toBe(
+      `synod: backup has had 2 runs that are no longer kept, because ${NOT_KEPT.reason}\n`,
+    );
+    cli.cluster.jobs.set('j1', { jobId: 'j1', state: 'JOB_STATE_READY', spec: { exec: { command: 'true' } } });
+    expect(await noteAfter(1)).toContain('no run of backup has started');
   });
 
   it('a table has no colours in a pipe, and fits the terminal', async () => {

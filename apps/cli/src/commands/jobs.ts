@@ -1,10 +1,11 @@
-import type { Job } from '@synod/client';
+import type { Job, NotKept } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-filter-flags.js';
 import { jobName, stateOf } from '../output/child-jobs-text.js';
 import { paintState } from '../output/colours.js';
 import { originText, taskWithProgress } from '../output/job-text.js';
+import { notKeptText } from '../output/not-kept-text.js';
 import { duration, localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
@@ -33,23 +34,28 @@ export function addJobsCommand(root: UsageCommand, session: CliSession): void {
     ['synod jobs --queue night --limit 10 --output json', "print a queue's ten newest jobs as JSON"],
   ]);
   addWatchFlag(command).action(async (flags: JobsFlags) =>
-    watching(session, flags, async () => session.showList(await list(session, flags), columns(session), 'no jobs')),
+    watching(session, flags, async () => {
+      const { jobs, notKept } = await list(session, flags);
+      await session.showList(jobs, columns(session), 'no jobs');
+      if (notKept !== undefined) session.note(notKeptText(notKept));
+    }),
   );
 }
 
-async function list(session: CliSession, flags: JobsFlags): Promise<Job[]> {
+async function list(session: CliSession, flags: JobsFlags): Promise<{ jobs: Job[]; notKept: NotKept | undefined }> {
   const jobs: Job[] = [];
+  let notKept: NotKept | undefined;
   const filter = {
     ...filterOf(flags),
     ...(flags.parent === undefined ? {} : { parent: flags.parent.trim() }),
     pageSize: Math.min(flags.limit, 1_000),
     ...(session.structured ? {} : { view: 'summary' as const }),
   };
-  for await (const job of session.client.list(filter)) {
+  for await (const job of session.client.list(filter, { onNotKept: (it) => (notKept = it) })) {
     jobs.push(job);
     if (jobs.length >= flags.limit) break;
   }
-  return jobs;
+  return { jobs, notKept };
 }
 
 function columns(session: CliSession) {

@@ -60,7 +60,9 @@ function timesOf({ scheduleId, past, comingMs }: CalendarRow): readonly Time[] {
       timeMs: fromMs,
       scheduleId,
       jobId,
-      became: jobState ?? `${outcome} (${reason})${count > 1 ? `, ${count} times` : ''}`,
+      became:
+        jobState ??
+        `${outcome} (${jobId === undefined ? reason : 'no longer kept'})${count > 1 ? `, ${count} times` : ''}`,
     })),
     ...comingMs.map((timeMs) => ({ timeMs, scheduleId, became: 'to come' })),
   ];

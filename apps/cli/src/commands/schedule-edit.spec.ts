@@ -58,6 +58,14 @@ describe('edit', () => {
     await run('create', 'x', ...NIGHTLY, ...RICH, '--', 'tar', '-c');
   });
 
+  it('sets the number of kept runs, leaves it alone in other edits, and unsets it', async () => {
+    await run('edit', 'x', '--keep-runs', '0');
+    await run('edit', 'x', '--jitter', '1s');
+    expect(specOf()?.keepRuns).toBe(0);
+    await run('edit', 'x', '--unset', 'keep-runs');
+    expect(specOf()?.keepRuns).toBeUndefined();
+  });
+
   it.each<[string[], object, string?]>([
     [
       ['--cron', '0 4 * * *'],

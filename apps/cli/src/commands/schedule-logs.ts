@@ -1,8 +1,10 @@
-import type { Job } from '@synod/client';
+import type { Job, NotKept, Schedule } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
+import { notKeptText } from '../output/not-kept-text.js';
 import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
+import { counted } from '../text/counted.js';
 import { printLogs, type LogsFlags } from './job-logs.js';
 
 const limit = option.integer({ summary: '', min: 1, max: 1_000, unit: 'runs' });
@@ -30,11 +32,12 @@ export function addScheduleLogs(schedule: UsageCommand, session: CliSession): vo
     ['synod schedule logs backup --limit 7 --stderr', 'print the stderr of the last seven runs'],
   ]);
   command.action(async (scheduleId: string, flags: ScheduleLogsFlags) => {
-    const runs = await newestRuns(session, scheduleId, flags.limit);
+    const { runs, unstarted, notKept } = await newestRuns(session, scheduleId, flags.limit);
     // A deleted schedule's jobs still have logs, so report an unknown schedule only if no jobs were found.
     if (runs.length === 0) {
-      await session.client.schedules.get(scheduleId);
-      session.note(`${scheduleId} has not run yet; when it is due: synod schedule show ${scheduleId}`);
+      session.note(noOutputText(await session.client.schedules.get(scheduleId), unstarted, notKept));
+    } else if (runs.length < flags.limit && notKept !== undefined) {
+      session.note(notKeptText(notKept));
     }
     for (const job of runs.reverse()) {
       session.note(runText(job));
@@ -43,14 +46,34 @@ export function addScheduleLogs(schedule: UsageCommand, session: CliSession): vo
   });
 }
 
+interface FoundRuns {
+  readonly runs: Job[];
+  /** How many runs were left out because they have not started. */
+  readonly unstarted: number;
+  readonly notKept: NotKept | undefined;
+}
+
 /** Returns the schedule's latest jobs, newest first. Jobs that have not started are skipped, because they have no output. */
-async function newestRuns(session: CliSession, schedule: string, atMost: number): Promise<Job[]> {
+async function newestRuns(session: CliSession, schedule: string, atMost: number): Promise<FoundRuns> {
   const runs: Job[] = [];
-  for await (const job of session.client.list({ schedule, view: 'summary', pageSize: atMost })) {
+  let unstarted = 0;
+  let notKept: NotKept | undefined;
+  const filter = { schedule, view: 'summary', pageSize: atMost } as const;
+  for await (const job of session.client.list(filter, { onNotKept: (it) => (notKept = it) })) {
     if (hasStarted(job)) runs.push(job);
+    else unstarted += 1;
     if (runs.length >= atMost) break;
   }
-  return runs;
+  return { runs, unstarted, notKept };
+}
+
+/** Explains why no run with output was found. The schedule counts all of its runs, whether or not they are kept. */
+function noOutputText({ scheduleId, counts }: Schedule, unstarted: number, notKept: NotKept | undefined): string {
+  const submitted = counts.fired + counts.caughtUp;
+  if (submitted === 0) return `${scheduleId} has not run yet; when it is due: synod schedule show ${scheduleId}`;
+  if (unstarted >= submitted) return `no run of ${scheduleId} has started; see: synod jobs --schedule ${scheduleId}`;
+  const gone = `${scheduleId} has had ${counted(submitted - unstarted, 'run that is', 'runs that are')} no longer kept`;
+  return notKept === undefined ? gone : `${gone}, because ${notKept.reason}`;
 }
 
 function hasStarted({ attempts, parts, state }: Job): boolean {

@@ -4,6 +4,7 @@ import { checked, withExamples } from '../flags/flags.js';
 import { pastTimeFlag } from '../flags/time-flags.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-filter-flags.js';
 import { addSearchTimeoutFlag, type SearchTimeoutFlag } from '../job-options/search-timeout-flag.js';
+import { notKeptText } from '../output/not-kept-text.js';
 import { renderTable, type Column } from '../output/table.js';
 import { duration, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
@@ -71,6 +72,7 @@ export function addStatsCommands(root: UsageCommand, session: CliSession): void 
       await session.show(counts, ({ total, groups }) => (groups.length === 0 ? `${total}\n` : table(columns, groups)));
       if (counts.partial)
         session.note('the time ran out, and there may be more: narrow it down with --since, or raise --timeout');
+      if (counts.notKept !== undefined) session.note(notKeptText(counts.notKept));
     },
   );
 
@@ -95,7 +97,9 @@ export function addStatsCommands(root: UsageCommand, session: CliSession): void 
       await session.show(found, ({ points, total }) =>
         table(STATS_COLUMNS, total ? [...points, { ...total, startMs: 0 }] : points),
       );
-      if (found.partial) session.note('older rows are incomplete: the coordinator has not read all of its history');
+      if (found.partial)
+        session.note('older rows are incomplete: the coordinator is still reading its history, or has too many queues');
+      if (found.notKept !== undefined) session.note(notKeptText(found.notKept));
     }),
   );
 }

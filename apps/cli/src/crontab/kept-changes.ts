@@ -16,6 +16,7 @@ const RULES = [
   'workdays',
   'params',
   'webhook',
+  'keepRuns',
 ] as const;
 /** Job fields that the import derives from the crontab line. */
 const CRONTAB_FIELDS: readonly string[] = ['exec', 'http', 'handler', 'labels', 'workerLabels', 'queue', 'onFailure'];

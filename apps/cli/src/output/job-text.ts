@@ -84,6 +84,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
   if (job.cancelReason !== '') lines.push([job.parent === undefined ? 'cancelled' : 'reason', job.cancelReason]);
+  if (job.attemptsNotKept) lines.push(['attempts', 'no longer kept; see the history in synod cluster status']);
   lines.push(...dataLines(job, progress));
   if (warning !== undefined) lines.push(['warning', warning]);
   const text = lines.map(fieldText).join('');

@@ -1,5 +1,6 @@
 import type { FiringDecision, JobSpec, Schedule, ScheduleSpec } from '@synod/client';
 import { offsetMsAt } from '@synod/cron';
+import { KEEP_RUNS_DEFAULT } from '@synod/wire';
 import { counted } from '../text/counted.js';
 import { containerLines } from './container-text.js';
 import { filesLines } from './files-text.js';
@@ -56,6 +57,7 @@ export function scheduleText(schedule: Schedule): string {
     ['overlap', spec.overlap ?? 'skip'],
     ['catch-up', catchUpText(schedule)],
     ['jitter', spec.jitterMs === undefined ? '-' : `up to ${exactly(spec.jitterMs)}`],
+    ['keeps', counted(spec.keepRuns ?? KEEP_RUNS_DEFAULT, 'run', 'runs')],
     ['fired', `${counts.fired}, caught up ${counts.caughtUp}, skipped ${counts.skipped}, missed ${counts.missed}`],
     ['running', schedule.activeJobIds.join(', ') || '-'],
     ['waiting', schedule.waitingJobIds.join(', ') || '-'],

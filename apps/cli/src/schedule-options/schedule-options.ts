@@ -2,7 +2,7 @@ import type { CatchUpPolicy, DstRule, OverlapPolicy, ScheduleSpec, ScheduleTimin
 import { option, UsageError } from '@synod/config';
 import { CronError } from '@synod/cron';
 import { anyDelay, InvalidValue, parseTime } from '@synod/job-file';
-import { DELAY_MAX_MS, JITTER_MAX_MS, ENUM_NAMES } from '@synod/wire';
+import { DELAY_MAX_MS, JITTER_MAX_MS, ENUM_NAMES, KEEP_RUNS_DEFAULT, KEEP_RUNS_MAX } from '@synod/wire';
 import { Option, type Command } from 'commander';
 import { checked } from '../flags/flags.js';
 import { timeFlag } from '../flags/time-flags.js';
@@ -10,6 +10,7 @@ import { timeFlag } from '../flags/time-flags.js';
 const every = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });
 const late = option.durationMs({ summary: '', minMs: 1_000, maxMs: DELAY_MAX_MS });
 const jitter = option.durationMs({ summary: '', minMs: 0, maxMs: JITTER_MAX_MS });
+const keepRuns = option.integer({ summary: '', min: 0, max: KEEP_RUNS_MAX, unit: 'runs' });
 
 export interface TimingFlags {
   readonly cron?: string;
@@ -34,6 +35,7 @@ export interface RulesFlags {
   readonly jitter?: number;
   readonly from?: GivenTime;
   readonly until?: GivenTime;
+  readonly keepRuns?: number;
 }
 
 const GROUP = 'Schedule:';
@@ -105,6 +107,12 @@ export function addRulesFlags(command: Command): void {
   addWorkdaysFlag(command);
   add(command, '--from <time>', 'do not fire before this time, such as 2026-12-01T00:00Z', boundFlag('--from'));
   add(command, '--until <time>', 'do not fire after this time', boundFlag('--until'));
+  add(
+    command,
+    '--keep-runs <number>',
+    `how many of the last runs to keep with their output and files (default ${KEEP_RUNS_DEFAULT})`,
+    checked('--keep-runs', keepRuns),
+  );
 }
 
 export function addWorkdaysFlag(command: Command): void {
@@ -155,6 +163,7 @@ export function rulesOf(flags: RulesFlags) {
     ...(jitterMs === undefined ? {} : { jitterMs }),
     ...(from === undefined ? {} : { startAtMs: from.timeMs }),
     ...(until === undefined ? {} : { endAtMs: until.timeMs }),
+    ...(flags.keepRuns === undefined ? {} : { keepRuns: flags.keepRuns }),
   };
 }
 

@@ -11,6 +11,7 @@ import {
   type WireGetClusterStatusResponseInput,
   type WireJobSpec,
   type WireListJobsRequest,
+  type WireNotKeptInput,
   type WireQueueInput,
   type WireScheduleInput,
   type WireShowPlacementResponseInput,
@@ -95,6 +96,8 @@ export class FakeCluster {
   status: WireGetClusterStatusResponseInput = STATUS;
   events: WireEventInput[] = [];
   fate: Fate = {};
+  /** What lists of jobs say about jobs that are no longer kept. */
+  notKept: WireNotKeptInput | undefined;
   /** The lines of any job's output. If undefined, a request for lines fails. */
   lines: readonly string[] | undefined = ['hi'];
   /** Returns the chunks of a backup for the given passphrase. */
@@ -123,7 +126,7 @@ export class FakeCluster {
       getJob: unary(async ({ jobId }) => ({ job: this.find(jobId) })),
       listJobs: unary(async (request) => {
         this.listed.push(request);
-        return { jobs: [...this.jobs.values()].reverse(), nextPageToken: '' };
+        return { jobs: [...this.jobs.values()].reverse(), nextPageToken: '', notKept: this.notKept };
       }),
       cancelJob: unary(async ({ jobId, reason }) => this.cancel(jobId, reason)),
       retryJob: unary(async (request) => {
@@ -208,7 +211,7 @@ export class FakeCluster {
     server.addService(services.NotificationService, fakeNotifications([]));
     server.addService(services.ScheduleService, {
       setSchedule: unimplemented,
-      getSchedule: unimplemented,
+      getSchedule: unary(async () => ({ schedule: this.schedules[0] })),
       deleteSchedule: unimplemented,
       pauseSchedule: unimplemented,
       resumeSchedule: unimplemented,

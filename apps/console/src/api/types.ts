@@ -39,6 +39,7 @@ export type JobSpec = Json<Wire.WireJobSpec>;
 export type Line = Json<Wire.WireLogLine>;
 export type Lines = Json<Wire.WireGetJobLinesResponse>;
 export type Member = Json<Wire.WireMember>;
+export type NotKept = Json<Wire.WireNotKept>;
 export type NotificationList = Json<Wire.WireListNotificationsResponse>;
 export type Parameter = Json<Wire.WireParameter>;
 export type Parts = Json<Wire.WireParts>;

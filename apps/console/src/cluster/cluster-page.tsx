@@ -6,6 +6,7 @@ import { Dialog, DialogButton } from '../components/dialog.js';
 import { Card, Facts, Page } from '../components/layout.js';
 import { Ago, Badge } from '../components/marks.js';
 import { number, size, spaced } from '../text/format.js';
+import { timeOf } from '../text/times.js';
 import { Backlog } from './backlog.js';
 import { Notifications } from './notifications.js';
 import { HealthSummary } from './health-summary.js';
@@ -24,6 +25,7 @@ export function ClusterPage({ cluster }: { cluster: Live<Cluster> }) {
             ))}
           </div>
           <Backlog backlog={data.backlog} />
+          <History history={data.history} />
           <Backups backup={data.backup} />
         </>
       )}
@@ -94,6 +96,21 @@ function MemberCard({ member, base }: { member: Member; base: number }) {
           }}
         />
       </details>
+    </Card>
+  );
+}
+
+/** How far back the finished jobs reach. A coordinator of an older version doesn't report that. */
+function History({ history }: Pick<Cluster, 'history'>) {
+  if (!history) return null;
+  const { notKept } = history;
+  return (
+    <Card title="History">
+      <p>
+        {notKept
+          ? `Complete since ${timeOf(notKept.beforeMs)}, because ${notKept.reason}.`
+          : 'Complete: no finished job has been dropped.'}
+      </p>
     </Card>
   );
 }

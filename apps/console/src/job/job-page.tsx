@@ -17,6 +17,7 @@ import { timeOf } from '../text/times.js';
 import { counted, pairs, size } from '../text/format.js';
 import { ChildJobs } from '../workflow/child-jobs.js';
 import { AttemptProgress } from './attempt-progress.js';
+import { AttemptsNotKept } from '../components/not-kept.js';
 import { Attempts } from './attempts.js';
 import { DataCards } from './data-cards.js';
 import { JobActions } from './job-actions.js';
@@ -60,6 +61,7 @@ function Details({ job }: { job: Job }) {
           <strong>{outcomeOf(job)}</strong>
         </p>
       )}
+      {job.attemptsNotKept && <AttemptsNotKept />}
       {!job.finishedAtMs && job.cancelReason && <p class="note idle">{job.cancelReason}</p>}
       {showsWaitFirst && isWaiting && <WhyItWaits jobId={jobId} />}
       {parts && <ChildJobs job={job} parts={parts} />}

@@ -5,6 +5,7 @@ import { useLive } from '../live/use-live.js';
 import { Dialog } from '../components/dialog.js';
 import { Choice } from '../components/fields.js';
 import { Loaded } from '../components/layout.js';
+import { NotKeptNote } from '../components/not-kept.js';
 import { counted, number } from '../text/format.js';
 import type { JobFilter } from './job-filter.js';
 
@@ -21,7 +22,7 @@ export function CountDialog({ filter }: { filter: JobFilter }) {
     <Dialog title="Jobs that the filter finds">
       <Choice label="Grouping" options={GROUPS} value={groupBy} set={setGroupBy} />
       <Loaded from={counts}>
-        {({ total, groups, partial }) => (
+        {({ total, groups, partial, notKept }) => (
           <>
             <strong role="status">
               {partial && 'At least '}
@@ -35,6 +36,7 @@ export function CountDialog({ filter }: { filter: JobFilter }) {
                 </li>
               ))}
             </ul>
+            <NotKeptNote notKept={notKept} />
           </>
         )}
       </Loaded>

@@ -6,6 +6,7 @@ import { Copyable } from '../components/copyable.js';
 import { Card, Loaded } from '../components/layout.js';
 import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { RanFor } from '../components/ran-for.js';
+import { NotKeptNote } from '../components/not-kept.js';
 import { Table, type Column } from '../components/table.js';
 import { givenName, jobDetails, jobName, jobTitle } from '../text/job-title.js';
 import { stateOf, taskOf } from '../text/jobs.js';
@@ -118,7 +119,14 @@ export function NewestJobsCard({
 }: NewestJobsProps & { jobs: Live<JobList> }) {
   return (
     <Card title={title} actions={<a href={withBase(withQuery('/jobs', filter))}>See all</a>}>
-      <Loaded from={jobs}>{(list) => <JobTable jobs={list.jobs} empty={empty} />}</Loaded>
+      <Loaded from={jobs}>
+        {(list) => (
+          <>
+            <JobTable jobs={list.jobs} empty={list.notKept ? 'No jobs to show.' : empty} />
+            <NotKeptNote notKept={list.notKept} />
+          </>
+        )}
+      </Loaded>
     </Card>
   );
 }

@@ -7,6 +7,7 @@ import { useLive, type Live } from '../live/use-live.js';
 import { DialogButton } from '../components/dialog.js';
 import { toggled } from '../components/fields.js';
 import { Card, Loaded, Page } from '../components/layout.js';
+import { NotKeptNote } from '../components/not-kept.js';
 import { address, here, parameter } from '../shell/router.js';
 import { SubmitLink } from '../start/submit-link.js';
 import { BulkDialog, VERBS } from './bulk-dialog.js';
@@ -60,13 +61,14 @@ function Found({ filter, pageToken }: { filter: JobFilter; pageToken: string }) 
   return (
     <Card title={ids.length > 0 ? `${ids.length} selected` : 'Newest first'} actions={actions}>
       <Loaded from={shown}>
-        {({ jobs, nextPageToken }) => (
+        {({ jobs, nextPageToken, notKept }) => (
           <>
             <JobTable
               jobs={jobs}
               empty={nextPageToken ? 'None so far. Older jobs may match.' : 'No job matches.'}
               selection={verbs.length > 0 ? { ids, toggle } : undefined}
             />
+            <NotKeptNote notKept={notKept} />
             {(pageToken || nextPageToken) && (
               <nav class="row" aria-label="Pages">
                 {pageToken && (

@@ -13,7 +13,7 @@ export function OverviewPage({ cluster }: { cluster: Live<Cluster> }) {
   const stats = useStats();
   const queues = useLive<QueueList>('/v1/queues', ['queues', 'jobs']);
   const newest = useNewestJobs();
-  const isEmpty = newest.data?.jobs.length === 0 && newest.data.nextPageToken === '';
+  const isEmpty = newest.data?.jobs.length === 0 && newest.data.nextPageToken === '' && !newest.data.notKept;
   return (
     <Page title="Overview">
       <div class="columns even">

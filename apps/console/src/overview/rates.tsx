@@ -6,6 +6,7 @@ import { useLive, type Live } from '../live/use-live.js';
 import { Choice } from '../components/fields.js';
 import { Card, Facts, Loaded } from '../components/layout.js';
 import { Legend } from '../components/marks.js';
+import { NotKeptNote } from '../components/not-kept.js';
 import { here, navigate, parameter } from '../shell/router.js';
 import { DAY_MS, exactly, HOUR_MS, MINUTE_MS, roughly } from '../text/durations.js';
 import { shortClockOf } from '../text/times.js';
@@ -55,7 +56,7 @@ const sumOf = (point: StatsPoint): number => point.succeeded + point.failed + po
  * A bar chart of finished jobs over time. The numbers shown with the chart describe the bar under the pointer, or else
  * the whole period. A hidden slider lets keyboard and screen reader users select a bar.
  */
-function Chart({ points, total, partial }: Stats) {
+function Chart({ points, total, partial, notKept }: Stats) {
   const [index, setIndex] = useState(-1);
   const pointed = points[index];
   const peak = Math.max(0, ...points.map(sumOf));
@@ -109,7 +110,12 @@ function Chart({ points, total, partial }: Stats) {
         </p>
       </div>
       <Legend of={{ good: 'succeeded', 'bad striped': 'failed or expired', 'idle hollow': 'cancelled' }} />
-      {partial && <p class="muted">The coordinator is still reading its history, so older figures are too low.</p>}
+      {partial && (
+        <p class="muted">
+          Older figures are too low: the coordinator is still reading its history, or has too many queues.
+        </p>
+      )}
+      <NotKeptNote notKept={notKept} />
     </>
   );
 }

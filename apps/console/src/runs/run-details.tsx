@@ -4,6 +4,7 @@ import { withBase } from '../api/public-url.js';
 import type { Job, Run } from '../api/types.js';
 import { Card, Loaded } from '../components/layout.js';
 import { Badge } from '../components/marks.js';
+import { AttemptsNotKept } from '../components/not-kept.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { useLive } from '../live/use-live.js';
@@ -73,6 +74,7 @@ function Outcome({ job, params }: { job: Job; params: string }) {
         )}
         {params && <code>{params}</code>}
       </p>
+      {job.attemptsNotKept && <AttemptsNotKept />}
       {explanation && <p class={`note ${toneOf(stateOf(job))}`}>{explanation}</p>}
     </>
   );

@@ -3,6 +3,7 @@ import { withBase } from '../api/public-url.js';
 import type { Run, RunList } from '../api/types.js';
 import { Field } from '../components/fields.js';
 import { Card, Loaded } from '../components/layout.js';
+import { NotKeptNote } from '../components/not-kept.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
 import type { Live } from '../live/use-live.js';
 import { here, parameter } from '../shell/router.js';
@@ -14,8 +15,16 @@ import { hasFailed, stepStateOf } from './run-text.js';
 import { MAX_ROWS, shownSteps } from './shown-steps.js';
 import { useRuns } from './use-runs.js';
 
-/** A schedule's runs, beside the output of the selected cell. `newest` is the first page of runs. */
-export function RunHistory({ scheduleId, newest }: { scheduleId: string; newest: Live<RunList> }) {
+interface Props {
+  readonly scheduleId: string;
+  /** The first page of runs. */
+  readonly newest: Live<RunList>;
+  /** Whether one of the schedule's runs has finished, whether or not it is still kept. */
+  readonly hasRun: boolean;
+}
+
+/** A schedule's runs, beside the output of the selected cell. */
+export function RunHistory({ scheduleId, newest, hasRun }: Props) {
   const before = parameter('before');
   const runId = parameter('run');
   const step = parameter('step') || undefined;
@@ -36,17 +45,19 @@ export function RunHistory({ scheduleId, newest }: { scheduleId: string; newest:
   return (
     <div class="run-history">
       <Card title="Runs" actions={actions}>
-        <Loaded from={live}>{(page) => <RunsPage key={before} {...page} />}</Loaded>
+        <Loaded from={live}>{(page) => <RunsPage key={before} {...page} hasRun={hasRun && !before} />}</Loaded>
+        <NotKeptNote notKept={live.data?.notKept} noun="Runs" />
       </Card>
       {runId && live.data && <RunDetails key={`${runId} ${step}`} runId={runId} run={run} step={step} />}
     </div>
   );
 }
 
-function RunsPage({ runs, steps, nextPageToken }: RunList) {
+function RunsPage({ runs, steps, nextPageToken, hasRun }: RunList & Pick<Props, 'hasRun'>) {
   const [search, setSearch] = useState('');
   if (runs.length === 0) {
-    return <p class="empty">{nextPageToken ? 'No runs were found so far. Try the older runs.' : 'No runs to show.'}</p>;
+    if (nextPageToken) return <p class="empty">No runs were found so far. Try the older runs.</p>;
+    return <p class="empty">{hasRun ? 'Its runs are no longer kept.' : 'No runs to show.'}</p>;
   }
   const shown = shownSteps(steps, search);
   return (

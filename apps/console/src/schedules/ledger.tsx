@@ -1,7 +1,7 @@
 import { useState } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Decision, Run, Schedule } from '../api/types.js';
+import type { Decision, Run, RunList, Schedule } from '../api/types.js';
 import { Card } from '../components/layout.js';
 import { Badge } from '../components/marks.js';
 import { Table, type Column } from '../components/table.js';
@@ -17,6 +17,7 @@ const ROWS_AT_FIRST = 12;
 interface Row extends Decision {
   /** Undefined if the decision submitted no job, or if the job is no longer kept. */
   readonly run: Run | undefined;
+  readonly isNotKept: boolean;
 }
 
 const COLUMNS: readonly Column<Row>[] = [
@@ -50,12 +51,13 @@ const COLUMNS: readonly Column<Row>[] = [
 ];
 
 /** What happened at each of a schedule's last times, including those at which nothing ran. */
-export function Ledger({ schedule: { scheduleId, ledger, spec }, runs }: { schedule: Schedule; runs: readonly Run[] }) {
+export function Ledger({ schedule, page }: { schedule: Schedule; page: RunList | undefined }) {
+  const { scheduleId, ledger, spec } = schedule;
   const [shown, setShown] = useState(ROWS_AT_FIRST);
   const rows = ledger
     .toReversed()
     .slice(0, shown)
-    .map((decision) => ({ ...decision, run: runs.find(({ jobId }) => jobId === decision.jobId) }));
+    .map((decision) => rowOf(decision, page));
   return (
     <Card title="Ledger" actions={<a href={withBase(withQuery('/jobs', { schedule: scheduleId }))}>All its jobs</a>}>
       <Table
@@ -70,13 +72,20 @@ export function Ledger({ schedule: { scheduleId, ledger, spec }, runs }: { sched
   );
 }
 
-function detailsOf({ origin = 'timer', outcome, reason, workdays, fromMs, run }: Row): string {
+function rowOf(decision: Decision, page: RunList | undefined): Row {
+  const run = page?.runs.find(({ jobId }) => jobId === decision.jobId);
+  const isUnlisted = decision.jobId !== '' && run === undefined && page?.nextPageToken === '';
+  return { ...decision, run, isNotKept: isUnlisted && Number(decision.decidedAtMs) < Number(page.notKept?.beforeMs) };
+}
+
+function detailsOf({ origin = 'timer', outcome, reason, workdays, fromMs, run, isNotKept }: Row): string {
   return [
     ORIGINS[origin],
     outcome === 'caughtUp' && 'caught up after an outage',
     (origin === 'timer' || reason !== 'due') && reasonOf(reason, workdays),
     run?.date && run.date !== dayOf(fromMs) && `for ${run.date}`,
     pairs(run?.params),
+    isNotKept && 'no longer kept',
   ]
     .filter(Boolean)
     .join(' · ');

@@ -9,7 +9,7 @@ import { Choice, Field, Select, useFields, useDebounced, type Bound } from '../c
 import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
 import { formOf, overlapOfForm, specOf, timingOfForm, type ScheduleForm } from './schedule-form.js';
-import { CATCH_UPS, DST_RULES, OVERLAPS } from './schedule-text.js';
+import { CATCH_UPS, DEFAULT_KEEP_RUNS, DST_RULES, OVERLAPS } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 
 const KINDS: Readonly<Record<string, string>> = { exec: 'Shell command', http: 'URL', handler: 'Handler' };
@@ -58,6 +58,7 @@ export function ScheduleEditor({ schedule }: { schedule?: Schedule }) {
         <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} value={overlapOfForm(form)} />
         {isTimed && <Select label="After an outage" options={CATCH_UPS} {...bind('catchUp')} />}
         {isTimed && form.catchUp === 'window' && <Field label="Window" required {...bind('window')} />}
+        <Field label="Runs to keep" placeholder={String(DEFAULT_KEEP_RUNS)} {...bind('keepRuns')} />
       </div>
       {schedule && <p class="muted">What is not shown here, such as environment and retries, stays as it is.</p>}
     </Dialog>

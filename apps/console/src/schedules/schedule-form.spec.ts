@@ -36,10 +36,15 @@ describe('the editor of a schedule', () => {
 });
 
 it.each([{ onRequest: true }, { interval: { everyMs: '60000', offsetMs: '0' } }])(
-  'an edit of a schedule with the timing %j keeps its parameters',
+  'an edit of a schedule with the timing %j keeps its parameters and its number of kept runs',
   (timing) => {
     const params = [{ name: 'region', default: 'eu' }];
-    const before = { timing, params, job: { exec: { command: 'true', args: [] } } } as unknown as ScheduleSpec;
-    expect(specOf(formOf(before), before)).toMatchObject({ params });
+    const before = {
+      timing,
+      params,
+      keepRuns: 0,
+      job: { exec: { command: 'true', args: [] } },
+    } as unknown as ScheduleSpec;
+    expect(specOf(formOf(before), before)).toMatchObject({ params, keepRuns: 0 });
   },
 );

@@ -24,6 +24,7 @@ export function formOf(spec: ScheduleSpec | undefined) {
     overlap: spec?.overlap ?? '',
     catchUp: spec?.catchUp ?? 'latest',
     window: durationField(spec?.catchUpWindowMs),
+    keepRuns: String(spec?.keepRuns ?? ''),
   };
 }
 
@@ -46,16 +47,17 @@ export function timingOfForm({ by, expression, timeZone, dst, every, offset }: S
 
 /**
  * Builds a schedule's spec from the form. Fields that the form doesn't show are copied from `before`.
- * @throws Error if a duration is invalid
+ * @throws Error if a duration or a number is invalid
  */
 export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): object {
   const { queue, catchUp } = form;
   const overlap = overlapOfForm(form);
   const task = form.task === formOf(before).task ? {} : taskOfForm(form, before?.job);
   const job = { ...before?.job, ...task, queue, startToCloseTimeoutMs: parseDuration(form.timeout, 'Timeout') };
+  const keepRuns = keepRunsOf(form.keepRuns.trim());
   // All other settings of a schedule need a timing.
   if (form.by === 'request')
-    return { timing: { onRequest: true }, overlap, job, params: before?.params, webhook: before?.webhook };
+    return { timing: { onRequest: true }, overlap, job, keepRuns, params: before?.params, webhook: before?.webhook };
   return {
     ...before,
     timing: timingOfForm(form),
@@ -63,8 +65,15 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
     catchUp,
     catchUpWindowMs: catchUp === 'window' ? parseDuration(form.window, 'Window') : undefined,
     lateMs: parseDuration(form.late, 'Late after'),
+    keepRuns,
     job,
   };
+}
+
+function keepRunsOf(text: string): number | undefined {
+  if (text === '') return undefined;
+  if (!/^\d{1,9}$/.test(text)) throw new Error('Runs to keep needs a whole number, such as 365.');
+  return Number(text);
 }
 
 function taskOfForm({ kind, task }: ScheduleForm, job: ScheduleSpec['job']): object {

@@ -11,12 +11,12 @@ import { useRuns } from '../runs/use-runs.js';
 import { durationField } from '../text/durations.js';
 import { containerFacts, filesOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
-import { number } from '../text/format.js';
+import { counted, number } from '../text/format.js';
 import { Graph } from '../workflow/graph.js';
 import { stepsOfDefinition } from '../workflow/step-graph.js';
 import { Ledger } from './ledger.js';
 import { ScheduleActions } from './schedule-actions.js';
-import { CATCH_UPS, OVERLAPS, statusOf, timingOf } from './schedule-text.js';
+import { CATCH_UPS, DEFAULT_KEEP_RUNS, hasRun, OVERLAPS, statusOf, timingOf } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 import { Week } from './week.js';
 
@@ -44,14 +44,14 @@ function Details({ schedule }: { schedule: Schedule }) {
       {steps.length === 0 && <TaskLine spec={spec?.job} />}
       {lateSinceMs && <p class="note bad">Late since {timeOf(lateSinceMs)}: no job has succeeded in time.</p>}
       {paused && pauseReason && <p class="note warn">Paused: {pauseReason}</p>}
-      <RunHistory scheduleId={scheduleId} newest={newest} />
+      <RunHistory scheduleId={scheduleId} newest={newest} hasRun={hasRun(schedule)} />
       {steps.length > 0 && (
         <Card title="Steps">
           <Graph steps={steps} />
         </Card>
       )}
       <div class="columns">
-        <Ledger schedule={schedule} runs={newest.data?.runs ?? []} />
+        <Ledger schedule={schedule} page={newest.data} />
         <Definition {...schedule} />
       </div>
       <Week scheduleId={scheduleId} />
@@ -90,6 +90,7 @@ function Definition({ spec, ...it }: Schedule) {
           Queue: <LinkTo section="queues" id={spec?.job?.queue || 'default'} />,
           'If one still runs': OVERLAPS[spec?.overlap ?? 'skip'],
           'After an outage': spec?.timing?.onRequest ? undefined : CATCH_UPS[spec?.catchUp ?? 'latest'],
+          Keeps: counted(spec?.keepRuns ?? DEFAULT_KEEP_RUNS, 'run'),
           'So far': `${number(it.fired)} started, ${number(it.caughtUp)} caught up, ${number(it.skipped)} skipped, ${number(it.missed)} missed`,
           Changed: timeOf(it.changedAtMs),
           By: it.submitter || it.principal,

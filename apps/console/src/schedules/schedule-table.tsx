@@ -8,7 +8,7 @@ import { RunStrip } from '../runs/run-strip.js';
 import { useRecentRuns } from '../runs/use-runs.js';
 import { counted, number } from '../text/format.js';
 import { taskOf } from '../text/jobs.js';
-import { statusOf, timingOf } from './schedule-text.js';
+import { hasRun, statusOf, timingOf } from './schedule-text.js';
 
 /** One request returns the last runs of this many schedules. */
 const PAGE_SIZE = 100;
@@ -23,8 +23,10 @@ export function ScheduleTable({ schedules }: { schedules: readonly Schedule[] })
   const rows = found.slice(first, first + PAGE_SIZE);
   const end = first + rows.length;
   const recent = useRecentRuns(rows.map(({ scheduleId }) => scheduleId));
-  const lastRuns = ({ scheduleId, lastResult }: Schedule) => {
+  const lastRuns = (schedule: Schedule) => {
+    const { scheduleId, lastResult } = schedule;
     const row = recent.data?.schedules.find((it) => it.scheduleId === scheduleId);
+    if (row?.runs.length === 0 && hasRun(schedule)) return <span class="muted">No longer kept</span>;
     if (row !== undefined) return <RunStrip {...row} />;
     return recent.error && lastResult && <Badge word={lastResult.state} />;
   };

@@ -82,3 +82,14 @@ export function timesOf({ past, comingMs }: CalendarRow): CalendarTime[] {
     .map((ms) => ({ fromMs: ms, throughMs: ms, word: 'upcoming', count: 1, jobId: '' }));
   return [...decided, ...coming].sort((left, right) => left.fromMs - right.fromMs);
 }
+
+/** How many runs a schedule keeps if its definition doesn't say. */
+export const DEFAULT_KEEP_RUNS = 100;
+
+/** How long a list of runs may lag behind the schedule that it is shown with. */
+const LIST_LAG_MS = 30_000;
+
+/** Whether a run finished so long ago that an empty list of runs must mean that it is no longer kept. */
+export function hasRun({ lastResult }: Schedule): boolean {
+  return lastResult !== undefined && Number(lastResult.finishedAtMs) < Date.now() - LIST_LAG_MS;
+}

@@ -5,6 +5,7 @@ import type { Kernel } from '../kernel/kernel.js';
 import { reachesMajority } from '../kernel/member-status.js';
 import type { OwnStatus } from '../kernel/member-status.js';
 import { whyNoLeader } from '../kernel/replica/fitness.js';
+import { explainUnknownJob } from './unknown-job.js';
 
 export interface LeadershipView extends Pick<OwnStatus, 'leader' | 'replica' | 'nowMs'> {
   readonly nodeId: NodeId;
@@ -30,13 +31,15 @@ export function describeRefusal(error: unknown, leadershipView: () => Leadership
 export type DescribeError = (error: unknown) => StatusDescription | undefined;
 
 export function errorDescriber(kernel: Kernel): DescribeError {
-  return (error) =>
-    describeRefusal(error, () => ({
+  return (error) => {
+    const status = describeRefusal(error, () => ({
       nodeId: kernel.identity.nodeId,
       leader: kernel.leadership.leader,
       replica: kernel.replicaStatus(),
       nowMs: kernel.clock.monotonicMs(),
     }));
+    return status && explainUnknownJob(kernel, status);
+  };
 }
 
 /** The reason codes of the errors that may be mere symptoms of the cluster having no leader. */

@@ -1326,6 +1326,8 @@ export interface ClusterStatus {
   readonly alerts?: readonly HealthAlert[];
   /** The unfinished jobs and their limits. Unset if the coordinator is too old to report them. */
   readonly backlog?: Backlog | undefined;
+  /** How far back the finished jobs reach on the coordinator that answers. Unset if it is too old to report that. */
+  readonly history?: HistoryStatus | undefined;
 }
 
 /** A part of a coordinator that has failed, and that the coordinator continues without. */
@@ -1440,6 +1442,12 @@ export interface Hindrance {
   readonly untilMs: number | undefined;
   /** For a workflow or an array, the child job that this reason holds back, such as `ID.load`. */
   readonly childJob?: string | undefined;
+}
+
+/** How far back a coordinator's history of finished jobs reaches. */
+export interface HistoryStatus {
+  /** Unset if the history has not dropped any job. */
+  readonly notKept: NotKept | undefined;
 }
 
 /** The status of a cluster that was restored from a backup. It starts no jobs until ReleaseCluster is called. */
@@ -1564,6 +1572,11 @@ export interface Job {
   readonly signal?: Signal | undefined;
   /** The number of snoozed attempts since the job was last retried manually. Unset if there were none. */
   readonly snoozedAttempts: number | undefined;
+  /**
+   * True for a finished child job whose own record is no longer kept. What is shown comes from its parent, so its
+   * attempts, result and output are missing.
+   */
+  readonly attemptsNotKept?: boolean | undefined;
 }
 
 /** The number of jobs that match a filter. */
@@ -1586,6 +1599,8 @@ export interface JobCounts {
    * lower bounds.
    */
   readonly partial: boolean;
+  /** Set if matching jobs may be missing from the counts, because they are no longer kept. */
+  readonly notKept?: NotKept | undefined;
 }
 
 /** A change to a job, a worker, a queue or a schedule. */
@@ -1666,6 +1681,11 @@ export interface JobStats {
    * read its job history. It also happens if there are too many queues to keep a day of data for each.
    */
   readonly partial: boolean;
+  /**
+   * Set if the older data points may lack jobs that were no longer kept when the coordinator read its job
+   * history.
+   */
+  readonly notKept?: NotKept | undefined;
 }
 
 /** A placement key whose jobs would go to a different worker after the simulated change. */
@@ -1799,6 +1819,23 @@ export interface NewToken {
   /** The token's secret. The cluster stores only a hash, so the secret can't be retrieved later. */
   readonly token: string;
   readonly id: string;
+}
+
+/**
+ * Says that a result may lack finished jobs, because they are no longer kept. Jobs that users deleted don't
+ * count.
+ */
+export interface NotKept {
+  /** Jobs that finished before this time may be missing, in Unix milliseconds. All later ones are kept. */
+  readonly beforeMs: number;
+  /**
+   * The setting that dropped the latest of them: `historyJobs` or `historyFor` of the coordinator,
+   * `keepSucceeded` or `keepFailed` of a queue, `keepRuns` of a schedule, or `keptRunsBudget`. New values may be
+   * added.
+   */
+  readonly setting: string;
+  /** Why they were dropped, as a human-readable clause that names the setting. */
+  readonly reason: string;
 }
 
 /** The result of creating or replacing a notification. */

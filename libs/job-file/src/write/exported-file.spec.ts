@@ -181,6 +181,7 @@ const RULES = {
   catchUp: 'window' as const,
   catchUpWindowMs: 3_600_000,
   lateMs: 7_200_000,
+  keepRuns: 0,
   workdays: 'de',
   params: [{ name: 'id', type: 'integer' as const, default: '007', enum: ['007'], pattern: '0.*', description: 'Id' }],
   webhook: { verify: 'github' as const, key: '[synod:secret]', keyGraceMs: 3_600_000 },

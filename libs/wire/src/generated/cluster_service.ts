@@ -69,6 +69,7 @@ import type { HeartbeatRequest as _synod_v1_HeartbeatRequest, HeartbeatRequest__
 import type { HeartbeatResponse as _synod_v1_HeartbeatResponse, HeartbeatResponse__Output as _synod_v1_HeartbeatResponse__Output } from './synod/v1/HeartbeatResponse.js';
 import type { Hello as _synod_v1_Hello, Hello__Output as _synod_v1_Hello__Output } from './synod/v1/Hello.js';
 import type { Hindrance as _synod_v1_Hindrance, Hindrance__Output as _synod_v1_Hindrance__Output } from './synod/v1/Hindrance.js';
+import type { HistoryStatus as _synod_v1_HistoryStatus, HistoryStatus__Output as _synod_v1_HistoryStatus__Output } from './synod/v1/HistoryStatus.js';
 import type { Hold as _synod_v1_Hold, Hold__Output as _synod_v1_Hold__Output } from './synod/v1/Hold.js';
 import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_HttpTask__Output } from './synod/v1/HttpTask.js';
 import type { InviteMemberRequest as _synod_v1_InviteMemberRequest, InviteMemberRequest__Output as _synod_v1_InviteMemberRequest__Output } from './synod/v1/InviteMemberRequest.js';
@@ -91,6 +92,7 @@ import type { MakeBackupRequest as _synod_v1_MakeBackupRequest, MakeBackupReques
 import type { MakeBackupResponse as _synod_v1_MakeBackupResponse, MakeBackupResponse__Output as _synod_v1_MakeBackupResponse__Output } from './synod/v1/MakeBackupResponse.js';
 import type { Member as _synod_v1_Member, Member__Output as _synod_v1_Member__Output } from './synod/v1/Member.js';
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
+import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from './synod/v1/ParameterValue.js';
 import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from './synod/v1/PartInput.js';
@@ -252,6 +254,7 @@ export interface ProtoGrpcType {
       HeartbeatResponse: MessageTypeDefinition<_synod_v1_HeartbeatResponse, _synod_v1_HeartbeatResponse__Output>
       Hello: MessageTypeDefinition<_synod_v1_Hello, _synod_v1_Hello__Output>
       Hindrance: MessageTypeDefinition<_synod_v1_Hindrance, _synod_v1_Hindrance__Output>
+      HistoryStatus: MessageTypeDefinition<_synod_v1_HistoryStatus, _synod_v1_HistoryStatus__Output>
       Hold: MessageTypeDefinition<_synod_v1_Hold, _synod_v1_Hold__Output>
       HttpTask: MessageTypeDefinition<_synod_v1_HttpTask, _synod_v1_HttpTask__Output>
       InviteMemberRequest: MessageTypeDefinition<_synod_v1_InviteMemberRequest, _synod_v1_InviteMemberRequest__Output>
@@ -280,6 +283,7 @@ export interface ProtoGrpcType {
       Member: MessageTypeDefinition<_synod_v1_Member, _synod_v1_Member__Output>
       MemberRole: EnumTypeDefinition
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
+      NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       ParameterValue: MessageTypeDefinition<_synod_v1_ParameterValue, _synod_v1_ParameterValue__Output>

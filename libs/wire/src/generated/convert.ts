@@ -46,6 +46,7 @@ import type {
   WireHandlerTaskInput,
   WireHealthAlert,
   WireHindrance,
+  WireHistoryStatus,
   WireHold,
   WireHttpTask,
   WireHttpTaskInput,
@@ -69,6 +70,7 @@ import type {
   WireMount,
   WireMountInput,
   WireNodeInput,
+  WireNotKept,
   WireNotification,
   WireNotificationSpec,
   WireParameter,
@@ -208,6 +210,7 @@ export interface ReadCountJobsResponse {
   readonly total: number;
   readonly groups: readonly (ReadJobCount)[];
   readonly partial: boolean;
+  readonly notKept: ReadNotKept | undefined;
 }
 
 export function readCountJobsResponse(wire: WireCountJobsResponse): ReadCountJobsResponse {
@@ -215,6 +218,7 @@ export function readCountJobsResponse(wire: WireCountJobsResponse): ReadCountJob
     total: Number(wire.total),
     groups: wire.groups.map(readJobCount),
     partial: wire.partial,
+    notKept: wire.notKept ? readNotKept(wire.notKept) : undefined,
   };
 }
 
@@ -230,11 +234,26 @@ export function readJobCount(wire: WireJobCount): ReadJobCount {
   };
 }
 
+export interface ReadNotKept {
+  readonly beforeMs: number;
+  readonly setting: string;
+  readonly reason: string;
+}
+
+export function readNotKept(wire: WireNotKept): ReadNotKept {
+  return {
+    beforeMs: Number(wire.beforeMs),
+    setting: wire.setting,
+    reason: wire.reason,
+  };
+}
+
 export interface ReadGetStatsResponse {
   readonly points: readonly (ReadStatsPoint)[];
   readonly total: ReadStatsPoint | undefined;
   readonly lastFailedJobId: string;
   readonly partial: boolean;
+  readonly notKept: ReadNotKept | undefined;
 }
 
 export function readGetStatsResponse(wire: WireGetStatsResponse): ReadGetStatsResponse {
@@ -243,6 +262,7 @@ export function readGetStatsResponse(wire: WireGetStatsResponse): ReadGetStatsRe
     total: wire.total ? readStatsPoint(wire.total) : undefined,
     lastFailedJobId: wire.lastFailedJobId,
     partial: wire.partial,
+    notKept: wire.notKept ? readNotKept(wire.notKept) : undefined,
   };
 }
 
@@ -596,6 +616,7 @@ export interface ReadJob {
   readonly date: string | undefined;
   readonly signal: ReadSignal | undefined;
   readonly snoozedAttempts: number | undefined;
+  readonly attemptsNotKept: boolean | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -629,6 +650,7 @@ export function readJob(wire: WireJob): ReadJob {
     date: wire.date,
     signal: wire.signal ? readSignal(wire.signal) : undefined,
     snoozedAttempts: wire.snoozedAttempts,
+    attemptsNotKept: wire.attemptsNotKept,
   };
 }
 
@@ -1439,6 +1461,7 @@ export interface ReadScheduleSpec {
   readonly workdays?: string;
   readonly params?: readonly (ReadParameter)[];
   readonly webhook?: ReadWebhookSpec;
+  readonly keepRuns?: number;
 }
 
 export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
@@ -1457,6 +1480,7 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
   if (wire.workdays !== undefined) read.workdays = wire.workdays;
   if (wire.params.length > 0) read.params = wire.params.map(readParameter);
   if (wire.webhook) read.webhook = readWebhookSpec(wire.webhook);
+  if (wire.keepRuns !== undefined) read.keepRuns = wire.keepRuns;
   return read;
 }
 
@@ -1624,6 +1648,7 @@ export interface ReadGetClusterStatusResponse {
   readonly backup: ReadBackupStatus | undefined;
   readonly alerts: readonly (ReadHealthAlert)[];
   readonly backlog: ReadBacklog | undefined;
+  readonly history: ReadHistoryStatus | undefined;
 }
 
 export function readGetClusterStatusResponse(wire: WireGetClusterStatusResponse): ReadGetClusterStatusResponse {
@@ -1638,6 +1663,7 @@ export function readGetClusterStatusResponse(wire: WireGetClusterStatusResponse)
     backup: wire.backup ? readBackupStatus(wire.backup) : undefined,
     alerts: wire.alerts.map(readHealthAlert),
     backlog: wire.backlog ? readBacklog(wire.backlog) : undefined,
+    history: wire.history ? readHistoryStatus(wire.history) : undefined,
   };
 }
 
@@ -1842,6 +1868,16 @@ export function readBacklog(wire: WireBacklog): ReadBacklog {
     budgetBytes: wire.budgetBytes === undefined ? undefined : Number(wire.budgetBytes),
     warnings: wire.warnings,
     limitedBy: wire.limitedBy,
+  };
+}
+
+export interface ReadHistoryStatus {
+  readonly notKept: ReadNotKept | undefined;
+}
+
+export function readHistoryStatus(wire: WireHistoryStatus): ReadHistoryStatus {
+  return {
+    notKept: wire.notKept ? readNotKept(wire.notKept) : undefined,
   };
 }
 
@@ -2813,6 +2849,7 @@ export interface GivenScheduleSpec {
   readonly workdays?: string | undefined;
   readonly params?: readonly (GivenParameter)[] | undefined;
   readonly webhook?: GivenWebhookSpec | null | undefined;
+  readonly keepRuns?: number | undefined;
 }
 
 export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInput {
@@ -2834,6 +2871,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
     workdays: given.workdays,
     params: given.params?.map(writeParameter),
     webhook: given.webhook && writeWebhookSpec(given.webhook),
+    keepRuns: given.keepRuns,
   };
 }
 
@@ -3062,6 +3100,7 @@ export interface GivenJob {
   readonly date?: string | undefined;
   readonly signal?: GivenSignal | null | undefined;
   readonly snoozedAttempts?: number | undefined;
+  readonly attemptsNotKept?: boolean | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -3095,6 +3134,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     date: given.date,
     signal: given.signal && writeSignal(given.signal),
     snoozedAttempts: given.snoozedAttempts,
+    attemptsNotKept: given.attemptsNotKept,
   };
 }
 

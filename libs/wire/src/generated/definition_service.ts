@@ -57,6 +57,7 @@ import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSche
 import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
 import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from './synod/v1/ListWorkdaysResponse.js';
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
+import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
 import type { Notification as _synod_v1_Notification, Notification__Output as _synod_v1_Notification__Output } from './synod/v1/Notification.js';
 import type { NotificationServiceClient as _synod_v1_NotificationServiceClient, NotificationServiceDefinition as _synod_v1_NotificationServiceDefinition } from './synod/v1/NotificationService.js';
 import type { NotificationSpec as _synod_v1_NotificationSpec, NotificationSpec__Output as _synod_v1_NotificationSpec__Output } from './synod/v1/NotificationSpec.js';
@@ -198,6 +199,7 @@ export interface ProtoGrpcType {
       ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
       ListWorkdaysResponse: MessageTypeDefinition<_synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysResponse__Output>
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
+      NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
       Notification: MessageTypeDefinition<_synod_v1_Notification, _synod_v1_Notification__Output>
       NotificationService: SubtypeConstructor<typeof grpc.Client, _synod_v1_NotificationServiceClient> & { service: _synod_v1_NotificationServiceDefinition }
       NotificationSpec: MessageTypeDefinition<_synod_v1_NotificationSpec, _synod_v1_NotificationSpec__Output>

@@ -2207,6 +2207,11 @@ const schema: unknown = {
                   "oneof": [
                     "snoozedAttempts"
                   ]
+                },
+                "_attemptsNotKept": {
+                  "oneof": [
+                    "attemptsNotKept"
+                  ]
                 }
               },
               "fields": {
@@ -2359,6 +2364,29 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "attemptsNotKept": {
+                  "type": "bool",
+                  "id": 130,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "NotKept": {
+              "fields": {
+                "beforeMs": {
+                  "type": "int64",
+                  "id": 1
+                },
+                "setting": {
+                  "type": "string",
+                  "id": 2
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 3
                 }
               }
             },
@@ -2813,6 +2841,11 @@ const schema: unknown = {
                   "oneof": [
                     "workdays"
                   ]
+                },
+                "_keepRuns": {
+                  "oneof": [
+                    "keepRuns"
+                  ]
                 }
               },
               "fields": {
@@ -2908,6 +2941,13 @@ const schema: unknown = {
                 "webhook": {
                   "type": "WebhookSpec",
                   "id": 70
+                },
+                "keepRuns": {
+                  "type": "uint32",
+                  "id": 130,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -3747,6 +3787,10 @@ const schema: unknown = {
                 "nextPageToken": {
                   "type": "string",
                   "id": 3
+                },
+                "notKept": {
+                  "type": "NotKept",
+                  "id": 4
                 }
               }
             },
@@ -4942,6 +4986,10 @@ const schema: unknown = {
                 "nextPageToken": {
                   "type": "string",
                   "id": 2
+                },
+                "notKept": {
+                  "type": "NotKept",
+                  "id": 3
                 }
               }
             },
@@ -5890,6 +5938,10 @@ const schema: unknown = {
                 "partial": {
                   "type": "bool",
                   "id": 3
+                },
+                "notKept": {
+                  "type": "NotKept",
+                  "id": 4
                 }
               }
             },
@@ -6135,6 +6187,10 @@ const schema: unknown = {
                 "partial": {
                   "type": "bool",
                   "id": 4
+                },
+                "notKept": {
+                  "type": "NotKept",
+                  "id": 5
                 }
               }
             },
@@ -7135,6 +7191,10 @@ const schema: unknown = {
                 "backlog": {
                   "type": "Backlog",
                   "id": 10
+                },
+                "history": {
+                  "type": "HistoryStatus",
+                  "id": 20
                 }
               }
             },
@@ -7445,6 +7505,14 @@ const schema: unknown = {
                 "outcome": {
                   "type": "TransferOutcome",
                   "id": 2
+                }
+              }
+            },
+            "HistoryStatus": {
+              "fields": {
+                "notKept": {
+                  "type": "NotKept",
+                  "id": 1
                 }
               }
             },

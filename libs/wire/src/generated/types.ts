@@ -77,6 +77,7 @@ export type { JobState as WireJobStateInput, JobState__Output as WireJobState } 
 export type { AttemptState as WireAttemptStateInput, AttemptState__Output as WireAttemptState } from './synod/v1/AttemptState.js';
 export type { Attempt as WireAttemptInput, Attempt__Output as WireAttempt } from './synod/v1/Attempt.js';
 export type { Job as WireJobInput, Job__Output as WireJob } from './synod/v1/Job.js';
+export type { NotKept as WireNotKeptInput, NotKept__Output as WireNotKept } from './synod/v1/NotKept.js';
 export type { Parts as WirePartsInput, Parts__Output as WireParts } from './synod/v1/Parts.js';
 export type { PartState as WirePartStateInput, PartState__Output as WirePartState } from './synod/v1/PartState.js';
 export type { StepStatus as WireStepStatusInput, StepStatus__Output as WireStepStatus } from './synod/v1/StepStatus.js';
@@ -289,6 +290,7 @@ export type { ReleaseClusterResponse as WireReleaseClusterResponseInput, Release
 export type { Hold as WireHoldInput, Hold__Output as WireHold } from './synod/v1/Hold.js';
 export type { TransferLeadershipRequest as WireTransferLeadershipRequestInput, TransferLeadershipRequest__Output as WireTransferLeadershipRequest } from './synod/v1/TransferLeadershipRequest.js';
 export type { TransferLeadershipResponse as WireTransferLeadershipResponseInput, TransferLeadershipResponse__Output as WireTransferLeadershipResponse } from './synod/v1/TransferLeadershipResponse.js';
+export type { HistoryStatus as WireHistoryStatusInput, HistoryStatus__Output as WireHistoryStatus } from './synod/v1/HistoryStatus.js';
 export type { DefinitionServiceClient, DefinitionServiceDefinition } from './synod/v1/DefinitionService.js';
 export type { Definition as WireDefinitionInput, Definition__Output as WireDefinition } from './synod/v1/Definition.js';
 export type { PlanDefinitionsRequest as WirePlanDefinitionsRequestInput, PlanDefinitionsRequest__Output as WirePlanDefinitionsRequest } from './synod/v1/PlanDefinitionsRequest.js';

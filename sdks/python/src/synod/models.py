@@ -1105,6 +1105,10 @@ class ScheduleSpec(TypedDict, total=False):
     needs a default. Needs feature level 10."""
     webhook: WebhookSpec
     """Lets a verified HTTP request trigger the schedule. Needs feature level 10."""
+    keep_runs: int
+    """How many of the schedule's last runs are kept with their steps, output and files, however old they
+    are and however busy other queues are. From 0 to 10,000. Defaults to 100, which responses leave out.
+    Needs feature level 13."""
 
 
 class Timing(TypedDict, total=False):
@@ -1276,6 +1280,9 @@ class Job:
     until then."""
     snoozed_attempts: int | None = None
     """The number of snoozed attempts since the job was last retried manually. Unset if there were none."""
+    attempts_not_kept: bool | None = None
+    """True for a finished child job whose own record is no longer kept. What is shown comes from its
+    parent, so its attempts, result and output are missing."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1437,6 +1444,8 @@ class JobCounts:
     partial: bool = False
     """True if the call ran out of time, or a quick count stopped, before all jobs were counted. The counts
     are then lower bounds."""
+    not_kept: NotKept | None = None
+    """Set if matching jobs may be missing from the counts, because they are no longer kept."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1447,6 +1456,21 @@ class JobCount:
     """The value that the counted jobs share: a state, queue, schedule or worker, depending on the requested
     grouping. Empty for the group of jobs that have no schedule or no worker."""
     count: int = 0
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class NotKept:
+    """Says that a result may lack finished jobs, because they are no longer kept. Jobs that users deleted
+    don't count."""
+
+    before: dt.datetime = EPOCH
+    """Jobs that finished before this time may be missing. All later ones are kept."""
+    setting: str = ""
+    """The setting that dropped the latest of them: `historyJobs` or `historyFor` of the coordinator,
+    `keepSucceeded` or `keepFailed` of a queue, `keepRuns` of a schedule, or `keptRunsBudget`. New values
+    may be added."""
+    reason: str = ""
+    """Why they were dropped, as a human-readable clause that names the setting."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1992,6 +2016,9 @@ class ClusterStatus:
     """The problems that `verdict` lists, each with its source."""
     backlog: Backlog | None = None
     """The unfinished jobs and their limits. Unset if the coordinator is too old to report them."""
+    history: HistoryStatus | None = None
+    """How far back the finished jobs reach on the coordinator that answers. Unset if it is too old to
+    report that."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2184,3 +2211,11 @@ class Backlog:
     limited_by: str | None = None
     """What holds budget_bytes below the budget, such as `the memory of coordinator c2`. Unset if nothing
     does."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class HistoryStatus:
+    """How far back a coordinator's history of finished jobs reaches."""
+
+    not_kept: NotKept | None = None
+    """Unset if the history has not dropped any job."""

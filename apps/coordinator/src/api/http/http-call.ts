@@ -1,7 +1,8 @@
 import type { TLSSocket } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
 import type { FastifyRequest } from 'fastify';
-import { ALL_FIELDS, CallContext, KNOWN_FIELDS_HEADER, peerIdentity } from '@synod/rpc';
+import { CallContext, KNOWN_FIELDS_HEADER, peerIdentity } from '@synod/rpc';
+import { fieldsKnownTo } from './known-fields.js';
 
 /**
  * How long a request may wait for a leader by default. Handlers give up slightly earlier, to have time to report why.
@@ -30,8 +31,7 @@ export function httpCall(
 ): CallContext {
   const deadline = new Date(Date.now() + timeoutMsOf(headers['prefer']));
   const metadata = new Metadata();
-  // JSON keeps the fields that a client doesn't know, so an HTTP request that lacks a field is meant to remove it.
-  metadata.set(KNOWN_FIELDS_HEADER, ALL_FIELDS);
+  metadata.set(KNOWN_FIELDS_HEADER, fieldsKnownTo(headers['user-agent']));
   const authorization = authorizationOf(headers, cookieName);
   // Replace characters that HTTP allows but gRPC metadata doesn't. No valid token contains them.
   if (authorization) metadata.set('authorization', authorization.replace(/[^ -~]/g, '?'));

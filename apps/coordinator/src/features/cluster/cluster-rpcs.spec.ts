@@ -43,6 +43,7 @@ describe('the status of a cluster of three, two of which do not answer', () => {
         }) as unknown as OwnStatus,
       client: () => pool.get('127.0.0.1:1'),
       backlog: () => ({ jobs: 0, maxJobs: 1, usedBytes: 0 }),
+      history: { horizon: () => undefined },
       view: {
         counts: () => ({}),
         childCounts: () => ({}),

@@ -9,6 +9,8 @@ import type { NoteRequest } from '../../api/access/note-request.js';
 import { ADMIN, OPERATE, READ, RELAYED } from '../../api/access/permissions.js';
 import { atLeader } from '../../api/at-leader.js';
 import type { AtLeaderModules } from '../../api/at-leader.js';
+import { notKeptOf } from '../../api/not-kept.js';
+import type { Horizons } from '../../api/not-kept.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { defineRpcs } from '../../api/rpc.js';
 import { reachesMajority, ownMember } from '../../kernel/member-status.js';
@@ -28,6 +30,7 @@ export interface ClusterRpcModules extends OwnIdentity, Pick<TransferModules, 't
   readonly clusterId: string;
   readonly view: Pick<JobsView, 'counts' | 'childCounts' | 'idempotencyKeys' | 'hold' | 'workers'>;
   readonly backlog: () => BacklogUsage;
+  readonly history: Horizons;
   readonly base: number;
   /** Records a request in the audit log. */
   readonly note: NoteRequest;
@@ -62,7 +65,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
         summary: 'Get the coordinators, the leader, and the health of each',
         inQuery: ['brief'],
       },
-      handler: unary(async ({ brief }) => {
+      handler: unary(async ({ brief }, call) => {
         const others = await Promise.all(modules.peers().map((peer) => peerStatus(modules, peer, brief)));
         const own = modules.own();
         const learners = modules.learners();
@@ -98,6 +101,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           verdict: healthSummary(condition),
           alerts: healthAlerts(condition),
           backup,
+          history: { notKept: notKeptOf(modules.history, {}, call) },
           backlog: {
             jobs,
             maxJobs,

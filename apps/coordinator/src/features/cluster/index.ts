@@ -43,6 +43,7 @@ export function clusterFeature(
       view,
       clock,
       backlog: () => view.backlog(kernel.memoryLimits.current),
+      history: kernel.history,
       memberManager,
       atLeader: leaderLookup(kernel),
       own: () => kernel.status(),

@@ -6,6 +6,8 @@ import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireCountJobsResponseInput } from '@synod/wire';
 import { READ } from '../../api/access/permissions.js';
+import { notKeptOf } from '../../api/not-kept.js';
+import type { Horizons } from '../../api/not-kept.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -13,7 +15,7 @@ import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { matchingJobs } from './matching-jobs.js';
 import type { MatchingModules } from './matching-jobs.js';
 
-type CountModules = MatchingModules & Pick<RpcContext, 'reads'>;
+type CountModules = MatchingModules & Pick<RpcContext, 'reads'> & { readonly ownHistory: Horizons };
 
 const MAX_GROUPS = 1_000;
 /** Counting stops this long before the caller's deadline and returns a partial result. */
@@ -71,5 +73,5 @@ async function countJobs(
   }
   const groups = Array.from(counts, ([key, count]) => ({ key, count }));
   groups.sort((left, right) => right.count - left.count || (left.key < right.key ? -1 : 1));
-  return { total, groups: groups.slice(0, MAX_GROUPS), partial };
+  return { total, groups: groups.slice(0, MAX_GROUPS), partial, notKept: notKeptOf(modules.ownHistory, filter, call) };
 }

@@ -19,7 +19,7 @@ export interface JobsOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
   /** Lists finished jobs, including those that are kept only in the external database (the task store). */
-  readonly finishedJobs: Pick<History, 'list'>;
+  readonly finishedJobs: Pick<History, 'list' | 'horizon'>;
   readonly workers: Pick<Workers, 'livenessReader'>;
   readonly transport: Pick<Transport, 'jobClient'>;
   /**

@@ -28,6 +28,7 @@ import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/
 import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/permissions.js';
 import { answerEach } from '../../api/grpc/answer-each.js';
 import { duration } from '../../api/http/query-time.js';
+import { notKeptOf, ofPage } from '../../api/not-kept.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
 import { leaderWaitMs, patienceOf, readableBy } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -66,9 +67,9 @@ export interface JobRpcModules extends DeleteModules {
   readonly workingMemory: Pick<WorkingMemory, 'enter' | 'beginRead' | 'waitForCheckpoint'>;
   readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobChanges: Pick<JobChanges, 'ended'>;
-  readonly history: Pick<History, 'list'>;
+  readonly history: Pick<History, 'list' | 'horizon'>;
   /** The finished jobs on this coordinator's own disk. Excludes jobs that are kept only in an external database. */
-  readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing'>;
+  readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing' | 'horizon'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly wallMs: () => number;
   readonly describe: (error: unknown) => StatusDescription | undefined;
@@ -268,12 +269,15 @@ async function listVisible(
   const query = listJobsFromWire(request);
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const others = modules.relayedElsewhere();
-  const { jobs = [], nextPageToken } =
-    others === undefined ? await listHere(modules, query, call) : await listElsewhere(others, request, call);
+  const {
+    jobs = [],
+    nextPageToken,
+    notKept,
+  } = others === undefined ? await listHere(modules, query, call) : await listElsewhere(others, request, call);
   const isVisible = (spec: WireJobSpecInput | null | undefined): boolean =>
     maySee(call, spec?.queue ?? '') && (spec?.workflow?.steps ?? []).every(({ job }) => isVisible(job));
   const visible = jobs.filter(({ spec }) => isVisible(spec));
-  return { jobs: await withPendingReasons(modules.view, visible), nextPageToken };
+  return { jobs: await withPendingReasons(modules.view, visible), nextPageToken, notKept };
 }
 
 async function listHere(
@@ -284,7 +288,9 @@ async function listHere(
   const memory = await beginRead(modules, call, PAGE_MAX_BYTES);
   const { jobs, nextPageToken } = await pageOf(modules, query, call, memory.count);
   memory.keepOnly(estimateBytes(jobs));
-  return { jobs: jobs.map(jobToWire), nextPageToken };
+  // A list of child jobs has an entry for each child, whether or not its record is kept.
+  const notKept = query.filter.parent === undefined ? notKeptOf(modules.history, query.filter, call) : undefined;
+  return { jobs: jobs.map(jobToWire), nextPageToken, notKept: ofPage(notKept, jobs, nextPageToken === '') };
 }
 
 async function pageOf(

@@ -28,7 +28,9 @@ export async function checkAttempt(
   throw invalidField('attempt', `is not an attempt of job ${jobId}, which ${attemptsText(job)}`);
 }
 
-function attemptsText({ jobId, parts, attempts }: JobRecord): string {
+function attemptsText(job: JobRecord): string {
+  const { jobId, parts, attempts } = job;
   if (parts !== undefined) return `has child jobs instead of attempts: name one of them as ${jobId}.NAME`;
-  return attempts.length === 0 ? 'has not run yet' : `has ${attempts.map(({ attempt }) => attempt).join(', ')}`;
+  if (attempts.length > 0) return `has ${attempts.map(({ attempt }) => attempt).join(', ')}`;
+  return isFinal(job) ? 'ended without one, or whose attempts are no longer kept' : 'has not run yet';
 }

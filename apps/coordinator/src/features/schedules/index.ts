@@ -21,7 +21,7 @@ export { timingOfRecord } from './schedule-timing.js';
 export interface SchedulesOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
-  readonly finishedJobs: Pick<History, 'list'>;
+  readonly finishedJobs: Pick<History, 'list' | 'horizon'>;
 }
 
 /** Cron and interval schedules. The leader fires them when they are due. */

@@ -65,6 +65,19 @@ describe('replacing a schedule that has fields added after the first 0.2 release
     await expect(set('params', COMMAND)).rejects.toMatchObject(TOO_OLD);
   });
 
+  it('neither an older client nor the older Python library can drop keepRuns, and its default hinders neither', async () => {
+    const spec = { cron: '@yearly', job: COMMAND };
+    const put = (keepRuns: number) => bench.call('PUT', '/v1/schedules/keeping', { spec: { ...spec, keepRuns } });
+    const putFromPython = () => bench.call('PUT', '/v1/schedules/keeping', { spec }, { 'user-agent': 'synod-python' });
+    await put(0);
+    await expect(set('keeping', COMMAND)).rejects.toMatchObject(TOO_OLD);
+    expect(await putFromPython()).toMatchObject({ json: { code: 'CLIENT_TOO_OLD' } });
+    await put(100);
+    expect(await set('keeping', COMMAND)).toMatchObject({ change: 'unchanged' });
+    expect(await putFromPython()).toMatchObject({ json: { change: 'unchanged' } });
+    expect(await put(10_001)).toMatchObject({ status: 400 });
+  });
+
   it('a client that sends them back needs no header', async () => {
     await set('kept', SCRIPT);
     expect(await set('kept', SCRIPT, new Metadata(), '@monthly')).toMatchObject({ change: 'updated' });

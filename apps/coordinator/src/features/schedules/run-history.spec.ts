@@ -64,6 +64,14 @@ describe('the runs of a schedule', () => {
     expect(await readAll(reader, schedule, 100)).toEqual(jobIds);
   });
 
+  it('the kept runs need no search, although the ledger names only half of them', async () => {
+    const { history, reader, schedule, jobIds } = await scheduleWithRuns(130);
+    const list = jest.spyOn(history, 'list');
+    const { records } = await reader.page(schedule, undefined, 100);
+    expect(records.map(({ jobId }) => jobId)).toEqual(jobIds.slice(0, 100));
+    expect(list).not.toHaveBeenCalled();
+  });
+
   it('the last runs come from the history without a search', async () => {
     const { view, history, reader, schedule, jobIds } = await scheduleWithRuns(60);
     const list = jest.spyOn(history, 'list');

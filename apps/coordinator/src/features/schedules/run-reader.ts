@@ -7,7 +7,7 @@ import { MAX_HELD_BYTES, pacedFindJob } from '../../kernel/history/read-sizes.js
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 export interface RunSources {
-  readonly view: Pick<JobsView, 'findJobs'>;
+  readonly view: Pick<JobsView, 'findJobs' | 'keptRuns'>;
   readonly history: Pick<History, 'list'>;
   readonly findJob: FindJob;
 }
@@ -19,7 +19,7 @@ const SPECS_PER_TURN = 100;
 
 /**
  * Reads the runs of schedules for one request, newest first. The indexes by schedule also hold every step and array
- * task, which makes a search costly. So the runs that the ledger still names are looked up by id.
+ * task, which makes a search costly. So the runs that the state still names are looked up by id.
  */
 export class RunReader {
   private specsThisTurn = 0;
@@ -29,14 +29,14 @@ export class RunReader {
     this.findJob = pacedFindJob(sources.findJob);
   }
 
-  /** Yields the last `limit` runs in the ledger, without those whose jobs are no longer kept. */
+  /** Yields the last `limit` runs that the state names, without those whose jobs are no longer kept. */
   recent(schedule: ScheduleRecord, limit: number): AsyncIterable<JobRecord> {
-    return this.lookUp(ledgerJobIds(schedule).slice(0, limit));
+    return this.lookUp(this.namedRuns(schedule).slice(0, limit));
   }
 
   /** Returns up to `limit` runs with ids below `beforeJobId`. More pages may follow even if this page isn't full. */
   async page(schedule: ScheduleRecord, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
-    const named = ledgerJobIds(schedule).filter((jobId) => beforeJobId === undefined || jobId < beforeJobId);
+    const named = this.namedRuns(schedule).filter((jobId) => beforeJobId === undefined || jobId < beforeJobId);
     const records: JobRecord[] = [];
     let bytes = 0;
     for await (const job of this.lookUp(named.slice(0, limit))) {
@@ -49,6 +49,12 @@ export class RunReader {
     if (named.length >= limit) return { records, nextBeforeJobId: named[limit - 1] };
     const older = await this.search(schedule, named.at(-1) ?? beforeJobId, limit - records.length);
     return { records: [...records, ...older.records], nextBeforeJobId: older.nextBeforeJobId };
+  }
+
+  /** Returns the ids of the kept runs and of the runs in the ledger, newest first. */
+  private namedRuns({ scheduleId, ledger }: ScheduleRecord): JobId[] {
+    const inLedger = ledger.flatMap(({ jobId }) => jobId ?? []);
+    return [...new Set([...this.sources.view.keptRuns.ids(scheduleId), ...inLedger])].sort().reverse();
   }
 
   private async *lookUp(jobIds: readonly JobId[]): AsyncGenerator<JobRecord> {
@@ -83,8 +89,4 @@ export class RunReader {
     const records = found.slice(0, limit);
     return { records, nextBeforeJobId: found.length > limit ? records.at(-1)?.jobId : searchedThrough };
   }
-}
-
-function ledgerJobIds({ ledger }: ScheduleRecord): JobId[] {
-  return ledger.flatMap(({ jobId }) => jobId ?? []).reverse();
 }

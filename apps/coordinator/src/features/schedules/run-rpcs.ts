@@ -12,6 +12,8 @@ import type { CallContext } from '@synod/rpc';
 import type { WireRecentRunsInput, WireScheduleRunInput } from '@synod/wire';
 import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
+import { notKeptOf, ofPage } from '../../api/not-kept.js';
+import type { Horizons } from '../../api/not-kept.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
@@ -19,7 +21,7 @@ import { RunReader } from './run-reader.js';
 import type { RunSources } from './run-reader.js';
 import { MAX_CELLS, StepGrid } from './step-grid.js';
 
-type Modules = Pick<RpcContext, 'view' | 'reads'> & RunSources;
+type Modules = Pick<RpcContext, 'view' | 'reads'> & RunSources & { readonly history: Horizons };
 
 const RECENT_RUNS = 20;
 
@@ -76,7 +78,15 @@ async function listRuns(modules: Modules, { scheduleId, beforeJobId, limit }: Sc
     if (!grid.add(job)) return { runs, steps: grid.toWire(), nextPageToken: runs.at(-1)?.jobId };
     runs.push({ params: runParamsToWire(job), ...runToWire(job) });
   }
-  return { runs, steps: grid.toWire(), nextPageToken: page.nextBeforeJobId };
+  const isComplete = page.records.length === schedule.counts.fired + schedule.counts.caughtUp;
+  const selection = { schedule: scheduleId, sinceMs: schedule.createdAtMs };
+  const notKept = isComplete ? undefined : notKeptOf(modules.history, selection, call);
+  return {
+    runs,
+    steps: grid.toWire(),
+    nextPageToken: page.nextBeforeJobId,
+    notKept: ofPage(notKept, page.records, page.nextBeforeJobId === undefined),
+  };
 }
 
 async function recentRuns(modules: Modules, scheduleIds: Iterable<string>, call: CallContext) {

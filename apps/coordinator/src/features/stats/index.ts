@@ -29,7 +29,7 @@ export function statsFeature(kernel: Kernel) {
   });
   const exports: Stats = { onJobsEnded: (listener) => listeners.push(listener) };
   return {
-    rpcs: statsRpcs({ stats, reads, wallMs: () => clock.wallMs() }),
+    rpcs: statsRpcs({ stats, history, reads, wallMs: () => clock.wallMs() }),
     exports,
   } satisfies Feature;
 }

@@ -27,7 +27,7 @@ function statsOf(history: readonly JobRecord[] = [], active: readonly JobRecord[
   }
   return new JobStats({
     view: { appliedSlot: 9, timeMs: START_MS + MINUTE_MS, listJobs: () => active },
-    history: { missing: undefined, endedThrough },
+    history: { missing: undefined, endedThrough, horizon: () => undefined },
     clock: { wallMs: () => START_MS + 2 * MINUTE_MS },
     component: aComponent(),
   });

@@ -11,7 +11,7 @@ import { OUTCOMES, Tally } from './tally.js';
 
 export interface JobStatsModules {
   readonly view: Pick<JobsView, 'listJobs' | 'appliedSlot' | 'timeMs'>;
-  readonly history: Pick<History, 'endedThrough' | 'missing'>;
+  readonly history: Pick<History, 'endedThrough' | 'missing' | 'horizon'>;
   readonly clock: Pick<Clock, 'wallMs'>;
   readonly component: Component;
 }
@@ -64,6 +64,8 @@ function talliesOf(minute: Minute, kind: JobKind, queues: readonly string[]): re
  * from the job history when statistics are first requested.
  */
 export class JobStats {
+  /** Jobs that ended before this time may not be counted, because the history had dropped them when it was read. */
+  incompleteBeforeMs = 0;
   private minutes = new Map<number, Minute>();
   private queueTallies = noQueueTallies();
   /** The last minute that each queue has lost for lack of room. */
@@ -111,7 +113,9 @@ export class JobStats {
         if (this.earlier !== earlier) return;
         take(jobs);
       }
-      if (this.earlier === earlier) this.earlier = undefined;
+      if (this.earlier !== earlier) return;
+      this.earlier = undefined;
+      this.incompleteBeforeMs = Math.min(history.horizon()?.completeFromMs ?? 0, this.earlierThroughMs);
     } catch (error) {
       component.fail(error, 'could not count the jobs that ended earlier');
       // Some jobs are counted and others aren't, so the next request starts over.

@@ -4,13 +4,16 @@ import { unary } from '@synod/rpc';
 import { checkQueue, queuesOf } from '../../api/access/caller.js';
 import { READ } from '../../api/access/permissions.js';
 import { duration, time } from '../../api/http/query-time.js';
+import { notKeptOf } from '../../api/not-kept.js';
+import type { Horizons } from '../../api/not-kept.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { JobStats } from './job-stats.js';
 
 export interface StatsRpcModules extends Pick<RpcContext, 'reads'> {
-  readonly stats: Pick<JobStats, 'read' | 'readEarlier'>;
+  readonly stats: Pick<JobStats, 'read' | 'readEarlier' | 'incompleteBeforeMs'>;
+  readonly history: Horizons;
   readonly wallMs: () => number;
 }
 
@@ -41,7 +44,11 @@ export function statsRpcs(modules: StatsRpcModules) {
         if (query.queue !== '') checkQueue(call, query.queue);
         await reads.pass(leaderWaitMs(call.remainingMs));
         await Promise.race([stats.readEarlier(), setTimeout(HISTORY_WAIT_MS, undefined, { ref: false })]);
-        return stats.read(query, query.queue === '' ? queuesOf(call) : [query.queue]);
+        const found = stats.read(query, query.queue === '' ? queuesOf(call) : [query.queue]);
+        // A job that the history drops after it was counted stays in the statistics.
+        const notKept = notKeptOf(modules.history, { queue: query.queue }, call);
+        const beforeMs = Math.min(notKept?.beforeMs ?? 0, stats.incompleteBeforeMs);
+        return beforeMs > query.fromMs ? { ...found, notKept: { ...notKept, beforeMs } } : found;
       }),
     },
   });

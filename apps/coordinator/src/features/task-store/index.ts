@@ -27,7 +27,8 @@ export interface TaskStoreOptions {
 /** Finds and lists finished jobs, in this coordinator's own history or in the external database (the task store). */
 export interface FinishedJobs {
   readonly findJob: FindJob;
-  readonly history: Pick<History, 'list'>;
+  /** The horizon is that of the coordinator's own history. The task store may have older jobs. */
+  readonly history: Pick<History, 'list' | 'horizon'>;
   /** Removes jobs and their children from the task store. Rejects while that store is unreachable. */
   readonly deleteStored: (jobIds: readonly JobId[]) => Promise<void>;
 }
@@ -91,7 +92,11 @@ export function taskStoreFeature(
     (await kernel.findJob(jobId)) ?? (mayBeStored(jobId) ? shared.find(jobId) : undefined);
   return {
     rpcs: {},
-    exports: { findJob, history: shared, deleteStored: (jobIds) => store.deleteRecords(jobIds) },
+    exports: {
+      findJob,
+      history: { list: shared.list.bind(shared), horizon: history.horizon.bind(history) },
+      deleteStored: (jobIds) => store.deleteRecords(jobIds),
+    },
     leaderTasks: [feed, cleaner],
     status: () => ({ stores: [feed.status, cached && statusOfCache(cached)].filter((status) => status !== undefined) }),
     stop: () => store.close(),

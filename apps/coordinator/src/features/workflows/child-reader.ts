@@ -168,6 +168,8 @@ export class ChildReader {
       ...(scheduleId && { scheduleId }),
     };
     const state = this.states.get(index);
+    // A step can fail without a job, and any child can be cancelled before its turn.
+    const hadJob = Boolean(this.notes.get(index)?.jobId) || state === 'succeeded' || (state === 'failed' && !step);
     const parentReason = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
     return {
       jobId: `${parent}.${childName(part)}`,
@@ -185,6 +187,7 @@ export class ChildReader {
       attempts: [],
       ...(signal && { signal }),
       ...(state === 'skipped' ? { skipped: true } : {}),
+      ...(hadJob ? { attemptsNotKept: true } : {}),
     };
   }
 }

@@ -12,7 +12,7 @@ export interface BundlesView {
   refusalOfRetry(spec: JobSpec): CommandRefusal | undefined;
   /** Returns the chunks of a bundle's archive in order, each in base64. */
   chunks(sha256: string): readonly string[] | undefined;
-  /** Counts the bundles, and the bytes that they and the incomplete uploads take from the budget. */
+  /** Counts the bundles, and the bytes that they and the incomplete uploads take from the budget, without spare ones. */
   usage(): { readonly count: number; readonly usedBytes: number };
 }
 
@@ -31,8 +31,8 @@ export function bundlesView(current: () => JobsState): BundlesView {
       return bundle && bundles.chunksOf(bundle.archiveId).map(({ data }) => data);
     },
     usage() {
-      const { size, usedBytes } = current().bundles;
-      return { count: size, usedBytes };
+      const { size, usedBytes, spareBytes } = current().bundles;
+      return { count: size, usedBytes: usedBytes - spareBytes };
     },
   };
 }

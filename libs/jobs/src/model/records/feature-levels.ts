@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, pools whose largest user loses first, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, and recovery before a slot',
+      'work bounded in bytes, pools whose largest user loses first, kept runs, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, and recovery before a slot',
   },
 ];
 

@@ -6,11 +6,10 @@ import { JOB_ID_LENGTH } from './job-id.js';
 import type { JobId, JobRecord } from './job.js';
 
 // A schedule keeps its last runs (ADR 0048). The state only names those runs: their records are in the history, and
-// their output is in the log archive. Changing one of the constants needs a new feature level.
+// their output is in the log archive. Changing the default needs a new feature level.
 
 /** How many runs a schedule keeps if its definition has no `keepRuns`. */
 export const DEFAULT_KEEP_RUNS = 100;
-export const MAX_KEEP_RUNS = 10_000;
 
 const bundleOfRuns = record({
   sha256: text,

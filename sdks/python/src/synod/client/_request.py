@@ -15,6 +15,9 @@ from synod.client._encode import to_milliseconds
 from synod.client._settings import header_value
 from synod.errors import InvalidArgumentError
 
+_USER_AGENT = "synod-python/0.3"
+"""Tells coordinators which fields of schedules and queues this library knows, so that an edit drops no others."""
+
 PATIENT_TRY_SECONDS = 5.0
 """The shortest try of a slow call, or of a write whose repetition would get a misleading answer."""
 
@@ -46,7 +49,7 @@ class Request:
 
     def build(self, url: str, token: str, try_seconds: float) -> httpx.Request:
         """Create one try of this request, for the coordinator at `url`."""
-        headers = {"Prefer": f"wait={math.ceil(try_seconds)}", "User-Agent": "synod-python", **self.headers}
+        headers = {"Prefer": f"wait={math.ceil(try_seconds)}", "User-Agent": _USER_AGENT, **self.headers}
         if token:
             headers["Authorization"] = f"Bearer {token}"
         content = None

@@ -374,6 +374,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "workdays": Field("workdays", "string", has_presence=True),
         "params": Field("params", "Parameter", is_list=True),
         "webhook": Field("webhook", "WebhookSpec", has_presence=True),
+        "keep_runs": Field("keepRuns", "int32", has_presence=True),
     },
     "Timing": {
         "cron": Field("cron", "CronTiming", has_presence=True),
@@ -450,6 +451,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "date": Field("date", "string", has_presence=True),
         "signal": Field("signal", "Signal", has_presence=True),
         "snoozed_attempts": Field("snoozedAttempts", "int32", has_presence=True),
+        "attempts_not_kept": Field("attemptsNotKept", "bool", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),
@@ -527,10 +529,16 @@ FIELDS: dict[str, dict[str, Field]] = {
         "total": Field("total", "int64"),
         "groups": Field("groups", "JobCount", is_list=True),
         "partial": Field("partial", "bool"),
+        "not_kept": Field("notKept", "NotKept", has_presence=True),
     },
     "JobCount": {
         "key": Field("key", "string"),
         "count": Field("count", "int64"),
+    },
+    "NotKept": {
+        "before": Field("beforeMs", "time"),
+        "setting": Field("setting", "string"),
+        "reason": Field("reason", "string"),
     },
     "CancelResult": {
         "already_final": Field("alreadyFinal", "bool"),
@@ -777,6 +785,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "backup": Field("backup", "BackupStatus", has_presence=True),
         "alerts": Field("alerts", "HealthAlert", is_list=True),
         "backlog": Field("backlog", "Backlog", has_presence=True),
+        "history": Field("history", "HistoryStatus", has_presence=True),
     },
     "Member": {
         "id": Field("id", "string"),
@@ -861,5 +870,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "budget_bytes": Field("budgetBytes", "int64", has_presence=True),
         "warnings": Field("warnings", "string", is_list=True),
         "limited_by": Field("limitedBy", "string", has_presence=True),
+    },
+    "HistoryStatus": {
+        "not_kept": Field("notKept", "NotKept", has_presence=True),
     },
 }

@@ -5,6 +5,7 @@ import type { Hold as _synod_v1_Hold, Hold__Output as _synod_v1_Hold__Output } f
 import type { BackupStatus as _synod_v1_BackupStatus, BackupStatus__Output as _synod_v1_BackupStatus__Output } from '../../synod/v1/BackupStatus.js';
 import type { HealthAlert as _synod_v1_HealthAlert, HealthAlert__Output as _synod_v1_HealthAlert__Output } from '../../synod/v1/HealthAlert.js';
 import type { Backlog as _synod_v1_Backlog, Backlog__Output as _synod_v1_Backlog__Output } from '../../synod/v1/Backlog.js';
+import type { HistoryStatus as _synod_v1_HistoryStatus, HistoryStatus__Output as _synod_v1_HistoryStatus__Output } from '../../synod/v1/HistoryStatus.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface GetClusterStatusResponse {
@@ -18,6 +19,7 @@ export interface GetClusterStatusResponse {
   'backup'?: (_synod_v1_BackupStatus | null) | undefined;
   'alerts'?: readonly (_synod_v1_HealthAlert)[] | undefined;
   'backlog'?: (_synod_v1_Backlog | null) | undefined;
+  'history'?: (_synod_v1_HistoryStatus | null) | undefined;
 }
 
 export interface GetClusterStatusResponse__Output {
@@ -31,4 +33,5 @@ export interface GetClusterStatusResponse__Output {
   'backup': (_synod_v1_BackupStatus__Output | null);
   'alerts': (_synod_v1_HealthAlert__Output)[];
   'backlog': (_synod_v1_Backlog__Output | null);
+  'history': (_synod_v1_HistoryStatus__Output | null);
 }

@@ -38,6 +38,7 @@ export interface Job {
   'date'?: (string) | undefined;
   'signal'?: (_synod_v1_Signal | null) | undefined;
   'snoozedAttempts'?: (number) | undefined;
+  'attemptsNotKept'?: (boolean) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -49,6 +50,7 @@ export interface Job {
   '_durationMs'?: "durationMs" | undefined;
   '_date'?: "date" | undefined;
   '_snoozedAttempts'?: "snoozedAttempts" | undefined;
+  '_attemptsNotKept'?: "attemptsNotKept" | undefined;
 }
 
 export interface Job__Output {
@@ -81,6 +83,7 @@ export interface Job__Output {
   'date'?: (string);
   'signal': (_synod_v1_Signal__Output | null);
   'snoozedAttempts'?: (number);
+  'attemptsNotKept'?: (boolean);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";
@@ -92,4 +95,5 @@ export interface Job__Output {
   '_durationMs'?: "durationMs";
   '_date'?: "date";
   '_snoozedAttempts'?: "snoozedAttempts";
+  '_attemptsNotKept'?: "attemptsNotKept";
 }

@@ -27,6 +27,7 @@ export interface ScheduleSpec {
   'workdays'?: (string) | undefined;
   'params'?: readonly (_synod_v1_Parameter)[] | undefined;
   'webhook'?: (_synod_v1_WebhookSpec | null) | undefined;
+  'keepRuns'?: (number) | undefined;
   '_startAtMs'?: "startAtMs" | undefined;
   '_endAtMs'?: "endAtMs" | undefined;
   '_cron'?: "cron" | undefined;
@@ -35,6 +36,7 @@ export interface ScheduleSpec {
   '_offsetMs'?: "offsetMs" | undefined;
   '_lateMs'?: "lateMs" | undefined;
   '_workdays'?: "workdays" | undefined;
+  '_keepRuns'?: "keepRuns" | undefined;
 }
 
 export interface ScheduleSpec__Output {
@@ -55,6 +57,7 @@ export interface ScheduleSpec__Output {
   'workdays'?: (string);
   'params': (_synod_v1_Parameter__Output)[];
   'webhook': (_synod_v1_WebhookSpec__Output | null);
+  'keepRuns'?: (number);
   '_startAtMs'?: "startAtMs";
   '_endAtMs'?: "endAtMs";
   '_cron'?: "cron";
@@ -63,4 +66,5 @@ export interface ScheduleSpec__Output {
   '_offsetMs'?: "offsetMs";
   '_lateMs'?: "lateMs";
   '_workdays'?: "workdays";
+  '_keepRuns'?: "keepRuns";
 }
