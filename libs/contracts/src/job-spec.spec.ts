@@ -146,8 +146,8 @@ describe('a job spec is refused', () => {
     ['with lostAfter beyond a day', { exec: EXEC, lostAfterMs: 86_400_001 }, 'lost_after_ms'],
     ['with a kill grace beyond an hour', { exec: EXEC, killGraceMs: 3_600_001 }, 'kill_grace_ms'],
     [
-      'with a timeout that no timer counts',
-      { exec: EXEC, startToCloseTimeoutMs: 2 ** 31 },
+      'with a timeout beyond 49 days',
+      { exec: EXEC, startToCloseTimeoutMs: 49 * 86_400_000 + 1 },
       'start_to_close_timeout_ms',
     ],
     ['with 1,001 lost attempts', { exec: EXEC, maxLostAttempts: 1_001 }, 'max_lost_attempts'],

@@ -155,7 +155,7 @@ export function readJobSpec(
     : undefined;
   if (onFailure !== undefined) spec.onFailure = onFailure;
   if (namesSecrets(task)) spec.workerLabels = { ...spec.workerLabels, ...SECRETS_LABELS };
-  const features = neededFeatures(task);
+  const features = neededFeatures(task, fields.startToCloseTimeoutMs);
   if (features.length > 0) spec.workerLabels = { ...spec.workerLabels, ...featureLabels(features) };
   const own = hasParameters(wire) ? readSubmittedParameters(wire, prefix, violations) : undefined;
   if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));

@@ -128,7 +128,7 @@ export type ResponseOf<Method> = Method extends (request: Any, callback: request
   : never;
 
 export interface CallUnaryOptions {
-  /** The call's timeout in milliseconds, which is also sent to the server: 1 to 2^31 - 1, default 10,000. */
+  /** The call's timeout in milliseconds, which is also sent to the server. Default 10,000. Beyond 24 days, there is none. */
   readonly deadlineMs?: number;
   /** Cancels the call: it rejects with CANCELLED. */
   readonly signal?: AbortSignal | undefined;
@@ -185,9 +185,9 @@ type UntypedMethod = (
   callback: (error: ServiceError | null, response: unknown) => void,
 ) => ClientUnaryCall;
 
-/** Converts a timeout in milliseconds to the deadline of a grpc-js call. */
+/** Converts a timeout in milliseconds to the deadline of a grpc-js call. A very long one gives no deadline. */
 export function deadlineAfter(timeoutMs: number): number {
-  return Date.now() + Math.min(Math.max(timeoutMs, 0), MAX_DEADLINE_MS);
+  return timeoutMs > MAX_DEADLINE_MS ? Infinity : Date.now() + Math.max(timeoutMs, 0);
 }
 
 /** Converts the error of a call with a deadline. A timeout without a connection gets the reason CONNECT_TIMEOUT. */

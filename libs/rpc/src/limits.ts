@@ -60,8 +60,11 @@ export const TCP_CONNECT_LIMIT_MS = 5_000;
 /** The deadline of a unary call whose caller sets no deadline, in milliseconds. */
 export const DEFAULT_DEADLINE_MS = 10_000;
 
-/** The longest allowed deadline, in milliseconds. It is the longest delay that Node's timers support. */
-export const MAX_DEADLINE_MS = 2_147_483_647;
+/**
+ * The longest deadline that is sent with a call, in milliseconds. A grpc-js server sets one timer for a deadline, which
+ * fires at once beyond 24.8 days.
+ */
+export const MAX_DEADLINE_MS = 24 * 86_400_000;
 
 /**
  * When a call has failed at every address, the client pauses before trying all addresses again. This is the first

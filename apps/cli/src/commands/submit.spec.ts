@@ -146,10 +146,7 @@ describe('submit', () => {
     ['- {http: {uri: "http://h/"}}', 'http has the key uri'],
     ['- {exec: ls, qeue: x}', 'has the key qeue; did you mean queue?'],
     ['- {exec: ls, colour: x}', 'has the key colour; known are exec, script, http'],
-    [
-      '- {exec: ls, timeout: 30x}',
-      'timeout must be a duration from 0ms to 2147483647ms, such as 500ms, 10s or 5m, not "30x"',
-    ],
+    ['- {exec: ls, timeout: 30x}', 'timeout must be a duration from 0ms to 49d, such as 500ms, 10s or 5m, not "30x"'],
     ['- {exec: ls, timeout: 30}', 'timeout must say the unit: 30s or 30ms'],
     ['- {exec: ls, startToCloseTimeoutMs: 30s}', 'startToCloseTimeoutMs needs a whole number, not "30s"'],
   ])('a file with %j is refused, and nothing is submitted', async (text, message) => {

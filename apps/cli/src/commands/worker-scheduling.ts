@@ -1,6 +1,5 @@
 import type { WorkerSchedulingChange } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
-import { TIMEOUT_MAX_MS } from '@synod/wire';
 import { CliError, EXIT } from '../errors/failure.js';
 import { checked, withExamples } from '../flags/flags.js';
 import { localTime } from '../output/times.js';
@@ -9,7 +8,7 @@ import { counted } from '../text/counted.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 
 const deadline = option.durationMs({ summary: '', minMs: 0, maxMs: 30 * 86_400_000 });
-const wait = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
+const wait = option.durationMs({ summary: '', minMs: 1, maxMs: 3_650 * 86_400_000 });
 
 /** How often `drain --wait` polls the worker. */
 const POLL_INTERVAL_MS = 500;

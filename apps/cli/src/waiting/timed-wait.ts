@@ -1,12 +1,11 @@
 import { SynodClientError, type Job } from '@synod/client';
 import { formatDuration, option } from '@synod/config';
-import { TIMEOUT_MAX_MS } from '@synod/wire';
 import { CliError, EXIT } from '../errors/failure.js';
 import type { CliSession } from '../session/session.js';
 import { jobEnd } from './waiting.js';
 
 /** The value of a `--timeout` flag that limits a wait. */
-export const waitTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS });
+export const waitTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: 3_650 * 86_400_000 });
 
 /** Waits for a job to finish. @throws CliError `waitedTooLong` if the timeout expires first */
 export async function waitForJob(session: CliSession, jobId: string, timeoutMs: number | undefined): Promise<Job> {

@@ -1,4 +1,5 @@
 import { openSync, readSync } from 'node:fs';
+import { withLongDelays } from '@synod/base';
 import type { Clock, LogFields, Logger, Timers } from '@synod/base';
 
 /**
@@ -41,24 +42,16 @@ export const hostClock: Clock = {
   wallMs: () => Date.now(),
 };
 
-/** The longest delay that `setTimeout` supports; a longer one fires immediately. Longer waits use several timers. */
-const MAX_TIMER_DELAY_MS = 2 ** 31 - 1;
-
-export const hostTimers: Timers = {
-  after: (delayMs, callback) => {
-    let handle: NodeJS.Timeout;
-    const arm = (remainingMs: number): void => {
-      const pieceMs = Math.min(Math.max(remainingMs, 0), MAX_TIMER_DELAY_MS);
-      handle = setTimeout(() => (remainingMs > pieceMs ? arm(remainingMs - pieceMs) : callback()), pieceMs);
-    };
-    arm(delayMs);
-    return () => clearTimeout(handle);
+export const hostTimers: Timers = withLongDelays({
+  after(delayMs, callback) {
+    const timer = setTimeout(callback, delayMs);
+    return () => clearTimeout(timer);
   },
-  every: (intervalMs, callback) => {
-    const handle = setInterval(callback, intervalMs);
-    return () => clearInterval(handle);
+  every(intervalMs, callback) {
+    const timer = setInterval(callback, intervalMs);
+    return () => clearInterval(timer);
   },
-};
+});
 
 /** A minimal logger that writes JSON lines in the same format as the other programs. */
 export function jsonLogger(write: (line: string) => void, bindings: LogFields = {}): Logger {

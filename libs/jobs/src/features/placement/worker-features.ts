@@ -1,3 +1,4 @@
+import { LONGEST_TIMER_MS } from '@synod/base';
 import type { Task } from '../../model/records/job.js';
 
 // A worker lists the features that it supports when it connects, and a job that needs a feature runs only on such a
@@ -20,17 +21,22 @@ export type WorkerFeature =
   | 'files'
   | 'fetch'
   | 'containers'
-  | 'snoozing';
+  | 'snoozing'
+  | 'longTimeouts';
 
 /** An agent whose container engine is unavailable withdraws the feature `containers`, and says why in this label. */
 export const ENGINE_PROBLEM_LABEL = 'synod.containers.problem';
 
 const FEATURE_PREFIX = '!supports.';
 
-/** Returns the features that a worker must support to run this task. */
-export function neededFeatures(task: Task): readonly WorkerFeature[] {
+/** Returns the features that a worker must support to run this task with this timeout. */
+export function neededFeatures(task: Task, timeoutMs = 0): readonly WorkerFeature[] {
   const features: WorkerFeature[] = [];
   if (task.kind === 'http' && task.maxSnoozes !== undefined) features.push('snoozing');
+  if (task.kind !== 'exec' && task.kind !== 'http') return features;
+  // Older agents refuse a timeout that exceeds one timer. Handler workers have always accepted it.
+  const longestMs = Math.max(timeoutMs, task.kind === 'http' ? task.requestTimeoutMs : 0);
+  if (longestMs > LONGEST_TIMER_MS) features.push('longTimeouts');
   if (task.kind !== 'exec') return features;
   if (task.script !== undefined) features.push('scripts');
   if (task.files !== undefined) features.push('files');

@@ -24,6 +24,9 @@ PATIENT_TRY_SECONDS = 5.0
 _ANSWER_MARGIN_SECONDS = 0.25
 """The client waits this much longer than the coordinator, so that it learns why the coordinator gave up."""
 
+_LONGEST_SOCKET_TIMEOUT_SECONDS = 24 * 86_400
+"""A socket refuses a timeout beyond 2^31 - 1 ms, or lets it end early."""
+
 _OWN_KEY_PREFIX = "synod-auto-"
 """Marks the keys that this library generates, so that they can't displace the keys of users."""
 
@@ -56,7 +59,9 @@ class Request:
         if self.body is not None:
             headers["Content-Type"] = "application/json"
             content = json.dumps(_without_none(self.body), separators=(",", ":")).encode()
-        timeout = httpx.Timeout(try_seconds, read=try_seconds + self.hold_seconds + _ANSWER_MARGIN_SECONDS)
+        read_seconds = try_seconds + self.hold_seconds + _ANSWER_MARGIN_SECONDS
+        is_limited = read_seconds <= _LONGEST_SOCKET_TIMEOUT_SECONDS
+        timeout = httpx.Timeout(try_seconds, read=read_seconds) if is_limited else httpx.Timeout(None)
         return httpx.Request(
             self.method,
             url + self.path,
