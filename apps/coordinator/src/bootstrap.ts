@@ -10,7 +10,8 @@ import { backupPlan } from './features/backup/backup-options.js';
 import { readAuthority } from './features/join/authority-files.js';
 import { checkAutoJoin, storedMemberId } from './features/join/auto-join.js';
 import { signingPlan } from './features/join/signing-options.js';
-import { openLogArchive } from './features/logs/open-log-archive.js';
+import { archiveSettings } from './features/logs/archive/archive-options.js';
+import { openLogArchive } from './features/logs/archive/open-log-archive.js';
 import { notifySettings } from './features/notifications/notify-options.js';
 import { checkStores } from './features/task-store/store-options.js';
 import { webhookSettings } from './features/webhooks/webhook-options.js';
@@ -25,7 +26,6 @@ import {
   httpAddress,
   initialMembers,
   joining,
-  keptLogs,
   recovering,
   trimOptions,
 } from './options.js';
@@ -91,18 +91,15 @@ export async function bootstrap(
   });
   const { nodeId } = durable.log.identity;
   let archiveFailure: { readonly error: unknown } | undefined;
-  const logArchive = await openLogArchive({
-    directory,
-    clusterId: durable.log.identity.clusterId,
-    limits: keptLogs(options),
-    redisUrl: options.taskStoreLogs ? options.taskStore : undefined,
-    clock,
-    timers,
-    logger,
-  }).catch((error: unknown) => {
-    archiveFailure = { error };
-    return undefined;
-  });
+  const settings = archiveSettings(options);
+  const { clusterId } = durable.log.identity;
+  const redisUrl = options.taskStoreLogs ? options.taskStore : undefined;
+  const logArchive =
+    settings &&
+    (await openLogArchive({ directory, clusterId, settings, redisUrl }).catch((error: unknown) => {
+      archiveFailure = { error };
+      return undefined;
+    }));
   const coordinator = new Coordinator({
     clock,
     timers,

@@ -150,6 +150,8 @@ describe('a coordinator with a real data directory', () => {
       expect(await ask(messagesOf(pool.get(address).fetchSnapshot(asker)))).toBe('WRONG_CLUSTER');
       expect(await ask(messagesOf(pool.get(address).fetchHistory(asker)))).toBe('WRONG_CLUSTER');
       expect(await ask(messagesOf(pool.get(address).fetchBackup(asker)))).toBe('WRONG_CLUSTER');
+      expect(await ask(messagesOf(pool.get(address).watchArchivedLogs(asker)))).toBe('WRONG_CLUSTER');
+      expect(await ask(messagesOf(pool.get(address).fetchArchivedLog(asker)))).toBe('WRONG_CLUSTER');
     }
   });
 

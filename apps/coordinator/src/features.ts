@@ -24,8 +24,8 @@ import { jobFilesFeature } from './features/job-files/index.js';
 import { jobsFeature } from './features/jobs/index.js';
 import { joinFeature } from './features/join/index.js';
 import type { SigningPlan } from './features/join/signing-options.js';
+import type { ArchiveStores } from './features/logs/archive/open-log-archive.js';
 import { logsFeature } from './features/logs/index.js';
-import type { LogArchive } from './features/logs/log-archive.js';
 import { notificationsFeature } from './features/notifications/index.js';
 import type { NotifySettings } from './features/notifications/notify-options.js';
 import { peersFeature } from './features/peers/index.js';
@@ -55,7 +55,7 @@ export interface FeatureOptions {
   /** The external database for finished jobs. If undefined, they are kept only in the coordinator's own history. */
   readonly taskStore?: TaskStoreOptions | undefined;
   /** Where job output is archived. If undefined, the output is kept only on the worker that ran the job. */
-  readonly logArchive?: LogArchive | undefined;
+  readonly logArchive?: ArchiveStores | undefined;
   /** When and where to create scheduled backups. If undefined, none are scheduled. */
   readonly backupPlan?: BackupPlan | undefined;
   /** The budget and the retention of the files that travel with jobs. If undefined, the defaults apply. */
@@ -110,7 +110,9 @@ export function createFeatures(
     readChildren,
     workers: workers.exports,
     transport,
-    archive: options.logArchive,
+    security,
+    checkMember: (asker, call): void => peers.exports.checkMember(asker, call),
+    stores: options.logArchive,
   });
   const placement = kernel.createFeature('placement', placementFeature, { workers: workers.exports });
   const jobs = kernel.createFeature('jobs', jobsFeature, {

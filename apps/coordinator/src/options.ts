@@ -16,6 +16,7 @@ import { BACKUP_OPTIONS } from './features/backup/backup-options.js';
 import type { RecoverOptions } from './features/backup/recover-group.js';
 import { BUNDLE_OPTIONS } from './features/bundles/bundle-options.js';
 import { SIGNING_OPTIONS } from './features/join/signing-options.js';
+import { ARCHIVE_OPTIONS } from './features/logs/archive/archive-options.js';
 import { NOTIFY_OPTIONS } from './features/notifications/notify-options.js';
 import { STORE_OPTIONS } from './features/task-store/store-options.js';
 import { WEBHOOK_OPTIONS } from './features/webhooks/webhook-options.js';
@@ -153,21 +154,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
       maxMs: 3_650 * DAY_MS,
       defaultText: formatDuration(DEFAULT_HISTORY_LIMITS.keptForMs),
     }),
-    keepLogsMib: option.integer({
-      summary:
-        'Disk space for copies of job logs, which outlive their workers. The oldest jobs’ logs are deleted first, and one log may use at most a ' +
-        'quarter of the space. 0 keeps no copies. Each coordinator keeps the logs of the workers connected to it',
-      unit: 'MiB',
-      min: 0,
-      max: 100_000_000,
-      default: 0,
-    }),
-    keepLogsFor: option.durationMs({
-      summary: 'How long copies of job logs are kept',
-      minMs: 60_000,
-      maxMs: 2_147_483_647,
-      default: 7 * 24 * 3_600_000,
-    }),
+    ...ARCHIVE_OPTIONS,
     nodeStore: option.choice({
       summary:
         'Where this coordinator registers for discovery: only in the group’s own log, or also in Consul or ZooKeeper',
@@ -196,15 +183,6 @@ export function trimOptions(options: { readonly logKeptSlots: number; readonly l
   const { logKeptSlots: keptSlots, logKeptMib } = options;
   const stepSlots = Math.min(DEFAULT_TRIM_OPTIONS.stepSlots, Math.ceil(keptSlots / 20));
   return { ...DEFAULT_TRIM_OPTIONS, keptSlots, keptBytes: logKeptMib * MIB, stepSlots };
-}
-
-/** The size and age limits for archived job logs, or undefined if no logs are archived. */
-export function keptLogs(options: {
-  readonly keepLogsMib: number;
-  readonly keepLogsFor: number;
-}): { readonly maxBytes: number; readonly keptForMs: number } | undefined {
-  if (options.keepLogsMib === 0) return undefined;
-  return { maxBytes: options.keepLogsMib * MIB, keptForMs: options.keepLogsFor };
 }
 
 /** The validated options for joining a group, or undefined without `--join`. */

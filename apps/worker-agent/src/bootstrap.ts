@@ -34,6 +34,7 @@ import { hostResources } from './resources/host-resources.js';
 import type { HostResources } from './resources/host-resources.js';
 import { followedCluster, nextIncarnation } from './lifecycle/identity.js';
 import { FileLogReading } from './output/log-reading.js';
+import { LongAttempts } from './output/long-attempts.js';
 import { endOrphans } from './guard/orphans.js';
 import { coordinatorBundles } from './preparation/bundle-download.js';
 import { DirectoryPreparer } from './preparation/directory-preparer.js';
@@ -209,6 +210,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       heartbeats,
       log,
       logs,
+      longAttempts: new LongAttempts(directory, clock),
       runsHttp: () => guard.supports('http'),
       host: inputs.host,
       runsParts: () => guard.supports('results'),
@@ -253,7 +255,7 @@ function containerHost(
 
 /** The features that the agent announces. Its guard may be of an older release, which lacks some. */
 function featuresOf(guard: GuardLink, containers: ContainerHost | undefined): WorkerFeature[] {
-  const features: WorkerFeature[] = ['params', 'prefetch'];
+  const features: WorkerFeature[] = ['params', 'prefetch', 'longTimeouts'];
   // A script is saved beside the result file, which the guard provides.
   if (guard.supports('results')) features.push('scripts');
   if (guard.supports('webhooks')) features.push('webhooks');

@@ -156,7 +156,8 @@ const DEFINITIONS = {
     group: 'Output',
   }),
   keepAttempts: option.integer({
-    summary: 'How many finished attempts keep their output on this host',
+    summary:
+      'How many finished attempts keep their output on this host; beyond it, the queue with the most loses its oldest',
     min: 0,
     max: 1_000_000,
     unit: 'attempts',

@@ -129,7 +129,9 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
 
   it('lets no coordinator impersonate another member', async () => {
     const coordinator = closed.callerWith(await closed.authority.issue('coordinator', 'c2'));
-    for (const endpoint of closed.endpoints.filter(({ name }) => /^(fetch|joinGroup)|registerNode/.test(name))) {
+    for (const endpoint of closed.endpoints.filter(({ name }) =>
+      /^(fetch|joinGroup|watchArchivedLogs)|registerNode/.test(name),
+    )) {
       const before = closed.refusals().length;
       expect(await coordinator.grpc(endpoint.path, endpoint.body as Buffer, '')).toMatchObject({
         status: 'PERMISSION_DENIED',

@@ -1,42 +1,86 @@
-import { rmSync } from 'node:fs';
-import { SynodClient } from '@synod/client';
+import { existsSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
+import { SynodClient, SynodWorker } from '@synod/client';
 import { LocalCluster, until } from '../index.js';
 
 const LINES = 20_000;
-const SCRIPT = `i=0; while [ $i -lt ${String(LINES)} ]; do echo "line $i of many"; i=$((i + 1)); done; echo done >&2`;
-const expected = Array.from({ length: LINES }, (_value, i) => `line ${String(i)} of many\n`).join('');
+const SCRIPT = `seq ${String(LINES)}; echo done >&2`;
+const PRINTED = Array.from({ length: LINES }, (_value, index) => `${String(index + 1)}\n`).join('');
 
-describe('cluster (3 coordinators) that keeps logs', () => {
+const shell = (script: string) => ({ exec: { command: 'sh', args: ['-c', script] } });
+
+describe('output in a cluster (3 coordinators) with default settings', () => {
   let cluster: LocalCluster;
+  const before = Date.now();
+  /** The jobs whose whole output must be kept. */
+  const kept: string[] = [];
 
-  beforeEach(async () => {
-    cluster = await LocalCluster.start({
-      coordinators: 3,
-      agents: 1,
-      coordinatorArgs: ['--keep-logs-mib', '64', '--log-level', 'debug'],
-    });
+  beforeAll(async () => {
+    cluster = await LocalCluster.start({ coordinators: 3, joining: 1, agents: 1 });
   });
 
-  afterEach(() => cluster.stop());
+  afterAll(() => cluster.stop());
 
-  it('the whole log of a job is there, with times and through every coordinator, when its worker is gone with its disk', async () => {
-    const before = Date.now();
-    const { jobId } = await cluster.client.submit({ exec: { command: 'sh', args: ['-c', SCRIPT] } });
-    await cluster.client.wait(jobId);
-    const { coordinatorId } = await cluster.client.worker('w1');
-    await until('the log is kept', () =>
-      Promise.resolve(cluster.process(coordinatorId).stderr.includes('a log is kept') ? true : undefined),
-    );
+  function untilArchived(coordinatorId: string, jobId: string) {
+    const manifest = join(cluster.dataOf(coordinatorId), 'logs', 'attempts', `${jobId}.1.manifest`);
+    return until(`${coordinatorId} to have a copy of ${jobId}`, () => existsSync(manifest) || undefined);
+  }
+
+  it('a stopping handler worker waits for the copy of a failed attempt', async () => {
+    const worker = new SynodWorker({
+      addresses: [cluster.addressOf('c1')],
+      handlers: {
+        fail: ({ log }) => {
+          log(PRINTED.trimEnd());
+          void worker.stop();
+          throw new Error('done');
+        },
+      },
+    });
+    await worker.start();
+    const { jobId } = await cluster.client.submit({ handler: { handler: 'fail' } });
+    await worker.stopped;
+    expect((await readAll(cluster.client, jobId)).stdout === PRINTED).toBe(true);
+    kept.push(jobId);
+  });
+
+  it('scheduled, failed and long attempts outlive a killed agent, and a short one says why it does not', async () => {
+    const { client } = cluster;
+    const long = await client.submit({ ...shell(`${SCRIPT}; sleep 600`), mode: 'atMostOnce', lostAfterMs: 10_000 });
+    await client.schedules.set('nightly', { everyMs: 86_400_000, job: shell(SCRIPT) }, { paused: true });
+    const { jobId: run = '' } = await client.schedules.trigger('nightly');
+    const failed = await client.submit(shell(`${SCRIPT}; exit 1`));
+    const short = await client.submit(shell(SCRIPT));
+    await client.wait(short.jobId);
+    const archived = [run, failed.jobId, long.jobId];
+    for (const id of cluster.coordinatorIds()) for (const jobId of archived) await untilArchived(id, jobId);
     await cluster.process('w1').end('SIGKILL');
-    rmSync(cluster.dataOf('w1'), { recursive: true, force: true });
-    for (const id of cluster.coordinatorIds()) {
-      const client = new SynodClient({ addresses: [cluster.addressOf(id)] });
+    await client.wait(long.jobId);
+    rmSync(cluster.dataOf('w1'), { recursive: true, force: true, maxRetries: 5 });
+    for (const jobId of archived) {
       const read = await readAll(client, jobId);
-      client.close();
-      expect(read.stdout === expected).toBe(true);
-      expect(read.stderr).toBe('done\n');
+      expect([read.stdout === PRINTED, read.stderr]).toEqual([true, 'done\n']);
       expect(read.firstTimeMs).toBeGreaterThanOrEqual(before);
     }
+    const { stderr } = await cluster.cli(['job', 'logs', short.jobId]);
+    expect(stderr).toMatch(/only the last part of stdout is left: .*--keep-logs-mib/);
+    kept.push(...archived);
+  });
+
+  it('a member that replaces one with a lost disk gets all copies', async () => {
+    await cluster.process('c1').end('SIGKILL');
+    rmSync(cluster.dataOf('c1'), { recursive: true });
+    await cluster.joinCoordinator('c4', 'c1');
+    const client = new SynodClient({ addresses: [cluster.addressOf('c4')] });
+    try {
+      for (const jobId of kept) {
+        await untilArchived('c4', jobId);
+        expect((await readAll(client, jobId)).stdout === PRINTED).toBe(true);
+      }
+    } finally {
+      client.close();
+    }
+    expect(kept).toHaveLength(4);
   });
 });
 

@@ -56,7 +56,9 @@ export class ReachedOutput {
     const seen = Math.max(0, reached - position);
     if (response.data.length <= seen && !(response.truncated && response.data.length === 0)) return undefined;
     const truncated = position > reached || (response.truncated && seen === 0);
-    return this.advance(stream, position + seen, response.data.subarray(seen), truncated, response.times);
+    const chunk = this.advance(stream, position + seen, response.data.subarray(seen), truncated, response.times);
+    const { truncatedReason } = response;
+    return truncated && truncatedReason !== undefined ? { ...chunk, truncatedReason } : chunk;
   }
 
   private advance(

@@ -138,8 +138,8 @@ export const LOST_AFTER_DEFAULT_MS = 10_000;
 export const KILL_GRACE_MAX_MS = 3_600_000;
 export const KILL_GRACE_DEFAULT_MS = 5_000;
 
-/** The highest timeout for one attempt (24.8 days). Node's timers can't wait longer: they would fire immediately. */
-export const TIMEOUT_MAX_MS = 2_147_483_647;
+/** The highest timeout for one attempt or one HTTP request: the most whole days that their 32-bit fields hold. */
+export const TIMEOUT_MAX_MS = 49 * 86_400_000;
 
 /** A job's priority ranges from -PRIORITY_MAX to PRIORITY_MAX. */
 export const PRIORITY_MAX = 1_000;
@@ -236,6 +236,11 @@ export const LINES_MAX = 10_000;
  * output.
  */
 export const LOG_END_BYTES = 128 * 1024;
+
+/** An attempt that runs for this long counts as long. Coordinators copy its output from then on. */
+export const LONG_ATTEMPT_MS = 5_000;
+/** How long a coordinator keeps the session of a stopping worker open, to finish the copies of its output. */
+export const OUTPUT_COPY_WAIT_MS = 5_000;
 /** The `error_type` of an attempt that succeeded, but whose worker could not keep all of its output. */
 export const OUTPUT_LOST = 'outputLost';
 export const PAGE_DEFAULT_JOBS = 100;

@@ -111,10 +111,11 @@ function isMissingChild({ part, truncated, data }: LogChunk): boolean {
  * the output that is saved in the job's record.
  */
 export function goneText(chunk: LogChunk): string {
-  const { position, stream, part } = chunk;
+  const { position, stream, part, truncatedReason } = chunk;
+  const reason = truncatedReason === undefined ? '' : `: ${truncatedReason}`;
   const child = part === undefined ? '' : `[${part}] `;
   if (isMissingChild(chunk)) return `${child}some output is missing`;
   return position === 0
-    ? `${child}only the last part of ${stream} is left`
+    ? `${child}only the last part of ${stream} is left${reason}`
     : `${child}output before byte ${position} of ${stream} is no longer kept`;
 }

@@ -253,6 +253,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       diskFreeBytes,
       snapshot: this.catchUp.fetcher.progress,
       historyGap: this.catchUp.gap.isOpen,
+      outputGap: reports.some(({ outputGap }) => outputGap),
       lostJobRecords: this.history.losses?.jobs ?? 0,
       degraded: this.components.degraded(),
       replica: host.status(),

@@ -48,6 +48,8 @@ export interface OwnStatus {
    * the jobs that moved to the history while it was behind.
    */
   readonly historyGap: boolean;
+  /** True while this coordinator fetches the copies of job output that the others made without it. */
+  readonly outputGap?: boolean | undefined;
   /** About how many finished jobs are missing from this coordinator's history for good. */
   readonly lostJobRecords: number;
   /** The components that have failed. The coordinator continues without them. */
@@ -102,9 +104,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     stateHash: brief ? '' : own.stateHash,
     ballot: ballotToWire(own.ballot),
     happy: problem === '',
-    // Report a certificate problem or a degraded component, but don't count the member as unhealthy for them: it still
-    // serves requests.
-    problem: problem || own.certificate?.problem || (own.degraded.length > 0 ? 'degraded' : ''),
+    problem: problem || minorProblemOf(own),
     degraded: own.degraded.map((degradation) => ({ ...degradation })),
     lostJobRecords: own.lostJobRecords,
     incarnation: String(identity.incarnation),
@@ -150,6 +150,13 @@ function problemOf({ replica, snapshot, historyGap, outdated, nowMs }: OwnStatus
   if (replica.unfitReason !== '') return replica.unfitReason;
   if (replica.damagedSlots > 0) return 'damagedRecords';
   return historyGap ? 'historyGap' : '';
+}
+
+/** Returns a code for a problem that doesn't make the member unhealthy, because it still serves all requests. */
+function minorProblemOf({ certificate, degraded, outputGap }: OwnStatus): string {
+  if (certificate?.problem) return certificate.problem;
+  if (degraded.length > 0) return 'degraded';
+  return outputGap === true ? 'outputGap' : '';
 }
 
 /**

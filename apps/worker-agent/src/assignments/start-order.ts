@@ -69,6 +69,7 @@ export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: stri
     attempt: held.ref.attempt,
     fencingToken: tokenText(held.ref.fencingToken),
     workerId,
+    queue: spec.queue,
     command: process.command,
     args: process.args,
     env: process.env,

@@ -182,6 +182,11 @@ export class WorkerAgent {
     return this.#held.withGuard().length;
   }
 
+  /** The processes of the attempts that are running and still count for the cluster. */
+  processes(): AttemptProcess[] {
+    return this.#held.withGuard().flatMap(({ process, outdated }) => (process === null || outdated ? [] : [process]));
+  }
+
   /**
    * The shortest lease among the unfinished attempts. A lease is how long an attempt may keep running without an
    * acknowledged heartbeat. An attempt without a lease counts as 0. The result is Infinity if no attempt is unfinished.

@@ -163,11 +163,22 @@ export class ContainerAttempt implements GuardedWork {
   }
 
   #announce(init: InitProcess | undefined): void {
-    const { key, jobId, attempt, fencingToken, leaseMs, timeoutMs } = this.order;
+    const { key, jobId, attempt, fencingToken, leaseMs, queue, timeoutMs } = this.order;
     const startedAtMs = this.modules.clock.wallMs();
     const { pid = 0, identity = '-' } = init ?? {};
     this.#startedAtMs = startedAtMs;
-    this.#process = { key, jobId, attempt, fencingToken, leaseMs, pid, identity, startedAtMs, ...this.#digest() };
+    this.#process = {
+      key,
+      jobId,
+      attempt,
+      fencingToken,
+      leaseMs,
+      queue,
+      pid,
+      identity,
+      startedAtMs,
+      ...this.#digest(),
+    };
     writeAttemptRecord(this.files.startedFile, this.#process);
     if (init === undefined) this.modules.log.info({ key }, 'only the engine can kill this container');
     if (timeoutMs > 0) {

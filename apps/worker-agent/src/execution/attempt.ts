@@ -219,12 +219,12 @@ export class GuardedAttempt implements GuardedWork {
   }
 
   #announce(pid: number): void {
-    const { key, jobId, attempt, fencingToken, leaseMs, timeoutMs } = this.order;
+    const { key, jobId, attempt, fencingToken, leaseMs, queue, timeoutMs } = this.order;
     const startedAtMs = this.modules.clock.wallMs();
     const identity = this.modules.host.identity(pid);
     const cgroup = this.#contained?.path;
     const named = cgroup === undefined ? {} : { cgroup };
-    this.#process = { key, jobId, attempt, fencingToken, leaseMs, pid, identity, startedAtMs, ...named };
+    this.#process = { key, jobId, attempt, fencingToken, leaseMs, queue, pid, identity, startedAtMs, ...named };
     this.modules.host.writeFile(this.files.startedFile, this.#process);
     // An order to stop may have come while the command was being started.
     if (this.#stop !== undefined) this.stop(this.#stop);

@@ -69,6 +69,8 @@ export interface StartOrder {
   /** The attempt's fencing token: a 64-bit number, written in decimal. */
   readonly fencingToken: string;
   readonly workerId: string;
+  /** The job's queue. An agent of an earlier version doesn't send it. */
+  readonly queue?: string | undefined;
   readonly command: string;
   readonly args: readonly string[];
   /**
@@ -192,6 +194,8 @@ export interface AttemptProcess {
   readonly attempt: number;
   readonly fencingToken: string;
   readonly leaseMs: number;
+  /** The job's queue. A guard of an earlier version doesn't record it. */
+  readonly queue?: string | undefined;
   /**
    * The process id, which is also the id of its process group. 0 for an HTTP job, which has no process, and for a
    * container whose processes can't be signalled from this host.

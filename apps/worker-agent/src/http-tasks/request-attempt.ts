@@ -108,8 +108,8 @@ export class GuardedRequest implements GuardedWork {
 
   /** Records and reports the start, then starts the timeout. Returns a function that cancels the timeout. */
   #announce(startedAtMs: number): CancelTimer | undefined {
-    const { key, jobId, attempt, fencingToken, leaseMs, timeoutMs } = this.order;
-    this.#process = { key, jobId, attempt, fencingToken, leaseMs, pid: 0, identity: '', startedAtMs };
+    const { key, jobId, attempt, fencingToken, leaseMs, queue, timeoutMs } = this.order;
+    this.#process = { key, jobId, attempt, fencingToken, leaseMs, queue, pid: 0, identity: '', startedAtMs };
     this.modules.host.writeFile(this.files.startedFile, this.#process);
     this.listener.started(this.#process);
     if (timeoutMs === 0) return undefined;

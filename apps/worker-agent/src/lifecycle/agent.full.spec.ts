@@ -56,6 +56,7 @@ describe('an agent and its coordinator', () => {
     expect(session.hello?.features).toEqual([
       'params',
       'prefetch',
+      'longTimeouts',
       'scripts',
       'webhooks',
       'files',

@@ -5,6 +5,7 @@ import { toRpcError, type Heartbeats, type LogPusher, type SessionOwner } from '
 import type { WireAssignment, WireAttemptRef, WireHelloInput, WireSessionResponse, WireWelcome } from '@synod/wire';
 import { messageOf } from '../platform/platform.js';
 import { assignedSpec } from '../assignments/assigned-spec.js';
+import type { LongAttempts } from '../output/long-attempts.js';
 import type { HostResources } from '../resources/host-resources.js';
 import type { Assignment, WorkerAgent } from '../assignments/worker-agent.js';
 
@@ -41,6 +42,8 @@ export interface SessionOwnerModules {
   /** Called when a session is open and heartbeats have started. */
   readonly onWelcome: () => void;
   readonly logs: Pick<LogPusher, 'push' | 'stop'>;
+  /** If absent, the agent doesn't tell the coordinator which output to copy. */
+  readonly longAttempts?: Pick<LongAttempts, 'withOutput'>;
   /** Called when a newer agent process has registered with this worker's id. */
   readonly onOutdated: () => void;
 }
@@ -50,12 +53,20 @@ export interface SessionOwnerModules {
  * the {@link WorkerAgent}.
  */
 export class AgentSessionOwner implements SessionOwner {
+  readonly outputToCopy: SessionOwner['outputToCopy'];
   #failures = 0;
 
   constructor(
     readonly facts: WorkerFacts,
     readonly modules: SessionOwnerModules,
-  ) {}
+  ) {
+    const { agent, longAttempts } = modules;
+    if (longAttempts === undefined) return;
+    this.outputToCopy = () =>
+      longAttempts
+        .withOutput(agent.processes())
+        .map(({ jobId, attempt, fencingToken }) => ({ jobId, attempt, fencingToken }));
+  }
 
   hello(): WireHelloInput {
     const { labels, ...facts } = this.facts;

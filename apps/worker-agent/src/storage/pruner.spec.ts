@@ -94,6 +94,17 @@ describe('pruning attempts', () => {
     expect(await left(2, 1_000_000)).toEqual(['b.1', 'c.1']);
   });
 
+  test.each([
+    ['number', 3, 1_000_000],
+    ['size', 10, 3_500],
+  ])('beyond the limit in %s, the largest queue loses its oldest attempts', async (_limit, maxCount, maxBytes) => {
+    for (const [index, queue] of ['cron', 'web', 'web', 'web', 'web'].entries()) {
+      attempt(`${queue}.${index}`, index + 1, 1_000);
+      writeJsonFile(attemptDirectory(dataDirectory(root), `${queue}.${index}`).startedFile, { queue });
+    }
+    expect(await left(maxCount, maxBytes)).toEqual(['cron.0', 'web.3', 'web.4']);
+  });
+
   test('attempts are removed by total size, including their working directories', async () => {
     attempt('a.1', 10, 100);
     attempt('b.1', 20, 5_000);

@@ -1,5 +1,6 @@
 import { existsSync } from 'node:fs';
 import { rm, stat } from 'node:fs/promises';
+import { FairPool } from '@synod/base';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
 import { attemptDirectory, type DataDirectory } from './data-directory.js';
 import { heldFrom } from '../output/output-holds.js';
@@ -41,13 +42,15 @@ const BATCH_SIZE = 32;
 /** The age and size of a finished attempt's directory. */
 interface Measured {
   readonly key: string;
+  /** Empty if the attempt never started, or if an earlier version ran it. */
+  readonly queue: string;
   readonly endedAtMs: number;
   readonly bytes: number;
 }
 
 /**
- * Deletes the directories of finished attempts, oldest first, when their number or total size exceeds the configured
- * limit.
+ * Deletes directories of finished attempts when their number or total size exceeds the configured limit. The queue with
+ * the most loses its oldest first.
  */
 export class Pruner {
   #running: Promise<void> | undefined;
@@ -142,15 +145,21 @@ export class Pruner {
     }
   }
 
-  /** Returns the directories that don't fit the limits, if the newest ones are kept. */
+  /** Returns the directories that must go for the others to fit the limits. */
   #overLimit(directories: readonly Measured[]): Measured[] {
-    const newestFirst = directories.toSorted((a, b) => b.endedAtMs - a.endedAtMs);
-    let bytes = 0;
-    for (const [index, directory] of newestFirst.entries()) {
-      bytes += directory.bytes;
-      if (index >= this.options.maxCount || bytes > this.options.maxBytes) return newestFirst.slice(index);
+    const pool = new FairPool<Measured>({
+      userOf: ({ queue }) => queue,
+      orderOf: ({ endedAtMs }) => endedAtMs,
+      sizeOf: ({ bytes }) => bytes,
+    });
+    for (const directory of directories.toSorted((a, b) => a.endedAtMs - b.endedAtMs)) pool.add(directory);
+    const limits = { maxCount: this.options.maxCount, maxSize: this.options.maxBytes };
+    const surplus: Measured[] = [];
+    for (let next = pool.nextToEvict(limits); next !== undefined; next = pool.nextToEvict(limits)) {
+      pool.remove(next);
+      surplus.push(next);
     }
-    return [];
+    return surplus;
   }
 
   async #measure(key: string): Promise<Measured> {
@@ -160,7 +169,8 @@ export class Pruner {
     const { mtimeMs } = await stat(files.endedFile).catch(() => stat(files.root));
     const outside = outsideDirectory(files);
     const outsideBytes = outside === undefined ? 0 : await bytesIn(outside);
-    return { key, endedAtMs: mtimeMs, bytes: outsideBytes + (await bytesIn(files.root)) };
+    const queue = this.modules.files.process(key)?.queue ?? '';
+    return { key, queue, endedAtMs: mtimeMs, bytes: outsideBytes + (await bytesIn(files.root)) };
   }
 }
 

@@ -1757,6 +1757,11 @@ export interface LogChunk {
   readonly part?: string | undefined;
   /** Set together with `part`. Pass it in a request to resume after this response, on any coordinator. */
   readonly cursor?: string | undefined;
+  /**
+   * Set if only the end of the output was kept. Says why no coordinator has a copy, and which setting decides
+   * that.
+   */
+  readonly truncatedReason: string | undefined;
 }
 
 /** One line of a job's output. */

@@ -55,16 +55,31 @@ describe('the log of an attempt', () => {
 });
 
 describe('logs of attempts that have ended', () => {
+  const written = (lines: number) => {
+    const log = new AttemptLog();
+    for (let line = 0; line < lines; line += 1) log.append('x'.repeat(1_023), 1);
+    return log;
+  };
+
+  it.each([
+    ['1,100 small logs', 1_100, 1],
+    ['20 large logs', 20, 256],
+  ])('%s of a busy queue push out only that queue’s logs', (_what, jobs, lines) => {
+    const logs = new RecentLogs();
+    logs.add({ jobId: 'nightly', attempt: 1, queue: 'cron' }, written(100));
+    for (let job = 1; job <= jobs; job += 1) logs.add({ jobId: `j${job}`, attempt: 1, queue: 'web' }, written(lines));
+    expect(['nightly', 'j1', `j${jobs}`].map((jobId) => logs.find(jobId, 1) !== undefined)).toEqual([
+      true,
+      false,
+      true,
+    ]);
+  });
+
   it('are found for a while: the oldest go when there are too many bytes, empty ones are not kept', () => {
     const logs = new RecentLogs();
-    const written = (lines: number) => {
-      const log = new AttemptLog();
-      for (let line = 0; line < lines; line += 1) log.append('x'.repeat(1_023), 1);
-      return log;
-    };
-    logs.add('j0', 1, written(0));
+    logs.add({ jobId: 'j0', attempt: 1, queue: 'web' }, written(0));
     expect(logs.find('j0', 1)).toBeUndefined();
-    for (let job = 1; job <= 17; job += 1) logs.add(`j${job}`, 1, written(256));
+    for (let job = 1; job <= 17; job += 1) logs.add({ jobId: `j${job}`, attempt: 1, queue: 'web' }, written(256));
     expect(logs.find('j1', 1)).toBeUndefined();
     expect(logs.find('j2', 1)?.bytes).toBe(256 * 1024);
     expect(logs.find('j2', 2)).toBeUndefined();

@@ -40,6 +40,11 @@ export class AttemptLog {
     return this.keptBytes + this.error.length;
   }
 
+  /** True once a quarter of the buffer is used. A reader that starts now can still get every line. */
+  get isFillingUp(): boolean {
+    return this.keptBytes >= MAX_KEPT_BYTES / 4;
+  }
+
   /** Appends a line. A line larger than the whole buffer is truncated. */
   append(text: string, timeMs: number): void {
     if (this.over) return;

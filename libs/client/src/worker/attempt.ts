@@ -131,6 +131,10 @@ export class HeldAttempt implements HandlerContext {
     this.killGraceMs = spec?.killGraceMs ?? KILL_GRACE_DEFAULT_MS;
   }
 
+  get queue(): string {
+    return this.assignment.spec?.queue ?? '';
+  }
+
   get handlerName(): string {
     return this.assignment.spec?.handler?.handler ?? '';
   }

@@ -1,30 +1,48 @@
+import { FairPool } from '@synod/base';
 import type { AttemptLog } from './attempt-log.js';
 
-/** The most logs of finished attempts to keep in memory. Above this count, the oldest logs are dropped. */
-const MAX_LOGS = 1_000;
-const MAX_BYTES = 4 * 1024 * 1024;
+const LIMITS = { maxCount: 1_000, maxSize: 4 * 1024 * 1024 };
+
+interface LoggedAttempt {
+  readonly jobId: string;
+  readonly attempt: number;
+  readonly queue: string;
+}
+
+interface RecentLog {
+  readonly key: string;
+  readonly queue: string;
+  readonly order: number;
+  readonly log: AttemptLog;
+}
 
 /**
- * Keeps the logs of recently finished attempts in memory, so that clients can still read them for a while. Once a log
- * is evicted, only its last bytes remain available, in the job's record.
+ * Keeps the logs of recently finished attempts in memory, so that clients can still read them for a while. When there
+ * are too many, the queue with the most loses its oldest.
  */
 export class RecentLogs {
-  private readonly logs = new Map<string, AttemptLog>();
-  private bytes = 0;
+  private readonly logs = new Map<string, RecentLog>();
+  private readonly pool = new FairPool<RecentLog>({
+    userOf: ({ queue }) => queue,
+    orderOf: ({ order }) => order,
+    sizeOf: ({ log }) => log.bytes,
+  });
+  private added = 0;
 
-  add(jobId: string, attempt: number, log: AttemptLog): void {
+  add({ jobId, attempt, queue }: LoggedAttempt, log: AttemptLog): void {
     log.close();
     if (log.bytes === 0) return;
-    this.logs.set(`${jobId}/${attempt}`, log);
-    this.bytes += log.bytes;
-    for (const [key, oldest] of this.logs) {
-      if (this.logs.size <= MAX_LOGS && this.bytes <= MAX_BYTES) break;
-      this.logs.delete(key);
-      this.bytes -= oldest.bytes;
+    this.added += 1;
+    const recent = { key: `${jobId}/${attempt}`, queue, order: this.added, log };
+    this.logs.set(recent.key, recent);
+    this.pool.add(recent);
+    for (let oldest = this.pool.nextToEvict(LIMITS); oldest !== undefined; oldest = this.pool.nextToEvict(LIMITS)) {
+      this.pool.remove(oldest);
+      this.logs.delete(oldest.key);
     }
   }
 
   find(jobId: string, attempt: number): AttemptLog | undefined {
-    return this.logs.get(`${jobId}/${attempt}`);
+    return this.logs.get(`${jobId}/${attempt}`)?.log;
   }
 }

@@ -1,6 +1,7 @@
 import { types } from 'node:util';
 import type { Clock } from '@synod/base';
 import type { WorkerLease } from '@synod/rpc';
+import { LONG_ATTEMPT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAttemptReportInput } from '@synod/wire';
 import { compareDecimals } from '../convert/integers.js';
 import { HeldAttempt, type HandlerContext } from './attempt.js';
@@ -160,7 +161,7 @@ export class AttemptRunner {
   /** Forgets an attempt, but keeps its log readable for a while. */
   private drop(attempt: HeldAttempt): void {
     this.held.delete(attempt.fencingToken);
-    if (attempt.writtenLog !== undefined) this.recentLogs.add(attempt.jobId, attempt.attempt, attempt.writtenLog);
+    if (attempt.writtenLog !== undefined) this.recentLogs.add(attempt, attempt.writtenLog);
   }
 
   /** The log of an attempt that is running on this worker or finished recently. */
@@ -168,6 +169,17 @@ export class AttemptRunner {
     for (const held of this.held.values())
       if (held.jobId === jobId && held.attempt === attempt) return held.ended ? held.writtenLog : held.readableLog();
     return this.recentLogs.find(jobId, attempt);
+  }
+
+  /** Lists the running attempts whose logs the cluster should copy: long attempts, and those whose logs fill up. */
+  outputToCopy(): WireAttemptRefInput[] {
+    const longBeforeMs = this.modules.clock.monotonicMs() - LONG_ATTEMPT_MS;
+    const refs: WireAttemptRefInput[] = [];
+    for (const { jobId, attempt, fencingToken, ended, writtenLog, startedMonotonicMs } of this.held.values()) {
+      if (ended || writtenLog === undefined || writtenLog.bytes === 0) continue;
+      if (startedMonotonicMs <= longBeforeMs || writtenLog.isFillingUp) refs.push({ jobId, attempt, fencingToken });
+    }
+    return refs;
   }
 
   /** Lists the attempts that this worker has, in order of assignment, for the Hello message that opens a session. */

@@ -72,6 +72,7 @@ export class SynodWorker {
   private readonly session: WorkerSession;
   private phase: Phase = 'idle';
   private helloSentAtMs = 0;
+  private hasSaidGoodbye = false;
   private stopSweep: CancelTimer = () => undefined;
   private resolveStopped: () => void = () => undefined;
   private rejectStopped: (error: SynodClientError) => void = () => undefined;
@@ -132,6 +133,7 @@ export class SynodWorker {
         welcomed: (welcome, address) => this.welcomed(welcome, address),
         received: (message, address) => this.receive(message, address),
         closed: (cause, address) => this.sessionClosed(cause, address),
+        outputToCopy: () => this.runner.outputToCopy(),
       },
     );
   }
@@ -153,7 +155,7 @@ export class SynodWorker {
   /**
    * Stops the worker gracefully: it accepts no new attempts, waits for running attempts, reports their results and
    * disconnects. After `graceMs`, the remaining handlers' signals are aborted and the cluster runs their jobs again. By
-   * default, there is no time limit.
+   * default, there is no time limit. The cluster may then take a few more seconds to copy the handlers' logs.
    */
   async stop({ graceMs }: { readonly graceMs?: number } = {}): Promise<void> {
     if (this.phase === 'idle') this.finish(undefined);
@@ -172,7 +174,9 @@ export class SynodWorker {
     this.runner.endAll('stopped');
     // Give the aborted handlers a moment to stop, and then disconnect. The attempts of handlers that stop in time are
     // reported at once. The remaining jobs run on another worker after the cluster has declared this worker lost.
-    systemTime.after(ABORT_GRACE_MS, () => this.finish(undefined));
+    systemTime.after(ABORT_GRACE_MS, () => {
+      if (!this.hasSaidGoodbye) this.finish(undefined);
+    });
   }
 
   private hello(): WireHelloInput {
@@ -240,7 +244,9 @@ export class SynodWorker {
   }
 
   private endWhenDrained(): void {
-    if (this.isDrained && this.session.isOpen) void this.session.goodbye().then(() => this.finish(undefined));
+    if (!this.isDrained || !this.session.isOpen) return;
+    this.hasSaidGoodbye = true;
+    void this.session.goodbye().then(() => this.finish(undefined));
   }
 
   private finish(error: SynodClientError | undefined): void {

@@ -1,7 +1,9 @@
 import type { FollowedCluster } from './followed-cluster.js';
 import type { CancelTimer, Random, Timers } from '@synod/base';
+import { OUTPUT_COPY_WAIT_MS } from '@synod/wire';
 import type {
   WireAssignment,
+  WireAttemptRefInput,
   WireHelloInput,
   WireSessionRequestInput,
   WireSessionResponse,
@@ -58,6 +60,11 @@ export interface SessionOwner {
    * new session follows unless this callback calls {@link WorkerSession.stop}.
    */
   closed(cause: unknown, address: string): void;
+  /**
+   * Lists the running attempts whose output the coordinator should copy: see OutputWritten in agent_service.proto. It is
+   * called a few times a second. A worker without this callback doesn't wait for copies when it stops either.
+   */
+  readonly outputToCopy?: (() => readonly WireAttemptRefInput[]) | undefined;
 }
 
 /**
@@ -73,6 +80,7 @@ const WELCOME_TIMEOUT_MS = 5_000;
 const ACKNOWLEDGE_TIMEOUT_MS = 10_000;
 
 const GOODBYE_TIMEOUT_MS = 3_000;
+const ANNOUNCE_INTERVAL_MS = 250;
 
 /**
  * The upper bound of the random delay before a reconnect. The delay keeps all workers of a dead coordinator from
@@ -112,6 +120,9 @@ export class WorkerSession {
    */
   #reportedUnhealthy = false;
   #knowsReady = false;
+  #copiesOutput = false;
+  #isLeaving = false;
+  #announcing: CancelTimer | undefined;
   #retry: CancelTimer | undefined;
   #silence: CancelTimer | undefined;
 
@@ -190,15 +201,17 @@ export class WorkerSession {
 
   /**
    * Ends the session gracefully, and ignores any further assignments. Resolves when the session has ended, or after a
-   * timeout.
+   * timeout. The coordinator may first ask for the output that it still has to copy.
    */
   async goodbye(): Promise<void> {
     const stream = this.#stream;
     if (stream === undefined || !this.#open) return this.stop();
     this.#stopped = true;
     this.#open = false;
+    this.#isLeaving = true;
+    const timeoutMs = GOODBYE_TIMEOUT_MS + (this.#copiesOutput ? OUTPUT_COPY_WAIT_MS : 0);
     await new Promise<void>((resolve) => {
-      const cancel = this.modules.timers.after(GOODBYE_TIMEOUT_MS, resolve);
+      const cancel = this.modules.timers.after(timeoutMs, resolve);
       stream.on('status', () => {
         cancel();
         resolve();
@@ -213,8 +226,10 @@ export class WorkerSession {
   stop(): void {
     this.#stopped = true;
     this.#open = false;
+    this.#isLeaving = false;
     this.#retry?.();
     this.#silence?.();
+    this.#announcing?.();
     this.#stream?.cancel();
     this.#channel?.close();
   }
@@ -242,14 +257,16 @@ export class WorkerSession {
     let failure: unknown = unavailable('SESSION_ENDED', 'the coordinator ended the session');
     stream.on('data', (message) => {
       if (message.welcome) cancelTimeout();
-      if (!this.#stopped && this.#givenUp === undefined) this.#receive(message, address);
+      const isWanted = !this.#stopped || (this.#isLeaving && message.tailLogs);
+      if (isWanted && this.#givenUp === undefined) this.#receive(message, address);
     });
     stream.on('error', (error) => (failure = error));
     stream.on('status', () => {
       cancelTimeout();
       if (this.#stream === stream) this.#closed(this.#givenUp === undefined ? failure : this.#givenUp.cause, address);
     });
-    stream.write({ hello: { ...this.owner.hello(), ...this.modules.followed.served } });
+    const assistsCopies = this.owner.outputToCopy !== undefined;
+    stream.write({ hello: { assistsCopies, ...this.owner.hello(), ...this.modules.followed.served } });
   }
 
   #giveUp(cause: unknown): void {
@@ -289,6 +306,8 @@ export class WorkerSession {
     this.#open = true;
     this.#failures = 0;
     this.#knowsReady = welcome.knowsReady;
+    this.#copiesOutput = welcome.copiesOutput;
+    if (this.#copiesOutput) this.#startAnnouncing();
     if (this.#draining !== undefined) this.#sendDraining(this.#draining);
     else this.#sendHealth();
     this.owner.welcomed(welcome, address);
@@ -304,6 +323,19 @@ export class WorkerSession {
     this.#stream?.write({ draining: { reason } });
     this.#drainSequence = this.modules.outbox.barrier();
     this.#stream?.write({ reports: { sequence: this.#drainSequence, reports: [] } });
+  }
+
+  /** Tells the coordinator once about each attempt whose output it should copy. */
+  #startAnnouncing(): void {
+    let announced = new Set<unknown>();
+    this.#announcing?.();
+    this.#announcing = this.modules.timers.every(ANNOUNCE_INTERVAL_MS, () => {
+      if (!this.#open) return;
+      const all = this.owner.outputToCopy?.() ?? [];
+      const attempts = all.filter(({ fencingToken }) => !announced.has(fencingToken));
+      announced = new Set(all.map(({ fencingToken }) => fencingToken));
+      if (attempts.length > 0) this.#stream?.write({ outputWritten: { attempts } });
+    });
   }
 
   #sendHealth(): void {
@@ -347,6 +379,7 @@ export class WorkerSession {
     this.#open = false;
     this.#stream = undefined;
     this.#endSilence();
+    this.#announcing?.();
     this.#channel?.close();
     this.modules.outbox.sessionLost();
     if (this.#stopped) return;

@@ -1270,6 +1270,7 @@ export interface ReadGetJobLogsResponse {
   readonly times: readonly (ReadLogTime)[];
   readonly part: string | undefined;
   readonly cursor: string | undefined;
+  readonly truncatedReason: string | undefined;
 }
 
 export function readGetJobLogsResponse(wire: WireGetJobLogsResponse): ReadGetJobLogsResponse {
@@ -1282,6 +1283,7 @@ export function readGetJobLogsResponse(wire: WireGetJobLogsResponse): ReadGetJob
     times: wire.times.map(readLogTime),
     part: wire.part,
     cursor: wire.cursor,
+    truncatedReason: wire.truncatedReason,
   };
 }
 

@@ -4006,7 +4006,8 @@ const schema: unknown = {
                     "reports",
                     "goodbye",
                     "draining",
-                    "ready"
+                    "ready",
+                    "outputWritten"
                   ]
                 }
               },
@@ -4030,6 +4031,10 @@ const schema: unknown = {
                 "ready": {
                   "type": "Ready",
                   "id": 5
+                },
+                "outputWritten": {
+                  "type": "OutputWritten",
+                  "id": 6
                 }
               }
             },
@@ -4103,6 +4108,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 16
+                },
+                "assistsCopies": {
+                  "type": "bool",
+                  "id": 17
                 }
               }
             },
@@ -4241,6 +4250,15 @@ const schema: unknown = {
             "Ready": {
               "fields": {}
             },
+            "OutputWritten": {
+              "fields": {
+                "attempts": {
+                  "rule": "repeated",
+                  "type": "AttemptRef",
+                  "id": 1
+                }
+              }
+            },
             "SessionResponse": {
               "oneofs": {
                 "message": {
@@ -4307,6 +4325,10 @@ const schema: unknown = {
                 "knowsReady": {
                   "type": "bool",
                   "id": 6
+                },
+                "copiesOutput": {
+                  "type": "bool",
+                  "id": 7
                 }
               }
             },
@@ -5600,6 +5622,11 @@ const schema: unknown = {
                   "oneof": [
                     "cursor"
                   ]
+                },
+                "_truncatedReason": {
+                  "oneof": [
+                    "truncatedReason"
+                  ]
                 }
               },
               "fields": {
@@ -5638,6 +5665,13 @@ const schema: unknown = {
                 "cursor": {
                   "type": "string",
                   "id": 8,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "truncatedReason": {
+                  "type": "string",
+                  "id": 9,
                   "options": {
                     "proto3_optional": true
                   }
@@ -8148,6 +8182,16 @@ const schema: unknown = {
                   "responseType": "FetchBackupResponse",
                   "responseStream": true
                 },
+                "WatchArchivedLogs": {
+                  "requestType": "WatchArchivedLogsRequest",
+                  "responseType": "WatchArchivedLogsResponse",
+                  "responseStream": true
+                },
+                "FetchArchivedLog": {
+                  "requestType": "FetchArchivedLogRequest",
+                  "responseType": "FetchArchivedLogResponse",
+                  "responseStream": true
+                },
                 "Greet": {
                   "requestType": "GreetRequest",
                   "responseType": "GreetResponse"
@@ -9050,6 +9094,123 @@ const schema: unknown = {
                 "data": {
                   "type": "bytes",
                   "id": 1
+                }
+              }
+            },
+            "WatchArchivedLogsRequest": {
+              "fields": {
+                "clusterId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "groupId": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "nodeId": {
+                  "type": "string",
+                  "id": 3
+                },
+                "storageId": {
+                  "type": "string",
+                  "id": 4
+                }
+              }
+            },
+            "WatchArchivedLogsResponse": {
+              "fields": {
+                "logs": {
+                  "rule": "repeated",
+                  "type": "ArchivedLog",
+                  "id": 1
+                },
+                "backlog": {
+                  "type": "bool",
+                  "id": 2
+                }
+              }
+            },
+            "ArchivedLog": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "queue": {
+                  "type": "string",
+                  "id": 3
+                },
+                "stdoutPosition": {
+                  "type": "uint64",
+                  "id": 4
+                },
+                "stderrPosition": {
+                  "type": "uint64",
+                  "id": 5
+                },
+                "complete": {
+                  "type": "bool",
+                  "id": 6
+                },
+                "writtenAtMs": {
+                  "type": "int64",
+                  "id": 7
+                }
+              }
+            },
+            "FetchArchivedLogRequest": {
+              "fields": {
+                "clusterId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "groupId": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "nodeId": {
+                  "type": "string",
+                  "id": 3
+                },
+                "storageId": {
+                  "type": "string",
+                  "id": 4
+                },
+                "jobId": {
+                  "type": "string",
+                  "id": 5
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 6
+                },
+                "stdoutPosition": {
+                  "type": "uint64",
+                  "id": 7
+                },
+                "stderrPosition": {
+                  "type": "uint64",
+                  "id": 8
+                },
+                "endsOnly": {
+                  "type": "bool",
+                  "id": 9
+                }
+              }
+            },
+            "FetchArchivedLogResponse": {
+              "fields": {
+                "chunk": {
+                  "type": "GetJobLogsResponse",
+                  "id": 1
+                },
+                "complete": {
+                  "type": "bool",
+                  "id": 2
                 }
               }
             },

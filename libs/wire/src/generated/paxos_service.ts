@@ -7,6 +7,7 @@ import type { Accept as _synod_v1_Accept, Accept__Output as _synod_v1_Accept__Ou
 import type { Accepted as _synod_v1_Accepted, Accepted__Output as _synod_v1_Accepted__Output } from './synod/v1/Accepted.js';
 import type { AcceptedEntry as _synod_v1_AcceptedEntry, AcceptedEntry__Output as _synod_v1_AcceptedEntry__Output } from './synod/v1/AcceptedEntry.js';
 import type { AgentServiceClient as _synod_v1_AgentServiceClient, AgentServiceDefinition as _synod_v1_AgentServiceDefinition } from './synod/v1/AgentService.js';
+import type { ArchivedLog as _synod_v1_ArchivedLog, ArchivedLog__Output as _synod_v1_ArchivedLog__Output } from './synod/v1/ArchivedLog.js';
 import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from './synod/v1/ArraySpec.js';
 import type { Assignment as _synod_v1_Assignment, Assignment__Output as _synod_v1_Assignment__Output } from './synod/v1/Assignment.js';
 import type { Assignments as _synod_v1_Assignments, Assignments__Output as _synod_v1_Assignments__Output } from './synod/v1/Assignments.js';
@@ -50,6 +51,8 @@ import type { ExecTask as _synod_v1_ExecTask, ExecTask__Output as _synod_v1_Exec
 import type { ExplainJobRequest as _synod_v1_ExplainJobRequest, ExplainJobRequest__Output as _synod_v1_ExplainJobRequest__Output } from './synod/v1/ExplainJobRequest.js';
 import type { ExplainJobResponse as _synod_v1_ExplainJobResponse, ExplainJobResponse__Output as _synod_v1_ExplainJobResponse__Output } from './synod/v1/ExplainJobResponse.js';
 import type { Fetch as _synod_v1_Fetch, Fetch__Output as _synod_v1_Fetch__Output } from './synod/v1/Fetch.js';
+import type { FetchArchivedLogRequest as _synod_v1_FetchArchivedLogRequest, FetchArchivedLogRequest__Output as _synod_v1_FetchArchivedLogRequest__Output } from './synod/v1/FetchArchivedLogRequest.js';
+import type { FetchArchivedLogResponse as _synod_v1_FetchArchivedLogResponse, FetchArchivedLogResponse__Output as _synod_v1_FetchArchivedLogResponse__Output } from './synod/v1/FetchArchivedLogResponse.js';
 import type { FetchBackupRequest as _synod_v1_FetchBackupRequest, FetchBackupRequest__Output as _synod_v1_FetchBackupRequest__Output } from './synod/v1/FetchBackupRequest.js';
 import type { FetchBackupResponse as _synod_v1_FetchBackupResponse, FetchBackupResponse__Output as _synod_v1_FetchBackupResponse__Output } from './synod/v1/FetchBackupResponse.js';
 import type { FetchHistoryRequest as _synod_v1_FetchHistoryRequest, FetchHistoryRequest__Output as _synod_v1_FetchHistoryRequest__Output } from './synod/v1/FetchHistoryRequest.js';
@@ -111,6 +114,7 @@ import type { Members as _synod_v1_Members, Members__Output as _synod_v1_Members
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { Nacked as _synod_v1_Nacked, Nacked__Output as _synod_v1_Nacked__Output } from './synod/v1/Nacked.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
+import type { OutputWritten as _synod_v1_OutputWritten, OutputWritten__Output as _synod_v1_OutputWritten__Output } from './synod/v1/OutputWritten.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from './synod/v1/Parameter.js';
 import type { ParameterValue as _synod_v1_ParameterValue, ParameterValue__Output as _synod_v1_ParameterValue__Output } from './synod/v1/ParameterValue.js';
 import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from './synod/v1/PartInput.js';
@@ -176,6 +180,8 @@ import type { TailLogs as _synod_v1_TailLogs, TailLogs__Output as _synod_v1_Tail
 import type { TaskRange as _synod_v1_TaskRange, TaskRange__Output as _synod_v1_TaskRange__Output } from './synod/v1/TaskRange.js';
 import type { Ulimit as _synod_v1_Ulimit, Ulimit__Output as _synod_v1_Ulimit__Output } from './synod/v1/Ulimit.js';
 import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from './synod/v1/WaitTask.js';
+import type { WatchArchivedLogsRequest as _synod_v1_WatchArchivedLogsRequest, WatchArchivedLogsRequest__Output as _synod_v1_WatchArchivedLogsRequest__Output } from './synod/v1/WatchArchivedLogsRequest.js';
+import type { WatchArchivedLogsResponse as _synod_v1_WatchArchivedLogsResponse, WatchArchivedLogsResponse__Output as _synod_v1_WatchArchivedLogsResponse__Output } from './synod/v1/WatchArchivedLogsResponse.js';
 import type { WatchEventsRequest as _synod_v1_WatchEventsRequest, WatchEventsRequest__Output as _synod_v1_WatchEventsRequest__Output } from './synod/v1/WatchEventsRequest.js';
 import type { WatchEventsResponse as _synod_v1_WatchEventsResponse, WatchEventsResponse__Output as _synod_v1_WatchEventsResponse__Output } from './synod/v1/WatchEventsResponse.js';
 import type { WebhookDelivery as _synod_v1_WebhookDelivery, WebhookDelivery__Output as _synod_v1_WebhookDelivery__Output } from './synod/v1/WebhookDelivery.js';
@@ -211,6 +217,7 @@ export interface ProtoGrpcType {
       Accepted: MessageTypeDefinition<_synod_v1_Accepted, _synod_v1_Accepted__Output>
       AcceptedEntry: MessageTypeDefinition<_synod_v1_AcceptedEntry, _synod_v1_AcceptedEntry__Output>
       AgentService: SubtypeConstructor<typeof grpc.Client, _synod_v1_AgentServiceClient> & { service: _synod_v1_AgentServiceDefinition }
+      ArchivedLog: MessageTypeDefinition<_synod_v1_ArchivedLog, _synod_v1_ArchivedLog__Output>
       ArraySpec: MessageTypeDefinition<_synod_v1_ArraySpec, _synod_v1_ArraySpec__Output>
       Assignment: MessageTypeDefinition<_synod_v1_Assignment, _synod_v1_Assignment__Output>
       Assignments: MessageTypeDefinition<_synod_v1_Assignments, _synod_v1_Assignments__Output>
@@ -259,6 +266,8 @@ export interface ProtoGrpcType {
       ExplainJobRequest: MessageTypeDefinition<_synod_v1_ExplainJobRequest, _synod_v1_ExplainJobRequest__Output>
       ExplainJobResponse: MessageTypeDefinition<_synod_v1_ExplainJobResponse, _synod_v1_ExplainJobResponse__Output>
       Fetch: MessageTypeDefinition<_synod_v1_Fetch, _synod_v1_Fetch__Output>
+      FetchArchivedLogRequest: MessageTypeDefinition<_synod_v1_FetchArchivedLogRequest, _synod_v1_FetchArchivedLogRequest__Output>
+      FetchArchivedLogResponse: MessageTypeDefinition<_synod_v1_FetchArchivedLogResponse, _synod_v1_FetchArchivedLogResponse__Output>
       FetchBackupRequest: MessageTypeDefinition<_synod_v1_FetchBackupRequest, _synod_v1_FetchBackupRequest__Output>
       FetchBackupResponse: MessageTypeDefinition<_synod_v1_FetchBackupResponse, _synod_v1_FetchBackupResponse__Output>
       FetchHistoryRequest: MessageTypeDefinition<_synod_v1_FetchHistoryRequest, _synod_v1_FetchHistoryRequest__Output>
@@ -325,6 +334,7 @@ export interface ProtoGrpcType {
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       Nacked: MessageTypeDefinition<_synod_v1_Nacked, _synod_v1_Nacked__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
+      OutputWritten: MessageTypeDefinition<_synod_v1_OutputWritten, _synod_v1_OutputWritten__Output>
       Parameter: MessageTypeDefinition<_synod_v1_Parameter, _synod_v1_Parameter__Output>
       ParameterType: EnumTypeDefinition
       ParameterValue: MessageTypeDefinition<_synod_v1_ParameterValue, _synod_v1_ParameterValue__Output>
@@ -396,6 +406,8 @@ export interface ProtoGrpcType {
       Ulimit: MessageTypeDefinition<_synod_v1_Ulimit, _synod_v1_Ulimit__Output>
       WaitReason: EnumTypeDefinition
       WaitTask: MessageTypeDefinition<_synod_v1_WaitTask, _synod_v1_WaitTask__Output>
+      WatchArchivedLogsRequest: MessageTypeDefinition<_synod_v1_WatchArchivedLogsRequest, _synod_v1_WatchArchivedLogsRequest__Output>
+      WatchArchivedLogsResponse: MessageTypeDefinition<_synod_v1_WatchArchivedLogsResponse, _synod_v1_WatchArchivedLogsResponse__Output>
       WatchEventsRequest: MessageTypeDefinition<_synod_v1_WatchEventsRequest, _synod_v1_WatchEventsRequest__Output>
       WatchEventsResponse: MessageTypeDefinition<_synod_v1_WatchEventsResponse, _synod_v1_WatchEventsResponse__Output>
       WebhookDelivery: MessageTypeDefinition<_synod_v1_WebhookDelivery, _synod_v1_WebhookDelivery__Output>

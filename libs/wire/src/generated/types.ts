@@ -147,6 +147,7 @@ export type { AttemptEnd as WireAttemptEndInput, AttemptEnd__Output as WireAttem
 export type { Goodbye as WireGoodbyeInput, Goodbye__Output as WireGoodbye } from './synod/v1/Goodbye.js';
 export type { Draining as WireDrainingInput, Draining__Output as WireDraining } from './synod/v1/Draining.js';
 export type { Ready as WireReadyInput, Ready__Output as WireReady } from './synod/v1/Ready.js';
+export type { OutputWritten as WireOutputWrittenInput, OutputWritten__Output as WireOutputWritten } from './synod/v1/OutputWritten.js';
 export type { SessionResponse as WireSessionResponseInput, SessionResponse__Output as WireSessionResponse } from './synod/v1/SessionResponse.js';
 export type { Welcome as WireWelcomeInput, Welcome__Output as WireWelcome } from './synod/v1/Welcome.js';
 export type { Assignments as WireAssignmentsInput, Assignments__Output as WireAssignments } from './synod/v1/Assignments.js';
@@ -368,6 +369,11 @@ export type { StateHashes as WireStateHashesInput, StateHashes__Output as WireSt
 export type { StateHashesAgreed as WireStateHashesAgreedInput, StateHashesAgreed__Output as WireStateHashesAgreed } from './synod/v1/StateHashesAgreed.js';
 export type { FetchBackupRequest as WireFetchBackupRequestInput, FetchBackupRequest__Output as WireFetchBackupRequest } from './synod/v1/FetchBackupRequest.js';
 export type { FetchBackupResponse as WireFetchBackupResponseInput, FetchBackupResponse__Output as WireFetchBackupResponse } from './synod/v1/FetchBackupResponse.js';
+export type { WatchArchivedLogsRequest as WireWatchArchivedLogsRequestInput, WatchArchivedLogsRequest__Output as WireWatchArchivedLogsRequest } from './synod/v1/WatchArchivedLogsRequest.js';
+export type { WatchArchivedLogsResponse as WireWatchArchivedLogsResponseInput, WatchArchivedLogsResponse__Output as WireWatchArchivedLogsResponse } from './synod/v1/WatchArchivedLogsResponse.js';
+export type { ArchivedLog as WireArchivedLogInput, ArchivedLog__Output as WireArchivedLog } from './synod/v1/ArchivedLog.js';
+export type { FetchArchivedLogRequest as WireFetchArchivedLogRequestInput, FetchArchivedLogRequest__Output as WireFetchArchivedLogRequest } from './synod/v1/FetchArchivedLogRequest.js';
+export type { FetchArchivedLogResponse as WireFetchArchivedLogResponseInput, FetchArchivedLogResponse__Output as WireFetchArchivedLogResponse } from './synod/v1/FetchArchivedLogResponse.js';
 export type { FetchHistoryRequest as WireFetchHistoryRequestInput, FetchHistoryRequest__Output as WireFetchHistoryRequest } from './synod/v1/FetchHistoryRequest.js';
 export type { FetchHistoryResponse as WireFetchHistoryResponseInput, FetchHistoryResponse__Output as WireFetchHistoryResponse } from './synod/v1/FetchHistoryResponse.js';
 export type { HistoryBlock as WireHistoryBlockInput, HistoryBlock__Output as WireHistoryBlock } from './synod/v1/HistoryBlock.js';

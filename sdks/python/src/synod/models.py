@@ -1679,6 +1679,9 @@ class LogChunk:
     line, unless the child's output ends there or the line is longer than 16 KiB."""
     cursor: str | None = None
     """Set together with `part`. Pass it in a request to resume after this response, on any coordinator."""
+    truncated_reason: str | None = None
+    """Set if only the end of the output was kept. Says why no coordinator has a copy, and which setting
+    decides that."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

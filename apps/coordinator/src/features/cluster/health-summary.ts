@@ -136,6 +136,7 @@ const PROBLEMS: Readonly<Record<string, readonly [string, string]>> = {
   needsSnapshot: ['% is catching up', '% are catching up'],
   installingSnapshot: ['% is catching up', '% are catching up'],
   historyGap: ['% is fetching records of finished jobs', '% are fetching records of finished jobs'],
+  outputGap: ['% is fetching copies of job output', '% are fetching copies of job output'],
   certificateExpired: ['certificate of % has expired', 'certificates of % have expired'],
   certificate: ['certificate of % expires soon', 'certificates of % expire soon'],
 };

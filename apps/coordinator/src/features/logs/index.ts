@@ -1,38 +1,43 @@
 import { unavailable } from '@synod/rpc';
 import { relayedMetadata } from '../../api/relayed.js';
+import { defineRpcs } from '../../api/rpc.js';
 import type { Kernel } from '../../kernel/kernel.js';
-import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { untilAborted } from '../../kernel/transport/transport.js';
 import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
-import type { Workers } from '../workers/index.js';
+import type { Peers } from '../peers/index.js';
 import type { ReadChildren } from '../workflows/index.js';
+import type { ArchiveStores } from './archive/open-log-archive.js';
+import { createArchiving } from './archiving.js';
+import type { ArchivingOptions } from './archiving.js';
+import { archiveRpcs } from './copying/archive-rpcs.js';
+import { whyNotArchived } from './copying/copy-rules.js';
 import { JobLogs } from './job-logs.js';
-import type { LogArchive } from './log-archive.js';
-import { LogCollector } from './log-collector.js';
 import { logRpcs } from './log-rpcs.js';
 import { LogTails } from './log-tails.js';
 
-export interface LogsOptions {
-  readonly findJob: FindJob;
+export interface LogsOptions extends ArchivingOptions {
   readonly readChildren: ReadChildren;
-  readonly workers: Pick<Workers, 'sessions'>;
   readonly transport: Pick<Transport, 'jobLogs'>;
-  /** The long-term store for job output, or undefined if none is configured. The logs feature closes it on shutdown. */
-  readonly archive: LogArchive | undefined;
+  readonly checkMember: Peers['checkMember'];
+  /** Where copies of job output are kept, or undefined if none are. The logs feature closes the stores on shutdown. */
+  readonly stores: ArchiveStores | undefined;
 }
 
 /** Carries the output of jobs from workers to readers, and keeps copies that outlive the workers. */
-export function logsFeature(kernel: Kernel, { findJob, readChildren, workers, transport, archive }: LogsOptions) {
-  const { view, reads, members, clock, timers, logger } = kernel;
+export function logsFeature(kernel: Kernel, options: LogsOptions) {
+  const { view, reads, members, clock, timers } = kernel;
+  const { findJob, readChildren, workers, transport, checkMember, stores } = options;
   const tails = new LogTails(timers);
-  const session = (workerId: string) => workers.sessions.session(workerId);
+  const archiving = stores && createArchiving(kernel, stores, tails, options);
+  const archive = archiving?.archive;
   const jobLogs = new JobLogs({
     coordinatorId: kernel.identity.nodeId,
     tails,
     archive,
+    whyNotArchived: (job, attempt) => whyNotArchived(job, attempt, stores?.settings, clock.wallMs()),
     findJob,
-    session,
+    session: (workerId) => workers.sessions.session(workerId),
     others: () => members.otherIds,
     coordinatorOf: (workerId) => view.worker(workerId)?.coordinatorId,
     relay: async function* (coordinatorId, tail, signal) {
@@ -47,13 +52,11 @@ export function logsFeature(kernel: Kernel, { findJob, readChildren, workers, tr
     },
     jobChanged: (jobId, signal, orAfterMs) => kernel.jobChanges.next(jobId, signal, orAfterMs),
   });
-  const collector =
-    archive && new LogCollector({ archive, tails, session, timers, logger, component: kernel.component });
-  if (collector !== undefined) kernel.onApplied((applied) => collector.applied(applied));
   return {
-    rpcs: logRpcs({ jobLogs, tails, reads, findJob, readChildren, clock, timers }),
-    start: () => archive?.start(kernel.component),
-    drain: () => collector?.stop(),
-    stop: () => archive?.stop(),
+    rpcs: defineRpcs({
+      ...logRpcs({ jobLogs, tails, reads, findJob, readChildren, clock, timers }),
+      ...archiveRpcs({ archive, checkMember, stopped: archiving?.stopped }),
+    }),
+    ...archiving?.hooks,
   } satisfies Feature;
 }

@@ -29,6 +29,7 @@ class TestLogs {
   readonly tails: TailRequest[] = [];
   readonly relays: string[] = [];
   connected = true;
+  hasWhole = false;
   /** Returns the locally archived chunks from the given offset, and whether they complete the log. */
   archived: (stdout: number) => [chunks: WireGetJobLogsResponse[], complete: boolean] = () => [[], false];
   worker: Source = () => these();
@@ -37,7 +38,8 @@ class TestLogs {
     coordinatorId: 'c1',
     others: () => ['c2', 'c3'],
     archive: {
-      read: (_jobId, _attempt, { stdout }) => {
+      hasWhole: () => this.hasWhole,
+      read: (_id, { stdout }) => {
         const [chunks, complete] = this.archived(stdout);
         return (async function* () {
           yield* chunks;
@@ -244,6 +246,18 @@ describe('job logs', () => {
       expect([read.texts, read.outcome]).toEqual([['until the host died'], 'ended']);
     });
 
+    it('a running attempt whose worker does not answer gives what was copied so far', async () => {
+      const test = new TestLogs();
+      test.worker = broken;
+      test.archived = () => [[chunk('so far')], false];
+      const reads = [false, true].map((whole) => test.read({ follow: false, whole }));
+      await settled();
+      expect(reads.map(({ texts, outcome }) => [texts, outcome])).toEqual([
+        [['so far'], 'ended'],
+        [['so far'], 'Error'],
+      ]);
+    });
+
     it('a connected worker that has removed the files counts as gone', async () => {
       const test = gone();
       test.worker = () => these();
@@ -251,6 +265,24 @@ describe('job logs', () => {
       const read = test.read();
       await settled();
       expect([read.texts, read.outcome]).toEqual([['whole'], 'ended']);
+    });
+
+    it('a whole copy is read without asking the worker, which may have only the end', async () => {
+      const test = gone();
+      test.hasWhole = true;
+      test.archived = () => [[chunk('whole')], true];
+      const read = test.read();
+      await settled();
+      expect([read.texts, read.outcome, test.tails]).toEqual([['whole'], 'ended', []]);
+    });
+
+    it('a read from the middle gets the copy if the worker has dropped the output', async () => {
+      const test = gone();
+      test.worker = () => these();
+      test.archived = (stdout) => [[chunk('whole log'.slice(stdout), stdout)], true];
+      const read = test.read({ stdoutPosition: 6 });
+      await settled();
+      expect([read.texts, read.outcome]).toEqual([['log'], 'ended']);
     });
 
     it('a relayed read does not pass off a partial copy as the log that the worker has removed', async () => {

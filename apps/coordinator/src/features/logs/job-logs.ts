@@ -6,7 +6,7 @@ import type { WireGetJobLogsResponse, WireGetJobLogsResponseInput } from '@synod
 import { isFinal, lastAttempt } from '../../kernel/state/job-lookup.js';
 import type { FoundAttempt } from '../../kernel/state/job-lookup.js';
 import type { AgentSession } from '../workers/index.js';
-import type { LogArchive } from './log-archive.js';
+import type { LogArchive } from './archive/log-archive.js';
 import type { LogTails, TailRequest } from './log-tails.js';
 import { logIncomplete, recordedTail } from './recorded-output.js';
 
@@ -26,7 +26,9 @@ export interface JobLogsModules {
     signal: AbortSignal,
   ) => AsyncIterable<WireGetJobLogsResponse>;
   /** This coordinator's log archive, or undefined if logs are not archived. */
-  readonly archive?: Pick<LogArchive, 'read'> | undefined;
+  readonly archive?: Pick<LogArchive, 'read' | 'hasWhole'> | undefined;
+  /** Says why the archive has no copy of a finished attempt's output. */
+  readonly whyNotArchived?: (job: JobRecord, attempt: AttemptRecord) => string;
   /** Returns the ids of the other coordinators. Any of them may have a job's output in its archive. */
   readonly others?: () => readonly string[];
   /** Resolves when the job may have changed, or after `orAfterMs` at the latest. */
@@ -72,7 +74,7 @@ export class JobLogs {
           stdoutPosition: position.stdout,
           stderrPosition: position.stderr,
         };
-        const outcome = yield* this.readAttempt(attempt, tail, position, request, signal);
+        const outcome = yield* this.readAttempt(job, attempt, tail, position, request, signal);
         if (outcome === 'complete' && (request.attempt !== undefined || !follow)) return;
         if (outcome === 'complete' && (await this.attemptEnded(jobId, wanted, signal))) {
           const now = await this.job(jobId);
@@ -88,16 +90,25 @@ export class JobLogs {
   }
 
   private async *readAttempt(
+    job: JobRecord,
     attempt: AttemptRecord,
     tail: TailRequest,
     position: { stdout: number; stderr: number },
     { relayed, whole }: Pick<JobLogsRequest, 'relayed' | 'whole'>,
     signal: AbortSignal,
   ): AsyncGenerator<WireGetJobLogsResponseInput, 'complete' | 'broken'> {
+    // The archive may have more than the worker, which keeps only the end of a long output.
+    const isArchived = attempt.end !== undefined && this.modules.archive?.hasWhole(tail) === true;
+    if (isArchived && (yield* this.readArchive(attempt, tail, position))) return 'complete';
+    const from = { stdoutPosition: position.stdout, stderrPosition: position.stderr };
     try {
-      yield* trackPosition(this.source(attempt.workerId, tail, relayed, signal), position);
+      yield* trackPosition(this.source(attempt.workerId, { ...tail, ...from }, relayed, signal), position);
       // A worker that has deleted the log files sends nothing. In that case, fall back to the archives.
-      if (!isMissing(attempt, position)) return 'complete';
+      if (!isMissing(attempt, position)) {
+        const isSilent = position.stdout === from.stdoutPosition && position.stderr === from.stderrPosition;
+        if (isSilent && attempt.end !== undefined) yield* this.readArchive(attempt, tail, position);
+        return 'complete';
+      }
       if (relayed) {
         const isComplete = yield* this.readArchive(attempt, tail, position);
         // Throw if the archive had only part of the output. If the stream ended normally, the coordinator that
@@ -109,12 +120,17 @@ export class JobLogs {
       if (relayed && (yield* this.readArchive(attempt, tail, position))) return 'complete';
       if (relayed) throw error;
       if (attempt.end === undefined) {
+        // The worker's host may have died, and the attempt isn't declared lost yet.
+        const before = position.stdout + position.stderr;
+        yield* this.readArchive(attempt, tail, position);
         if (tail.follow) return 'broken';
-        throw error;
+        if (whole || position.stdout + position.stderr === before) throw error;
+        return 'complete';
       }
     }
     if (yield* this.readAnyArchive(attempt, tail, position, signal)) return 'complete';
-    if (!(yield* recordedTail(attempt, position)) && whole) throw logIncomplete(tail.jobId);
+    const reason = this.modules.whyNotArchived?.(job, attempt);
+    if (!(yield* recordedTail(attempt, position, reason)) && whole) throw logIncomplete(tail.jobId);
     return 'complete';
   }
 
@@ -124,7 +140,7 @@ export class JobLogs {
     { jobId, endsOnly }: TailRequest,
     position: { stdout: number; stderr: number },
   ): AsyncGenerator<WireGetJobLogsResponseInput, boolean> {
-    const chunks = this.modules.archive?.read(jobId, attempt.attempt, position, endsOnly);
+    const chunks = this.modules.archive?.read({ jobId, attempt: attempt.attempt }, position, endsOnly);
     return chunks === undefined ? false : yield* trackPosition(chunks, position);
   }
 

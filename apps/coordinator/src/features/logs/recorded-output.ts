@@ -6,11 +6,12 @@ import type { WireGetJobLogsResponseInput } from '@synod/wire';
  * The most bytes that a job record keeps from the end of stdout, and likewise from stderr. A shorter stored output was
  * therefore not truncated.
  */
-const MAX_TAIL_BYTES = 4_096;
+export const MAX_TAIL_BYTES = 4_096;
 
 /**
  * Yields an attempt's output from its job record, for when the worker that ran it is gone. The record keeps only the
  * last few KiB of stdout and of stderr. Output before the given offsets, which the caller has already read, is skipped.
+ * `truncatedReason` goes with a stream of which only the end is left.
  *
  * Returns false if output may be missing. That happens if the caller has read part of a stream and the record holds
  * only that stream's end. The record doesn't say at which offset that end begins, so the two parts can't be joined.
@@ -18,6 +19,7 @@ const MAX_TAIL_BYTES = 4_096;
 export function* recordedTail(
   { attempt, end }: AttemptRecord,
   { stdout, stderr }: { readonly stdout: number; readonly stderr: number },
+  truncatedReason: string | undefined,
 ): Generator<WireGetJobLogsResponseInput, boolean> {
   const streams = [
     { stream: 'LOG_STREAM_STDOUT', tail: end?.stdoutTail ?? '', from: stdout },
@@ -28,6 +30,7 @@ export function* recordedTail(
     const data = Buffer.from(tail, 'base64');
     const truncated = data.length >= MAX_TAIL_BYTES;
     if (truncated && from > 0) isComplete = false;
+    else if (truncated) yield { attempt, stream, position: 0, data, truncated, truncatedReason };
     else if (data.length > from) yield { attempt, stream, position: from, data: data.subarray(from), truncated };
   }
   return isComplete;

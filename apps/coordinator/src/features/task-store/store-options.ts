@@ -28,7 +28,7 @@ export interface StoreValues {
   readonly taskStore: string | undefined;
   readonly taskStoreLogs: boolean;
   readonly recordCache: string | undefined;
-  readonly keepLogsMib: number;
+  readonly keepLogsMib: number | undefined;
 }
 
 /** Throws UsageError for invalid store options. Runs before anything is opened. */
@@ -38,7 +38,7 @@ export function checkStores({ taskStore, taskStoreLogs, recordCache, keepLogsMib
   };
   if (taskStoreLogs && taskStore === undefined) refuse('task-store-logs', '--task-store-logs needs --task-store URL');
   if (taskStoreLogs && keepLogsMib === 0)
-    refuse('task-store-logs', '--task-store-logs needs --keep-logs-mib: 0 keeps no logs');
+    refuse('task-store-logs', '--task-store-logs has nothing to store with --keep-logs-mib 0');
   if (recordCache !== undefined && taskStore === undefined)
     refuse('record-cache', '--record-cache needs --task-store URL');
   try {

@@ -28,6 +28,14 @@ export interface SessionStream {
   fail(error: unknown): void;
 }
 
+/** Copies the output of attempts from their workers. */
+export interface OutputCopier {
+  /** Called when a worker names running attempts whose output should be copied from now on. */
+  outputWritten(workerId: string, attempts: readonly Pick<AttemptRef, 'jobId' | 'attempt'>[]): void;
+  /** Resolves when the output of the worker's finished attempts is copied, or after a few seconds. */
+  untilCopied(workerId: string): Promise<void>;
+}
+
 /** The dependencies that all sessions of a coordinator share. */
 export interface AgentSessionModules {
   readonly coordinatorId: string;
@@ -57,6 +65,8 @@ export interface AgentSessionModules {
    * session of that worker.
    */
   readonly opened: (session: AgentSession) => void;
+  /** Returns undefined if this coordinator keeps no copies of output. */
+  readonly outputCopier?: (() => OutputCopier | undefined) | undefined;
 }
 
 /**
@@ -97,6 +107,8 @@ export type CancelledAttempt = AttemptRef & Pick<ActiveAttempt, 'terminated'>;
 export class AgentSession {
   private state: SessionState = 'opening';
   private description: WorkerDescription | undefined;
+  /** Set if this coordinator copies output, and the worker assists with that. */
+  private copier: OutputCopier | undefined;
   private reportsInFlight = 0;
   private resume: (() => void) | undefined;
   /**
@@ -119,6 +131,11 @@ export class AgentSession {
     return this.state === 'open' || this.state === 'closing';
   }
 
+  /** True if the worker says which attempts to copy, and serves their output until its session has ended. */
+  get assistsCopies(): boolean {
+    return this.copier !== undefined;
+  }
+
   /** Handles one message from the worker. Wait for the result before passing the next message. */
   async receive(request: WireSessionRequest): Promise<void> {
     if (this.state === 'ended') return;
@@ -128,7 +145,9 @@ export class AgentSession {
     if (isSet(request.goodbye)) return this.goodbye();
     if (isSet(request.draining)) return this.schedule('draining', request.draining.reason);
     if (isSet(request.ready)) return this.schedule('active', '');
-    throw invalidArgument([{ field: 'message', description: 'set one of hello, reports, goodbye, draining, ready' }]);
+    if (isSet(request.outputWritten)) return this.outputWritten(request.outputWritten.attempts);
+    const description = 'set one of hello, reports, goodbye, draining, ready, output_written';
+    throw invalidArgument([{ field: 'message', description }]);
   }
 
   /** Sends assignments. One that can't be put into a message is left out, and is tried again in the next session. */
@@ -196,6 +215,7 @@ export class AgentSession {
     const worker = workerDescriptionFromHello(hello);
     const held = heldFromHello(hello);
     this.description = worker;
+    this.copier = hello.assistsCopies ? this.modules.outputCopier?.() : undefined;
     // Reject a worker that has already worked for a restored cluster that replaced this one, because the worker would
     // refuse our jobs. Do so before the session opens and jobs are assigned. To detect the case, compare `base`, the
     // number from which a cluster's log slots count up. A restored cluster always has a higher `base`.
@@ -265,6 +285,7 @@ export class AgentSession {
         heartbeatIntervalMs: HEARTBEAT_INTERVAL_MS,
         outdated: outdated.map(attemptRefToWire),
         knowsReady: true,
+        copiesOutput: this.assistsCopies,
       },
     });
     modules.opened(this);
@@ -371,6 +392,10 @@ export class AgentSession {
     await this.modules.propose({ type: 'setWorkerScheduling', workerId, ...change }, CLOSE_TIMEOUT_MS);
   }
 
+  private outputWritten(attempts: readonly Pick<AttemptRef, 'jobId' | 'attempt'>[]): void {
+    if (this.description !== undefined) this.copier?.outputWritten(this.description.workerId, attempts);
+  }
+
   private async goodbye(): Promise<void> {
     const worker = this.description;
     if (worker === undefined) return;
@@ -379,6 +404,7 @@ export class AgentSession {
     const { workerId, incarnation } = worker;
     // The worker has shut down, so mark it as offline even if its session broke during the wait above.
     await this.modules.propose({ type: 'closeWorker', workerId, incarnation, cause: 'left' }, CLOSE_TIMEOUT_MS);
+    if (this.copier !== undefined) await this.copier.untilCopied(workerId);
     this.end();
   }
 

@@ -2,7 +2,7 @@ import { RequestRefusedError } from '@synod/contracts';
 import type { ActiveAttempt, AppliedEntry, AttemptRef, JobEvent, JobsView } from '@synod/jobs';
 import { rpcError, unavailable } from '@synod/rpc';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
-import type { AgentSession, CancelledAttempt } from './agent-session.js';
+import type { AgentSession, CancelledAttempt, OutputCopier } from './agent-session.js';
 
 export interface AgentSessionsModules {
   readonly coordinatorId: string;
@@ -16,6 +16,8 @@ export interface AgentSessionsModules {
  * the log.
  */
 export class AgentSessions {
+  /** Set by the logs feature, if this coordinator keeps copies of output. */
+  outputCopier: OutputCopier | undefined;
   private readonly sessions = new Map<string, AgentSession>();
   private stopped: unknown;
   private outdatedCluster: OutdatedCluster | undefined;
@@ -40,6 +42,11 @@ export class AgentSessions {
   /** The number of workers that have a session with this coordinator. */
   get count(): number {
     return this.sessions.size;
+  }
+
+  /** The sessions by worker id. The map stays up to date. */
+  get byWorker(): ReadonlyMap<string, AgentSession> {
+    return this.sessions;
   }
 
   /** Returns the worker's open session with this coordinator, if it has one. */

@@ -19,6 +19,7 @@ import { addWorkerMetrics } from './worker-metrics.js';
 import { workerRpcs } from './worker-rpcs.js';
 
 export { AgentSession } from './agent-session.js';
+export type { OutputCopier } from './agent-session.js';
 export { LivenessReader } from './liveness-reader.js';
 export { LostDeclarer } from './lost-declarer.js';
 export { WorkerEvictor } from './worker-evictor.js';
@@ -162,5 +163,6 @@ function sessionModules(
       );
     },
     opened: (session) => sessions.opened(session),
+    outputCopier: () => sessions.outputCopier,
   };
 }

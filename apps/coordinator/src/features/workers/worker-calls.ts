@@ -34,6 +34,7 @@ export function sessionModulesFor(
     component: shared.component,
     readPoint: shared.readPoint,
     opened: shared.opened,
+    outputCopier: shared.outputCopier,
     propose: async (command, timeoutMs) => {
       const { token, endedBy } = callerOf(call) ?? {};
       if (endedBy !== undefined) throw endedBy;

@@ -625,6 +625,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "times": Field("times", "LogTime", is_list=True),
         "part": Field("part", "string", has_presence=True),
         "cursor": Field("cursor", "string", has_presence=True),
+        "truncated_reason": Field("truncatedReason", "string", has_presence=True),
     },
     "LogTime": {
         "position": Field("position", "int64"),

@@ -14,6 +14,7 @@ StopCause = CancelReason | Literal["evicted"]
 
 _DEFAULT_LOST_AFTER_MS = 10_000
 _DEFAULT_KILL_GRACE_MS = 5_000
+_LONG_ATTEMPT_SECONDS = 5
 
 
 class Attempt:
@@ -29,6 +30,8 @@ class Attempt:
         self.lease_seconds = lease_seconds(spec.lost_after_ms or _DEFAULT_LOST_AFTER_MS) if has_lease else math.inf
         self.started_at_ms: int | None = None
         self.start_reported = False
+        self.long_at = math.inf
+        """From when the attempt counts as long, so that the cluster copies its output."""
         self.timeout_at = math.inf
         self.kill_at = math.inf
         self.stop_cause: StopCause | None = None
@@ -53,6 +56,7 @@ class Attempt:
         """Starts the attempt's clock, and returns the message for its child."""
         spec = self.assignment.spec
         self.started_at_ms = time.time_ns() // 1_000_000
+        self.long_at = time.monotonic() + _LONG_ATTEMPT_SECONDS
         if spec.start_to_close_timeout_ms:
             self.timeout_at = time.monotonic() + spec.start_to_close_timeout_ms / 1000
         task = spec.handler

@@ -2,7 +2,7 @@
 
 import asyncio
 import time
-from collections import deque
+from collections import OrderedDict, deque
 from collections.abc import AsyncIterator
 
 from synod.worker.generated import wire
@@ -73,6 +73,11 @@ class AttemptLog:
     def size_bytes(self) -> int:
         return len(self.stdout) + len(self.stderr)
 
+    @property
+    def is_filling_up(self) -> bool:
+        """True once a quarter of a stream's buffer is used. A reader that starts now can still get everything."""
+        return max(len(self.stdout), len(self.stderr)) >= _MAX_STREAM_BYTES // 4
+
     def append(self, data: bytes, *, is_stderr: bool) -> None:
         (self.stderr if is_stderr else self.stdout).append(data)
         self._changed.set()
@@ -98,18 +103,47 @@ class AttemptLog:
                 await self._changed.wait()
 
 
-class RecentLogs:
-    """The logs of the attempts that finished last. Of older attempts, only the tail in the job's record remains."""
+class _QueueLogs:
+    """The recent logs of one queue, oldest first."""
 
     def __init__(self) -> None:
-        self._logs: dict[tuple[str, int], AttemptLog] = {}
+        self.logs: OrderedDict[tuple[str, int], AttemptLog] = OrderedDict()
+        self.size_bytes = 0
+
+
+class RecentLogs:
+    """The logs of the attempts that finished last. When there are too many, the queue with the most loses its oldest."""
+
+    def __init__(self) -> None:
+        self._by_queue: dict[str, _QueueLogs] = {}
+        self._count = 0
         self._size_bytes = 0
 
-    def add(self, job_id: str, attempt: int, log: AttemptLog) -> None:
-        self._logs[job_id, attempt] = log
-        self._size_bytes += log.size_bytes
-        while len(self._logs) > _MAX_RECENT_LOGS or self._size_bytes > _MAX_RECENT_BYTES:
-            self._size_bytes -= self._logs.pop(next(iter(self._logs))).size_bytes
+    def add(self, job_id: str, attempt: int, queue: str, log: AttemptLog) -> None:
+        size_bytes = log.size_bytes
+        if size_bytes == 0:
+            return
+        if queue not in self._by_queue:
+            self._by_queue[queue] = _QueueLogs()
+        own = self._by_queue[queue]
+        own.logs[job_id, attempt] = log
+        own.size_bytes += size_bytes
+        self._count += 1
+        self._size_bytes += size_bytes
+        while self._size_bytes > _MAX_RECENT_BYTES:
+            self._drop_oldest(max(self._by_queue, key=lambda name: self._by_queue[name].size_bytes))
+        while self._count > _MAX_RECENT_LOGS:
+            self._drop_oldest(max(self._by_queue, key=lambda name: len(self._by_queue[name].logs)))
 
     def find(self, job_id: str, attempt: int) -> AttemptLog | None:
-        return self._logs.get((job_id, attempt))
+        key = (job_id, attempt)
+        return next((own.logs[key] for own in self._by_queue.values() if key in own.logs), None)
+
+    def _drop_oldest(self, queue: str) -> None:
+        own = self._by_queue[queue]
+        size_bytes = own.logs.popitem(last=False)[1].size_bytes
+        own.size_bytes -= size_bytes
+        self._count -= 1
+        self._size_bytes -= size_bytes
+        if not own.logs:
+            del self._by_queue[queue]

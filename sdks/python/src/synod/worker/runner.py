@@ -56,6 +56,18 @@ class Runner:
                 return attempt.open_log()
         return self._recent_logs.find(job_id, number)
 
+    def output_to_copy(self) -> list[wire.AttemptRef]:
+        """The running attempts whose output the cluster should copy: long ones, and those whose buffers fill up."""
+        now = time.monotonic()
+        assignments = (
+            attempt.assignment
+            for attempt in self.attempts()
+            if attempt.log and attempt.log.size_bytes and (now >= attempt.long_at or attempt.log.is_filling_up)
+        )
+        return [
+            wire.AttemptRef(job_id=it.job_id, attempt=it.attempt, fencing_token=it.fencing_token) for it in assignments
+        ]
+
     def welcomed(self, welcome: wire.Welcome) -> None:
         self.stop(welcome.outdated, "outdated", grace=False)
         if welcome.cluster_id != self._cluster_id:
@@ -150,6 +162,6 @@ class Runner:
             log.close()
             report.end.stdout_tail = log.stdout.tail()
             report.end.stderr_tail = log.stderr.tail()
-            self._recent_logs.add(report.job_id, report.attempt, log)
+            self._recent_logs.add(report.job_id, report.attempt, attempt.assignment.spec.queue, log)
         if attempt.stop_cause != "outdated":
             self._outbox.add(report)

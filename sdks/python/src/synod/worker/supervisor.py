@@ -90,6 +90,7 @@ class Supervisor:
             version=_version(),
             host=socket.gethostname(),
             held=self._runner.held(),
+            assists_copies=True,
         )
 
     def welcomed(self, welcome: wire.Welcome, address: str) -> None:
@@ -112,6 +113,9 @@ class Supervisor:
             case "tail_logs":
                 request = response.tail_logs
                 self._log_pusher.push(request, self._runner.log_of(request.job_id, request.attempt), address)
+
+    def output_to_copy(self) -> list[wire.AttemptRef]:
+        return self._runner.output_to_copy()
 
     def session_closed(self) -> None:
         self._log_pusher.cancel_all()

@@ -8,6 +8,7 @@ export interface OutputPiece extends Piece {
   readonly stream: LogStreamName;
   /** True if output is missing just before `position`. */
   readonly truncated: boolean;
+  readonly truncatedReason?: string | undefined;
 }
 
 const NEWLINE = 0x0a;
@@ -49,6 +50,7 @@ function pieceOf({ chunk, stream, cursor }: ChunkWithCursor): OutputPiece {
     position: Number(chunk.position),
     data: chunk.data,
     truncated: chunk.truncated === true,
+    truncatedReason: chunk.truncatedReason ?? undefined,
     times: (chunk.times ?? []).map((time) => ({ position: Number(time.position), timeMs: Number(time.timeMs) })),
   };
 }
@@ -65,7 +67,7 @@ function restOf(piece: OutputPiece, offset: number): OutputPiece {
   const position = piece.position + offset;
   const firstTime = piece.times.findLastIndex((time) => time.position <= position);
   const times = piece.times.slice(Math.max(0, firstTime));
-  return { ...piece, position, data: piece.data.subarray(offset), truncated: false, times };
+  return { ...piece, position, data: piece.data.subarray(offset), truncated: false, truncatedReason: undefined, times };
 }
 
 /** Returns the offset after the last complete line. A very long unfinished line is cut before its last character. */

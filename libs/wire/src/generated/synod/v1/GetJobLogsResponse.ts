@@ -13,8 +13,10 @@ export interface GetJobLogsResponse {
   'times'?: readonly (_synod_v1_LogTime)[] | undefined;
   'part'?: (string) | undefined;
   'cursor'?: (string) | undefined;
+  'truncatedReason'?: (string) | undefined;
   '_part'?: "part" | undefined;
   '_cursor'?: "cursor" | undefined;
+  '_truncatedReason'?: "truncatedReason" | undefined;
 }
 
 export interface GetJobLogsResponse__Output {
@@ -26,6 +28,8 @@ export interface GetJobLogsResponse__Output {
   'times': (_synod_v1_LogTime__Output)[];
   'part'?: (string);
   'cursor'?: (string);
+  'truncatedReason'?: (string);
   '_part'?: "part";
   '_cursor'?: "cursor";
+  '_truncatedReason'?: "truncatedReason";
 }

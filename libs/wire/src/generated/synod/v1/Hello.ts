@@ -20,6 +20,7 @@ export interface Hello {
   'runsParts'?: (boolean) | undefined;
   'resources'?: ({[key: string]: number | string}) | undefined;
   'features'?: readonly (string)[] | undefined;
+  'assistsCopies'?: (boolean) | undefined;
 }
 
 export interface Hello__Output {
@@ -39,4 +40,5 @@ export interface Hello__Output {
   'runsParts': (boolean);
   'resources': ({[key: string]: number});
   'features': (string)[];
+  'assistsCopies': (boolean);
 }

@@ -4,6 +4,8 @@ import type * as grpc from '@grpc/grpc-js'
 import type { MethodDefinition } from '@grpc/proto-loader'
 import type { ExchangeRequest as _synod_v1_ExchangeRequest, ExchangeRequest__Output as _synod_v1_ExchangeRequest__Output } from '../../synod/v1/ExchangeRequest.js';
 import type { ExchangeResponse as _synod_v1_ExchangeResponse, ExchangeResponse__Output as _synod_v1_ExchangeResponse__Output } from '../../synod/v1/ExchangeResponse.js';
+import type { FetchArchivedLogRequest as _synod_v1_FetchArchivedLogRequest, FetchArchivedLogRequest__Output as _synod_v1_FetchArchivedLogRequest__Output } from '../../synod/v1/FetchArchivedLogRequest.js';
+import type { FetchArchivedLogResponse as _synod_v1_FetchArchivedLogResponse, FetchArchivedLogResponse__Output as _synod_v1_FetchArchivedLogResponse__Output } from '../../synod/v1/FetchArchivedLogResponse.js';
 import type { FetchBackupRequest as _synod_v1_FetchBackupRequest, FetchBackupRequest__Output as _synod_v1_FetchBackupRequest__Output } from '../../synod/v1/FetchBackupRequest.js';
 import type { FetchBackupResponse as _synod_v1_FetchBackupResponse, FetchBackupResponse__Output as _synod_v1_FetchBackupResponse__Output } from '../../synod/v1/FetchBackupResponse.js';
 import type { FetchHistoryRequest as _synod_v1_FetchHistoryRequest, FetchHistoryRequest__Output as _synod_v1_FetchHistoryRequest__Output } from '../../synod/v1/FetchHistoryRequest.js';
@@ -16,12 +18,19 @@ import type { GreetRequest as _synod_v1_GreetRequest, GreetRequest__Output as _s
 import type { GreetResponse as _synod_v1_GreetResponse, GreetResponse__Output as _synod_v1_GreetResponse__Output } from '../../synod/v1/GreetResponse.js';
 import type { JoinGroupRequest as _synod_v1_JoinGroupRequest, JoinGroupRequest__Output as _synod_v1_JoinGroupRequest__Output } from '../../synod/v1/JoinGroupRequest.js';
 import type { JoinGroupResponse as _synod_v1_JoinGroupResponse, JoinGroupResponse__Output as _synod_v1_JoinGroupResponse__Output } from '../../synod/v1/JoinGroupResponse.js';
+import type { WatchArchivedLogsRequest as _synod_v1_WatchArchivedLogsRequest, WatchArchivedLogsRequest__Output as _synod_v1_WatchArchivedLogsRequest__Output } from '../../synod/v1/WatchArchivedLogsRequest.js';
+import type { WatchArchivedLogsResponse as _synod_v1_WatchArchivedLogsResponse, WatchArchivedLogsResponse__Output as _synod_v1_WatchArchivedLogsResponse__Output } from '../../synod/v1/WatchArchivedLogsResponse.js';
 
 export interface PaxosServiceClient extends grpc.Client {
   Exchange(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ExchangeRequest, _synod_v1_ExchangeResponse__Output>;
   Exchange(options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ExchangeRequest, _synod_v1_ExchangeResponse__Output>;
   exchange(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ExchangeRequest, _synod_v1_ExchangeResponse__Output>;
   exchange(options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ExchangeRequest, _synod_v1_ExchangeResponse__Output>;
+  
+  FetchArchivedLog(argument: _synod_v1_FetchArchivedLogRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchArchivedLogResponse__Output>;
+  FetchArchivedLog(argument: _synod_v1_FetchArchivedLogRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchArchivedLogResponse__Output>;
+  fetchArchivedLog(argument: _synod_v1_FetchArchivedLogRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchArchivedLogResponse__Output>;
+  fetchArchivedLog(argument: _synod_v1_FetchArchivedLogRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchArchivedLogResponse__Output>;
   
   FetchBackup(argument: _synod_v1_FetchBackupRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchBackupResponse__Output>;
   FetchBackup(argument: _synod_v1_FetchBackupRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchBackupResponse__Output>;
@@ -61,10 +70,17 @@ export interface PaxosServiceClient extends grpc.Client {
   joinGroup(argument: _synod_v1_JoinGroupRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_JoinGroupResponse__Output>): grpc.ClientUnaryCall;
   joinGroup(argument: _synod_v1_JoinGroupRequest, callback: grpc.requestCallback<_synod_v1_JoinGroupResponse__Output>): grpc.ClientUnaryCall;
   
+  WatchArchivedLogs(argument: _synod_v1_WatchArchivedLogsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_WatchArchivedLogsResponse__Output>;
+  WatchArchivedLogs(argument: _synod_v1_WatchArchivedLogsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_WatchArchivedLogsResponse__Output>;
+  watchArchivedLogs(argument: _synod_v1_WatchArchivedLogsRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_WatchArchivedLogsResponse__Output>;
+  watchArchivedLogs(argument: _synod_v1_WatchArchivedLogsRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_WatchArchivedLogsResponse__Output>;
+  
 }
 
 export interface PaxosServiceHandlers extends grpc.UntypedServiceImplementation {
   Exchange: grpc.handleBidiStreamingCall<_synod_v1_ExchangeRequest__Output, _synod_v1_ExchangeResponse>;
+  
+  FetchArchivedLog: grpc.handleServerStreamingCall<_synod_v1_FetchArchivedLogRequest__Output, _synod_v1_FetchArchivedLogResponse>;
   
   FetchBackup: grpc.handleServerStreamingCall<_synod_v1_FetchBackupRequest__Output, _synod_v1_FetchBackupResponse>;
   
@@ -78,14 +94,18 @@ export interface PaxosServiceHandlers extends grpc.UntypedServiceImplementation 
   
   JoinGroup: grpc.handleUnaryCall<_synod_v1_JoinGroupRequest__Output, _synod_v1_JoinGroupResponse>;
   
+  WatchArchivedLogs: grpc.handleServerStreamingCall<_synod_v1_WatchArchivedLogsRequest__Output, _synod_v1_WatchArchivedLogsResponse>;
+  
 }
 
 export interface PaxosServiceDefinition extends grpc.ServiceDefinition {
   Exchange: MethodDefinition<_synod_v1_ExchangeRequest, _synod_v1_ExchangeResponse, _synod_v1_ExchangeRequest__Output, _synod_v1_ExchangeResponse__Output>
+  FetchArchivedLog: MethodDefinition<_synod_v1_FetchArchivedLogRequest, _synod_v1_FetchArchivedLogResponse, _synod_v1_FetchArchivedLogRequest__Output, _synod_v1_FetchArchivedLogResponse__Output>
   FetchBackup: MethodDefinition<_synod_v1_FetchBackupRequest, _synod_v1_FetchBackupResponse, _synod_v1_FetchBackupRequest__Output, _synod_v1_FetchBackupResponse__Output>
   FetchHistory: MethodDefinition<_synod_v1_FetchHistoryRequest, _synod_v1_FetchHistoryResponse, _synod_v1_FetchHistoryRequest__Output, _synod_v1_FetchHistoryResponse__Output>
   FetchSnapshot: MethodDefinition<_synod_v1_FetchSnapshotRequest, _synod_v1_FetchSnapshotResponse, _synod_v1_FetchSnapshotRequest__Output, _synod_v1_FetchSnapshotResponse__Output>
   Forward: MethodDefinition<_synod_v1_ForwardRequest, _synod_v1_ForwardResponse, _synod_v1_ForwardRequest__Output, _synod_v1_ForwardResponse__Output>
   Greet: MethodDefinition<_synod_v1_GreetRequest, _synod_v1_GreetResponse, _synod_v1_GreetRequest__Output, _synod_v1_GreetResponse__Output>
   JoinGroup: MethodDefinition<_synod_v1_JoinGroupRequest, _synod_v1_JoinGroupResponse, _synod_v1_JoinGroupRequest__Output, _synod_v1_JoinGroupResponse__Output>
+  WatchArchivedLogs: MethodDefinition<_synod_v1_WatchArchivedLogsRequest, _synod_v1_WatchArchivedLogsResponse, _synod_v1_WatchArchivedLogsRequest__Output, _synod_v1_WatchArchivedLogsResponse__Output>
 }

@@ -5,6 +5,7 @@ import type { Reports as _synod_v1_Reports, Reports__Output as _synod_v1_Reports
 import type { Goodbye as _synod_v1_Goodbye, Goodbye__Output as _synod_v1_Goodbye__Output } from '../../synod/v1/Goodbye.js';
 import type { Draining as _synod_v1_Draining, Draining__Output as _synod_v1_Draining__Output } from '../../synod/v1/Draining.js';
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from '../../synod/v1/Ready.js';
+import type { OutputWritten as _synod_v1_OutputWritten, OutputWritten__Output as _synod_v1_OutputWritten__Output } from '../../synod/v1/OutputWritten.js';
 
 export interface SessionRequest {
   'hello'?: (_synod_v1_Hello | null) | undefined;
@@ -12,7 +13,8 @@ export interface SessionRequest {
   'goodbye'?: (_synod_v1_Goodbye | null) | undefined;
   'draining'?: (_synod_v1_Draining | null) | undefined;
   'ready'?: (_synod_v1_Ready | null) | undefined;
-  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready" | undefined;
+  'outputWritten'?: (_synod_v1_OutputWritten | null) | undefined;
+  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten" | undefined;
 }
 
 export interface SessionRequest__Output {
@@ -21,5 +23,6 @@ export interface SessionRequest__Output {
   'goodbye'?: (_synod_v1_Goodbye__Output | null);
   'draining'?: (_synod_v1_Draining__Output | null);
   'ready'?: (_synod_v1_Ready__Output | null);
-  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready";
+  'outputWritten'?: (_synod_v1_OutputWritten__Output | null);
+  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten";
 }

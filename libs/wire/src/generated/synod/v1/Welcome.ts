@@ -10,6 +10,7 @@ export interface Welcome {
   'outdated'?: readonly (_synod_v1_AttemptRef)[] | undefined;
   'base'?: (number | string | Long) | undefined;
   'knowsReady'?: (boolean) | undefined;
+  'copiesOutput'?: (boolean) | undefined;
 }
 
 export interface Welcome__Output {
@@ -19,4 +20,5 @@ export interface Welcome__Output {
   'outdated': (_synod_v1_AttemptRef__Output)[];
   'base': (string);
   'knowsReady': (boolean);
+  'copiesOutput': (boolean);
 }

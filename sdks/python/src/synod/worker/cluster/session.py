@@ -18,6 +18,9 @@ _logger = logging.getLogger("synod.worker")
 _WELCOME_TIMEOUT_SECONDS = 5
 _ACKNOWLEDGE_TIMEOUT_SECONDS = 10
 _GOODBYE_TIMEOUT_SECONDS = 3
+# How much longer a coordinator may take to end the session, while it copies output.
+_OUTPUT_COPY_WAIT_SECONDS = 5
+_ANNOUNCE_INTERVAL_SECONDS = 0.25
 _MIN_BACKOFF_SECONDS = 0.2
 _MAX_BACKOFF_SECONDS = 2.0
 
@@ -26,6 +29,7 @@ class SessionOwner(Protocol):
     def hello(self) -> wire.Hello: ...
     def welcomed(self, welcome: wire.Welcome, address: str) -> None: ...
     def received(self, response: wire.SessionResponse, address: str) -> None: ...
+    def output_to_copy(self) -> list[wire.AttemptRef]: ...
     def session_closed(self) -> None: ...
 
 
@@ -43,6 +47,7 @@ class Session:
         self._draining = False
         self._leaving = False
         self._goodbye_sent = False
+        self._copies_output = False
 
     async def run(self) -> None:
         """Returns after the worker has said goodbye. Raises `WorkerError` if the cluster refuses the worker."""
@@ -77,11 +82,13 @@ class Session:
     async def _hold(self, address: str) -> None:
         self._abandoned.clear()
         welcomed = asyncio.Event()
+        unannounced: list[wire.AttemptRef] = []
         try:
             async with self._connector.call(address, "Session", wire.SessionResponse) as stream:
                 await race(
                     self._receive(stream, address, welcomed),
-                    self._send(stream, welcomed),
+                    self._send(stream, welcomed, unannounced),
+                    self._find_output(welcomed, unannounced),
                     self._time_out(welcomed),
                     self._abandoned.wait(),
                 )
@@ -103,7 +110,21 @@ class Session:
         self._address = self._connector.address_after(self._address)
         await asyncio.sleep(random.uniform(0, min(_MAX_BACKOFF_SECONDS, _MIN_BACKOFF_SECONDS * (rounds + 1))))
 
-    async def _send(self, stream: Stream[wire.SessionResponse], welcomed: asyncio.Event) -> None:
+    async def _find_output(self, welcomed: asyncio.Event, unannounced: list[wire.AttemptRef]) -> None:
+        """Adds each attempt whose output the coordinator should copy to `unannounced`, once in this session."""
+        await welcomed.wait()
+        known: set[int] = set()
+        while True:
+            await asyncio.sleep(_ANNOUNCE_INTERVAL_SECONDS)
+            attempts = self._owner.output_to_copy() if self._copies_output else []
+            unannounced.extend(attempt for attempt in attempts if attempt.fencing_token not in known)
+            known = {attempt.fencing_token for attempt in attempts}
+            if unannounced:
+                self._outbox.due.set()
+
+    async def _send(
+        self, stream: Stream[wire.SessionResponse], welcomed: asyncio.Event, unannounced: list[wire.AttemptRef]
+    ) -> None:
         hello = self._owner.hello()
         hello.MergeFrom(self._served)
         await stream.write(wire.SessionRequest(hello=hello))
@@ -115,6 +136,10 @@ class Session:
                 draining_sent = True
                 await stream.write(wire.SessionRequest(draining=wire.Draining(reason="the worker is stopping")))
                 await stream.write(wire.SessionRequest(reports=self._outbox.barrier()))
+            elif unannounced:
+                request = wire.SessionRequest(output_written=wire.OutputWritten(attempts=unannounced))
+                unannounced.clear()
+                await stream.write(request)
             elif batch := self._outbox.next_batch():
                 await stream.write(wire.SessionRequest(reports=batch))
             elif self._leaving and self._outbox.is_empty and self.is_open:
@@ -122,7 +147,7 @@ class Session:
                 await stream.write(wire.SessionRequest(goodbye=wire.Goodbye()))
                 await stream.end()
                 # The coordinator normally ends the call sooner.
-                await asyncio.sleep(_GOODBYE_TIMEOUT_SECONDS)
+                await asyncio.sleep(_GOODBYE_TIMEOUT_SECONDS + (_OUTPUT_COPY_WAIT_SECONDS if self._copies_output else 0))
                 return
             else:
                 await self._outbox.due.wait()
@@ -130,7 +155,7 @@ class Session:
     async def _receive(self, stream: Stream[wire.SessionResponse], address: str, welcomed: asyncio.Event) -> None:
         while True:
             response = await stream.read()
-            if self._abandoned.is_set() or self._goodbye_sent:
+            if self._abandoned.is_set() or (self._goodbye_sent and not response.HasField("tail_logs")):
                 continue
             match response.WhichOneof("message"):
                 case "welcome":
@@ -151,6 +176,7 @@ class Session:
         if (welcome.cluster_id, welcome.base) != (self._served.served_cluster_id, self._served.served_base):
             self._served = wire.Hello(served_cluster_id=welcome.cluster_id, served_base=welcome.base)
         self.is_open = True
+        self._copies_output = welcome.copies_output
         self._failures = 0
         self._owner.welcomed(welcome, address)
 

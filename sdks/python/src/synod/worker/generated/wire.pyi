@@ -127,7 +127,8 @@ class GetJobLogsResponse(Message):
     times: Sequence[LogTime]
     part: str
     cursor: str
-    def __init__(self, *, attempt: int | None = ..., stream: int | None = ..., position: int | None = ..., data: bytes | None = ..., truncated: bool | None = ..., times: Sequence[LogTime] | None = ..., part: str | None = ..., cursor: str | None = ...) -> None: ...
+    truncated_reason: str
+    def __init__(self, *, attempt: int | None = ..., stream: int | None = ..., position: int | None = ..., data: bytes | None = ..., truncated: bool | None = ..., times: Sequence[LogTime] | None = ..., part: str | None = ..., cursor: str | None = ..., truncated_reason: str | None = ...) -> None: ...
 
 class Goodbye(Message): ...
 
@@ -168,7 +169,8 @@ class Hello(Message):
     runs_parts: bool
     resources: Mapping[str, float]
     features: Sequence[str]
-    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ...) -> None: ...
+    assists_copies: bool
+    def __init__(self, *, worker_id: str | None = ..., incarnation: int | None = ..., labels: Mapping[str, str] | None = ..., capacity: int | None = ..., runs_exec: bool | None = ..., handlers: Sequence[str] | None = ..., version: str | None = ..., host: str | None = ..., held: Sequence[AttemptRef] | None = ..., runs_http: bool | None = ..., served_cluster_id: str | None = ..., served_token: int | None = ..., served_base: int | None = ..., runs_parts: bool | None = ..., resources: Mapping[str, float] | None = ..., features: Sequence[str] | None = ..., assists_copies: bool | None = ...) -> None: ...
 
 class HttpTask(Message):
     method: str
@@ -231,6 +233,10 @@ class Mount(Message):
     target: str
     read_only: bool
     def __init__(self, *, source: str | None = ..., target: str | None = ..., read_only: bool | None = ...) -> None: ...
+
+class OutputWritten(Message):
+    attempts: Sequence[AttemptRef]
+    def __init__(self, *, attempts: Sequence[AttemptRef] | None = ...) -> None: ...
 
 class Parameter(Message):
     name: str
@@ -317,7 +323,8 @@ class SessionRequest(Message):
     goodbye: Goodbye
     draining: Draining
     ready: Ready
-    def __init__(self, *, hello: Hello | None = ..., reports: Reports | None = ..., goodbye: Goodbye | None = ..., draining: Draining | None = ..., ready: Ready | None = ...) -> None: ...
+    output_written: OutputWritten
+    def __init__(self, *, hello: Hello | None = ..., reports: Reports | None = ..., goodbye: Goodbye | None = ..., draining: Draining | None = ..., ready: Ready | None = ..., output_written: OutputWritten | None = ...) -> None: ...
 
 class SessionResponse(Message):
     welcome: Welcome
@@ -384,7 +391,8 @@ class Welcome(Message):
     outdated: Sequence[AttemptRef]
     base: int
     knows_ready: bool
-    def __init__(self, *, cluster_id: str | None = ..., coordinator_id: str | None = ..., heartbeat_interval_ms: int | None = ..., outdated: Sequence[AttemptRef] | None = ..., base: int | None = ..., knows_ready: bool | None = ...) -> None: ...
+    copies_output: bool
+    def __init__(self, *, cluster_id: str | None = ..., coordinator_id: str | None = ..., heartbeat_interval_ms: int | None = ..., outdated: Sequence[AttemptRef] | None = ..., base: int | None = ..., knows_ready: bool | None = ..., copies_output: bool | None = ...) -> None: ...
 
 class WorkerLoad(Message):
     running: int

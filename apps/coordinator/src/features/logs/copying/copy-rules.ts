@@ -1,0 +1,42 @@
+import { formatDuration } from '@synod/config';
+import { runRefOf } from '@synod/jobs';
+import type { AttemptEnd, AttemptRecord, JobRecord } from '@synod/jobs';
+import { LONG_ATTEMPT_MS } from '@synod/wire';
+import type { ArchiveSettings } from '../archive/archive-options.js';
+import { MAX_TAIL_BYTES } from '../recorded-output.js';
+
+/** The length in base64 of a tail that has `MAX_TAIL_BYTES`. Any shorter tail has a lower length. */
+const FULL_TAIL_CHARACTERS = 4 * Math.ceil(MAX_TAIL_BYTES / 3);
+
+export function hasOutput({ stdoutTail, stderrTail }: AttemptEnd): boolean {
+  return stdoutTail !== '' || stderrTail !== '';
+}
+
+/** Whether an attempt may have written more than its job's record holds. */
+export function exceedsRecord({ stdoutTail, stderrTail }: AttemptEnd): boolean {
+  return stdoutTail.length >= FULL_TAIL_CHARACTERS || stderrTail.length >= FULL_TAIL_CHARACTERS;
+}
+
+/** Whether a finished attempt belongs to a schedule's run, has failed, or was long. */
+export function isCopiedByDefault(job: JobRecord, { state, startedAtMs, finishedAtMs }: AttemptRecord): boolean {
+  if (runRefOf(job) !== undefined || (state !== 'succeeded' && state !== 'snoozed')) return true;
+  return startedAtMs !== undefined && finishedAtMs !== undefined && finishedAtMs - startedAtMs >= LONG_ATTEMPT_MS;
+}
+
+/** Says why the archive has no copy of a finished attempt's output, and names the setting that decides it. */
+export function whyNotArchived(
+  job: JobRecord,
+  attempt: AttemptRecord,
+  settings: ArchiveSettings | undefined,
+  nowMs: number,
+): string {
+  if (settings === undefined)
+    return 'its worker no longer has it, and this coordinator keeps no copies (--keep-logs-mib)';
+  if (!settings.copiesAll && !isCopiedByDefault(job, attempt)) {
+    return 'coordinators copy only the output of scheduled, failed and long attempts, unless --keep-logs-mib is set';
+  }
+  if (nowMs - (attempt.finishedAtMs ?? nowMs) > settings.keptForMs) {
+    return `coordinators keep their copies for ${formatDuration(settings.keptForMs)} (--keep-logs-for)`;
+  }
+  return 'the copy was dropped to make room (--keep-logs-mib), or the worker left before it was made';
+}

@@ -1,0 +1,217 @@
+import type { AttemptEnd, JobSpec } from '@synod/jobs';
+import { unavailable } from '@synod/rpc';
+import { VirtualClock } from '@synod/testkit';
+import { LONG_ATTEMPT_MS, OUTPUT_COPY_WAIT_MS } from '@synod/wire';
+import {
+  advance,
+  aComponent,
+  anEnd,
+  aWorker,
+  quiet,
+  settled,
+  TestState,
+  watched,
+} from '../../../testing/basics.spec-support.js';
+import { ArchiveIndex } from '../archive/archive-index.js';
+import { archiveSettings } from '../archive/archive-options.js';
+import type { ArchiveSettings } from '../archive/archive-options.js';
+import type { CopyOutcome } from '../archive/log-archive.js';
+import { LogCollector } from './log-collector.js';
+
+const LARGE = { stdoutTail: Buffer.alloc(4_096).toString('base64') };
+const SMALL = { stderrTail: Buffer.alloc(4_095).toString('base64') };
+const FAILED = { outcome: 'failed' } as const;
+
+interface Copy {
+  readonly jobId: string;
+  readonly follows: boolean;
+  readonly signal: AbortSignal;
+  end(outcome?: CopyOutcome): void;
+  fail(): void;
+}
+
+/** A log collector over a real state machine. The test decides how each copy ends. */
+class Bench {
+  readonly clock = new VirtualClock();
+  readonly state = new TestState();
+  readonly copies: Copy[] = [];
+  readonly sessions = new Map([['w1', { tail: () => undefined, assistsCopies: true }]]);
+  readonly collector: LogCollector;
+  /** How often the collector has looked a job up. */
+  lookups = 0;
+
+  constructor(keepLogsMib?: number) {
+    const { machine } = this.state;
+    this.collector = new LogCollector({
+      archive: {
+        settings: archiveSettings({ keepLogsMib }) as ArchiveSettings,
+        index: new ArchiveIndex(() => false),
+        onWritten: () => () => undefined,
+        copy: ({ jobId }, { hasEnded }, signal) =>
+          new Promise((resolve, reject) => {
+            const end = (outcome: CopyOutcome = 'complete') => resolve(outcome);
+            const fail = () => reject(unavailable('WORKER_GONE', 'it left'));
+            signal.addEventListener('abort', () => end('partial'));
+            this.copies.push({ jobId, follows: !hasEnded, signal, end, fail });
+          }),
+      },
+      tails: { read: () => assertUnused() },
+      view: {
+        job: (jobId) => {
+          this.lookups += 1;
+          return machine.job(jobId);
+        },
+        activeAttempts: (workerId) => machine.activeAttempts(workerId),
+      },
+      sessions: this.sessions,
+      timers: this.clock,
+      logger: quiet,
+      component: aComponent(),
+    });
+    this.collector.start();
+    this.state.apply({ type: 'openAgentSession', worker: aWorker('w1', { capacity: 10_000 }), held: [] });
+  }
+
+  get copied(): string[] {
+    return this.copies.map(({ jobId }) => jobId);
+  }
+
+  start(spec: Partial<JobSpec> = {}): string {
+    const [jobId = ''] = this.state.submit(1, spec);
+    this.state.assign(jobId, 'w1');
+    this.collector.applied(this.report(jobId, undefined, undefined));
+    return jobId;
+  }
+
+  announce(...jobIds: string[]): void {
+    this.collector.outputWritten(
+      'w1',
+      jobIds.map((jobId) => ({ jobId, attempt: 1 })),
+    );
+  }
+
+  run(end: Partial<AttemptEnd>, { queue = 'default', durationMs = 1 } = {}): string {
+    const jobId = this.start({ queue });
+    this.collector.applied(this.report(jobId, anEnd(end), 1 + durationMs));
+    return jobId;
+  }
+
+  report(jobId: string, end: AttemptEnd | undefined, finishedAtMs: number | undefined) {
+    const reports = [{ ...this.state.refOf(jobId), startedAtMs: 1, finishedAtMs, end }];
+    return this.state.apply({ type: 'reportAttempts', workerId: 'w1', incarnation: 1, reports });
+  }
+}
+
+function assertUnused(): never {
+  throw new Error('the fake archive reads nothing');
+}
+
+describe('log collector', () => {
+  it('by default, copies failed and long attempts whose output exceeds their records', () => {
+    const bench = new Bench();
+    bench.run(LARGE);
+    const copied = [bench.run({ ...LARGE, ...FAILED }), bench.run(LARGE, { durationMs: LONG_ATTEMPT_MS })];
+    expect(bench.copied).toEqual(copied);
+  });
+
+  it('does not even look up a job whose record holds all of its output', async () => {
+    const bench = new Bench();
+    for (const end of [{}, FAILED, SMALL, { ...SMALL, ...FAILED }]) bench.run(end, { durationMs: LONG_ATTEMPT_MS });
+    bench.start();
+    await advance(bench.clock, 20_000, 5_000);
+    expect([bench.copied, bench.lookups]).toEqual([[], 0]);
+  });
+
+  it('copies the short output of a schedule’s run', () => {
+    const bench = new Bench();
+    const jobId = bench.start();
+    const entry = bench.report(jobId, anEnd(SMALL), 2);
+    const firing = { scheduleId: 'nightly', nominalMs: 0, origin: 'timer' } as const;
+    const run = bench.state.machine.job(jobId) ?? entry.retired[0];
+    const events = entry.events.map((it) => (it.type === 'jobFinished' ? { ...it, scheduleId: 'nightly' } : it));
+    bench.collector.applied({ ...entry, events, retired: run === undefined ? [] : [{ ...run, firing }] });
+    expect(bench.copied).toEqual([jobId]);
+  });
+
+  it('with an explicit size, copies every attempt that has output', () => {
+    const bench = new Bench(64);
+    bench.run({});
+    const jobId = bench.run(SMALL);
+    expect(bench.copied).toEqual([jobId]);
+  });
+
+  it('copies another queue’s output at once, however many failures wait in a busy queue', () => {
+    const bench = new Bench();
+    for (let job = 0; job < 100; job += 1) bench.run({ ...LARGE, ...FAILED }, { queue: 'web' });
+    const jobId = bench.run({ ...LARGE, ...FAILED }, { queue: 'cron' });
+    expect(bench.copied.slice(4)).toEqual([jobId]);
+  });
+
+  it('follows an attempt that its own worker announces, and stops when the attempt is lost', () => {
+    const bench = new Bench();
+    const jobId = bench.start();
+    bench.collector.outputWritten('w2', [{ jobId, attempt: 1 }]);
+    bench.announce('unknown', jobId);
+    expect(bench.copies).toMatchObject([{ jobId, follows: true }]);
+    bench.sessions.clear();
+    const attempts = [bench.state.refOf(jobId)];
+    bench.collector.applied(bench.state.apply({ type: 'loseAttempts', attempts, reason: '' }));
+    expect(bench.copies.map(({ signal }) => signal.aborted)).toEqual([true]);
+  });
+
+  it('follows the long attempts of a worker that announces nothing, once', async () => {
+    const bench = new Bench();
+    bench.sessions.set('w1', { tail: () => undefined, assistsCopies: false });
+    const jobId = bench.start();
+    await advance(bench.clock, LONG_ATTEMPT_MS, 5_000);
+    expect(bench.copied).toEqual([]);
+    await advance(bench.clock, 4 * LONG_ATTEMPT_MS, 5_000);
+    expect(bench.copies).toMatchObject([{ jobId, follows: true }]);
+  });
+
+  it('lets running attempts take turns if there are more than can be followed', async () => {
+    const bench = new Bench();
+    const jobIds = Array.from({ length: 100 }, () => bench.start());
+    bench.announce(...jobIds);
+    expect(bench.copied).toEqual(jobIds.slice(0, 96));
+    await advance(bench.clock, 12_000, 1_000);
+    expect(new Set(bench.copied)).toEqual(new Set(jobIds));
+    expect(bench.copies.filter(({ signal }) => !signal.aborted)).toHaveLength(96);
+  });
+
+  it('copies from a worker that arrives later, and tries again after an interruption', async () => {
+    const bench = new Bench();
+    const sessions = [...bench.sessions];
+    bench.sessions.clear();
+    const jobId = bench.run({ ...LARGE, ...FAILED });
+    await advance(bench.clock, 2_000, 1_000);
+    expect(bench.copied).toEqual([]);
+    for (const [workerId, session] of sessions) bench.sessions.set(workerId, session);
+    await advance(bench.clock, 1_000, 1_000);
+    bench.copies[0]?.fail();
+    await advance(bench.clock, 1_000, 1_000);
+    expect(bench.copied).toEqual([jobId, jobId]);
+  });
+
+  it('lets a stopping worker wait until its output is copied, but only for a few seconds', async () => {
+    const bench = new Bench();
+    bench.run({ ...LARGE, ...FAILED });
+    const first = watched(bench.collector.untilCopied('w1'));
+    await advance(bench.clock, OUTPUT_COPY_WAIT_MS - 1_000, 1_000);
+    const second = watched(bench.collector.untilCopied('w1'));
+    expect(first.state).toBe('pending');
+    await advance(bench.clock, 1_000, 1_000);
+    expect([first.state, second.state]).toEqual(['resolved', 'pending']);
+    bench.copies[0]?.end();
+    await settled();
+    expect(second.state).toBe('resolved');
+  });
+
+  it('aborts its copies when it is stopped', () => {
+    const bench = new Bench();
+    bench.announce(bench.start());
+    bench.run({ ...LARGE, ...FAILED });
+    bench.collector.stop();
+    expect(bench.copies.map(({ signal }) => signal.aborted)).toEqual([true, true]);
+  });
+});
