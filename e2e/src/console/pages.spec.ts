@@ -173,6 +173,8 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
       fair: true,
       maxUnfinished: 50,
       maxPriority: 0,
+      keepSucceededMs: 0,
+      keepFailedMs: 5_400_000,
       placement: 'boundedHash',
       placementOptions: { loadFactorPercent: 150 },
     } as const;
@@ -188,6 +190,15 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
     await see(page, 'wait for their key');
     await submitJobFile(() => queues.reset('rich'));
     expect((await queues.get('rich')).settings).toMatchObject({ ...settings, maxRunningPerKey: 3 });
+  });
+
+  it('a finished job is deleted from its page', async () => {
+    const { client } = cluster;
+    const { jobId } = await client.wait(await client.submit(sh('true')));
+    await page.goto(`${base}/jobs/${jobId}`);
+    await press(page, 'Delete', 'Delete the job');
+    await see(page, `${jobId} is deleted.`);
+    await expect(client.get(jobId)).rejects.toMatchObject({ code: 'notFound' });
   });
 
   it('a change whose answer is lost is not sent again; the keyboard gets into a dialog and back', async () => {

@@ -80,4 +80,15 @@ describeWithServers('cluster (3 coordinators) with Redis, memcached and ZooKeepe
     await cluster.client.submit({ handler: { handler: 'nobody' }, scheduleToStartTimeoutMs: 1 });
     await until('its record', async () => (await inRedis()) > before || undefined);
   });
+
+  it('a deleted job leaves Redis with its children', async () => {
+    const { client } = cluster;
+    const before = await inRedis();
+    const { jobId } = await client.submit({ handler: { handler: 'nobody' }, array: { size: 2 } });
+    await client.cancel(jobId);
+    await until('their records', async () => (await inRedis()) === before + 3 || undefined);
+    await client.delete(jobId);
+    await expect(client.get(jobId)).rejects.toMatchObject({ code: 'notFound' });
+    await until('their removal', async () => (await inRedis()) === before || undefined);
+  });
 });

@@ -40,6 +40,20 @@ describe('the settings of queues that share a cluster', () => {
     expect(await settingsOf('all')).toEqual(UNSET);
   });
 
+  it('a retention is set by flags and by a file, is exported, and lets a waiting caller get the result', async () => {
+    await synod('queue set brief --keep-succeeded 0 --keep-failed 30d');
+    await synod('queue set brief --weight none');
+    expect(await settingsOf('brief')).toEqual({ ...UNSET, keepSucceededMs: 0, keepFailedMs: 30 * 86_400_000 });
+    expect(await synod('run --queue brief -- echo done')).toMatchObject({ status: 0, stdout: 'done\n' });
+    expect((await synod('cluster export')).stdout).toMatch(/keepSucceeded: .*\n *keepFailed: 30d/);
+    const file = cluster.dataOf('brief.yaml');
+    writeFileSync(file, 'queues: { filed: { keepFailed: 1h } }');
+    expect(await cluster.cli(['apply', file])).toMatchObject({ status: 0 });
+    expect(await settingsOf('filed')).toEqual({ ...UNSET, keepFailedMs: 3_600_000 });
+    await synod('queue set brief --keep-succeeded none --keep-failed none');
+    expect(await settingsOf('brief')).toEqual(UNSET);
+  });
+
   it.each([{ weight: 0 }, { weight: 1_001 }, { maxPriority: -1_001 }, { ratePerKey: { tokens: 0, perMs: 1 } }])(
     '%j is refused',
     async (settings) => {

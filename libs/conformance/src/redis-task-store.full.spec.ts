@@ -104,6 +104,28 @@ itself('task store (redis) that is fed', () => {
     expect((await store.stats()).records).toBe(6);
   });
 
+  test('says which jobs are due, and deletes a job with its children, however many they are', async () => {
+    const store = openAt(`127.0.0.1:${String((await start()).port)}`);
+    const [kept, parent, step, ...items] = batch(0, 2_503).map(({ jobId }) => jobId) as [
+      string,
+      string,
+      string,
+      ...string[],
+    ];
+    await store.feed(batch(0, 2_503), '', '1.0');
+    await store.putNotes([
+      { jobId: kept, dueAtMs: 5 },
+      { jobId: kept },
+      { jobId: parent, dueAtMs: 10 },
+      { jobId: step, parentId: parent },
+      ...items.map((jobId) => ({ jobId, parentId: step })),
+    ]);
+    expect([await store.dueJobIds(9, 10), await store.dueJobIds(10, 10)]).toEqual([[], [parent]]);
+    await store.deleteRecords([parent]);
+    expect(await store.listRecords({ limit: 10 })).toMatchObject([{ jobId: kept }]);
+    expect(await store.dueJobIds(10, 10)).toEqual([]);
+  });
+
   test('a full one takes nothing of a batch, says why, and takes it when there is room', async () => {
     const server = await start('--maxmemory-policy', 'noeviction');
     const store = openAt(`127.0.0.1:${String(server.port)}`);

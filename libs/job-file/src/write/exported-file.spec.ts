@@ -175,6 +175,8 @@ const SETTINGS = {
   ratePerKey: { tokens: 2, perMs: 1_000, burst: 5 },
   maxUnfinished: 100,
   maxPriority: 0,
+  keepSucceededMs: 0,
+  keepFailedMs: 86_400_000,
 };
 const RULES = {
   overlap: 'allowAll' as const,

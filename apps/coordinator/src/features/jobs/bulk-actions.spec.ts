@@ -1,4 +1,5 @@
 import type { CallContext, UnaryHandler } from '@synod/rpc';
+import { BULK_MAX_JOBS } from '@synod/wire';
 import { TestState } from '../../testing/basics.spec-support.js';
 import { bulkRpcs } from './bulk-actions.js';
 import type { BulkModules } from './bulk-actions.js';
@@ -23,6 +24,20 @@ function previewWithin(deadlineMs: number) {
 describe('the search of a bulk action', () => {
   it.each([30_000, Infinity])('finds every job within a deadline of %d ms', async (deadlineMs) => {
     expect(await previewWithin(deadlineMs)).toHaveProperty('result.jobIds.length', JOBS);
+  });
+
+  it('continues from its cursor, and so reaches each job once', async () => {
+    const state = new TestState();
+    const jobIds = [...state.submit(BULK_MAX_JOBS), ...state.submit(2)];
+    const modules = { view: state.machine, reads: { pass: () => Promise.resolve() } } as unknown as BulkModules;
+    const { handle } = bulkRpcs(modules).cancelJobs.handler as UnaryHandler<unknown, unknown>;
+    const call = { remainingMs: Infinity, signal: new AbortController().signal } as CallContext;
+    const preview = (cursor?: string) => handle({ jobIds: [], reason: '', dryRun: true, cursor }, call);
+    const [oldest, second, nextCursor] = jobIds;
+    expect(await preview()).toEqual({
+      result: { jobIds: jobIds.slice(2).reverse(), skipped: [], more: true, nextCursor },
+    });
+    expect(await preview(nextCursor)).toEqual({ result: { jobIds: [second, oldest], skipped: [], more: false } });
   });
 
   it('says that nothing was changed when its time runs out', async () => {

@@ -1,0 +1,85 @@
+import { encodeJobJson } from '@synod/contracts';
+import { MAX_FEATURE_LEVEL, NO_QUEUE_SETTINGS } from '@synod/jobs';
+import type { JobRecord, QueueSettings } from '@synod/jobs';
+import { VirtualClock } from '@synod/testkit';
+import { startLeaderTask } from '../../kernel/leadership/leader-tasks.js';
+import { advance, aFinishedJob, TestState } from '../../testing/basics.spec-support.js';
+import { StoreCleaner } from './store-cleaner.js';
+import type { StoreCleanerModules } from './store-cleaner.js';
+
+const MINUTE_MS = 60_000;
+
+function memoryStore(records: Map<string, JobRecord>): StoreCleanerModules['store'] {
+  const dueTimes = new Map<string, number>();
+  const blobs = new Map<string, Uint8Array>();
+  return {
+    deleteRecords: async (jobIds) => jobIds.forEach((jobId) => [records.delete(jobId), dueTimes.delete(jobId)]),
+    putNotes: async (notes) => notes.forEach(({ jobId, dueAtMs = Infinity }) => dueTimes.set(jobId, dueAtMs)),
+    dueJobIds: async (nowMs) => [...dueTimes].filter(([, dueAtMs]) => dueAtMs <= nowMs).map(([jobId]) => jobId),
+    listRecords: async ({ beforeJobId }) =>
+      [...records.values()]
+        .filter(({ jobId }) => beforeJobId === undefined || jobId < beforeJobId)
+        .reverse()
+        .map((job) => ({ jobId: job.jobId, finishedAtMs: job.finishedAtMs ?? 0, bytes: encodeJobJson(job) })),
+    getBlob: async (name) => blobs.get(name),
+    putBlob: async (name, bytes) => void blobs.set(name, bytes as Uint8Array),
+  };
+}
+
+function setUp() {
+  const clock = new VirtualClock();
+  const state = new TestState();
+  const view = state.machine;
+  state.apply({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
+  const records = new Map<string, JobRecord>();
+  const isDeleted = (job: JobRecord) => view.deletions.covers(job);
+  const cleaner = new StoreCleaner({ store: memoryStore(records), view, isDeleted, clock, timers: clock });
+  startLeaderTask(cleaner);
+  let slot = 100;
+  return {
+    keep: (changes: Partial<QueueSettings>) => {
+      const settings = { ...NO_QUEUE_SETTINGS, ...changes };
+      state.apply({ type: 'setQueue', queue: 'default', settings, ifRevision: undefined });
+    },
+    deleteJob: ({ jobId }: JobRecord) =>
+      state.apply({ type: 'deleteJob', jobId, revision: 1, queues: [], childCount: 0, ancestorIds: [], related: [] }),
+    /** Offers a job that has just finished to the store, as the feed does. */
+    feed: async (changes: Partial<JobRecord> = {}) => {
+      const job = aFinishedJob((slot += 1), { finishedAtMs: clock.wallMs(), ...changes });
+      for (const admitted of await cleaner.admit([job])) records.set(admitted.jobId, admitted);
+      return job;
+    },
+    storedAfter: async (durationMs: number) => {
+      await advance(clock, durationMs, 1_000);
+      return [...records.values()];
+    },
+  };
+}
+
+describe('the task store', () => {
+  it('loses a deleted job, and does not get it again', async () => {
+    const { feed, deleteJob, storedAfter } = setUp();
+    const [kept, deleted] = [await feed(), await feed()];
+    deleteJob(deleted);
+    expect(await storedAfter(2_000)).toEqual([kept]);
+    await feed(deleted);
+    expect(await storedAfter(0)).toEqual([kept]);
+  });
+
+  it("loses a job when its queue's retention for that outcome ends", async () => {
+    const { keep, feed, storedAfter } = setUp();
+    keep({ keepSucceededMs: MINUTE_MS });
+    await storedAfter(5_000);
+    const [succeeded, failed] = [await feed(), await feed({ state: 'failed' })];
+    expect(await storedAfter(MINUTE_MS - 2_000)).toEqual([succeeded, failed]);
+    expect(await storedAfter(4_000)).toEqual([failed]);
+  });
+
+  it('follows a change of the retention with the jobs that it already has', async () => {
+    const { keep, feed, storedAfter } = setUp();
+    keep({ keepFailedMs: 0 });
+    const [, failed] = [await feed(), await feed({ state: 'failed' })];
+    keep({ keepSucceededMs: 0, keepFailedMs: 10 * MINUTE_MS });
+    expect(await storedAfter(MINUTE_MS)).toEqual([failed]);
+  });
+});
