@@ -138,6 +138,14 @@ def flood() -> None:
     print("line\n" * 1_000_000 + "last")
 
 
+@synod.handler("fail_at_length")
+def fail_at_length() -> None:
+    Path("started").touch()
+    wait_for_release()
+    print("line\n" * 5_000, end="")
+    raise RuntimeError("after much output")
+
+
 @synod.handler("use_pool")
 def use_pool(start_method: str) -> list[int]:
     with multiprocessing.get_context(start_method).Pool(1) as pool:

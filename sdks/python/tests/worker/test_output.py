@@ -1,7 +1,7 @@
 import pytest
 
 from . import tasks
-from .harness import Harness
+from .harness import Harness, exit_status
 
 
 @pytest.mark.parametrize("concurrency", [1, 2])
@@ -53,3 +53,13 @@ def test_the_end_of_a_large_output_is_kept(harness: Harness) -> None:
     assert chunks[0].truncated
     assert len(output) == 256 * 1024
     assert output.endswith(b"line\nlast\n")
+
+
+def test_a_stopping_worker_waits_until_the_output_of_a_failed_attempt_is_copied(harness: Harness) -> None:
+    worker = harness.start()
+    job_id = harness.submit_and_await_start(tasks.fail_at_length.job())
+    worker.terminate()
+    harness.release()
+    assert exit_status(worker) == 0
+    stdout = b"".join(chunk.data for chunk in harness.client.logs(job_id) if chunk.stream == "stdout")
+    assert stdout == b"line\n" * 5_000

@@ -79,6 +79,7 @@ export class TestCoordinator {
       opened: (session) => {
         this.sessions.opened(session);
       },
+      outputCopier: () => this.sessions.outputCopier,
     });
   }
 

@@ -271,6 +271,29 @@ describe('agent session', () => {
       expect(coordinator.state.machine.worker('w1')?.state).toBe('left');
     });
 
+    it.each([
+      ['stays open for the copies of a worker that assists with them', true],
+      ['does not wait for a worker that would ignore requests for its output', false],
+    ])('%s', async (_claim, assistsCopies) => {
+      const coordinator = new TestCoordinator();
+      let copied = (): void => undefined;
+      const untilCopied = () => new Promise<void>((resolve) => (copied = resolve));
+      coordinator.sessions.outputCopier = { outputWritten: () => undefined, untilCopied };
+      const stream = new TestStream();
+      const session = coordinator.session(stream);
+      const request = hello();
+      Object.assign(request.hello ?? {}, { assistsCopies });
+      watched(session.receive(request));
+      await coordinator.applyNext();
+      expect(stream.written[0]?.welcome?.copiesOutput).toBe(assistsCopies);
+      watched(session.receive(goodbye));
+      await coordinator.applyNext();
+      expect([coordinator.state.machine.worker('w1')?.state, stream.ended]).toEqual(['left', !assistsCopies]);
+      copied();
+      await settled();
+      expect(stream.ended).toBe(true);
+    });
+
     it('still closes the worker if the session breaks meanwhile', async () => {
       const coordinator = new TestCoordinator();
       const { session } = await coordinator.open();
