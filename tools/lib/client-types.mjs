@@ -84,7 +84,7 @@ const RESULTS = {
   KeyMove: {},
   KeyPlacement: { from: 'ShowPlacementResponse' },
   LeadershipTransfer: { from: 'TransferLeadershipResponse' },
-  LogChunk: { from: 'GetJobLogsResponse', optional: ['part', 'cursor'] },
+  LogChunk: { from: 'GetJobLogsResponse', optional: ['part', 'cursor', 'truncatedReason'] },
   LogLine: { optional: ['part'] },
   LogSpan: {},
   LogTime: {},

@@ -1761,7 +1761,7 @@ export interface LogChunk {
    * Set if only the end of the output was kept. Says why no coordinator has a copy, and which setting decides
    * that.
    */
-  readonly truncatedReason: string | undefined;
+  readonly truncatedReason?: string | undefined;
 }
 
 /** One line of a job's output. */
