@@ -67,9 +67,9 @@ export class ArchiveIndex {
     if (this.get(log) === log && !this.poolOf(log).has(log)) this.set(log);
   }
 
-  /** Returns the log to remove next, or undefined if the archive is within these limits. */
-  nextToEvict(maxLogs: number, maxBytes: number): Manifest | undefined {
-    if (this.bytes > maxBytes) {
+  /** Returns the log to remove next, or undefined if `addedBytes` more fit within these limits. */
+  nextToEvict(maxLogs: number, maxBytes: number, addedBytes: number): Manifest | undefined {
+    if (this.bytes + addedBytes > maxBytes) {
       return this.kept.nextToEvict({ maxSize: maxBytes / 2 }) ?? this.others.nextToEvict({ maxSize: 0 });
     }
     if (this.count <= maxLogs) return undefined;

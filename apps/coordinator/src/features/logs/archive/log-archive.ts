@@ -201,8 +201,8 @@ export class LogArchive {
     const { index, settings } = this;
     const spareBytes = await this.stores.store.spareBytes();
     this.noteDisk(spareBytes - bytes);
-    const maxBytes = Math.min(settings.maxBytes, index.bytes + spareBytes) - bytes;
-    const next = () => index.nextToEvict(settings.maxLogs, maxBytes);
+    const maxBytes = Math.min(settings.maxBytes, index.bytes + spareBytes);
+    const next = () => index.nextToEvict(settings.maxLogs, maxBytes, bytes);
     const evicted: Manifest[] = [];
     for (let log = next(); log !== undefined; log = next()) {
       index.delete(log);
@@ -210,7 +210,7 @@ export class LogArchive {
     }
     this.evictedLogs += evicted.length;
     await this.removeNow(evicted);
-    return maxBytes >= 0;
+    return index.bytes + bytes <= maxBytes;
   }
 
   private noteDisk(spareBytes: number): void {
