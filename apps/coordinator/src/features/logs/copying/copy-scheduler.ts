@@ -15,6 +15,8 @@ export interface CopyLimits {
   readonly maxActive: number;
   /** Lower than `maxActive`, so that one queue never makes another one wait. */
   readonly maxActivePerQueue: number;
+  /** If true, a queue's newest task runs first. By default, its oldest does. */
+  readonly newestFirst?: boolean;
 }
 
 /** `again` repeats a task after the next tick. `failed` repeats it a few times, after ever longer pauses. */
@@ -162,12 +164,13 @@ export class CopyScheduler<Task extends CopyTask> {
   }
 
   private startNext(): void {
-    const { maxActive, maxActivePerQueue } = this.limits;
+    const { maxActive, maxActivePerQueue, newestFirst = false } = this.limits;
     // A queue that has had its turn moves to the end of the map, where this loop meets it again.
     for (const [queue, line] of this.lines) {
       if (this.active.size >= maxActive) return;
-      const [entry] = line;
-      if (entry === undefined || (this.activeByQueue.get(queue)?.size ?? 0) >= maxActivePerQueue) continue;
+      if ((this.activeByQueue.get(queue)?.size ?? 0) >= maxActivePerQueue) continue;
+      const [entry] = newestFirst ? [...line].slice(-1) : line;
+      if (entry === undefined) continue;
       line.delete(entry);
       this.lines.delete(queue);
       if (line.size > 0) this.lines.set(queue, line);

@@ -147,6 +147,14 @@ describe('log collector', () => {
     expect(bench.copied.slice(4)).toEqual([jobId]);
   });
 
+  it('copies the newest output of a queue first, because its worker is the most likely to have it', async () => {
+    const bench = new Bench();
+    const jobIds = Array.from({ length: 10 }, () => bench.run({ ...LARGE, ...FAILED }));
+    bench.copies[0]?.end();
+    await settled();
+    expect(bench.copied.slice(4)).toEqual(jobIds.slice(-1));
+  });
+
   it('follows an attempt that its own worker announces, and stops when the attempt is lost', () => {
     const bench = new Bench();
     const jobId = bench.start();

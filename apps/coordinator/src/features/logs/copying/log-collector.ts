@@ -28,9 +28,10 @@ export interface LogCollectorModules {
   readonly component: Component;
 }
 
-/** Together, these take fewer streams than the 256 that a worker serves at once. */
+/** Together with those of finished attempts, these copies take fewer than the 256 streams that a worker serves at once. */
 const RUNNING_LIMITS = { maxTasks: 50_000, maxActive: 128, maxActivePerQueue: 96 };
-const FINISHED_LIMITS = { maxTasks: 10_000, maxActive: 16, maxActivePerQueue: 4 };
+/** If a queue produces output faster than it is copied, its workers have already dropped the oldest that waits. */
+const FINISHED_LIMITS = { maxTasks: 10_000, maxActive: 16, maxActivePerQueue: 4, newestFirst: true };
 /** While running attempts wait to be copied, the others make way after this long, and later resume. */
 const TURN_MS = 10_000;
 const TICK_MS = 1_000;
