@@ -112,7 +112,7 @@ class _QueueLogs:
 
 
 class RecentLogs:
-    """The logs of the attempts that finished last. When there are too many, the queue with the most loses its oldest."""
+    """The logs of the attempts that finished last. If there are too many, the queue with the most loses its oldest."""
 
     def __init__(self) -> None:
         self._by_queue: dict[str, _QueueLogs] = {}

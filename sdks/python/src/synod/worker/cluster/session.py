@@ -147,7 +147,9 @@ class Session:
                 await stream.write(wire.SessionRequest(goodbye=wire.Goodbye()))
                 await stream.end()
                 # The coordinator normally ends the call sooner.
-                await asyncio.sleep(_GOODBYE_TIMEOUT_SECONDS + (_OUTPUT_COPY_WAIT_SECONDS if self._copies_output else 0))
+                await asyncio.sleep(
+                    _GOODBYE_TIMEOUT_SECONDS + (_OUTPUT_COPY_WAIT_SECONDS if self._copies_output else 0)
+                )
                 return
             else:
                 await self._outbox.due.wait()
