@@ -13,6 +13,8 @@ import type { Tree } from './lmdb-environment.js';
 const INDEXED_AT_ONCE = 200;
 /** A portion of history that is being indexed ends once its job records total this many bytes. */
 const INDEXED_AT_ONCE_BYTES = 2 ** 20;
+/** How many bytes of job records are described before yielding to the event loop: a few milliseconds of work. */
+const DESCRIBED_PER_TURN_BYTES = 32 * 1024;
 
 /**
  * A summary of one write to the job history. A write stores one or more blocks of job records. The database keys of
@@ -99,7 +101,7 @@ export interface DescribedWrites {
 
 /**
  * Reads one portion of the writes, starting at the database key `from`, and completes the summaries that lack search
- * terms or groups, or are damaged. Yields to the event loop after each block of job records that it reads. Returns
+ * terms or groups, or are damaged. Yields to the event loop while it reads job records. Returns
  * undefined if the store was closed in the meantime.
  */
 export async function describeWrites(
@@ -111,6 +113,7 @@ export async function describeWrites(
   const keys = [...trees.writes.getKeys({ start: from, limit: INDEXED_AT_ONCE + 1 })].map((key) => Buffer.from(key));
   const writes: DescribedWrite[] = [];
   let bytes = 0;
+  let yieldAtBytes = 0;
   for (const key of keys.slice(0, INDEXED_AT_ONCE)) {
     if (bytes >= INDEXED_AT_ONCE_BYTES) return { writes, next: key };
     const row = trees.writes.getBinary(key);
@@ -125,6 +128,8 @@ export async function describeWrites(
     for (const block of blocksOfWrite(trees.blocks, key, nextWrite(trees.writes, key))) {
       blocks.push(describe(block));
       bytes += block.records.length;
+      if (bytes < yieldAtBytes) continue;
+      yieldAtBytes = bytes + DESCRIBED_PER_TURN_BYTES;
       await new Promise((resolve) => setImmediate(resolve));
       if (isClosed()) return undefined;
     }

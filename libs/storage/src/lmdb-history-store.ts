@@ -271,6 +271,7 @@ class LmdbHistoryStore implements HistoryStore {
   rewrite(changes: readonly BatchChange[], notes: ReadonlyMap<string, object | undefined> = new Map()): Promise<void> {
     const { trees } = this.environment;
     return this.#step(() => {
+      if (changes.length > 0 && !this.#isGrouped) throw new Error('the finished jobs are being indexed');
       const batches = changes.flatMap((change) => {
         const summary = this.#summary(change.batch);
         return summary === undefined ? [] : [planRewrite(trees, summary.written, summary.blocks, change)];
