@@ -24,9 +24,12 @@ describe('job files (3 coordinators, 2 agents)', () => {
   const show = (jobId: string | undefined) => examples.show(jobId);
   const ended = (jobIds: readonly (string | undefined)[]) => examples.ended(jobIds);
 
-  it('are all covered by a spec in this directory', () => {
-    const specs = readdirSync(__dirname).filter((name) => name.endsWith('.spec.ts'));
-    const text = specs.map((name) => readFileSync(join(__dirname, name), 'utf8')).join('\n');
+  it('are all covered by an end-to-end test', () => {
+    const folder = join(__dirname, '..');
+    const specs = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) =>
+      name.endsWith('.spec.ts'),
+    );
+    const text = specs.map((name) => readFileSync(join(folder, name), 'utf8')).join('\n');
     const files = readdirSync(join(__dirname, '../../../examples')).filter((name) =>
       /\.(ya?ml|json|crontab)$/.test(name),
     );
