@@ -120,7 +120,7 @@ export class HistoryEditor {
         const plan = planBlock(block, notes);
         let edit: BlockEdit = plan === 'removed' ? plan : undefined;
         if (typeof plan === 'function') {
-          const records = read(block);
+          const records = read({ slot: block.slot, part: block.part });
           isComplete &&= records !== undefined;
           edit = records && (await editBlock(block, records, plan, this.pace));
           await this.pace(weightOf([block]));

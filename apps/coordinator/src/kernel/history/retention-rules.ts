@@ -129,10 +129,10 @@ export class RetentionRules {
     const dropUnlessKept = (setting: RetentionSetting, isFirm: boolean): Drop | Placement =>
       keeper === undefined || isFirm ? this.drop(queue, root.run, setting, isFirm) : stay(keeper);
 
+    if (cut.setting === 'keptRunsBudget') return dropUnlessKept(cut.setting, true);
     const limit = this.ageLimit({ queue, outcome });
     if (atMs < limit.beforeMs) return dropUnlessKept(limit.setting, limit.isFirm);
     if (cut.kind === 'age') return stay(keeper === undefined ? undefined : group.keptBy);
-    if (cut.setting === 'keptRunsBudget') return dropUnlessKept(cut.setting, true);
     // A child job waits for the turn of its parent, which may be in another queue or have finished later.
     const place = stay();
     const isEarly = record.part !== undefined && outcome !== 'pending' && atMs > cut.throughMs;
