@@ -11,8 +11,8 @@ export interface UnknownJobModules {
 
 /**
  * Says in a `JOB_UNKNOWN` status why the job may be gone. A deletion is remembered for some minutes. Nothing
- * remembers a dropped job, so the status names the setting that last dropped any.
- * Other statuses, and those for ids that were never issued, stay as they are.
+ * remembers a dropped job, so the status names the setting that last dropped any. Other statuses, and those for ids
+ * that were never issued, stay as they are.
  */
 export function explainUnknownJob({ view, history }: UnknownJobModules, status: StatusDescription): StatusDescription {
   const { jobId = '' } = status.metadata;

@@ -177,6 +177,18 @@ describe('the bundle of a kept run', () => {
     expect(stored('used')).toEqual([]);
   });
 
+  it('goes with a deleted run, whose place becomes free', () => {
+    const first = runWith('v1', { keepRuns: 2 });
+    const jobId = runWith('v2', { keepRuns: 2 });
+    define({ keepRuns: 2 });
+    const { revision } = driver.job(jobId);
+    const facts = { revision, queues: ['default'], childCount: 0, ancestorIds: [], related: [] };
+    driver.command({ type: 'deleteJob', jobId, scheduleId: 'nightly', ...facts });
+    expect([run(), first]).toEqual(keptIds());
+    passRetention();
+    expect(stored('v1', 'v2')).toEqual(['v1']);
+  });
+
   it('is kept for a run from before the upgrade', () => {
     start(12);
     runWith('v1');
