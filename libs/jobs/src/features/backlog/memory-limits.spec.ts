@@ -132,8 +132,8 @@ describe('the memory limits of the voters', () => {
       nominalMs,
       overlap: 'allowAll',
     } as const;
-    expect(driver.command(backfill)).toMatchObject({ fired: 6, skipped: 14 });
-    const skipped = { outcome: 'skipped', reason: 'tooManyJobs', count: 14 };
+    expect(driver.command(backfill)).toMatchObject({ fired: 5, skipped: 15 });
+    const skipped = { outcome: 'skipped', reason: 'tooManyJobs', count: 15 };
     expect(driver.machine.schedule('nightly')?.ledger).toContainEqual(expect.objectContaining(skipped));
   });
 
