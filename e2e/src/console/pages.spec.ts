@@ -194,7 +194,8 @@ describeWithChromium('console in Chromium (1 coordinator, tokens)', () => {
 
   it('a finished job is deleted from its page', async () => {
     const { client } = cluster;
-    const { jobId } = await client.wait(await client.submit(sh('true')));
+    const { jobId } = await client.submit(sh('true'));
+    await client.wait(jobId);
     await page.goto(`${base}/jobs/${jobId}`);
     await press(page, 'Delete', 'Delete the job');
     await see(page, `${jobId} is deleted.`);

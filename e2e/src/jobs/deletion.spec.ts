@@ -48,7 +48,11 @@ describe('the deletion of jobs (3 coordinators, 1 agent)', () => {
 
   afterAll(() => Promise.all([cluster.stop(), receivers.stop()]));
 
-  const finished = async (spec: JobSpec) => (await cluster.client.wait(await cluster.client.submit(spec))).jobId;
+  async function finished(spec: JobSpec): Promise<string> {
+    const { jobId } = await cluster.client.submit(spec);
+    await cluster.client.wait(jobId);
+    return jobId;
+  }
 
   const hasArchived = (id: string, jobId: string) =>
     readdirSync(join(cluster.dataOf(id), 'logs', 'attempts')).some((name) => name.startsWith(jobId));
@@ -75,7 +79,7 @@ describe('the deletion of jobs (3 coordinators, 1 agent)', () => {
         await expect(client.retry(jobId)).rejects.toMatchObject({ code: 'notFound' });
         await expect(client.resubmit(jobId)).rejects.toMatchObject({ code: 'notFound' });
       }
-      await untilPasses(`${id} to have its whole history`, () => client.bulk.count());
+      await until(`${id} to have its whole history`, () => client.bulk.count());
       await until(`${id} to purge its archive`, () => !deletedIds.some((jobId) => hasArchived(id, jobId)) || undefined);
       const paths = ['jobs', 'jobs?childJobs=true', 'jobs?states=failed', 'queues/people', 'audit'];
       const answers = (await Promise.all(paths.map(async (path) => (await http(path)).text()))).join();

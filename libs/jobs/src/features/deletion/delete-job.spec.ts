@@ -83,9 +83,10 @@ describe('a deletion', () => {
   it('leaves the idempotency key, so that the job is not submitted again', () => {
     const driver = start();
     const submit: Command = { type: 'submitJobs', specs: [aSpec()], idempotencyKey: 'order-1' };
-    const { jobIds } = driver.command(submit) as { jobIds: readonly [JobId] };
-    driver.command({ type: 'cancelJob', jobId: jobIds[0], reason: '' });
-    driver.delete(jobIds[0]);
+    const { jobIds } = driver.command(submit) as { jobIds: readonly JobId[] };
+    const [jobId = ''] = jobIds;
+    driver.command({ type: 'cancelJob', jobId, reason: '' });
+    driver.delete(jobId);
     driver.forgetAll();
     expect(driver.command(submit)).toMatchObject({ jobIds, replayed: true });
   });
