@@ -1,7 +1,7 @@
 import { seal, unseal } from './bytes.js';
 import { indexRows, readBlockKey } from './history-index.js';
 import { countJobs } from './history-shares.js';
-import type { BlockRecords, BlockSummary, HistoryBlock } from './history-store.js';
+import type { BlockRecords, BlockShare, BlockSummary, HistoryBlock } from './history-store.js';
 import { termsOfBlocks } from './history-terms.js';
 import type { SpanTerms } from './history-terms.js';
 import type { Tree } from './lmdb-environment.js';
@@ -36,15 +36,16 @@ export interface Written {
   readonly terms?: readonly (readonly [span: number, terms: readonly number[]])[];
   /** The names of the groups that `contents` refers to. Both are absent if an older version made the write. */
   readonly groups?: readonly string[];
-  readonly contents?: readonly (readonly [slot: number, part: number, ...shares: StoredShare[]])[];
+  readonly contents?: readonly (readonly [slot: number, part: number, shares: readonly StoredShare[]])[];
 }
 
-/** A `BlockShare` without the names of its fields, because a write may have thousands. */
+/** A `BlockShare` without field names and long numbers, because a write may have thousands. */
 type StoredShare = readonly [
   group: number,
   jobs: number,
   bytes: number,
-  oldestMs: number,
+  /** How long before the write's `finishedAtMs` the oldest job finished. */
+  ageMs: number,
   durationMs: number,
   numbers?: readonly number[],
 ];
@@ -56,30 +57,29 @@ export function summarize(
 ): Written {
   const groups = new Map<string, number>();
   let finishedAtMs = 0;
+  for (const { shares } of blocks) for (const { newestMs } of shares) finishedAtMs = Math.max(finishedAtMs, newestMs);
   const contents = blocks.map(({ slot, part, shares }) => {
     const stored = shares.map(({ group, jobs, bytes, oldestMs, newestMs, numbers }): StoredShare => {
-      const number = groups.get(group) ?? groups.size;
-      groups.set(group, number);
-      finishedAtMs = Math.max(finishedAtMs, newestMs);
+      let number = groups.get(group);
+      if (number === undefined) groups.set(group, (number = groups.size));
+      const ageMs = finishedAtMs - oldestMs;
       const durationMs = newestMs - oldestMs;
-      if (numbers === undefined) return [number, jobs, bytes, oldestMs, durationMs];
-      return [number, jobs, bytes, oldestMs, durationMs, numbers];
+      if (numbers === undefined) return [number, jobs, bytes, ageMs, durationMs];
+      return [number, jobs, bytes, ageMs, durationMs, numbers];
     });
-    return [slot, part, ...stored] as const;
+    return [slot, part, stored] as const;
   });
   const jobs = countJobs(blocks);
   return { blocks: blocks.length, jobs, finishedAtMs, rows, terms, groups: [...groups.keys()], contents };
 }
 
 /** Returns the blocks that a summary lists, or undefined if an older version wrote it. */
-export function blocksOfSummary({ groups = [], contents }: Written): readonly BlockSummary[] | undefined {
-  return contents?.map(([slot, part, ...stored]) => {
-    const shares = stored.map(([number, jobs, bytes, oldestMs, durationMs, numbers]) => {
-      const group = groups[number] as string;
-      return { group, jobs, bytes, oldestMs, newestMs: oldestMs + durationMs, numbers };
-    });
-    return { slot, part, shares };
-  });
+export function blocksOfSummary({ finishedAtMs, groups = [], contents }: Written): readonly BlockSummary[] | undefined {
+  const shareOf = ([number, jobs, bytes, ageMs, durationMs, numbers]: StoredShare): BlockShare => {
+    const oldestMs = finishedAtMs - ageMs;
+    return { group: groups[number] as string, jobs, bytes, oldestMs, newestMs: oldestMs + durationMs, numbers };
+  };
+  return contents?.map(([slot, part, shares]) => ({ slot, part, shares: shares.map(shareOf) }));
 }
 
 export function namesOf(spans: readonly SpanTerms[]): NonNullable<Written['terms']> {

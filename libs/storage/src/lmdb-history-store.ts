@@ -66,6 +66,13 @@ interface Step extends Update {
   readonly head: Head;
 }
 
+/** A batch's summary: as stored, as parsed, and as a list of blocks. */
+interface Summary {
+  readonly row: Buffer;
+  readonly written: Written;
+  readonly blocks: readonly BlockSummary[];
+}
+
 /** Opens the history in `path`, or creates an empty one. The caller must ensure that only one process uses it. */
 export function openHistoryStore(path: string): HistoryStore {
   mkdirSync(path, { recursive: true });
@@ -93,6 +100,8 @@ class LmdbHistoryStore implements HistoryStore {
   #isIndexed: boolean;
   #isGrouped: boolean;
   readonly #groups: GroupIndex;
+  /** The summary that was read last. A large batch is usually rewritten right after it has been read. */
+  #lastSummary: Summary | undefined;
   readonly notes = new Map<string, object>();
 
   constructor(
@@ -311,12 +320,13 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   /** Returns undefined if there is no such batch. A damaged summary throws, and the next `index` builds it again. */
-  #summary(batch: BlockKey): { readonly written: Written; readonly blocks: readonly BlockSummary[] } | undefined {
+  #summary(batch: BlockKey): Summary | undefined {
     const row = this.environment.trees.writes.getBinary(blockKey(batch));
     if (row === undefined) return undefined;
+    if (this.#lastSummary?.row.equals(row) === true) return this.#lastSummary;
     const written = fromJson<Written>(row);
     const blocks = written && blocksOfSummary(written);
-    if (written !== undefined && blocks !== undefined) return { written, blocks };
+    if (written !== undefined && blocks !== undefined) return (this.#lastSummary = { row, written, blocks });
     this.#isGrouped = false;
     throw new Error(`the summary of the finished jobs from slot ${String(batch.slot)} on is damaged`);
   }

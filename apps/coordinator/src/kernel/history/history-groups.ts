@@ -62,6 +62,10 @@ export function firstPlacement(record: JobRecord): Placement {
 
 /** Returns the shares of a block of `blockBytes` whose jobs have these placements. Each job counts with equal bytes. */
 export function sharesOf(placements: readonly Placement[], blockBytes: number): readonly BlockShare[] {
+  const [first] = placements;
+  // A cluster that takes its jobs one by one has a block for each.
+  if (first !== undefined && placements.length === 1)
+    return [{ group: first.group, jobs: 1, bytes: blockBytes, oldestMs: first.atMs, newestMs: first.atMs }];
   const groups = new Map<string, { numbers: number[]; oldestMs: number; newestMs: number }>();
   for (const [number, { group, atMs }] of placements.entries()) {
     const found = groups.get(group);

@@ -99,7 +99,12 @@ export class HistoryPruner {
   }
 }
 
-type CutsByGroup = Map<string, { readonly group: Group; readonly cut: Cut }>;
+interface GroupCut {
+  readonly group: Group;
+  readonly cut: Cut;
+}
+
+type CutsByGroup = Map<string, GroupCut>;
 
 /** The cuts that are carried out together. */
 class Cuts {
@@ -134,16 +139,18 @@ class Cuts {
   }
 
   private planBlock(block: BlockSummary, cuts: CutsByGroup, notes: NoteChanges): ReturnType<PlanBlock> {
-    const reached = block.shares.flatMap((share) => {
+    let isReached = false;
+    let isWhole = true;
+    for (const share of block.shares) {
       const planned = cuts.get(share.group);
-      return planned !== undefined && reaches(planned.cut, block, share) ? [{ share, ...planned }] : [];
-    });
-    if (reached.length === 0) return undefined;
-    const isWhole =
-      reached.length === block.shares.length &&
-      reached.every(({ share, group, cut }) => group.kind === 'plain' && takesAll(cut, share));
+      const reachesShare = planned !== undefined && reaches(planned.cut, block, share);
+      isReached ||= reachesShare;
+      isWhole &&= reachesShare && planned.group.kind === 'plain' && takesAll(planned.cut, share);
+    }
+    if (!isReached) return undefined;
     if (isWhole) {
-      for (const { share, group, cut } of reached) {
+      for (const share of block.shares) {
+        const { group, cut } = cuts.get(share.group) as GroupCut;
         if (cut.kind === 'size') cut.jobs -= share.jobs;
         notes.droppedFromQueue(group.queue, share.newestMs, cut.setting);
         this.dropped += share.jobs;
