@@ -30,6 +30,8 @@ const UNITS_PER_TURN = 200;
  */
 const CHANGED_AT_ONCE = 1_000;
 const KEYS_PER_BATCH = 10;
+/** Filtering this many jobs out of the index rows takes about as long as changing one key. */
+const JOBS_PER_KEY = 5;
 const PAGE_BYTES = 4_096;
 /** The work of looking up one job in the index, whose rows may list thousands. */
 const LOOKUP_UNITS = 5;
@@ -154,7 +156,8 @@ function plansFor(blocks: readonly StoredBlock[], planOf: (block: BlockKey) => '
 
 function weightOf(blocks: readonly BlockSummary[]): number {
   let weight = blocks.length;
-  for (const { shares } of blocks) for (const { bytes } of shares) weight += bytes / PAGE_BYTES;
+  for (const { shares } of blocks)
+    for (const { jobs, bytes } of shares) weight += jobs / JOBS_PER_KEY + bytes / PAGE_BYTES;
   return weight;
 }
 
