@@ -122,7 +122,8 @@ describe('the settings of queues that share a cluster', () => {
 
   it("large dead letters push out only their own queue's, and a redrive says how to reach those", async () => {
     const { client } = cluster;
-    await client.wait(await client.submit({ queue: 'quiet', exec: { command: 'false' } }));
+    const { jobId } = await client.submit({ queue: 'quiet', exec: { command: 'false' } });
+    await client.wait(jobId);
     await client.queues.pause('large');
     const exec = { command: 'cat', stdin: Buffer.alloc(200_000) };
     const jobs = Array.from({ length: 10 }, () => ({ queue: 'large', exec, scheduleToStartTimeoutMs: 1_000 }));
