@@ -123,7 +123,7 @@ describe('a deletion', () => {
     expect(as('red', deletionOf(job))).toEqual(refused({ code: 'wrongQueue', queue: 'blue' }));
     expect(as('blue', deletionOf(job))).toEqual(DELETED);
     expect(driver.machine.access.audit(({ subject }) => subject === 'job', 1)).toMatchObject([
-      { action: 'deleted', id: job.jobId, queue: 'blue' },
+      { action: 'deleted', target: job.jobId, queue: 'blue' },
     ]);
   });
 
@@ -170,9 +170,10 @@ describe('a race with a deletion', () => {
 
   it('that a late report loses changes nothing', () => {
     const driver = start();
-    const jobId = driver.submitOne({ mode: 'atMostOnce' });
+    const jobId = driver.submitOne();
     const attempt = driver.assign(jobId, 'w1');
     driver.command({ type: 'closeWorker', workerId: 'w1', incarnation: 1, cause: 'left' });
+    driver.command({ type: 'cancelJob', jobId, reason: '' });
     expect(driver.delete(jobId)).toEqual(DELETED);
     expect(driver.finish('w1', attempt)).toEqual(reported('stale'));
     expect([driver.machine.job(jobId), driver.retired]).toEqual([undefined, []]);
