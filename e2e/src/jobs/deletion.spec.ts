@@ -43,7 +43,8 @@ describe('the deletion of jobs (3 coordinators, 1 agent)', () => {
 
   beforeAll(async () => {
     receivers = await Receivers.start();
-    cluster = await LocalCluster.start({ coordinators: 3, agents: 1, coordinatorArgs: ['--log-kept-slots', '100'] });
+    const coordinatorArgs = ['--log-kept-slots', '100', '--smtp', receivers.smtp];
+    cluster = await LocalCluster.start({ coordinators: 3, agents: 1, coordinatorArgs });
   });
 
   afterAll(() => Promise.all([cluster.stop(), receivers.stop()]));
@@ -57,12 +58,19 @@ describe('the deletion of jobs (3 coordinators, 1 agent)', () => {
   const hasArchived = (id: string, jobId: string) =>
     readdirSync(join(cluster.dataOf(id), 'logs', 'attempts')).some((name) => name.startsWith(jobId));
 
+  /** A backup also makes the member write its history and a checkpoint. */
+  function backupOf(id: string): Promise<Buffer> {
+    const client = new SynodClient({ addresses: [cluster.addressOf(id)] });
+    return backupContents(client).finally(() => client.close());
+  }
+
   /** Adds log entries until the running members have trimmed all that the absent one needs. Returns its last slot. */
   async function trimLogsWithout(absentId: string): Promise<number> {
     const lastSlot = Math.max(...(await cluster.status()).members.map(({ appliedSlot }) => appliedSlot));
     await until('the others to trim their logs', async () => {
-      for (let entry = 0; entry < 20; entry += 1) await cluster.client.queues.pause('filler');
+      for (let entry = 0; entry < 110; entry += 1) await cluster.client.queues.pause('filler');
       const others = (await cluster.status()).members.filter(({ id }) => id !== absentId);
+      for (const { id } of others) await backupOf(id);
       return others.every(({ trimmedThroughSlot }) => trimmedThroughSlot > lastSlot) || undefined;
     });
     return lastSlot;
@@ -118,7 +126,7 @@ describe('the deletion of jobs (3 coordinators, 1 agent)', () => {
 
   it('leaves the payload in no answer and no later backup, even on a member that was away', async () => {
     const { client } = cluster;
-    await client.notifications.set('ops', { to: [receivers.url], on: ['failed'], queue: 'people' });
+    await client.notifications.set('ops', { to: ['mailto:ops@example.org'], on: ['failed'], queue: 'people' });
     const steps = [{ name: 'each', job: printing(SECRET), items: ['a', 'b'] }];
     const labels = { customer: '42' };
     const [succeeded = '', failed = '', workflow = '', array = ''] = await Promise.all(
@@ -138,9 +146,7 @@ describe('the deletion of jobs (3 coordinators, 1 agent)', () => {
     const leader = await cluster.leader();
     const awayId = cluster.coordinatorIds().find((id) => id !== leader) ?? '';
     await untilPasses('the output to be archived', async () => expect(hasArchived(awayId, failed)).toBe(true));
-    // A backup makes the member write the jobs to its disk.
-    const away = new SynodClient({ addresses: [cluster.addressOf(awayId)] });
-    expect(mentions(await backupContents(away).finally(() => away.close()), SECRET)).toBe(true);
+    expect(mentions(await backupOf(awayId), SECRET)).toBe(true);
     await cluster.process(awayId).end('SIGKILL');
 
     const meanwhile = await finished(printing(SECRET));
@@ -152,9 +158,11 @@ describe('the deletion of jobs (3 coordinators, 1 agent)', () => {
 
     const lastSlot = await trimLogsWithout(awayId);
     await cluster.startCoordinator(awayId);
+    await untilPasses('the member to install a snapshot', async () => {
+      const back = (await cluster.status()).members.find(({ id }) => id === awayId);
+      expect(back?.trimmedThroughSlot).toBeGreaterThan(lastSlot);
+    });
     await cluster.allHealthy();
-    const back = (await cluster.status()).members.find(({ id }) => id === awayId);
-    expect(back?.trimmedThroughSlot).toBeGreaterThan(lastSlot);
     for (const id of cluster.coordinatorIds()) await expectOnlyHarmlessData(id, deletedIds);
     const audited = await all(client.access.audit({ subject: 'job', target: failed }));
     expect(audited).toMatchObject([{ action: 'deleted' }]);
