@@ -175,7 +175,7 @@ describe('a race with a deletion', () => {
     driver.command({ type: 'closeWorker', workerId: 'w1', incarnation: 1, cause: 'left' });
     driver.command({ type: 'cancelJob', jobId, reason: '' });
     expect(driver.delete(jobId)).toEqual(DELETED);
-    expect(driver.finish('w1', attempt)).toEqual(reported('stale'));
+    expect(driver.finish('w1', attempt)).toEqual(reported('duplicate'));
     expect([driver.machine.job(jobId), driver.retired]).toEqual([undefined, []]);
   });
 });
