@@ -93,7 +93,9 @@ describe('a full history', () => {
     const quietJobs: JobRecord[] = [];
     const busy: JobRecord[] = [];
     for (let batch = 0; batch < 3; batch += 1) {
-      const [one, mixed, pure] = [harness.job('quiet'), harness.jobs('busy', 4), harness.jobs('busy', 4)];
+      const one = harness.job('quiet');
+      const mixed = harness.jobs('busy', 4);
+      const pure = harness.jobs('busy', 4);
       await harness.write([one, ...mixed], pure);
       quietJobs.push(one);
       busy.push(...mixed, ...pure);
