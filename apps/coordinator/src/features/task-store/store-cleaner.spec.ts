@@ -59,7 +59,8 @@ function setUp() {
 describe('the task store', () => {
   it('loses a deleted job, and does not get it again', async () => {
     const { feed, deleteJob, storedAfter } = setUp();
-    const [kept, deleted] = [await feed(), await feed()];
+    const kept = await feed();
+    const deleted = await feed();
     deleteJob(deleted);
     expect(await storedAfter(2_000)).toEqual([kept]);
     await feed(deleted);
@@ -70,7 +71,8 @@ describe('the task store', () => {
     const { keep, feed, storedAfter } = setUp();
     keep({ keepSucceededMs: MINUTE_MS });
     await storedAfter(5_000);
-    const [succeeded, failed] = [await feed(), await feed({ state: 'failed' })];
+    const succeeded = await feed();
+    const failed = await feed({ state: 'failed' });
     expect(await storedAfter(MINUTE_MS - 2_000)).toEqual([succeeded, failed]);
     expect(await storedAfter(4_000)).toEqual([failed]);
   });
@@ -78,7 +80,8 @@ describe('the task store', () => {
   it('follows a change of the retention with the jobs that it already has', async () => {
     const { keep, feed, storedAfter } = setUp();
     keep({ keepFailedMs: 0 });
-    const [, failed] = [await feed(), await feed({ state: 'failed' })];
+    await feed();
+    const failed = await feed({ state: 'failed' });
     keep({ keepSucceededMs: 0, keepFailedMs: 10 * MINUTE_MS });
     expect(await storedAfter(MINUTE_MS)).toEqual([failed]);
   });

@@ -56,7 +56,8 @@ describe('a deleted job (N=3)', () => {
   }
 
   it('is hidden at once, and then leaves each history with its children', async () => {
-    const [kept, parent] = [await cancelled(), await cancelled(anArray(3))];
+    const kept = await cancelled();
+    const parent = await cancelled(anArray(3));
     const leader = group.theLeader();
     const purged: JobId[] = [];
     leader.kernel.deletions.onPurge((jobIds) => void purged.push(...jobIds));
@@ -78,7 +79,8 @@ describe('a deleted job (N=3)', () => {
   });
 
   it('is purged by a member that was away and comes back by a snapshot', async () => {
-    const [kept, before] = [await cancelled(), await cancelled()];
+    const kept = await cancelled();
+    const before = await cancelled();
     const away = group.followers()[0] as TestNode;
     await group.outcome('a write', away.history.written());
     group.crash(away.id);

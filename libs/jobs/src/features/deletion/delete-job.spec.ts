@@ -68,7 +68,8 @@ describe('a deletion', () => {
   it('takes the children along, both from the state and from the history', () => {
     const driver = start();
     const parent = driver.submitOne(anArray(2, 0, 1));
-    const [settled, once] = [driver.part(parent, 0), driver.part(parent, 1)];
+    const settled = driver.part(parent, 0);
+    const once = driver.part(parent, 1);
     driver.run(parent, 0);
     driver.assign(once, 'w1');
     driver.command({ type: 'closeWorker', workerId: 'w1', incarnation: 1, cause: 'left' });
@@ -129,7 +130,8 @@ describe('a deletion', () => {
 
   it('is refused while too many are remembered', () => {
     const driver = start({ maxPendingDeletions: 1 });
-    const [first, second] = [driver.cancelled(), driver.cancelled()];
+    const first = driver.cancelled();
+    const second = driver.cancelled();
     driver.delete(first);
     expect(driver.delete(second)).toEqual(refused({ code: 'tooManyDeletions', limit: 1 }));
     driver.forgetAll();
@@ -160,7 +162,8 @@ describe('a race with a deletion', () => {
 
   it('is no obstacle to the retry of a job that was read afterwards', () => {
     const driver = start();
-    const [deleted, jobId] = [driver.cancelled(), driver.cancelled()];
+    const deleted = driver.cancelled();
+    const jobId = driver.cancelled();
     driver.delete(deleted);
     driver.forgetAll();
     const lastDeletion = driver.machine.deletions.lastOrder;

@@ -28,7 +28,8 @@ const retiredIds = () => driver.retired.map(({ jobId }) => jobId);
 describe('a dead letter', () => {
   it("leaves the state when its own queue's retention ends", () => {
     keepFailed(HOUR_MS);
-    const [jobId] = [deadLetter(), deadLetter('other')];
+    const jobId = deadLetter();
+    deadLetter('other');
     driver.pass(HOUR_MS - 1);
     expect(retiredIds()).toEqual([]);
     driver.pass(1);
