@@ -16,9 +16,8 @@ export async function cliPage({ buildCommands, InformationRequested }) {
   const helpOf = async (path) => {
     const { root } = buildCommands(io);
     for (const command of commandsBelow(root)) {
-      const { helpWidth, sortSubcommands } = command.configureHelp();
       // The global options are listed only once, under `synod`.
-      command.configureHelp({ helpWidth, sortSubcommands, showGlobalOptions: false });
+      command.configureHelp({ ...command.configureHelp(), showGlobalOptions: false });
     }
     try {
       await root.run([...path, '--help']);

@@ -1,6 +1,6 @@
 import { VERSION } from '@synod/base';
 import { addFlags, InformationRequested, UsageCommand } from '@synod/config';
-import type { Command } from 'commander';
+import { Help, type Command } from 'commander';
 import { addShortFlags, refuseAmbiguousShortFlags, withFlagAdvice } from './aliases/flag-aliases.js';
 import { resolveAliases } from './aliases/resolve-aliases.js';
 import { addApplyCommand, addDiffCommand } from './commands/apply.js';
@@ -148,13 +148,18 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
   }
 }
 
+/** A command as a list of commands shows it. Its alias is left out, so that the help teaches one spelling. */
+function subcommandTerm(command: Command): string {
+  return new Help().subcommandTerm(command).replace(`|${command.alias()}`, '');
+}
+
 /**
  * Applies the settings that all CLI commands share to `command` and its subcommands. The help lists the global flags,
  * short flags are accepted, whitespace around ids is trimmed, and choices are case-insensitive.
  */
 function configureCommandTree(command: UsageCommand, io: CliIo): void {
   const helpWidth = Math.min(120, io.stdout.columns ?? 100);
-  command.configureHelp({ showGlobalOptions: true, sortSubcommands: false, helpWidth });
+  command.configureHelp({ showGlobalOptions: true, sortSubcommands: false, helpWidth, subcommandTerm });
   addShortFlags(command);
   trimIds(command);
   ignoreChoiceCase(command);

@@ -161,6 +161,13 @@ describe('help', () => {
     expect(cli.io.stdout.text).toMatch(/^ {2}undrain <id>/m);
     expect(cli.io.stdout.text).not.toMatch(/uncordon|^ {2}help\b/m);
   });
+
+  it('another spelling of a command has its help, and is suggested for a typo', async () => {
+    await expect(cli.run('worker', 'help', 'uncordon')).resolves.toBe(0);
+    expect(cli.io.stdout.text).toContain('Ends a drain or cordon');
+    await expect(cli.run('worker', 'uncordn', 'w1')).resolves.toBe(2);
+    expect(cli.io.stderr.text).toContain('did you mean uncordon');
+  });
 });
 
 describe('output and exit status', () => {
@@ -263,6 +270,12 @@ describe('completion', () => {
     await expect(complete('jobs', '--output', '')).resolves.toEqual(['table', 'json', 'yaml']);
     await expect(complete('jobs', '-o', 'y')).resolves.toEqual(['yaml']);
     await expect(complete('run', '--', 'unexpand')).resolves.toEqual(expect.arrayContaining(['unexpand']));
+  });
+
+  it('offers no value that only another command accepts', async () => {
+    const policies = await complete('submit', '--placement', '');
+    expect(policies).toContain('leastLoaded');
+    expect(policies).not.toContain('none');
   });
 
   it.each([

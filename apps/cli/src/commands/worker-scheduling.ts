@@ -86,6 +86,7 @@ function addCordon(worker: UsageCommand, session: CliSession): void {
 function addUndrain(worker: UsageCommand, session: CliSession): void {
   const command = worker
     .command('undrain')
+    .alias('uncordon')
     .summary('make a drained or cordoned worker schedulable again')
     .description(
       'Ends a drain or cordon, so that the worker receives jobs again. Attempts that the drain has not stopped ' +

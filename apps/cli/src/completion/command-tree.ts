@@ -11,7 +11,7 @@ export interface CompletionNode {
 
 export interface CommandTree {
   readonly nodes: readonly CompletionNode[];
-  /** The allowed values of each flag that has a fixed set of choices. */
+  /** For each flag that has a fixed set of choices, the values that all commands with this flag accept. */
   readonly choices: ReadonlyMap<string, readonly string[]>;
 }
 
@@ -36,7 +36,10 @@ export function commandTree(root: Command): CommandTree {
 function flagsOf(command: Command, choices: Map<string, readonly string[]>): string[] {
   return command.options.flatMap(({ long, argChoices, hidden }) => {
     if (!long || hidden) return [];
-    if (argChoices !== undefined) choices.set(long, argChoices);
+    if (argChoices !== undefined) {
+      const common = (choices.get(long) ?? argChoices).filter((choice) => argChoices.includes(choice));
+      choices.set(long, common);
+    }
     return [long];
   });
 }

@@ -57,7 +57,7 @@ export function JobActions({ job }: { job: Job }) {
       {spec && !job.parent && may('resubmitJob', spec.queue) && (
         <DialogButton dialog={<ResubmitDialog job={job} spec={spec} />}>Resubmit</DialogButton>
       )}
-      {spec && <JobFileButton name={jobId} write={() => jobFile(spec)} />}
+      {spec && !spec.wait && <JobFileButton name={jobId} write={() => jobFile(spec)} />}
       {!hasEnded(job) && may('cancelJob', spec?.queue) && (
         <DialogButton class="bad" dialog={cancelDialog}>
           Cancel
