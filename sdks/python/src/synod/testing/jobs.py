@@ -9,7 +9,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
 from datetime import datetime, timezone
-from typing import Any
+from typing import Any, cast
 
 from synod.client._decode import decode
 from synod.client._encode import encode
@@ -123,7 +123,8 @@ class InMemoryJobs:
         if job_ids is None and not any(conditions.values()) and not dry_run:
             raise InvalidArgumentError("say which jobs to delete, by their ids or by conditions")
         with self._lock:
-            finished = [job.job_id for job in self.matching(ListOptions(**conditions)) if job.finished_at is not None]
+            matching = self.matching(cast("ListOptions", conditions))
+            finished = [job.job_id for job in matching if job.finished_at is not None]
             chosen = [job_id for job_id in finished if job_ids is None or job_id in job_ids]
             if not dry_run:
                 for job_id in chosen:
