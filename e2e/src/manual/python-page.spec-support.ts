@@ -47,7 +47,7 @@ export function followPythonPage(sourceName: string, createSource: () => Promise
       });
       await expect(run.follow(PAGE)).resolves.toBe(5);
 
-      const mypy = ['-m', 'mypy', '--strict', '--python-executable', '.venv/bin/python'];
+      const mypy = ['-m', 'mypy', '--strict', '--no-color-output', '--python-executable', '.venv/bin/python'];
       const { stdout } = spawnSync(PYTHON, [...mypy, 'app.py', 'flow.py', 'remote.py'], {
         cwd: directory,
         encoding: 'utf8',

@@ -268,9 +268,12 @@ const NEW_SYNTAX = [withSecondStep({ when: 'a == "x" and a != "y"' }), withSecon
       { name: 'handles', job: QUICK, needs: { fails: 'succeeded' } },
     ];
     const { jobId: failed } = await client.submit({ workflow: { steps } });
-    await client.wait(failed, PATIENT);
-    await client.retry(failed);
-    expect((await client.wait(failed, PATIENT)).state).toBe('failed');
+    const first = await client.wait(failed, PATIENT);
+    // A retry that is resent after a change of leader is refused, although it has taken effect.
+    await client.retry(failed).catch((error: unknown) => expect(error).toMatchObject({ code: 'failedPrecondition' }));
+    const second = await client.wait(failed, PATIENT);
+    expect(second.state).toBe('failed');
+    expect(second.finishedAtMs).toBeGreaterThan(first.finishedAtMs ?? Infinity);
 
     const waiting = { ...QUICK, workerLabels: { nobody: 'has-this' } };
     const cancelled = await client.submitMany([
