@@ -46,7 +46,8 @@ describe('aliases from other tools', () => {
       if (name === '') return [plain];
       return isCommand(plain) || isName(plain) ? [`${name} ${plain}`] : [`${name} ${plain}`, `${plain} ${name}`];
     });
-    for (const line of lines) {
+    // A command's own spelling is no alias, and always runs.
+    for (const line of lines.filter((it) => it !== 'job delete')) {
       const found = taken(...line.split(' '), ...args);
       expect([line, found]).toEqual([line, expect.stringContaining([canonical, ...args].join(' '))]);
       expect([line, found.startsWith('?')]).toEqual([line, word.endsWith('?')]);
@@ -88,7 +89,9 @@ describe('aliases from other tools', () => {
     ['cronjobs', 'schedule list'],
     ['kill ID', '?synod job cancel ID'],
     ['kill -9 ID', '?synod job cancel ID'],
-    ['rm ID', '?synod job delete ID'],
+    ['rm ID', '?synod job cancel ID, or synod job delete ID'],
+    ['delete ID', '?synod job cancel ID, or synod job delete ID'],
+    ['delete pod ID', '?synod job cancel ID, or synod job delete ID'],
     ['enqueue -f jobs.yaml', '?synod submit jobs.yaml'],
     ['pause mail', '?synod queue pause mail, or synod schedule pause mail, or synod worker cordon mail'],
     ['delete schedule backup', 'schedule delete backup'],

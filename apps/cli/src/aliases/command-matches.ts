@@ -63,18 +63,19 @@ function resourceOf(word: string): string | undefined {
  * `<resource> <word>`, and every command that has `word` as an alias.
  *
  * `used` is the number of typed words that a match replaces. If it is 1, the subcommand is only suggested and not run,
- * because other resources may have a subcommand of the same name.
+ * because other resources may have a subcommand of the same name. So is a subcommand whose own name has a `?` in the table.
  */
 function commandsOf(root: Command, resource: string, word: string, used: 1 | 2): readonly CommandMatch[] {
   const group = childOf(root, resource);
   const isOwn = group !== undefined && childOf(group, word) !== undefined;
-  const own = isOwn ? [{ canonical: `${resource} ${word}`, used, isSuggestion: used === 1 }] : [];
   const listed = Object.entries(RESOURCES[resource]?.commands ?? {}).flatMap(([canonical, text]) => {
     const words = text.split(' ');
     const isSuggestion = words.includes(`${word}?`);
     return isSuggestion || words.includes(word) ? [{ canonical, used, isSuggestion }] : [];
   });
-  return [...own, ...listed];
+  const canonical = `${resource} ${word}`;
+  const isListed = listed.some((match) => match.canonical === canonical && match.isSuggestion);
+  return isOwn && !isListed ? [{ canonical, used, isSuggestion: used === 1 }, ...listed] : listed;
 }
 
 /**
