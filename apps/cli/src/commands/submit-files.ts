@@ -30,8 +30,6 @@ export interface FilesFlags extends ParameterFlags {
   readonly wait?: boolean;
 }
 
-/** How many jobs `--wait` waits for concurrently. */
-const WAITS_AT_ONCE = 32;
 /** With `--wait`, the most failed jobs for which the last lines of output are printed. */
 const MOST_QUOTED = 3;
 
@@ -142,21 +140,19 @@ async function waitForAll(session: CliSession, jobIds: readonly string[]): Promi
   const statuses = new Map<string, number>();
   let failures = 0;
   let quoted = 0;
-  const rest = [...jobIds];
   const bar = session.progress(jobIds.length, 'jobs have ended');
   bar.update(0);
-  const waitOneByOne = async () => {
-    for (let jobId = rest.shift(); jobId !== undefined; jobId = rest.shift()) {
-      const job = await session.client.wait(jobId);
-      const isQuoted = job.state === 'failed' && quoted < MOST_QUOTED;
-      if (isQuoted) quoted += 1;
-      const status = isQuoted ? await reportOutcomeAndTail(session, job) : reportOutcome(session, job);
-      statuses.set(jobId, status);
-      if (status !== 0) failures += 1;
-      bar.update(statuses.size, failures === 0 ? '' : `${failures} unsuccessful`);
-    }
+  const waitFor = async (jobId: string) => {
+    const job = await session.client.wait(jobId);
+    const isQuoted = job.state === 'failed' && quoted < MOST_QUOTED;
+    if (isQuoted) quoted += 1;
+    const status = isQuoted ? await reportOutcomeAndTail(session, job) : reportOutcome(session, job);
+    statuses.set(jobId, status);
+    if (status !== 0) failures += 1;
+    bar.update(statuses.size, failures === 0 ? '' : `${failures} unsuccessful`);
   };
-  await reportWhileWaiting(session, Promise.all(Array.from({ length: WAITS_AT_ONCE }, waitOneByOne)), async () => {
+  // All waits start at once, because a job that finishes early may not be kept until the slower ones have finished.
+  await reportWhileWaiting(session, Promise.all(jobIds.map(waitFor)), async () => {
     const first = jobIds.find((jobId) => !statuses.has(jobId));
     const standing = first === undefined ? undefined : await jobStatusLine(session, first);
     if (standing === undefined || bar.isShown) return standing;
