@@ -49,3 +49,10 @@ describe('the result of a job', () => {
     expect(failure(ended).message).toBe(text);
   });
 });
+
+describe('the result of a step whose record is gone', () => {
+  it('is an error, and not an empty result', async () => {
+    const step = job('succeeded', [], { attemptsNotKept: true });
+    await expect(Promise.resolve(step).then(resultOf)).rejects.toMatchObject({ code: 'notFound' });
+  });
+});

@@ -1,4 +1,4 @@
-import { SynodClientError } from './errors.js';
+import { clientError, SynodClientError } from './errors.js';
 import type { Attempt, Job } from './generated/api-types.js';
 
 /**
@@ -37,10 +37,15 @@ function causeOf(last: Attempt): { readonly text: string; readonly error: Error 
  * Returns the value that a finished job's handler returned, or the data of a `wait` step's signal. JSON is parsed,
  * other text is returned as a string, and an empty result is undefined. The type `Result` is not checked at run time.
  * @throws JobFailedError unless the job succeeded
+ * @throws SynodClientError `notFound` for a step or an array task whose record was deleted or is no longer kept
  */
 export function resultOf<Result = unknown>(job: Job): Result {
   if (job.state !== 'succeeded') throw new JobFailedError(job);
   if (job.signal !== undefined) return resultValue(job.signal.data);
+  if (job.attemptsNotKept) {
+    const message = `job ${job.jobId} has succeeded, but its result was deleted or is no longer kept`;
+    throw clientError('notFound', message, { reason: 'JOB_UNKNOWN' });
+  }
   return resultValue(Buffer.from(job.attempts.at(-1)?.result ?? []).toString());
 }
 

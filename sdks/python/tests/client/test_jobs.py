@@ -166,3 +166,11 @@ def test_finished_jobs_are_deleted_one_by_one_or_by_a_filter(client: Client, nam
     assert client.delete_many([], queue=name).job_ids == []
     assert client.delete_many(queue=name).job_ids == [second]
     assert [job.job_id for job in client.list(queue=name)] == [pending]
+
+
+def test_the_result_of_a_deleted_task_is_an_error_and_not_none(client: Client) -> None:
+    job_id = client.submit({"exec": {"command": "true"}, "array": {"size": 2}})
+    client.wait(job_id)
+    client.delete(f"{job_id}.0")
+    with pytest.raises(errors.NotFoundError):
+        client.result(job_id)

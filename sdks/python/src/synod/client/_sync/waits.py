@@ -14,7 +14,7 @@ from synod.client._decode import decode
 from synod.client._encode import to_seconds
 from synod.client._job_id import ResultDecoder
 from synod.client._request import Request, path_of
-from synod.errors import InvalidArgumentError, JobFailedError, UnavailableError, WaitTimeoutError
+from synod.errors import InvalidArgumentError, JobFailedError, NotFoundError, UnavailableError, WaitTimeoutError
 from synod.models import Job
 
 _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
@@ -81,6 +81,9 @@ def _collect(calls: Calls, job: Job, decoder: ResultDecoder) -> Any:
         return None
     if job.signal is not None:
         return decoder.decode(job.signal.data.encode())
+    if job.attempts_not_kept:
+        message = f"job {job.job_id} has succeeded, but its result was deleted or is no longer kept"
+        raise NotFoundError(message, reason="JOB_UNKNOWN")
     if job.parts is None:
         return decoder.decode(job.attempts[-1].result) if job.attempts else None
 
