@@ -113,6 +113,16 @@ describe('a gap in history', () => {
     expect([harness.gap.isOpen, harness.ids]).toEqual([false, [7, 50].map(idOf)]);
   });
 
+  it('a member that starts over keeps only the jobs that the others still have', async () => {
+    const harness = new Harness();
+    harness.peer('c2', [10, 30]);
+    for (const slot of [10, 20]) harness.history.retired(slot + 1, [record(slot)]);
+    await harness.gap.openFromStart(60, 'c2');
+    harness.gap.startFilling();
+    await advance(harness.clock, 100);
+    expect([harness.gap.isOpen, harness.ids]).toEqual([false, [10, 30].map(idOf)]);
+  });
+
   it('a new member learns how far back the history is complete', async () => {
     const harness = new Harness();
     const { history } = harness.peer('c2', [10]);

@@ -23,6 +23,7 @@ export interface HistoryGapModules {
     | 'component'
     | 'onMissing'
     | 'skipTo'
+    | 'startOver'
     | 'fetched'
     | 'inheritLosses'
     | 'inheritRemovals'
@@ -58,6 +59,7 @@ const ANSWER_TIMEOUT_MS = 1_000;
  */
 export class HistoryGap {
   private filling = false;
+  private lastFill: Promise<unknown> = Promise.resolve();
   private stopped = false;
   private cancelRetry: CancelTimer | undefined;
   private retries = 0;
@@ -86,6 +88,12 @@ export class HistoryGap {
    */
   open(slot: number, preferredId: NodeId): Promise<void> {
     return this.modules.history.skipTo(slot, preferredId);
+  }
+
+  /** Like `open`, but gives up the jobs that the history already has too. Waits for a fetch that is under way. */
+  async openFromStart(slot: number, preferredId: NodeId): Promise<void> {
+    while (this.filling) await this.lastFill;
+    await this.exclusively(() => this.modules.history.startOver(slot, preferredId));
   }
 
   /** Starts fetching the missing job records in the background. Called at startup and after installing a snapshot. */
@@ -155,14 +163,20 @@ export class HistoryGap {
 
   private async fill(): Promise<void> {
     if (this.filling) return;
-    this.filling = true;
     try {
-      if (this.modules.history.isWritable) await this.fillOrAbandon();
+      if (this.modules.history.isWritable) await this.exclusively(() => this.fillOrAbandon());
     } finally {
-      this.filling = false;
       if (this.isOpen) this.fillLater();
       else this.retries = this.hopelessRetries = 0;
     }
+  }
+
+  /** Runs `step`, and lets no fetch start until it has ended. */
+  private exclusively(step: () => Promise<void>): Promise<void> {
+    this.filling = true;
+    const done = step().finally(() => (this.filling = false));
+    this.lastFill = done.catch(() => undefined);
+    return done;
   }
 
   private async fillOrAbandon(): Promise<void> {

@@ -46,6 +46,7 @@ export interface HistoryModules {
 }
 
 const READ_AT_ONCE_BYTES = 64 * 1024;
+const DISCARDED_AT_ONCE_BYTES = 4 * 2 ** 20;
 /** How often the queues' retention is applied, and how often all limits are. */
 const RETENTION_INTERVAL_MS = 5_000;
 const PRUNE_INTERVAL_MS = 60_000;
@@ -265,6 +266,22 @@ export class History {
     const from = { slot: throughSlot === 0 ? 0 : throughSlot + 1, part: 0 };
     this.writer.markMissing({ from, throughSlot: slot, preferredId });
     await this.writer.secure(0);
+  }
+
+  /** Like `skipTo`, but also discards all stored jobs, so that they are fetched too. No fetch may be under way. */
+  async startOver(slot: number, preferredId: string): Promise<void> {
+    await this.writeWaiting();
+    await this.indexed();
+    const start = { slot: 0, part: 0 };
+    this.writer.markMissing({ from: start, throughSlot: slot, preferredId });
+    await this.writeWaiting();
+    for (let from = start; ;) {
+      const blocks = this.store.blocksFrom(from, slot, DISCARDED_AT_ONCE_BYTES);
+      const last = blocks.at(-1);
+      if (last === undefined) return;
+      await this.editor.removeBlocks(blocks);
+      from = { slot: last.slot, part: last.part + 1 };
+    }
   }
 
   /** Stores job records fetched from another member. `next` is the first block of records that is still missing. */

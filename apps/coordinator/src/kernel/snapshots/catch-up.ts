@@ -5,6 +5,7 @@ import { beginJobsRestore } from '@synod/jobs';
 import type { JobId, JobRecord, JobsStateMachine } from '@synod/jobs';
 import type { CheckpointRecord, CheckpointState } from '@synod/storage';
 import type { WireFetchHistoryResponseInput } from '@synod/wire';
+import { mayHoldDeletedJobs } from '../deletions/missed-deletions.js';
 import { SnapshotFetcher } from './snapshot-fetcher.js';
 import { SnapshotServer } from './snapshot-server.js';
 import type { DeathCause } from '../replica/replica-host.js';
@@ -158,7 +159,9 @@ async function install(modules: CatchUpModules, gap: HistoryGap, given: Installa
   const { state, checkpointWriter } = modules.replication;
   const { checkpoint } = modules.durable;
   await checkpointWriter.pause();
-  await gap.open(given.checkpoint.slot, given.from);
+  if (mayHoldDeletedJobs(modules.durable.log.identity, state.view, given.machine))
+    await gap.openFromStart(given.checkpoint.slot, given.from);
+  else await gap.open(given.checkpoint.slot, given.from);
   await checkpoint.replace(given.checkpoint, given.records());
   state.replace(given.machine);
   checkpointWriter.resume();
