@@ -119,6 +119,7 @@ export function createFeatures(
     propose,
     findJob,
     finishedJobs: taskStore.exports.history,
+    listStored: taskStore.exports.listStored,
     workers: workers.exports,
     transport,
     failed: (call, status) => gate.failed(call, status),

@@ -126,6 +126,18 @@ itself('task store (redis) that is fed', () => {
     expect(await store.dueJobIds(10, 10)).toEqual([]);
   });
 
+  test('a note gives an existing record the current lifetime', async () => {
+    const server = await start();
+    let keptForMs = DAY_MS;
+    const url = `redis://127.0.0.1:${String(server.port)}`;
+    const store = openRedisTaskStore({ url, name: 'longer', keptForMs: () => keptForMs });
+    stores.push(store);
+    await store.putRecords(batch(0, 1));
+    keptForMs = 90 * DAY_MS;
+    await store.putNotes([{ jobId: 'j0' }]);
+    expect(Number((await server.ask('PTTL synod:{longer}:job:j0')).slice(1))).toBeGreaterThan(89 * DAY_MS);
+  });
+
   test('a full one takes nothing of a batch, says why, and takes it when there is room', async () => {
     const server = await start('--maxmemory-policy', 'noeviction');
     const store = openAt(`127.0.0.1:${String(server.port)}`);

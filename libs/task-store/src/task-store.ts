@@ -115,7 +115,7 @@ export interface FedTaskStore extends TaskStore {
    * call.
    */
   feed(records: readonly TaskRecord[], from: string, to: string): Promise<string>;
-  /** Stores notes about records, which need not exist yet. A job's due time replaces its earlier one. */
+  /** Stores notes about records, which need not exist yet. A job's due time replaces its earlier one, and an existing record gets the store's current lifetime. */
   putNotes(notes: readonly RecordNote[]): Promise<void>;
   /** Returns up to `limit` jobs whose due time is at most `nowMs`. A job stays due until it is deleted or noted again. */
   dueJobIds(nowMs: number, limit: number): Promise<readonly string[]>;

@@ -23,8 +23,8 @@ export interface RedisTaskStoreOptions {
   readonly url: string;
   /** The store's name, which lets several stores share one Redis. Keys start with `synod:{name}:`. */
   readonly name: string;
-  /** How long Redis keeps a job's record after the job has finished. */
-  readonly keptForMs: number;
+  /** How long Redis keeps a job's record after the job has finished. A function is asked at each write. */
+  readonly keptForMs: number | (() => number);
   /** The size limit for one stored blob, such as a job's output. Default 64 MiB. */
   readonly maxBlobBytes?: number;
   /** The size limit for one job record. Default 1 MiB. */
@@ -93,7 +93,7 @@ class RedisTaskStore implements FedTaskStore {
 
   async putNotes(notes: readonly RecordNote[]): Promise<void> {
     const rows = notes.map(({ jobId, parentId = '', dueAtMs }) => [jobId, parentId, String(dueAtMs ?? '')]);
-    if (rows.length > 0) await this.#run(PUT_NOTES, 'due', this.options.keptForMs, JSON.stringify(rows));
+    if (rows.length > 0) await this.#run(PUT_NOTES, 'due', this.#keptForMs(), JSON.stringify(rows));
   }
 
   async dueJobIds(nowMs: number, limit: number): Promise<readonly string[]> {
@@ -161,7 +161,12 @@ class RedisTaskStore implements FedTaskStore {
 
   #pack(records: readonly TaskRecord[]): Buffer {
     for (const record of records) checkRecord(record, this.options.maxRecordBytes);
-    return packRecords(records, this.options.keptForMs);
+    return packRecords(records, this.#keptForMs());
+  }
+
+  #keptForMs(): number {
+    const { keptForMs } = this.options;
+    return typeof keptForMs === 'number' ? keptForMs : keptForMs();
   }
 }
 

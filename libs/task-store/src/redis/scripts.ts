@@ -96,6 +96,7 @@ for at = 1, #oldest, 2 do
   if (at - 1) / 2 >= surplus and not tooMuch and tonumber(oldest[at + 1]) >= tonumber(ARGV[4]) then return (at - 1) / 2 end
   redis.call('UNLINK', prefix .. 'job:' .. id)
   redis.call('ZREM', prefix .. 'jobs', id)
+  redis.call('ZREM', prefix .. 'due', id)
   redis.call('ZREM', KEYS[1], id)
   for _, name in ipairs(redis.call('ZRANGEBYLEX', prefix .. 'blobs', '[' .. id .. '/', '(' .. id .. '0')) do putBlob(prefix, name) end
 end
@@ -103,12 +104,15 @@ return #oldest / 2
 `;
 
 /**
- * Stores notes about records. KEYS: the sorted set of jobs by due time. ARGV: key prefix, the lifetime of a record in
+ * Stores notes about records, and gives the records that exist the current lifetime.
+ * KEYS: the sorted set of jobs by due time. ARGV: key prefix, the lifetime of a record in
  * milliseconds, and a JSON list with an id, a parent's id and a due time for each job. An empty text means none.
  */
 export const PUT_NOTES = `
 for _, note in ipairs(cjson.decode(ARGV[3])) do
   local id, parent, dueAtMs = note[1], note[2], note[3]
+  local finishedAtMs = redis.call('ZSCORE', ARGV[1] .. 'finished', id)
+  if finishedAtMs then redis.call('PEXPIREAT', ARGV[1] .. 'job:' .. id, string.format('%.0f', finishedAtMs + ARGV[2])) end
   if parent ~= '' then
     redis.call('ZADD', ARGV[1] .. 'children:' .. parent, 0, id)
     redis.call('PEXPIRE', ARGV[1] .. 'children:' .. parent, ARGV[2])

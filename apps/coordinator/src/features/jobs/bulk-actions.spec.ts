@@ -1,6 +1,7 @@
 import type { CallContext, UnaryHandler } from '@synod/rpc';
+import { TaskStoreError } from '@synod/task-store';
 import { BULK_MAX_JOBS } from '@synod/wire';
-import { TestState } from '../../testing/basics.spec-support.js';
+import { aFinishedJob, TestState } from '../../testing/basics.spec-support.js';
 import { bulkRpcs } from './bulk-actions.js';
 import type { BulkModules } from './bulk-actions.js';
 
@@ -42,5 +43,45 @@ describe('the search of a bulk action', () => {
 
   it('says that nothing was changed when its time runs out', async () => {
     await expect(previewWithin(5_100)).rejects.toMatchObject({ reason: 'SEARCH_TIMED_OUT' });
+  });
+});
+
+describe('the search of a bulk deletion', () => {
+  const own = [aFinishedJob(30), aFinishedJob(10)];
+  const stored = [aFinishedJob(30), aFinishedJob(20), aFinishedJob(5)];
+  const idsOf = (...slots: readonly number[]) => slots.map((slot) => aFinishedJob(slot).jobId);
+  const below = (jobs: typeof own, before = 'z') => jobs.filter(({ jobId }) => jobId < before);
+
+  /** Previews a deletion on a coordinator whose task store takes a second to read each job. */
+  function preview(deadlineMs: number, cursor?: string, outage?: Error) {
+    const call = { remainingMs: deadlineMs, signal: new AbortController().signal };
+    const listStored: BulkModules['listStored'] = (_filter, before) => {
+      call.remainingMs -= MS_PER_JOB;
+      const records = below(stored, before).slice(0, 1);
+      return outage ? Promise.reject(outage) : Promise.resolve({ records, nextBeforeJobId: records[0]?.jobId });
+    };
+    const ownHistory = {
+      find: (jobId: string) => own.find((job) => job.jobId === jobId),
+      scan: (_filter: unknown, before?: string) => [below(own, before)],
+      horizon: () => ({ completeFromMs: 1 }),
+    };
+    const modules = { view: new TestState().machine, reads: { pass: () => Promise.resolve() }, ownHistory, listStored };
+    const { handle } = bulkRpcs(modules as unknown as BulkModules).deleteJobs.handler as UnaryHandler<unknown, unknown>;
+    return handle({ jobIds: [], dryRun: true, cursor }, call as CallContext);
+  }
+
+  it('also finds the jobs that only the task store has', async () => {
+    expect(await preview(Infinity)).toEqual({ result: { jobIds: idsOf(30, 20, 10, 5), skipped: [], more: false } });
+  });
+
+  it('returns a cursor if the task store takes too long', async () => {
+    const [nextCursor] = idsOf(20);
+    expect(await preview(3_000)).toMatchObject({ result: { jobIds: idsOf(30, 20), more: true, nextCursor } });
+    expect(await preview(Infinity, nextCursor)).toMatchObject({ result: { jobIds: idsOf(10, 5), more: false } });
+  });
+
+  it('is refused while the task store is unreachable', async () => {
+    const outage = new TaskStoreError({ code: 'unavailable', reason: 'down' }, 'down');
+    await expect(preview(Infinity, undefined, outage)).rejects.toMatchObject({ reason: 'TASK_STORE_UNAVAILABLE' });
   });
 });

@@ -29,9 +29,11 @@ import type { DeleteModules } from './delete-job.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { matchingJobs } from './matching-jobs.js';
+import { jobsOnlyInStore } from './stored-jobs.js';
+import type { StoredJobsModules } from './stored-jobs.js';
 
-export interface BulkModules extends DeleteModules {
-  readonly ownHistory: Pick<History, 'find' | 'scan' | 'missing'>;
+export interface BulkModules extends DeleteModules, Pick<StoredJobsModules, 'listStored'> {
+  readonly ownHistory: Pick<History, 'find' | 'scan' | 'missing' | 'losses' | 'horizon'>;
   readonly workingMemory: Pick<WorkingMemory, 'waitForCheckpoint'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
 }
@@ -42,6 +44,8 @@ interface Action {
   readonly states: readonly JobState[];
   /** The job states to act on when the request's filter specifies no state. Defaults to `states`. */
   readonly defaultStates?: readonly JobState[];
+  /** Whether a filter also finds the jobs that only the task store has. */
+  readonly searchesStore?: boolean;
   /**
    * Checks a job whose state is in `states` for any other reason to skip it. Returns that reason, or undefined to
    * proceed.
@@ -207,6 +211,7 @@ export function bulkRpcs(modules: BulkModules) {
       handler: unary((request, call) =>
         act(modules, deleteJobsFromWire(request), call, {
           states: [...FINAL_JOB_STATES],
+          searchesStore: true,
           denial: () => undefined,
           refusal(job) {
             const refusal = refusalOfDeletion(job, ownAncestorsOf(modules, job));
@@ -301,7 +306,7 @@ function withStates(selection: Selection, { states, defaultStates = states }: Ac
 interface Found {
   readonly jobIds: readonly string[];
   readonly skipped: SkippedJob[];
-  /** Set if older jobs match too. It is the id of the oldest job in `jobIds`. */
+  /** Set if older jobs may match too. It is the id at which the search has ended. */
   readonly nextCursor?: string;
 }
 
@@ -326,7 +331,7 @@ async function find(
   const reservedMs = call.remainingMs * RESERVED_SHARE;
   // One job more than a call can handle shows that there are more.
   const isFarEnough = (jobId: string) => jobId <= (jobIds[BULK_MAX_JOBS] ?? '');
-  for await (const jobs of matchingJobs(modules, filter, call, { beforeJobId, isFarEnough })) {
+  const take = (jobs: readonly JobRecord[]): void => {
     for (const job of jobs) {
       if (denialOf(job, action) !== undefined) continue;
       const reason = action.refusal?.(job);
@@ -335,19 +340,33 @@ async function find(
     }
     if (jobIds.length > BULK_MAX_JOBS) jobIds = newestFirst(jobIds).slice(0, BULK_MAX_JOBS + 1);
     throwIfAborted(call);
+  };
+  for await (const jobs of matchingJobs(modules, filter, call, { beforeJobId, isFarEnough })) {
+    take(jobs);
     if (call.remainingMs < reservedMs) throw searchTimedOut();
   }
-  if (jobIds.length <= BULK_MAX_JOBS) return { jobIds: newestFirst(jobIds), skipped };
-  const nextCursor = jobIds[BULK_MAX_JOBS - 1] as string;
+  let searchedToJobId = '';
+  if (action.searchesStore === true) {
+    // A large store takes several calls to search. Each leaves half of its time for acting on the jobs that it found.
+    const actingMs = call.remainingMs / 2;
+    for await (const { records, nextBeforeJobId = '' } of jobsOnlyInStore(modules, filter, call, beforeJobId)) {
+      take(records);
+      searchedToJobId = nextBeforeJobId;
+      if (isFarEnough(searchedToJobId) || call.remainingMs < actingMs) break;
+    }
+  }
+  const covered = newestFirst(jobIds).filter((jobId) => jobId >= searchedToJobId);
+  const nextCursor = covered.length > BULK_MAX_JOBS ? (covered[BULK_MAX_JOBS - 1] as string) : searchedToJobId;
   return {
-    jobIds: jobIds.slice(0, BULK_MAX_JOBS),
-    skipped: skipped.filter(({ jobId }) => jobId > nextCursor),
-    nextCursor,
+    jobIds: covered.slice(0, BULK_MAX_JOBS),
+    skipped: skipped.filter(({ jobId }) => jobId >= nextCursor),
+    ...(nextCursor !== '' && { nextCursor }),
   };
 }
 
+/** A job that the history drops during the search is found again in the task store, so this also removes repeats. */
 function newestFirst(jobIds: readonly string[]): string[] {
-  return jobIds.toSorted().reverse();
+  return [...new Set(jobIds)].sort().reverse();
 }
 
 function searchTimedOut(): Error {

@@ -20,6 +20,7 @@ export interface JobsOptions {
   readonly findJob: FindJob;
   /** Lists finished jobs, including those that are kept only in the external database (the task store). */
   readonly finishedJobs: Pick<History, 'list' | 'horizon'>;
+  readonly listStored?: JobRpcModules['listStored'];
   readonly workers: Pick<Workers, 'livenessReader'>;
   readonly transport: Pick<Transport, 'jobClient'>;
   /**
@@ -35,7 +36,7 @@ export interface JobsOptions {
  */
 export function jobsFeature(
   kernel: Kernel,
-  { propose, findJob, finishedJobs, workers, transport, failed }: JobsOptions,
+  { propose, findJob, finishedJobs, listStored, workers, transport, failed }: JobsOptions,
 ) {
   const { view, reads, jobChanges, pacing, memoryCheck, workingMemory, clock, timers, logger } = kernel;
   const timeAdvancer = new TimeAdvancer({
@@ -60,6 +61,7 @@ export function jobsFeature(
       failed,
       describe: errorDescriber(kernel),
       history: finishedJobs,
+      listStored,
       ownHistory: kernel.history,
       wallMs: () => clock.wallMs(),
       stampClock: kernel.stampClock,

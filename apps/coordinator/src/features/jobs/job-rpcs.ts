@@ -55,13 +55,14 @@ import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { historyIncomplete } from './matching-jobs.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission, readSubmission } from './read-submission.js';
+import type { StoredJobsModules } from './stored-jobs.js';
 import { roomFor, submissionsIn } from './stream-submissions.js';
 import type { StreamedSubmission } from './stream-submissions.js';
 import type { Submissions } from './submissions.js';
 import { submitRoute } from './submit-route.js';
 import { untilEnded } from './until-ended.js';
 
-export interface JobRpcModules extends DeleteModules {
+export interface JobRpcModules extends DeleteModules, Pick<StoredJobsModules, 'listStored'> {
   readonly submissions: Submissions;
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly workingMemory: Pick<WorkingMemory, 'enter' | 'beginRead' | 'waitForCheckpoint'>;
@@ -69,7 +70,7 @@ export interface JobRpcModules extends DeleteModules {
   readonly jobChanges: Pick<JobChanges, 'ended'>;
   readonly history: Pick<History, 'list' | 'horizon'>;
   /** The finished jobs on this coordinator's own disk. Excludes jobs that are kept only in an external database. */
-  readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing' | 'horizon'>;
+  readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing' | 'losses' | 'horizon'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly wallMs: () => number;
   readonly describe: (error: unknown) => StatusDescription | undefined;

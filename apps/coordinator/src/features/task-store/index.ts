@@ -4,13 +4,13 @@ import { cacheRecords, describeRedis, openRedisTaskStore, parseRedisUrl } from '
 import type { CachedTaskStore } from '@synod/task-store';
 import type { Rpcs } from '../../api/rpc.js';
 import type { FeatureHooks } from '../../kernel/feature-hooks.js';
-import { DEFAULT_HISTORY_LIMITS } from '../../kernel/history/history-limits.js';
 import type { History } from '../../kernel/history/history.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { StoreStatus } from '../../kernel/store-status.js';
 import { SharedHistory } from './shared-history.js';
 import { RetainedJobs } from './retained-jobs.js';
+import { recordLifetimes } from './record-lifetimes.js';
 import { retentionEndMs } from './record-notes.js';
 import { StoreCleaner } from './store-cleaner.js';
 import { MAX_RECORD_BYTES } from './task-records.js';
@@ -29,6 +29,8 @@ export interface FinishedJobs {
   readonly findJob: FindJob;
   /** The horizon is that of the coordinator's own history. The task store may have older jobs. */
   readonly history: Pick<History, 'list' | 'horizon'>;
+  /** Undefined without a task store. */
+  readonly listStored?: SharedHistory['listStored'] | undefined;
   /** Removes jobs and their children from the task store. Rejects while that store is unreachable. */
   readonly deleteStored: (jobIds: readonly JobId[]) => Promise<void>;
 }
@@ -45,7 +47,9 @@ export function taskStoreFeature(
   if (options?.taskStore === undefined)
     return { rpcs: {}, exports: { findJob: kernel.findJob, history, deleteStored: () => Promise.resolve() } };
 
-  const { taskStore: url, recordCache, historyFor: keptForMs = DEFAULT_HISTORY_LIMITS.keptForMs } = options;
+  const { taskStore: url, recordCache, historyFor } = options;
+  const lifetimes = recordLifetimes(view, historyFor);
+  const keptForMs = () => lifetimes().longestMs;
   // Name the Redis data after the cluster id. That keeps the data of different clusters apart, even if a new cluster
   // reuses an old one's addresses.
   const name = kernel.identity.clusterId;
@@ -55,7 +59,7 @@ export function taskStoreFeature(
   const retained = new RetainedJobs(view);
   const place = describeRedis(parseRedisUrl(url));
   const isDeleted = (job: JobRecord) => kernel.deletions.covers(job);
-  const cleaner = new StoreCleaner({ store, view, isDeleted, clock, timers });
+  const cleaner = new StoreCleaner({ store, view, isDeleted, lifetimes, clock, timers });
   const feed = new TaskStoreFeed({
     store,
     place,
@@ -95,6 +99,7 @@ export function taskStoreFeature(
     exports: {
       findJob,
       history: { list: shared.list.bind(shared), horizon: history.horizon.bind(history) },
+      listStored: shared.listStored.bind(shared),
       deleteStored: (jobIds) => store.deleteRecords(jobIds),
     },
     leaderTasks: [feed, cleaner],

@@ -1,6 +1,7 @@
 import { retainedUntilMs } from '@synod/jobs';
 import type { JobRecord, JobsView } from '@synod/jobs';
 import type { RecordNote } from '@synod/task-store';
+import type { RecordLifetimes } from './record-lifetimes.js';
 
 /**
  * Returns when the retention of a job's queue ends. Undefined if the queue has none, and for a child job, whose record
@@ -11,11 +12,18 @@ export function retentionEndMs(job: JobRecord, { retentions }: Pick<JobsView, 'r
 }
 
 /** Tells the task store when to delete a job's record. */
-export function noteOf(job: JobRecord, view: Pick<JobsView, 'retentions'>): RecordNote {
-  return { jobId: job.jobId, parentId: job.part?.parent, dueAtMs: retentionEndMs(job, view) };
+export function noteOf(job: JobRecord, view: Pick<JobsView, 'retentions'>, lifetimes: RecordLifetimes): RecordNote {
+  const dueAtMs = retentionEndMs(job, view) ?? generalEndMs(job, lifetimes);
+  return { jobId: job.jobId, parentId: job.part?.parent, dueAtMs };
 }
 
 /** Most jobs need no note. A job that was retried may have one from its earlier end, which must be replaced. */
-export function needsNote(job: JobRecord, view: Pick<JobsView, 'retentions'>): boolean {
-  return job.part !== undefined || job.retriedAtMs !== undefined || retentionEndMs(job, view) !== undefined;
+export function needsNote(job: JobRecord, view: Pick<JobsView, 'retentions'>, lifetimes: RecordLifetimes): boolean {
+  const hasDueTime = (retentionEndMs(job, view) ?? generalEndMs(job, lifetimes)) !== undefined;
+  return job.part !== undefined || job.retriedAtMs !== undefined || hasDueTime;
+}
+
+/** A job without a retention needs a due time only while another queue makes the store keep records for longer. */
+function generalEndMs({ part, finishedAtMs = 0 }: JobRecord, { generalMs, longestMs }: RecordLifetimes) {
+  return part === undefined && longestMs > generalMs ? finishedAtMs + generalMs : undefined;
 }

@@ -53,7 +53,11 @@ export class SharedHistory {
   ): Promise<HistoryPage> {
     const [own, stored] = await Promise.all([
       this.modules.own.list(filter, beforeJobId, limit, countLoaded),
-      this.listStored(filter, beforeJobId, limit, countLoaded),
+      this.listStored(filter, beforeJobId, limit, countLoaded).catch((error: unknown) => {
+        if (error instanceof RequestRefusedError) throw error;
+        this.modules.logger.warn({ error }, 'finished jobs of the task store could not be listed');
+        return EMPTY_PAGE;
+      }),
     ]);
     return mergePages(own, stored, limit);
   }
@@ -61,50 +65,45 @@ export class SharedHistory {
   /**
    * Lists one page of matching jobs from the task store. The store has no index for filters, so this scans a limited
    * number of jobs in id order. A page can therefore have fewer than `limit` jobs even though more pages follow.
+   * Rejects while the store is unreachable.
    */
-  private async listStored(
+  async listStored(
     filter: JobFilter,
     beforeJobId: JobId | undefined,
     limit: number,
     countLoaded?: CountLoaded,
   ): Promise<HistoryPage> {
-    try {
-      const records: JobRecord[] = [];
-      let from = beforeJobId;
-      let scanned = 0;
-      let scannedBytes = 0;
-      let heldBytes = 0;
-      let hasRoom = true;
-      const isFull = (): boolean => records.length >= limit || heldBytes >= MAX_HELD_BYTES || !hasRoom;
-      while (scanned < MAX_SCANNED_RECORDS && scannedBytes < MAX_SCANNED_BYTES && !isFull()) {
-        const before = from === undefined ? {} : { beforeJobId: from };
-        const listed = await this.modules.store.listRecords({
-          ...before,
-          limit: LIST_BATCH_SIZE,
-          maxBytes: READ_BYTES_PER_TURN,
-        });
-        const listedBytes = listed.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
-        const decoded = listed.flatMap(({ bytes }) => (bytes === undefined ? [] : [decodeJobJson(bytes)]));
-        const matching: JobRecord[] = [];
-        for (const record of decoded)
-          if (matchesFilter(record, filter) && (await this.modules.isKept(record))) matching.push(record);
-        records.push(...matching);
-        scanned += listed.length;
-        scannedBytes += listedBytes;
-        const matchingBytes = estimateBytes(matching);
-        heldBytes += matchingBytes;
-        hasRoom = (await countLoaded?.(matchingBytes)) ?? true;
-        const isPast = (decoded.at(-1)?.submittedAtMs ?? Infinity) < (filter.sinceMs ?? 0);
-        const isLast = listed.length < LIST_BATCH_SIZE && listedBytes < READ_BYTES_PER_TURN;
-        from = isPast || isLast ? undefined : listed.at(-1)?.jobId;
-        if (from === undefined) break;
-      }
-      return { records, nextBeforeJobId: from };
-    } catch (error) {
-      if (error instanceof RequestRefusedError) throw error;
-      this.modules.logger.warn({ error }, 'finished jobs of the task store could not be listed');
-      return EMPTY_PAGE;
+    const records: JobRecord[] = [];
+    let from = beforeJobId;
+    let scanned = 0;
+    let scannedBytes = 0;
+    let heldBytes = 0;
+    let hasRoom = true;
+    const isFull = (): boolean => records.length >= limit || heldBytes >= MAX_HELD_BYTES || !hasRoom;
+    while (scanned < MAX_SCANNED_RECORDS && scannedBytes < MAX_SCANNED_BYTES && !isFull()) {
+      const before = from === undefined ? {} : { beforeJobId: from };
+      const listed = await this.modules.store.listRecords({
+        ...before,
+        limit: LIST_BATCH_SIZE,
+        maxBytes: READ_BYTES_PER_TURN,
+      });
+      const listedBytes = listed.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
+      const decoded = listed.flatMap(({ bytes }) => (bytes === undefined ? [] : [decodeJobJson(bytes)]));
+      const matching: JobRecord[] = [];
+      for (const record of decoded)
+        if (matchesFilter(record, filter) && (await this.modules.isKept(record))) matching.push(record);
+      records.push(...matching);
+      scanned += listed.length;
+      scannedBytes += listedBytes;
+      const matchingBytes = estimateBytes(matching);
+      heldBytes += matchingBytes;
+      hasRoom = (await countLoaded?.(matchingBytes)) ?? true;
+      const isPast = (decoded.at(-1)?.submittedAtMs ?? Infinity) < (filter.sinceMs ?? 0);
+      const isLast = listed.length < LIST_BATCH_SIZE && listedBytes < READ_BYTES_PER_TURN;
+      from = isPast || isLast ? undefined : listed.at(-1)?.jobId;
+      if (from === undefined) break;
     }
+    return { records, nextBeforeJobId: from };
   }
 }
 

@@ -4,10 +4,12 @@ import type { JobRecord, QueueSettings } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { startLeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { advance, aFinishedJob, TestState } from '../../testing/basics.spec-support.js';
+import { recordLifetimes } from './record-lifetimes.js';
 import { StoreCleaner } from './store-cleaner.js';
 import type { StoreCleanerModules } from './store-cleaner.js';
 
 const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
 
 function memoryStore(records: Map<string, JobRecord>): StoreCleanerModules['store'] {
   const dueTimes = new Map<string, number>();
@@ -33,10 +35,14 @@ function setUp() {
   state.apply({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
   const records = new Map<string, JobRecord>();
   const isDeleted = (job: JobRecord) => view.deletions.covers(job);
-  const cleaner = new StoreCleaner({ store: memoryStore(records), view, isDeleted, clock, timers: clock });
+  const lifetimes = recordLifetimes(view, undefined);
+  const cleaner = new StoreCleaner({ store: memoryStore(records), view, isDeleted, lifetimes, clock, timers: clock });
   startLeaderTask(cleaner);
   let slot = 100;
   return {
+    view,
+    clock,
+    lifetimes,
     keep: (changes: Partial<QueueSettings>) => {
       const settings = { ...NO_QUEUE_SETTINGS, ...changes };
       state.apply({ type: 'setQueue', queue: 'default', settings, ifRevision: undefined });
@@ -75,6 +81,16 @@ describe('the task store', () => {
     const failed = await feed({ state: 'failed' });
     expect(await storedAfter(MINUTE_MS - 2_000)).toEqual([succeeded, failed]);
     expect(await storedAfter(4_000)).toEqual([failed]);
+  });
+
+  it('keeps a job for a retention above the default age limit, and no other job', async () => {
+    const { view, clock, lifetimes, keep, feed, storedAfter } = setUp();
+    keep({ keepFailedMs: 90 * DAY_MS });
+    const finishedAtMs = clock.wallMs() - 31 * DAY_MS;
+    await feed({ finishedAtMs });
+    const failed = await feed({ state: 'failed', finishedAtMs });
+    expect(await storedAfter(5_000)).toEqual([failed]);
+    expect([lifetimes().longestMs, recordLifetimes(view, DAY_MS)().longestMs]).toEqual([90 * DAY_MS, DAY_MS]);
   });
 
   it('follows a change of the retention with the jobs that it already has', async () => {

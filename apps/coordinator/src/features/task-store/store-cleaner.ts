@@ -7,6 +7,7 @@ import type { FedTaskStore } from '@synod/task-store';
 import { READ_BYTES_PER_TURN } from '../../kernel/history/read-sizes.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
+import type { RecordLifetimes } from './record-lifetimes.js';
 import { needsNote, noteOf, retentionEndMs } from './record-notes.js';
 
 export interface StoreCleanerModules {
@@ -16,6 +17,7 @@ export interface StoreCleanerModules {
   >;
   readonly view: Pick<JobsView, 'deletions' | 'retentions' | 'job'>;
   readonly isDeleted: (job: JobRecord) => boolean;
+  readonly lifetimes: () => RecordLifetimes;
   readonly clock: Clock;
   readonly timers: Timers;
 }
@@ -54,7 +56,10 @@ export class StoreCleaner implements LeaderTask {
   /** Returns those of the jobs that belong in the store, after noting there when to delete them. */
   async admit(jobs: readonly JobRecord[]): Promise<readonly JobRecord[]> {
     const { store, view, isDeleted, clock } = this.modules;
-    const notes = jobs.filter((job) => needsNote(job, view) && !isDeleted(job)).map((job) => noteOf(job, view));
+    const lifetimes = this.modules.lifetimes();
+    const notes = jobs
+      .filter((job) => needsNote(job, view, lifetimes) && !isDeleted(job))
+      .map((job) => noteOf(job, view, lifetimes));
     if (notes.length > 0) await store.putNotes(notes);
     const soonMs = clock.wallMs() + SHORTEST_STAY_MS;
     return jobs.filter((job) => !isDeleted(job) && (retentionEndMs(job, view) ?? Infinity) > soonMs);
@@ -101,8 +106,9 @@ export class StoreCleaner implements LeaderTask {
     const { store, view } = this.modules;
     const { retentions } = view;
     if (retentions === this.retentions) return;
+    const lifetimes = this.modules.lifetimes();
     const stored = Buffer.from((await store.getBlob(SETTINGS_BLOB)) ?? []).toString();
-    const isCurrent = stored === fingerprintOf(retentions);
+    const isCurrent = stored === fingerprintOf(retentions, lifetimes);
     if (!isCurrent && stored !== '') await store.putBlob(SETTINGS_BLOB, Buffer.of());
     this.retentions = retentions;
     this.scan = isCurrent || retentions.size === 0 ? undefined : {};
@@ -113,14 +119,21 @@ export class StoreCleaner implements LeaderTask {
     const listed = await store.listRecords({ ...this.scan, limit: BATCH_SIZE, maxBytes: READ_BYTES_PER_TURN });
     if (view.retentions !== this.retentions) return true;
     const oldest = listed.at(-1);
-    if (oldest === undefined) await store.putBlob(SETTINGS_BLOB, Buffer.from(fingerprintOf(view.retentions)));
-    else await store.putNotes(listed.flatMap(({ bytes }) => (bytes ? [noteOf(decodeJobJson(bytes), view)] : [])));
+    const lifetimes = this.modules.lifetimes();
+    if (oldest === undefined)
+      await store.putBlob(SETTINGS_BLOB, Buffer.from(fingerprintOf(view.retentions, lifetimes)));
+    else
+      await store.putNotes(
+        listed.flatMap(({ bytes }) => (bytes ? [noteOf(decodeJobJson(bytes), view, lifetimes)] : [])),
+      );
     this.scan = oldest && { beforeJobId: oldest.jobId };
     return true;
   }
 }
 
-function fingerprintOf(retentions: JobsView['retentions']): string {
+function fingerprintOf(retentions: JobsView['retentions'], { longestMs }: RecordLifetimes): string {
   const settings = [...retentions].map(([queue, it]) => JSON.stringify([queue, it.keepSucceededMs, it.keepFailedMs]));
-  return createHash('sha256').update(settings.sort().join()).digest('hex');
+  return createHash('sha256')
+    .update([longestMs, ...settings.sort()].join())
+    .digest('hex');
 }

@@ -67,7 +67,7 @@ function setUp(maxRecords = 1e9) {
       admit: (jobs) => Promise.resolve(jobs),
       place: 'Redis',
       appliedSlot: () => slot,
-      keptForMs: 1e9,
+      keptForMs: () => 1e9,
     });
   const feed = feedOf();
   /** Finishes `count` jobs, each in its own log entry, and returns their ids. */

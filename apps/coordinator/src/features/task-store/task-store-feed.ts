@@ -21,7 +21,8 @@ export interface TaskStoreFeedModules {
   readonly appliedSlot: () => number;
   /** Prepares the store for these jobs, and returns those that belong there. */
   readonly admit: (jobs: readonly JobRecord[]) => Promise<readonly JobRecord[]>;
-  readonly keptForMs: number;
+  /** The age beyond which the store keeps no record. */
+  readonly keptForMs: () => number;
   readonly component: Component;
   readonly clock: Clock;
   readonly timers: Timers;
@@ -221,7 +222,7 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
     const { store, clock, keptForMs } = this.modules;
     if (clock.monotonicMs() - this.maintainedAtMs < MAINTENANCE_INTERVAL_MS) return;
     this.maintainedAtMs = clock.monotonicMs();
-    await store.prune({ finishedBeforeMs: Math.max(0, clock.wallMs() - keptForMs) });
+    await store.prune({ finishedBeforeMs: Math.max(0, clock.wallMs() - keptForMs()) });
     // Ignore errors: the Redis account may lack permission to read the eviction statistics.
     const { policy, evictedKeys } = await store.evictions().catch(() => ({ policy: '', evictedKeys: 0 }));
     const dropped = `was full, and dropped ${String(evictedKeys)} keys of all that it has (maxmemory-policy ${policy})`;
