@@ -181,7 +181,7 @@ export const ON_FAILURE_HEADERS_MAX = HTTP_HEADERS_MAX - 1;
 /** The shortest time for which a client may ask the cluster to remember an idempotency key. */
 export const KEY_LIFETIME_MIN_MS = 1_000;
 export const KEY_LIFETIME_MAX_MS = 7 * 86_400_000;
-/** Marks an idempotency key that a client generated for its own retries. Such keys never displace the keys of users. */
+/** Followed by a UUID, this marks a key that a client generated for its own retries. Such keys never displace users' keys. */
 export const GENERATED_KEY_PREFIX = 'synod-auto-';
 /** The lifetime of a generated key. An unmarked key with exactly this lifetime counts as generated too. */
 export const GENERATED_KEY_LIFETIME_MS = 3_600_000;

@@ -9,6 +9,7 @@ const MINUTE_MS = 60_000;
 const HOUR_MS = 60 * MINUTE_MS;
 const DAY_MS = 24 * HOUR_MS;
 const GIB = 2 ** 30;
+const MARKED = `${GENERATED_KEY_PREFIX}0b9e4c1a-7d52-4f3e-9a68-c2d41e5f7b80-`;
 
 let driver: Driver;
 
@@ -49,7 +50,7 @@ function notifyOfCluster(): void {
 
 describe('generated idempotency keys', () => {
   it.each([
-    ['marked keys', GENERATED_KEY_PREFIX, undefined],
+    ['marked keys', MARKED, undefined],
     ['unmarked keys of exactly one hour', 'plain-', HOUR_MS],
   ])("%s displace no user's key, even in the same queue", (_, prefix, lifetimeMs) => {
     start({ maxIdempotencyKeys: 2, maxUserKeys: 2 });
@@ -60,9 +61,16 @@ describe('generated idempotency keys', () => {
 
   it("a busy queue's generated keys displace none of a quiet queue", () => {
     start({ maxIdempotencyKeys: 3 });
-    const quiet = flood(`${GENERATED_KEY_PREFIX}quiet`, 1, 'quiet');
-    flood(GENERATED_KEY_PREFIX, 10, 'busy');
+    const quiet = flood(`${MARKED}quiet`, 1, 'quiet');
+    flood(MARKED, 10, 'busy');
     expect(known(quiet)).toEqual(quiet);
+  });
+
+  it("a key with the libraries' prefix but without a UUID is a user's key", () => {
+    start({ maxIdempotencyKeys: 2 });
+    const mine = flood(`${GENERATED_KEY_PREFIX}deploy-`, 1, 'web', 7 * DAY_MS);
+    flood(MARKED, 10, 'web');
+    expect(known(mine)).toEqual(mine);
   });
 
   it('a key is found in either pool, and moves to the other only after it has expired', () => {
@@ -133,7 +141,7 @@ describe("users' idempotency keys", () => {
     driver.command({ type: 'setSchedule', scheduleId: 'deploy', spec, paused: false });
     const trigger: Command = { type: 'triggerSchedule', scheduleId: 'deploy', idempotencyKey: 'v1' };
     const first = driver.command(trigger);
-    flood(GENERATED_KEY_PREFIX, 5, 'deploys');
+    flood(MARKED, 5, 'deploys');
     flood('busy', 5, 'busy', 7 * DAY_MS);
     expect(driver.command(trigger)).toEqual({ ...first, replayed: true });
   });

@@ -10,6 +10,8 @@ import type { ValueOf } from '../../record-declarations/shape.js';
  * refuse a new field. `libs/wire` has the same value for the clients.
  */
 export const GENERATED_KEY_PREFIX = 'synod-auto-';
+/** A UUID follows the prefix, so that a name such as `synod-auto-deploy-42` remains a user's key. */
+const MARKED_KEY = new RegExp(`^${GENERATED_KEY_PREFIX}[0-9a-fA-F]{8}(?:-[0-9a-fA-F]{4}){3}-[0-9a-fA-F]{12}`);
 /** The libraries of versions 0.1 and 0.2 don't mark their keys, but always give them this lifetime. */
 export const GENERATED_KEY_LIFETIME_MS = 3_600_000;
 
@@ -22,7 +24,7 @@ export const keyKind = word('user', 'generated', 'webhook');
 export type KeyKind = ValueOf<typeof keyKind>;
 
 export function poolKindOf(key: string, lifetimeMs: number | undefined): KeyPoolKind {
-  return lifetimeMs === GENERATED_KEY_LIFETIME_MS || key.startsWith(GENERATED_KEY_PREFIX) ? 'generated' : 'user';
+  return lifetimeMs === GENERATED_KEY_LIFETIME_MS || MARKED_KEY.test(key) ? 'generated' : 'user';
 }
 
 const fingerprint = record({ a: integer, b: integer, c: integer, d: integer });
