@@ -44,6 +44,8 @@ export class ArchiveBench {
   readonly keptRuns = new Set<string>();
   /** The disk's free space while the archive is empty. The archive leaves 1 GiB of it. */
   freeBytes = 100_000 * MIB;
+  /** The disk's free inodes while the archive is empty. The archive leaves 10,000 of them. */
+  freeInodes = 1_000_000;
   archive: LogArchive;
 
   constructor(private readonly settings: Partial<ArchiveSettings> = {}) {
@@ -55,7 +57,8 @@ export class ArchiveBench {
     const defaults = { maxBytes: 40 * MIB, maxLogs: 1_000, keptForMs: 7 * DAY_MS, isAgeExplicit: false };
     const store = new FileLogStore(join(this.directory, 'attempts'), () => {
       const freeBytes = this.freeBytes - this.archive.index.bytes;
-      return Promise.resolve({ freeBytes, totalBytes: 200_000 * MIB, level: 'ok', happy: true });
+      const freeInodes = this.freeInodes - 2 * this.archive.index.count;
+      return Promise.resolve({ freeBytes, totalBytes: 200_000 * MIB, freeInodes, totalInodes: 2_000_000 });
     });
     this.archive = new LogArchive(
       { settings: { copiesAll: false, ...defaults, ...this.settings }, store, ...stores },

@@ -135,6 +135,12 @@ describe('a log archive', () => {
     expect(bench.component.degradation).toBeUndefined();
   });
 
+  it('leaves inodes free on a disk that has bytes to spare', async () => {
+    benchWith().freeInodes = 10_004;
+    for (const jobId of ['j1', 'j2', 'j3', 'j4']) await bench.keep(jobId, 100);
+    expect(bench.jobIds).toEqual(['j3', 'j4']);
+  });
+
   it('stores nothing of a job that is unknown, or that is deleted during its copy', async () => {
     const { archive } = benchWith();
     expect(await bench.copy('unknown', [chunk(0, 'secret')])).toBe('unknownJob');

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { checkLmdbFile, diskHealth } from '@synod/storage';
 import { openEmbeddedTaskStore, openRedisTaskStore } from '@synod/task-store';
 import type { ArchiveSettings } from './archive-options.js';
-import { FileLogStore } from './file-log-store.js';
+import { diskSpace, FileLogStore } from './file-log-store.js';
 import type { LogStore } from './log-store.js';
 import { ReleasedArchive } from './released-archive.js';
 import { SharedLogStore } from './shared-log-store.js';
@@ -33,7 +33,7 @@ const REDIS_EXPIRY_MS = 100 * 365 * 86_400_000;
 export async function openLogArchive(options: OpenArchiveOptions): Promise<ArchiveStores> {
   const { directory, clusterId, settings, redisUrl: url } = options;
   if (url === undefined) {
-    const store = new FileLogStore(join(directory, 'logs', 'attempts'), () => diskHealth(directory));
+    const store = new FileLogStore(join(directory, 'logs', 'attempts'), () => diskSpace(directory));
     return { settings, store, released: await openReleasedFile(join(directory, 'logs')) };
   }
   const redis = (name: string) => openRedisTaskStore({ url, name: `${clusterId}:${name}`, keptForMs: REDIS_EXPIRY_MS });
