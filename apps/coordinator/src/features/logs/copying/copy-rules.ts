@@ -38,5 +38,8 @@ export function whyNotArchived(
   if (nowMs - (attempt.finishedAtMs ?? nowMs) > settings.keptForMs) {
     return `coordinators keep their copies for ${formatDuration(settings.keptForMs)} (--keep-logs-for)`;
   }
-  return 'the copy was dropped to make room (--keep-logs-mib), or the worker left before it was made';
+  return (
+    "the archive (--keep-logs-mib) or a coordinator's disk was full, the worker left before the copy was made, " +
+    'or the cluster was restored from a backup'
+  );
 }

@@ -40,12 +40,13 @@ class Bench {
   /** How often the collector has looked a job up. */
   lookups = 0;
 
-  constructor(keepLogsMib?: number) {
+  constructor(keepLogsMib?: number, isDiskShort = false) {
     const { machine } = this.state;
     this.collector = new LogCollector({
       archive: {
         settings: archiveSettings({ keepLogsMib }) as ArchiveSettings,
         index: new ArchiveIndex(() => false),
+        isDiskShort,
         onWritten: () => () => undefined,
         copy: ({ jobId }, { hasEnded }, signal) =>
           new Promise((resolve, reject) => {
@@ -107,6 +108,14 @@ function assertUnused(): never {
 }
 
 describe('log collector', () => {
+  it('counts output as missed if the disk has no room for it', async () => {
+    const bench = new Bench(undefined, true);
+    bench.run({ ...FAILED, ...LARGE });
+    bench.copies[0]?.end('refused');
+    await settled();
+    expect(bench.collector.missedLogs).toBe(1);
+  });
+
   it('by default, copies failed and long attempts whose output exceeds their records', () => {
     const bench = new Bench();
     bench.run(LARGE);

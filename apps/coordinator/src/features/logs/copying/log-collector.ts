@@ -18,7 +18,7 @@ type Session = Pick<AgentSession, 'tail' | 'assistsCopies'>;
 type AttemptFinished = Extract<JobEvent, { type: 'attemptFinished' }>;
 
 export interface LogCollectorModules {
-  readonly archive: Pick<LogArchive, 'settings' | 'index' | 'copy' | 'onWritten'>;
+  readonly archive: Pick<LogArchive, 'settings' | 'index' | 'isDiskShort' | 'copy' | 'onWritten'>;
   readonly tails: Pick<LogTails, 'read'>;
   readonly view: Pick<JobsView, 'job' | 'activeAttempts'>;
   /** The sessions of the workers that are connected to this coordinator, by worker id. */
@@ -44,7 +44,7 @@ const TICK_MS = 1_000;
  * another coordinator before the copy is complete, that coordinator finishes it.
  */
 export class LogCollector implements OutputCopier {
-  /** How many logs of this coordinator's workers were not copied, because too many waited or the copy kept failing. */
+  /** How many logs of this coordinator's workers were not copied, because too many waited, the copy kept failing, or the disk was short. */
   missedLogs = 0;
   private readonly running: CopyScheduler<CopyTask>;
   private readonly finished: CopyScheduler<CopyTask>;
@@ -55,10 +55,8 @@ export class LogCollector implements OutputCopier {
 
   constructor(private readonly modules: LogCollectorModules) {
     const isReachable = (workerId: string): boolean => !this.isStopped && modules.sessions.has(workerId);
-    const onGivenUp = ({ source, queue }: CopyTask): void => {
-      if (!isReachable(source)) return;
-      this.missedLogs += 1;
-      if (this.missedLogs === 1) modules.logger.warn({ queue }, 'some output could not be copied from its worker');
+    const onGivenUp = (task: CopyTask): void => {
+      if (isReachable(task.source)) this.noteMissed(task);
     };
     this.running = new CopyScheduler(RUNNING_LIMITS, {
       isReachable,
@@ -151,6 +149,11 @@ export class LogCollector implements OutputCopier {
     this.finished.add({ jobId, attempt, queue, source: workerId });
   }
 
+  private noteMissed({ queue }: CopyTask): void {
+    this.missedLogs += 1;
+    if (this.missedLogs === 1) this.modules.logger.warn({ queue }, 'some output could not be copied from its worker');
+  }
+
   private tick(): void {
     // A worker that returns announces its running attempts again.
     this.running.removeUnreachable();
@@ -194,6 +197,8 @@ export class LogCollector implements OutputCopier {
     try {
       const outcome = await archive.copy(task, source, signal);
       if (outcome === 'complete') logger.debug({ jobId, attempt }, 'a log is kept');
+      // A running attempt gets another try when it ends.
+      if (outcome === 'refused' && archive.isDiskShort && !follow) this.noteMissed(task);
       return outcome === 'busy' ? 'again' : 'done';
     } catch (error) {
       // A worker that goes away is no fault of the archive.
