@@ -39,6 +39,11 @@ export class ControlPlane {
     ]);
     plane.launchApiServer(etcd);
     await until('the API server', () => plane.call('GET', '/api/v1/namespaces/default'));
+    // The controller manager exits if the API server isn't healthy within ten seconds of its start.
+    await until('the API server to be healthy', async () => {
+      const { status } = await plane.run('kubectl', ['get', '--raw', '/healthz']);
+      return status === 0 || undefined;
+    });
     return plane;
   }
 
