@@ -36,7 +36,7 @@ async function scheduleWithRuns(count: number) {
   }
   const findJob = (jobId: JobId) => Promise.resolve(view.job(jobId) ?? history.find(jobId));
   const reader = new RunReader({ view, history, findJob });
-  return { view, history, jobIds, reader, schedule: view.schedule('s') as ScheduleRecord };
+  return { view, apply, history, jobIds, reader, schedule: view.schedule('s') as ScheduleRecord };
 }
 
 async function readAll(reader: RunReader, schedule: ScheduleRecord, limit: number): Promise<JobId[]> {
@@ -64,12 +64,12 @@ describe('the runs of a schedule', () => {
     expect(await readAll(reader, schedule, 100)).toEqual(jobIds);
   });
 
-  it('the kept runs need no search, although the ledger names only half of them', async () => {
-    const { history, reader, schedule, jobIds } = await scheduleWithRuns(130);
-    const list = jest.spyOn(history, 'list');
-    const { records } = await reader.page(schedule, undefined, 100);
-    expect(records.map(({ jobId }) => jobId)).toEqual(jobIds.slice(0, 100));
-    expect(list).not.toHaveBeenCalled();
+  it('a backfill that is longer than the ledger is listed whole, with the runs before it', async () => {
+    const { view, apply, reader, schedule, jobIds } = await scheduleWithRuns(3);
+    const nominalMs = Array.from({ length: 60 }, (_, index) => index + 1);
+    apply({ type: 'backfillSchedule', scheduleId: 's', revision: schedule.revision, nominalMs, overlap: 'allowAll' });
+    const found = await readAll(reader, view.schedule('s') as ScheduleRecord, 100);
+    expect(found.slice(60)).toEqual(jobIds);
   });
 
   it('the last runs come from the history without a search', async () => {

@@ -36,7 +36,8 @@ export class RunReader {
 
   /** Returns up to `limit` runs with ids below `beforeJobId`. More pages may follow even if this page isn't full. */
   async page(schedule: ScheduleRecord, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
-    const named = this.namedRuns(schedule).filter((jobId) => beforeJobId === undefined || jobId < beforeJobId);
+    // The ids of the kept runs don't help here, because they leave out backfilled runs.
+    const named = ledgerJobIds(schedule).filter((jobId) => beforeJobId === undefined || jobId < beforeJobId);
     const records: JobRecord[] = [];
     let bytes = 0;
     for await (const job of this.lookUp(named.slice(0, limit))) {
@@ -52,9 +53,9 @@ export class RunReader {
   }
 
   /** Returns the ids of the kept runs and of the runs in the ledger, newest first. */
-  private namedRuns({ scheduleId, ledger }: ScheduleRecord): JobId[] {
-    const inLedger = ledger.flatMap(({ jobId }) => jobId ?? []);
-    return [...new Set([...this.sources.view.keptRuns.ids(scheduleId), ...inLedger])].sort().reverse();
+  private namedRuns(schedule: ScheduleRecord): JobId[] {
+    const kept = this.sources.view.keptRuns.ids(schedule.scheduleId);
+    return [...new Set([...kept, ...ledgerJobIds(schedule)])].sort().reverse();
   }
 
   private async *lookUp(jobIds: readonly JobId[]): AsyncGenerator<JobRecord> {
@@ -89,4 +90,8 @@ export class RunReader {
     const records = found.slice(0, limit);
     return { records, nextBeforeJobId: found.length > limit ? records.at(-1)?.jobId : searchedThrough };
   }
+}
+
+function ledgerJobIds({ ledger }: ScheduleRecord): JobId[] {
+  return ledger.flatMap(({ jobId }) => jobId ?? []).reverse();
 }

@@ -81,12 +81,27 @@ describe('the kept runs', () => {
   it('are the last 100 by default, although the ledger names fewer', () => {
     define();
     const first = run();
-    backfill(DEFAULT_KEEP_RUNS - 1);
+    for (let count = 1; count < DEFAULT_KEEP_RUNS; count += 1) run();
     expect(keptIds()).toHaveLength(DEFAULT_KEEP_RUNS);
     expect(keptIds().at(-1)).toBe(first);
     const last = run();
     expect([isKept(first), isKept(last)]).toEqual([false, true]);
     expect(keptIds()[0]).toBe(last);
+  });
+
+  it.each([
+    ['after a regular run', () => [run()]],
+    ['before any other run', () => []],
+  ])('lose no place to a backfill %s, whose runs stay as long as their predecessor', (_, runFirst) => {
+    define({ keepRuns: 2 });
+    const regular = runFirst();
+    backfill(5);
+    const runs = [...regular, ...driver.machine.scheduleJobs('nightly').active];
+    expect(runs).toHaveLength(regular.length + 5);
+    run();
+    expect(runs.filter(isKept)).toEqual(runs);
+    run();
+    expect(runs.filter(isKept)).toEqual([]);
   });
 
   it('follow a lowered keepRuns at once, and a raised one brings no run back', () => {
@@ -187,6 +202,20 @@ describe('the bundle of a kept run', () => {
     expect([run(), first]).toEqual(keptIds());
     passRetention();
     expect(stored('v1', 'v2')).toEqual(['v1']);
+  });
+
+  it('is kept for a backfilled run', () => {
+    runWith('v1', { keepRuns: 1 });
+    upload('v2');
+    define({ keepRuns: 1, job: withFiles('v2') });
+    backfill(1);
+    for (const jobId of driver.machine.scheduleJobs('nightly').active) cancel(jobId);
+    define({ keepRuns: 1 });
+    passRetention();
+    expect(stored('v1', 'v2')).toEqual(['v1', 'v2']);
+    run();
+    driver.command({ type: 'advanceTime' });
+    expect(stored('v1', 'v2')).toEqual([]);
   });
 
   it('is kept for a run from before the upgrade', () => {

@@ -1,5 +1,5 @@
-// Decides which runs a schedule keeps (ADR 0048). All runs count alike, whatever started them. A retried run keeps its
-// place, so a run that is no longer kept never becomes kept again.
+// Decides which runs a schedule keeps (ADR 0048). A backfilled run takes no place of its own: it is kept as long as the
+// run before it. A retried run keeps its place, so a run that is no longer kept never becomes kept again.
 import { compareText } from '../../collections/compare.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { bundlesOf } from '../../model/records/bundles-of-spec.js';
@@ -11,6 +11,7 @@ import {
   hasRunBetween,
   indexOfRun,
   newestRuns,
+  placeOfRun,
   runIdAt,
   withoutRunAt,
 } from '../../model/records/kept-runs.js';
@@ -41,11 +42,14 @@ export function keptRunIds({ kept, ledger }: ScheduleEntry): string {
   return runIds;
 }
 
-/** Keeps a new run of the schedule, in place of its oldest kept run. */
-export function keepRun(state: JobsState, schedule: ScheduleEntry, { jobId, spec }: JobEntry): void {
+/** Keeps a new run of the schedule. Unless the run is backfilled, it replaces the oldest kept run. */
+export function keepRun(state: JobsState, schedule: ScheduleEntry, { jobId, firing, spec }: JobEntry): void {
   if (state.featureLevel < KEPT_RUNS_LEVEL) return;
-  const { runIds, bundles } = keptRunsOf(schedule);
-  setKeptRuns(state, schedule, { runIds: runIds + jobId, bundles: withBundlesOf(spec, jobId, jobId, bundles) });
+  const kept = keptRunsOf(schedule);
+  const sharedPlace = firing?.origin === 'backfill' ? placeOfRun(kept.runIds, jobId) : undefined;
+  const place = sharedPlace ?? jobId;
+  const runIds = sharedPlace === undefined ? kept.runIds + jobId : kept.runIds;
+  setKeptRuns(state, schedule, { runIds, bundles: withBundlesOf(spec, place, place, kept.bundles) });
 }
 
 /** Keeps the bundles of a run that is retried, if the run is kept. A corrected retry may have brought new ones. */
@@ -53,8 +57,9 @@ export function keepBundlesOfRun(state: JobsState, { jobId, firing, spec }: JobE
   const schedule = firing && state.schedules.get(firing.scheduleId);
   if (state.featureLevel < KEPT_RUNS_LEVEL || schedule === undefined) return;
   const { runIds, bundles } = keptRunsOf(schedule);
-  if (!hasRunBetween(runIds, jobId, jobId)) return;
-  setKeptRuns(state, schedule, { runIds, bundles: withBundlesOf(spec, jobId, jobId, bundles) });
+  const place = placeOfRun(runIds, jobId);
+  if (place === undefined) return;
+  setKeptRuns(state, schedule, { runIds, bundles: withBundlesOf(spec, place, place, bundles) });
 }
 
 /** Stops keeping a run that was deleted, and the bundles that only this run needed. Other ids change nothing. */

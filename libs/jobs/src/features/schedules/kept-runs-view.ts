@@ -13,7 +13,7 @@ export interface KeptRunsView {
   includes(run: RunRef | undefined): boolean;
   /** The id of the schedule's oldest kept run, or undefined if it keeps none. */
   oldestId(scheduleId: string): JobId | undefined;
-  /** The ids of the schedule's kept runs, newest first. */
+  /** The ids of the schedule's kept runs, newest first. Most backfilled runs are left out. */
   ids(scheduleId: string): readonly JobId[];
 }
 

@@ -21,7 +21,10 @@ const bundleOfRuns = record({
 export type BundleOfRuns = ValueOf<typeof bundleOfRuns>;
 
 export const keptRuns = record({
-  /** The job ids of the runs, oldest first, without separators. As a list, they would take three times the memory. */
+  /**
+   * The job ids of the runs, oldest first, without separators. As a list, they would take three times the memory. The
+   * backfilled runs between and after them are kept without being named.
+   */
   runIds: text,
   /** Ordered by `lastRunId`. */
   bundles: list(bundleOfRuns),
@@ -63,6 +66,13 @@ export function indexOfRun(runIds: string, jobId: JobId): number {
     else high = middle;
   }
   return low;
+}
+
+/** Returns the id of the newest run that is not newer than `jobId`, or undefined if all are. */
+export function placeOfRun(runIds: string, jobId: JobId): JobId | undefined {
+  const index = indexOfRun(runIds, jobId);
+  if (runIdAt(runIds, index) === jobId) return jobId;
+  return index === 0 ? undefined : runIdAt(runIds, index - 1);
 }
 
 /** Whether one of the runs has an id from `firstId` through `lastId`. */
