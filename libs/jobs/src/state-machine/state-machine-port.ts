@@ -108,6 +108,8 @@ export interface JobsView {
   /** Like `listJobs`, but scans at most `maxScanned` jobs, so that the caller can yield to other work between calls. */
   findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs;
   counts(): Readonly<Record<JobState, number>>;
+  /** How many of the jobs in `counts` have moved to the history. */
+  readonly retiredCounts: Readonly<Record<'succeeded' | 'cancelled', number>>;
   /** How many of the jobs in `counts` are child jobs that are still in the state. */
   childCounts(): Readonly<Record<JobState, number>>;
   worker(workerId: string): WorkerRecord | undefined;

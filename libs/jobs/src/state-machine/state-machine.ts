@@ -302,6 +302,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.jobCounts();
   }
 
+  get retiredCounts(): Readonly<Record<'succeeded' | 'cancelled', number>> {
+    return this.state.jobs.left;
+  }
+
   childCounts(): Readonly<Record<JobState, number>> {
     return this.state.jobs.childCounts();
   }

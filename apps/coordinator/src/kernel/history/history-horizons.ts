@@ -35,6 +35,8 @@ interface Outdated {
 }
 
 const WHOLE_HISTORY = 'all';
+/** A horizon for all jobs that is only assumed, because an older version may have applied its age limit. */
+const ASSUMED = 'assumed';
 const QUEUE = 'queue ';
 const SCHEDULE = 'schedule ';
 const OUTDATED = 'outdated ';
@@ -47,11 +49,16 @@ export const MAX_NOTES_OF_A_KIND = 10_000;
 /** Returns undefined if no job of this scope was ever dropped. An empty name is no restriction. */
 export function horizonOf(notes: Notes, { queue = '', schedule = '' }: HorizonScope): HistoryHorizon | undefined {
   const read = (name: string) => notes.get(name) as HistoryHorizon | undefined;
-  const ofQueue = later(read(QUEUE + queue), read(QUEUE));
-  const ofSchedule = later(read(SCHEDULE + schedule), read(SCHEDULE));
-  if (schedule === '') return queue === '' ? read(WHOLE_HISTORY) : ofQueue;
+  const assumed = read(ASSUMED);
+  const ofQueue = later(later(read(QUEUE + queue), read(QUEUE)), assumed);
+  const ofSchedule = later(later(read(SCHEDULE + schedule), read(SCHEDULE)), assumed);
+  if (schedule === '') return queue === '' ? later(read(WHOLE_HISTORY), assumed) : ofQueue;
   if (queue === '' || ofSchedule === undefined) return ofSchedule;
   return ofQueue !== undefined && ofQueue.completeFromMs >= ofSchedule.completeFromMs ? ofSchedule : ofQueue;
+}
+
+export function hasAssumedHorizon(notes: Notes): boolean {
+  return notes.has(ASSUMED);
 }
 
 /** Returns the jobs whose earlier records are outdated, each with the last slot of those records. */
@@ -86,6 +93,15 @@ export class NoteChanges {
   /** Notes that jobs of any queue and any schedule may be gone before the horizon. */
   droppedFromAll(horizon: HistoryHorizon): void {
     for (const name of [WHOLE_HISTORY, QUEUE, SCHEDULE]) this.advance(name, horizon);
+  }
+
+  /** Like `droppedFromAll`, but {@link withdrawAssumption} takes it back. */
+  assumeDropped(horizon: HistoryHorizon): void {
+    this.advance(ASSUMED, horizon);
+  }
+
+  withdrawAssumption(): void {
+    this.changes.set(ASSUMED, undefined);
   }
 
   outdated(jobId: JobId, throughSlot: number): void {

@@ -25,6 +25,7 @@ class Harness {
   readonly retentions = new Map<string, QueueRetention>();
   readonly oldestKept = new Map<string, JobId>();
   readonly inState = new Map<JobId, JobRecord>();
+  readonly retiredCounts = { succeeded: 0, cancelled: 0 };
   readonly history: History;
   private slot = 0;
 
@@ -39,6 +40,7 @@ class Harness {
       appliedSlot: Infinity,
       job: (jobId) => this.inState.get(jobId),
       retentions: this.retentions,
+      retiredCounts: this.retiredCounts,
       keptRuns: {
         includes: (run) => run !== undefined && run.runId >= (oldestKept.get(run.scheduleId) ?? 'none'),
         oldestId: (scheduleId) => oldestKept.get(scheduleId),
@@ -141,6 +143,22 @@ describe('a full history', () => {
     await harness.history.prune();
     await harness.history.prune();
     expect([harness.left([workflow, step]), harness.store.jobCount]).toEqual([ids([workflow, step]), 5]);
+  });
+
+  it('keeps the steps of a running workflow in the busy queue, unless they take more than their share', async () => {
+    const harness = new Harness({ maxRecords: 6 });
+    const workflow = harness.job('busy', { state: 'running', finishedAtMs: undefined });
+    harness.inState.set(workflow.jobId, workflow);
+    const steps: JobRecord[] = [];
+    for (const count of [2, 8]) {
+      const added = Array.from({ length: count }, () => harness.step(workflow, 'busy'));
+      steps.push(...added);
+      await harness.write(added);
+      await harness.write(harness.jobs('busy', 10));
+      await harness.history.prune();
+      await harness.history.prune();
+      expect([harness.left(steps), harness.store.jobCount]).toEqual([ids(steps.slice(-3)), 6]);
+    }
   });
 
   it('is pruned within seconds if it has grown far beyond its limit', async () => {
@@ -347,6 +365,20 @@ describe('the horizons of the history', () => {
     expect(horizonOf(store.notes, { queue: 'q0' })?.completeFromMs).toBeGreaterThan(0);
     expect(horizonOf(store.notes, { queue: 'q9999' })?.completeFromMs).toBe(10_000);
     expect(horizonOf(store.notes, { schedule: 'nightly' })).toBeUndefined();
+  });
+
+  it.each([
+    [{ succeeded: 2, cancelled: 1 }, undefined],
+    [{ succeeded: 3, cancelled: 1 }, 'historyFor'],
+    [{ succeeded: 2, cancelled: 2 }, 'historyFor'],
+  ])('stay assumed after an upgrade only if jobs are missing from %j', async (counts, setting) => {
+    const harness = new Harness();
+    Object.assign(harness.retiredCounts, counts);
+    await harness.write([harness.job('web'), harness.job('web', { state: 'cancelled' })]);
+    await harness.history.inheritRemovals(undefined);
+    harness.history.retired(100, [harness.job('web')]);
+    await harness.history.prune();
+    expect(harness.history.horizon({ queue: 'web' })?.setting).toBe(setting);
   });
 
   it('are assumed for jobs that come from an older version, which does not say what it has dropped', async () => {

@@ -21,7 +21,7 @@ import { readableRecords, repairAndSelect } from './fetched-blocks.js';
 import { describeStoredBlock } from './history-blocks.js';
 import { HistoryEditor, textOfKey } from './history-editor.js';
 import { MAX_GROUPS } from './history-groups.js';
-import { encodeRemovals, horizonOf, outdatedJobs } from './history-horizons.js';
+import { encodeRemovals, hasAssumedHorizon, horizonOf, outdatedJobs } from './history-horizons.js';
 import type { HistoryHorizon, HorizonScope } from './history-horizons.js';
 import type { HistoryLimits } from './history-limits.js';
 import { addLoss, droppedBlocks } from './history-losses.js';
@@ -31,6 +31,7 @@ import { scanHistory, searchHistory } from './history-search.js';
 import type { HistoryPage, SearchedHistory } from './history-search.js';
 import { HistoryWriter, MAX_HOLD_BACK_MS } from './history-writer.js';
 import type { Unwritten } from './history-writer.js';
+import { holdsAllJobs } from './holds-all-jobs.js';
 import { admitGroup } from './retention-rules.js';
 import type { RetentionView } from './retention-rules.js';
 
@@ -381,7 +382,9 @@ export class History {
     if (this.cancelPrune !== undefined) return;
     this.lastPrune = { atMs: this.modules.clock.monotonicMs(), jobs: 0 };
     this.cancelPrune = this.modules.timers.every(RETENTION_INTERVAL_MS, () => this.pruneIfDue());
-    this.indexed().catch((error: unknown) => this.failUnlessStopped(error, 'could not index the finished jobs'));
+    this.indexed()
+      .then(() => this.checkAssumption())
+      .catch((error: unknown) => this.failUnlessStopped(error, 'could not index the finished jobs'));
   }
 
   /** Applies all limits once. After `start`, that happens every minute. */
@@ -391,6 +394,7 @@ export class History {
     if (!this.knowsSettings()) return;
     this.lastPrune = { atMs: clock.monotonicMs(), jobs: store.jobCount };
     await this.indexed();
+    await this.checkAssumption();
     await this.pruner.applyAllLimits(this.reader);
     this.lastPrune.jobs = store.jobCount;
     if ((store.extent.losses?.lastAtMs ?? Infinity) < clock.wallMs() - limits.keptForMs)
@@ -454,12 +458,28 @@ export class History {
     const { store } = this;
     const { limits, clock } = this.modules;
     return this.editor.note((notes) => {
-      notes.droppedFromAll({ completeFromMs: Math.max(0, clock.wallMs() - limits.keptForMs), setting: 'historyFor' });
+      notes.assumeDropped({ completeFromMs: Math.max(0, clock.wallMs() - limits.keptForMs), setting: 'historyFor' });
       if (store.jobCount < limits.maxRecords) return;
       const [oldest] = store.blocksFrom({ slot: 0, part: 0 }, Number.MAX_SAFE_INTEGER - 1, 0);
       const times = oldest === undefined ? [] : describeStoredBlock(oldest).shares.map(({ newestMs }) => newestMs);
       notes.droppedFromAll({ completeFromMs: Math.max(0, ...times), setting: 'historyJobs' });
     });
+  }
+
+  /** Withdraws the assumption that an older version has dropped jobs, if the state's counts show that it hasn't. */
+  private async checkAssumption(): Promise<void> {
+    const { store, view, writer } = this;
+    if (view === undefined || !hasAssumedHorizon(store.notes)) return;
+    if (!store.isGrouped || !this.knowsSettings() || this.missing !== undefined) return;
+    const waiting = writer.waiting.flatMap(({ shares }) => shares.map((share) => [share.group, share] as const));
+    if (holdsAllJobs([...store.groups, ...waiting], view.retiredCounts))
+      await this.editor.note((notes) => notes.withdrawAssumption());
+  }
+
+  private async applyRetention(): Promise<void> {
+    await this.indexed();
+    await this.checkAssumption();
+    if ((this.view?.retentions.size ?? 0) > 0) await this.pruner.applyRetention();
   }
 
   /** Returns undefined if the block is damaged and may yet be repaired. */
@@ -519,9 +539,9 @@ export class History {
   private pruneIfDue(): void {
     if (this.isPruning || !this.knowsSettings()) return;
     const isDue = this.isPruneDue();
-    if (!isDue && (this.view?.retentions.size ?? 0) === 0) return;
+    if (!isDue && (this.view?.retentions.size ?? 0) === 0 && !hasAssumedHorizon(this.store.notes)) return;
     this.isPruning = true;
-    (isDue ? this.prune() : this.indexed().then(() => this.pruner.applyRetention()))
+    (isDue ? this.prune() : this.applyRetention())
       .catch((error: unknown) => this.failUnlessStopped(error, 'could not prune old jobs'))
       .finally(() => (this.isPruning = false));
   }

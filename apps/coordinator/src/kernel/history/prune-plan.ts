@@ -63,9 +63,15 @@ function lastUnkeptSlot({ keptBy }: Group, rules: RetentionRules): number {
   return oldestId === undefined ? Infinity : (parseJobId(oldestId)?.slot ?? -1);
 }
 
-/** Evicts the oldest jobs of the largest queues, down to `maxRecords`. Jobs that a schedule keeps don't count. */
+/**
+ * Evicts the oldest jobs of the largest queues, down to `maxRecords`. Jobs that a schedule keeps don't count. The child
+ * jobs of a queue's unfinished parents count as another queue, so that the queue's other jobs don't push them out.
+ */
 export function countCuts(sources: PlanSources, maxRecords: number, heldFromSlot: number): AsyncGenerator<PlannedCut> {
-  const userOf = ({ queue, keptBy }: Group) => (keptBy === undefined ? queue : undefined);
+  const userOf = ({ queue, outcome, keptBy }: Group): string | undefined => {
+    if (keptBy !== undefined) return undefined;
+    return outcome === 'pending' ? `unfinished in ${queue}` : queue;
+  };
   return sizeCuts(sources, { userOf, measure: 'jobs', limit: maxRecords, setting: 'historyJobs', heldFromSlot });
 }
 

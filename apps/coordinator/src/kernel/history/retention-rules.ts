@@ -7,7 +7,7 @@ import type { RetentionSetting } from './history-horizons.js';
 import type { HistoryLimits } from './history-limits.js';
 
 /** What the history reads from the replicated state. */
-export type RetentionView = Pick<JobsView, 'appliedSlot' | 'job' | 'retentions' | 'keptRuns'>;
+export type RetentionView = Pick<JobsView, 'appliedSlot' | 'job' | 'retentions' | 'keptRuns' | 'retiredCounts'>;
 
 export interface RetentionSources {
   readonly store: Pick<HistoryStore, 'groups'>;
@@ -135,7 +135,9 @@ export class RetentionRules {
     if (cut.kind === 'age') return stay(keeper === undefined ? undefined : group.keptBy);
     // A child job waits for the turn of its parent, which may be in another queue or have finished later.
     const place = stay();
-    const isEarly = record.part !== undefined && outcome !== 'pending' && atMs > cut.throughMs;
+    // The child jobs of unfinished parents have a share of their own, and go only if that share is too large.
+    const isEarly =
+      outcome === 'pending' ? group.outcome !== 'pending' : record.part !== undefined && atMs > cut.throughMs;
     return isEarly || parseGroup(place.group).queue !== group.queue ? place : dropUnlessKept(cut.setting, false);
   }
 
