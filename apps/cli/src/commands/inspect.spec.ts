@@ -95,6 +95,13 @@ describe('looking at jobs', () => {
     expect(cli.io.stderr.text).toContain(`no longer kept, because ${NOT_KEPT.reason}`);
   });
 
+  it('job logs says that the output of a step is no longer kept', async () => {
+    const spec = { exec: { command: 'true' } };
+    cli.cluster.jobs.set('j1.load', { jobId: 'j1.load', state: 'JOB_STATE_SUCCEEDED', spec, attemptsNotKept: true });
+    await expect(run('job', 'logs', 'j1.load')).resolves.toBe(0);
+    expect(cli.io.stderr.text).toContain('the output of j1.load is no longer kept');
+  });
+
   it('schedule logs says "has not run yet" only of a schedule without runs', async () => {
     const noteAfter = async (fired: number) => {
       cli.cluster.schedules = [{ scheduleId: 'backup', fired }];

@@ -73,8 +73,14 @@ export async function printLogs(
   const { client } = session;
   const output =
     flags.tail === undefined ? client.logs(jobId, options) : lastLines(client, jobId, options, flags.tail, wanted);
-  for await (const chunk of output)
+  let isEmpty = true;
+  for await (const chunk of output) {
+    isEmpty = false;
     if (wanted(chunk.stream) || isMissingChild(chunk)) await printChunk(session, chunk, stamper, about);
+  }
+  // A step or a task whose record is gone can still be named through its parent, as in `ID.load`.
+  if (isEmpty && jobId.includes('.') && (await client.get(jobId)).attemptsNotKept)
+    session.note(`the output of ${jobId} is no longer kept; see the history in synod cluster status`);
 }
 
 async function printChunk(

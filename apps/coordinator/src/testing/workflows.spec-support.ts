@@ -2,6 +2,7 @@ import { CHILD_JOBS_LABEL, MAX_FEATURE_LEVEL, matchesFilter } from '@synod/jobs'
 import type { AppliedEntry, AttemptEnd, Command, JobId, JobRecord, JobSpec, Step } from '@synod/jobs';
 import { ChildReader, findingChildren } from '../features/workflows/child-reader.js';
 import type { ChildReaderModules, ReadChildren } from '../features/workflows/child-reader.js';
+import type { HistoryHorizon } from '../kernel/history/history-horizons.js';
 import { aSpec, aWorker, TestState } from './basics.spec-support.js';
 
 export function aStep(name: string, needs: readonly string[] = [], more: Partial<Step> = {}): Step {
@@ -14,10 +15,12 @@ export const anArray = (size: number): Partial<JobSpec> => ({ array: { size, max
 
 /** A state machine that runs one workflow or array on the worker w1, with a history of finished jobs in memory. */
 export class TestParent extends TestState {
+  horizon: HistoryHorizon | undefined;
   private readonly history = new Map<JobId, JobRecord>();
   private readonly modules: ChildReaderModules = {
     view: this.machine,
     history: {
+      horizon: () => this.horizon,
       list: (filter, beforeJobId) => {
         const records = [...this.history.values()]
           .filter((job) => matchesFilter(job, filter) && (beforeJobId === undefined || job.jobId < beforeJobId))

@@ -17,7 +17,7 @@ import pytest
 
 from synod import errors
 from synod.client import Client
-from synod.models import JobSpec
+from synod.models import JobSpec, NotKept
 from synod.testing.cluster import LocalCluster
 
 LATER: JobSpec = {"exec": {"command": "true"}, "delay": timedelta(hours=1)}
@@ -177,3 +177,21 @@ def test_a_list_that_is_too_long_for_one_response_is_read_in_pages() -> None:
 
     with serve(Coordinator) as url, Client(url) as client:
         assert [queue.queue for queue in client.queues.list()] == ["a", "b"]
+
+
+def test_what_is_no_longer_kept_is_not_taken_for_nothing() -> None:
+    class Coordinator(BaseHTTPRequestHandler):
+        def do_GET(self) -> None:
+            page = {"jobs": [], "nextPageToken": "", "notKept": {"setting": "historyJobs"}}
+            step = {"jobId": "j1.load", "state": "succeeded", "attemptsNotKept": True}
+            self.send_response(200)
+            self.end_headers()
+            self.wfile.write(json.dumps(page if urlsplit(self.path).path == "/v1/jobs" else step).encode())
+
+    with serve(Coordinator) as url, Client(url) as client:
+        notices: list[NotKept] = []
+        assert list(client.list(on_not_kept=notices.append)) == []
+        assert notices == [NotKept(setting="historyJobs")]
+        with pytest.raises(errors.NotFoundError) as raised:
+            client.result("j1.load")
+        assert raised.value.reason == "JOB_UNKNOWN"

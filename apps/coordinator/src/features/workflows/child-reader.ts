@@ -4,6 +4,7 @@ import {
   FINAL_JOB_STATES,
   graphOf,
   hasEnded,
+  MAX_ITEMS,
   MAX_KEPT_ATTEMPTS,
   arrayTaskSpec,
   childName,
@@ -12,8 +13,8 @@ import {
   stepSpec,
 } from '@synod/jobs';
 import type { ChildrenRecord, JobId, JobRecord, JobState, JobsView, PartState } from '@synod/jobs';
+import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
-import type { ListJobsModules } from '../../kernel/history/list-jobs.js';
 import { pacedFindJob } from '../../kernel/history/read-sizes.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { withEarlierAttempts } from './earlier-attempts.js';
@@ -24,7 +25,7 @@ export interface ChildReaderModules {
    * This coordinator's local history of finished jobs. Child jobs are read from here because it is indexed by parent
    * job, which the external job store (the task store) is not.
    */
-  readonly history: ListJobsModules['history'];
+  readonly history: Pick<History, 'list' | 'horizon'>;
   readonly findJob: FindJob;
 }
 
@@ -154,6 +155,18 @@ export class ChildReader {
     return ended;
   }
 
+  /**
+   * Whether a task without a record has succeeded without output or a result. Such tasks of a very large array leave no
+   * record. That is the only explanation unless the history has dropped jobs since the array began.
+   */
+  private leavesNoRecords(): boolean {
+    const { part, spec, submittedAtMs } = this.parent;
+    if (this.states.size <= MAX_ITEMS) return false;
+    // The tasks of a step count against the queue of its workflow, which isn't known here.
+    const horizon = this.modules.history.horizon(part === undefined ? { queue: spec.queue } : {});
+    return horizon === undefined || horizon.completeFromMs <= submittedAtMs;
+  }
+
   private placeholder(index: number): JobRecord {
     const { jobId: parent, spec, submittedAtMs, principal, parts } = this.parent;
     const step = stepsOf(spec)[index];
@@ -170,6 +183,7 @@ export class ChildReader {
     const state = this.states.get(index);
     // A step can fail without a job, and any child can be cancelled before its turn.
     const hadJob = Boolean(this.notes.get(index)?.jobId) || state === 'succeeded' || (state === 'failed' && !step);
+    const isNotKept = hadJob && !(state === 'succeeded' && this.leavesNoRecords());
     const parentReason = parts?.failure || (this.parent.cancelRequested ? `${parent} was cancelled` : '');
     return {
       jobId: `${parent}.${childName(part)}`,
@@ -187,7 +201,7 @@ export class ChildReader {
       attempts: [],
       ...(signal && { signal }),
       ...(state === 'skipped' ? { skipped: true } : {}),
-      ...(hadJob ? { attemptsNotKept: true } : {}),
+      ...(isNotKept ? { attemptsNotKept: true } : {}),
     };
   }
 }

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import builtins
 import ssl
-from collections.abc import AsyncIterator, Iterable, Iterator
+from collections.abc import AsyncIterator, Callable, Iterable, Iterator
 from datetime import timedelta
 from types import ModuleType
 from typing import Any
@@ -80,7 +80,9 @@ class TestClient(Client):
     def get(self, job_id: str) -> models.Job:
         return self._jobs.get(job_id)
 
-    def list(self, **options: Unpack[models.ListOptions]) -> Iterator[models.Job]:
+    def list(
+        self, *, on_not_kept: Callable[[models.NotKept], object] | None = None, **options: Unpack[models.ListOptions]
+    ) -> Iterator[models.Job]:
         return iter(self._jobs.matching(options))
 
     def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
@@ -144,7 +146,9 @@ class AsyncTestClient(AsyncClient):
     async def get(self, job_id: str) -> models.Job:
         return self._jobs.get(job_id)
 
-    async def list(self, **options: Unpack[models.ListOptions]) -> AsyncIterator[models.Job]:
+    async def list(
+        self, *, on_not_kept: Callable[[models.NotKept], object] | None = None, **options: Unpack[models.ListOptions]
+    ) -> AsyncIterator[models.Job]:
         for job in self._jobs.matching(options):
             yield job
 

@@ -2,16 +2,18 @@
 
 import math
 import time
-from collections.abc import AsyncIterator
+from collections.abc import AsyncIterator, Callable
 from dataclasses import replace
 from typing import Any
 
 from synod.client._async_io import AsyncPool, sleep
+from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
 from synod.client._problems import CONNECTION_ERRORS, json_of
 from synod.client._request import PATIENT_TRY_SECONDS, Request
 from synod.client._settings import Settings
 from synod.errors import ClientClosedError, SynodError
+from synod.models import NotKept
 
 
 class AsyncCalls:
@@ -57,10 +59,14 @@ class AsyncCalls:
         await self.send(Request("GET", "/v1/schedules", query={"pageSize": 1}))
         return await self.send(replace(request, is_repeatable=False, min_try_seconds=self.deadline_seconds))
 
-    async def paginate(self, request: Request, key: str) -> AsyncIterator[dict[str, Any]]:
+    async def paginate(
+        self, request: Request, key: str, on_not_kept: Callable[[NotKept], object] | None = None
+    ) -> AsyncIterator[dict[str, Any]]:
         """Yield the items under `key` of every page."""
         while True:
             page = await self.send(request)
+            if on_not_kept is not None and page.get("notKept"):
+                on_not_kept(decode(NotKept, page["notKept"]))
             for item in page[key]:
                 yield item
             if not page["nextPageToken"]:

@@ -5,16 +5,18 @@
 
 import math
 import time
-from collections.abc import Iterator
+from collections.abc import Iterator, Callable
 from dataclasses import replace
 from typing import Any
 
 from synod.client._sync_io import Pool, sleep
+from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
 from synod.client._problems import CONNECTION_ERRORS, json_of
 from synod.client._request import PATIENT_TRY_SECONDS, Request
 from synod.client._settings import Settings
 from synod.errors import ClientClosedError, SynodError
+from synod.models import NotKept
 
 
 class Calls:
@@ -60,10 +62,14 @@ class Calls:
         self.send(Request("GET", "/v1/schedules", query={"pageSize": 1}))
         return self.send(replace(request, is_repeatable=False, min_try_seconds=self.deadline_seconds))
 
-    def paginate(self, request: Request, key: str) -> Iterator[dict[str, Any]]:
+    def paginate(
+        self, request: Request, key: str, on_not_kept: Callable[[NotKept], object] | None = None
+    ) -> Iterator[dict[str, Any]]:
         """Yield the items under `key` of every page."""
         while True:
             page = self.send(request)
+            if on_not_kept is not None and page.get("notKept"):
+                on_not_kept(decode(NotKept, page["notKept"]))
             for item in page[key]:
                 yield item
             if not page["nextPageToken"]:

@@ -6,7 +6,7 @@
 from __future__ import annotations
 
 import builtins
-from collections.abc import Iterator, Iterable, Sequence
+from collections.abc import Iterator, Callable, Iterable, Sequence
 from datetime import timedelta
 from typing import Any, overload
 
@@ -172,6 +172,7 @@ class Client:
 
         Raises:
             JobFailedError: The job failed, was cancelled or expired. The error shows the handler's traceback.
+            NotFoundError: The job, or the result of one of its steps or tasks, is no longer kept.
             WaitTimeoutError: The job has not finished within `timeout`. It is not cancelled.
         """
         return result_of(self._calls, self.wait(job_id, timeout=timeout), decoder_of(job_id))
@@ -188,10 +189,15 @@ class Client:
         """Return a job's current record, or raise `NotFoundError`. `ID.name` names a step, and `ID.7` an array task."""
         return decode(models.Job, self._calls.send(Request("GET", path_of("jobs", job_id))))
 
-    def list(self, **options: Unpack[models.ListOptions]) -> Iterator[models.Job]:
-        """Iterate over jobs, newest first, as in `list(queue="mail", states=["failed"])`. Pages load as needed."""
+    def list(
+        self, *, on_not_kept: Callable[[models.NotKept], object] | None = None, **options: Unpack[models.ListOptions]
+    ) -> Iterator[models.Job]:
+        """Iterate over jobs, newest first, as in `list(queue="mail", states=["failed"])`. Pages load as needed.
+
+        `on_not_kept` is called for each page that reaches back to a time from which finished jobs may be missing.
+        """
         request = Request("GET", "/v1/jobs", query=encode_query("ListOptions", options))
-        return (decode(models.Job, job) for job in self._calls.paginate(request, "jobs"))
+        return (decode(models.Job, job) for job in self._calls.paginate(request, "jobs", on_not_kept))
 
     def count(
         self, *, group_by: models.JobGrouping | None = None, **conditions: Unpack[models.JobFilter]
