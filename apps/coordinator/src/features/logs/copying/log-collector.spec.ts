@@ -39,6 +39,7 @@ class Bench {
   readonly collector: LogCollector;
   /** How often the collector has looked a job up. */
   lookups = 0;
+  readonly component = aComponent();
 
   constructor(keepLogsMib?: number, isDiskShort = false) {
     const { machine } = this.state;
@@ -67,7 +68,7 @@ class Bench {
       sessions: this.sessions,
       timers: this.clock,
       logger: quiet,
-      component: aComponent(),
+      component: this.component,
     });
     this.collector.start();
     this.state.apply({ type: 'openAgentSession', worker: aWorker('w1', { capacity: 10_000 }), held: [] });
@@ -114,6 +115,7 @@ describe('log collector', () => {
     bench.copies[0]?.end('refused');
     await settled();
     expect(bench.collector.missedLogs).toBe(1);
+    expect(bench.component.degradation?.reason).toContain('no room for the log archive');
   });
 
   it('by default, copies failed and long attempts whose output exceeds their records', () => {

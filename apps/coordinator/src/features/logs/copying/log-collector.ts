@@ -198,7 +198,10 @@ export class LogCollector implements OutputCopier {
       const outcome = await archive.copy(task, source, signal);
       if (outcome === 'complete') logger.debug({ jobId, attempt }, 'a log is kept');
       // A running attempt gets another try when it ends.
-      if (outcome === 'refused' && archive.isDiskShort && !follow) this.noteMissed(task);
+      if (outcome === 'refused' && archive.isDiskShort && !follow) {
+        this.noteMissed(task);
+        component.fail(new Error('the disk has no room for the log archive, so output is not kept: free some space'));
+      }
       return outcome === 'busy' ? 'again' : 'done';
     } catch (error) {
       // A worker that goes away is no fault of the archive.
