@@ -16,7 +16,7 @@ export const anArray = (size: number): Partial<JobSpec> => ({ array: { size, max
 /** A state machine that runs one workflow or array on the worker w1, with a history of finished jobs in memory. */
 export class TestParent extends TestState {
   horizon: HistoryHorizon | undefined;
-  private readonly history = new Map<JobId, JobRecord>();
+  readonly history = new Map<JobId, JobRecord>();
   private readonly modules: ChildReaderModules = {
     view: this.machine,
     history: {

@@ -117,8 +117,8 @@ async function linesOfChild(
   const isAtStart = rank === start.rank && task === start.task;
   const isBeyondStart = rank === start.rank && (backwards ? task > start.task : task < start.task);
   const isResumed = isAtStart && start.attempt > 0;
-  if (isBeyondStart || (isAtStart && backwards && !isResumed) || !mayHaveOutput(job))
-    return { lines: [], truncated: false };
+  if (isBeyondStart || (isAtStart && backwards && !isResumed)) return { lines: [], truncated: false };
+  if (!mayHaveOutput(job)) return { lines: [], truncated: job.attemptsNotKept === true };
   const attempt = isResumed ? start.attempt : (lastAttempt(job)?.attempt ?? 0);
   const edge = backwards ? Infinity : 0;
   const place = isResumed ? start : { stdout: edge, stderr: edge };

@@ -124,7 +124,8 @@ export class ChildLogs {
       if (followed.has(child.name) || progress.isDone(child)) continue;
       if (this.query.follow && !isFinal(job)) {
         if (job.attempts.length > 0 && followed.size + toFollow.length < MAX_FOLLOWED) toFollow.push(child);
-      } else if (mayHaveOutput(job)) yield this.outputOf(child, signal);
+      } else if (job.attemptsNotKept) yield missingOutputOf(child);
+      else if (mayHaveOutput(job)) yield this.outputOf(child, signal);
       else if (isFinal(job)) progress.finish(child);
     }
   }
@@ -149,6 +150,11 @@ export class ChildLogs {
     }
     if (follow || isFinal(child.job)) yield { child };
   }
+}
+
+/** Reports the output of a child job whose record is no longer kept as a gap. */
+async function* missingOutputOf(child: Child): AsyncGenerator<ChildEvent> {
+  yield* [{ child, piece: gapAt({ attempt: 1, stdout: 0, stderr: 0 }) }, { child }];
 }
 
 function gapAt({ attempt, stdout }: LogCursor): OutputPiece {

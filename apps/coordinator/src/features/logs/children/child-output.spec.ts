@@ -245,6 +245,17 @@ describe('the logs of a workflow or an array', () => {
     expect(await bench.lines()).toMatchObject({ texts: ['1: fine'], stdout: { truncated: true } });
   });
 
+  it('mark a step whose record is no longer kept as missing, but not one that had nothing to do', async () => {
+    const bench = new Bench(aWorkflow(aStep('gone'), aStep('list'), aStep('each', ['list'], { forEach: 'list' })));
+    await bench.print('gone', 'lost\n');
+    await bench.run('list', { result: btoa('[]') });
+    bench.history.delete((await bench.job('gone')).jobId);
+    const { chunks } = await (await bench.logs()).ended;
+    expect((await bench.job()).state).toBe('succeeded');
+    expect(chunks).toMatchObject([{ part: 'gone', truncated: true }]);
+    expect(await bench.lines()).toMatchObject({ texts: [], stdout: { truncated: true } });
+  });
+
   it('refuse an attempt, a position, a malformed cursor, and a cursor for a single job', async () => {
     const bench = new Bench(anArray(2));
     const refused = [
