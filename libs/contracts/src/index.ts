@@ -60,6 +60,7 @@ export {
   unsignedFromWire,
 } from './integers.js';
 export { jobToWire, summaryOf } from './job-records.js';
+export type { ShownJob } from './job-records.js';
 export { estimateShownJob, leadingPage, PAGE_MAX_BYTES } from './reply-sizes.js';
 export {
   cancelJobFromWire,

@@ -9,7 +9,8 @@ import { jobSpecToWire } from './job-spec.js';
 import { childrenToWire } from './child-jobs.js';
 import { fitsReply, withoutSteps } from './reply-sizes.js';
 
-type ShownJob = JobRecord & { readonly skipped?: true; readonly attemptsNotKept?: true };
+/** A job's record, or what stands for a child job that has none. */
+export type ShownJob = JobRecord & { readonly skipped?: true; readonly attemptsNotKept?: true };
 
 /**
  * Converts a job for API responses, with its secrets masked. A workflow that would not fit a reply loses the specs of

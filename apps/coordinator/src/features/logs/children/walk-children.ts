@@ -1,3 +1,4 @@
+import type { ShownJob } from '@synod/contracts';
 import { graphOf, stagesOf, stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { ReadChildren } from '../../workflows/index.js';
@@ -14,7 +15,7 @@ export interface ChildPath {
 export interface Child extends ChildPath {
   /** The name under which users address the child job, such as `load`, `17` or `convert.0`. */
   readonly name: string;
-  readonly job: JobRecord;
+  readonly job: ShownJob;
   /** The number of tasks in the child job's step. Set together with `task`. */
   readonly tasks?: number;
 }
