@@ -205,7 +205,7 @@ describe('when no coordinator is reachable, one line gives the cause and advice,
 
 it('a submission whose answer is lost says that the job may still run, and how to repeat it without a second one', async () => {
   const text = await errorLineOf(['submit', '--', 'true'], { SYNOD_ADDRESS: await breaksOff(cli.cluster.address) });
-  expect(text).toMatch(/calls to .* break off.*; the job may still run: .* --idempotency-key [\w-]{36}\n$/);
+  expect(text).toMatch(/calls to .* break off.*; the job may still run: .* --idempotency-key synod-auto-[\w-]{36}\n$/);
   expect(await errorLineOf(['submit', '--', 'true'], { SYNOD_ADDRESS: '127.0.0.1:1' })).not.toContain('may still run');
 });
 

@@ -18,7 +18,7 @@ jest.mock('../../features/job-files/checker-program.js', () => ({
  * How many random requests to send. For a longer run: `SYNOD_FUZZ_REQUESTS=5000 SYNOD_FUZZ_SEED=7 npx nx test
  * coordinator -- fuzz`
  */
-const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 600);
+const REQUESTS = Number(process.env['SYNOD_FUZZ_REQUESTS'] ?? 1_500);
 /**
  * The seed for generating random requests. The default is fixed, because with an unlucky seed some API operation would
  * get no request and the test would fail.
