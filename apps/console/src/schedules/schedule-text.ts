@@ -89,7 +89,7 @@ export const DEFAULT_KEEP_RUNS = 100;
 /** How long a list of runs may lag behind the schedule that it is shown with. */
 const LIST_LAG_MS = 30_000;
 
-/** Whether a run finished so long ago that an empty list of runs must mean that it is no longer kept. */
+/** Whether the schedule has a run old enough that an empty list of runs means the run is no longer kept. */
 export function hasRun({ lastResult }: Schedule): boolean {
   return lastResult !== undefined && Number(lastResult.finishedAtMs) < Date.now() - LIST_LAG_MS;
 }

@@ -122,7 +122,7 @@ class Watcher {
     this.next += 1;
   }
 
-  /** Of a deleted job, only the event of its end is kept. */
+  /** When a job is deleted, the coordinators keep only its `jobFinished` event. */
   private mayBeRemoved(event: Expected | undefined): boolean {
     return event?.jobId !== undefined && event.type !== 'jobFinished' && this.modules.isDeleted(event.jobId);
   }
