@@ -3,6 +3,7 @@
 import importlib
 from typing import TYPE_CHECKING
 
+from synod._warnings import SynodWarning
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.errors import (
     ClientClosedError,
@@ -61,6 +62,7 @@ __all__ = [
     "Snoozed",
     "Stream",
     "SynodError",
+    "SynodWarning",
     "UnauthenticatedError",
     "UnavailableError",
     "WaitTimeoutError",
