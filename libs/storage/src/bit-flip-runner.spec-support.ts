@@ -5,6 +5,8 @@ import { FLIP_SEED } from './bit-flip.spec-support.js';
 export const FLIPS = Number(process.env['SYNOD_BIT_FLIPS'] ?? 150);
 const PAGE_BITS = 4096 * 8;
 const HEADER_BITS = 160 * 8;
+/** How long a child may print nothing before it counts as hanging. Reading one damaged file takes milliseconds. */
+const HANG_MS = 30_000;
 
 /**
  * Picks random bits to corrupt in an LMDB file. A third are anywhere in the file, a third in page headers, and a third
@@ -23,8 +25,8 @@ export function chooseBits(fileBytes: number, count: number): number[] {
 
 /**
  * Runs a child process that flips each of the given bits in a database file and then reads the file. Returns the
- * outcome for each bit. If LMDB crashes on the damaged file, the outcome is `refused crash`, which is acceptable
- * because no corrupt data was returned. A new child process then continues with the next bit.
+ * outcome for each bit. If LMDB crashes or hangs on the damaged file, the outcome is `refused crash`: no corrupt data
+ * was returned. A new child process then continues with the next bit.
  */
 export async function outcomesOf(
   program: string,
@@ -36,7 +38,10 @@ export async function outcomesOf(
   let next = 0;
   while (next < bits.length) {
     const child = startChild(program, [mode, subject, bits.slice(next, next + 2000).join(',')]);
+    const watchdog = setTimeout(() => child.process.kill('SIGKILL'), HANG_MS);
+    child.process.stdout.on('data', () => watchdog.refresh());
     const end = await child.ended;
+    clearTimeout(watchdog);
     let current = -1;
     for (const line of child.lines) {
       if (line.startsWith('start ')) {

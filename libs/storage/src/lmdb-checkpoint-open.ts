@@ -5,8 +5,8 @@ import type { CheckpointManifest, CheckpointSide } from './checkpoint-manifest.j
 import type { CheckpointAbsence } from './checkpoint-store.js';
 import { getBytes, openEnvironment } from './lmdb-environment.js';
 import type { Environment, Tree } from './lmdb-environment.js';
+import { isWellFormed } from './lmdb-structure-check.js';
 import type { SetAsideFiles } from './set-aside-files.js';
-import { hasMetaPages } from './snapshot-check.js';
 
 /**
  * The names of the checkpoint's LMDB trees. `head` holds the manifest, a record that describes the checkpoint. The
@@ -39,13 +39,13 @@ export interface OpenedCheckpoint {
  */
 export async function openCheckpointEnvironment(
   path: string,
-  options: { readonly owner: string; readonly mapSizeBytes: number; readonly mayRead: boolean },
+  options: { readonly owner: string; readonly mapSizeBytes: number },
   setAside: SetAsideFiles,
 ): Promise<OpenedCheckpoint> {
   const { owner, mapSizeBytes } = options;
   mkdirSync(path, { recursive: true });
   const file = join(path, 'data.mdb');
-  const isReadable = !existsSync(file) || (options.mayRead && hasMetaPages(file));
+  const isReadable = !existsSync(file) || isWellFormed(file, 'writing');
   const found = isReadable ? await openUnlessDamaged(path, mapSizeBytes) : undefined;
   if (found === undefined) {
     await setAside.add('damaged');

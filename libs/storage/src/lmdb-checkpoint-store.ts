@@ -4,7 +4,6 @@ import { performance } from 'node:perf_hooks';
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { assert } from '@synod/base';
 import type { Slot } from '@synod/consensus';
-import { CrashGuard } from './crash-guard.js';
 import { lockDirectory } from './directory-lock.js';
 import type { DirectoryLock } from './directory-lock.js';
 import { GroupCommit, killOwnProcess } from './group-commit.js';
@@ -116,14 +115,11 @@ export async function openCheckpointStore(options: OpenCheckpointStoreOptions): 
   const path = join(options.directory, 'image');
   const lock = lockDirectory(path);
   const { mapSizeBytes = 2 ** 30 } = options;
-  const guard = new CrashGuard(path, mapSizeBytes);
   try {
-    const mayRead = guard.mayRead();
-    guard.begin();
     const setAside = new SetAsideFiles(path, options.owner);
     const earlierSetAside = setAside.candidates();
-    const opened = await openCheckpointEnvironment(path, { ...options, mapSizeBytes, mayRead }, setAside);
-    return new LmdbCheckpointStore(options, { ...opened, path, mapSizeBytes, lock, guard, setAside, earlierSetAside });
+    const opened = await openCheckpointEnvironment(path, { ...options, mapSizeBytes }, setAside);
+    return new LmdbCheckpointStore(options, { ...opened, path, mapSizeBytes, lock, setAside, earlierSetAside });
   } catch (error) {
     lock.release();
     throw error;
@@ -134,7 +130,6 @@ interface CheckpointModules {
   readonly path: string;
   readonly mapSizeBytes: number;
   readonly lock: DirectoryLock;
-  readonly guard: CrashGuard;
   readonly setAside: SetAsideFiles;
   /** The files that were set aside before the store was opened. */
   readonly earlierSetAside: readonly string[];
@@ -147,7 +142,6 @@ class LmdbCheckpointStore implements CheckpointStore {
   readonly #path: string;
   readonly #owner: string;
   readonly #lock: DirectoryLock;
-  readonly #guard: CrashGuard;
   readonly #mapSizeBytes: number;
   readonly #setAside: SetAsideFiles;
   readonly #earlierSetAside: readonly string[];
@@ -178,7 +172,6 @@ class LmdbCheckpointStore implements CheckpointStore {
     this.#path = modules.path;
     this.#owner = options.owner;
     this.#lock = modules.lock;
-    this.#guard = modules.guard;
     this.#mapSizeBytes = modules.mapSizeBytes;
     this.#setAside = modules.setAside;
     this.#earlierSetAside = modules.earlierSetAside;
@@ -322,7 +315,6 @@ class LmdbCheckpointStore implements CheckpointStore {
     for (const reading of [...this.#readings]) reading.close();
     await this.#commits.close();
     await this.#environment.close();
-    this.#guard.end();
     this.#lock.release();
   }
 
@@ -350,7 +342,6 @@ class LmdbCheckpointStore implements CheckpointStore {
       if (manifest !== undefined) sink.put(head, CHECKPOINT_MANIFEST_KEY, encodeCheckpointManifest(manifest));
     });
     this.#totals[side] = totals;
-    this.#guard.end();
     if (manifest === undefined) return;
     this.#manifest = manifest.phase === 'whole' ? manifest : undefined;
     this.#absence = manifest.phase === 'whole' ? undefined : 'discarded';

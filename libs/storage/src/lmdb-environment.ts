@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { open } from 'lmdb';
 import type { Database, RootDatabase } from 'lmdb';
-import { fillUp } from './snapshot-check.js';
+import { fillUp } from './lmdb-pages.js';
 
 export type Tree = Database<Buffer, Buffer>;
 

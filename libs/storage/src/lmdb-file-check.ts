@@ -1,6 +1,6 @@
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { fillUp, hasMetaPages } from './snapshot-check.js';
+import { fillUp, hasMetaPages } from './lmdb-pages.js';
 
 /**
  * Makes the LMDB file in `directory` safe to open, if there is one. Throws if the start of the file is damaged, because

@@ -1,12 +1,11 @@
 import { rm } from 'node:fs/promises';
 import { decodeCheckpointManifest } from './checkpoint-manifest.js';
 import type { CheckpointRecord, SetAsideCheckpoint } from './checkpoint-store.js';
-import { isSafeToRead } from './crash-guard.js';
 import { CHECKPOINT_MANIFEST_KEY, CHECKPOINT_TREES, isDamage } from './lmdb-checkpoint-open.js';
 import type { CheckpointEnvironment } from './lmdb-checkpoint-open.js';
 import { LmdbCheckpointReading } from './lmdb-checkpoint-reading.js';
 import { getBytes, openEnvironment } from './lmdb-environment.js';
-import { hasMetaPages } from './snapshot-check.js';
+import { isWellFormed } from './lmdb-structure-check.js';
 
 /**
  * Opens a checkpoint file that was set aside, yields its checkpoint, and closes the file. Yields nothing if LMDB can't
@@ -18,7 +17,7 @@ export async function* openSetAsideCheckpoint(
 ): AsyncGenerator<SetAsideCheckpoint> {
   let environment: CheckpointEnvironment | undefined;
   try {
-    if (!hasMetaPages(path) || !isSafeToRead({ path, isFile: true, mapSizeBytes })) return;
+    if (!isWellFormed(path, 'reading')) return;
     const opened = openEnvironment({ path, isFile: true, treeNames: CHECKPOINT_TREES, mapSizeBytes });
     environment = opened;
     const manifest = decodeCheckpointManifest(getBytes(opened.trees.head, CHECKPOINT_MANIFEST_KEY));
