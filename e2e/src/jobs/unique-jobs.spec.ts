@@ -63,6 +63,29 @@ describe('unique jobs', () => {
     expect((await cluster.client.get(jobId)).spec.exec?.args).toEqual(['new']);
   });
 
+  it('each way of submitting warns when a key merges the jobs of two handlers', async () => {
+    const { client } = cluster;
+    const call = (handler: string) => ({ handler: { handler }, uniqueKey: 'user-7', delayMs: 3_600_000 });
+    const finished = await client.submit(call('copied'));
+    await client.cancel(finished.jobId);
+    await client.submit(call('mail'));
+
+    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const submitter = client.submitter();
+    await client.submit(call('mail'));
+    await client.submit(call('single'));
+    await client.submitMany([call('many')]);
+    await submitter.submit(call('streamed'));
+    await client.resubmit(finished.jobId);
+    await submitter.close();
+    const dropped = emitWarning.mock.calls.map(([message]) => /(\w+) will not run/.exec(String(message))?.[1]);
+    emitWarning.mockRestore();
+    expect(dropped).toEqual(['single', 'many', 'streamed', 'copied']);
+
+    const { stderr } = await synod('submit --handler bill --unique-key user-7 --on-duplicate replace');
+    expect(stderr).toMatch(/^synod: warning: a job of the handler mail will not run.*"user-7".*bill/m);
+  });
+
   it('HTTP names the duplicates', async () => {
     const post = (body: object) =>
       fetch(`${cluster.httpOf('c1')}/v1/jobs`, {

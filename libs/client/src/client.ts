@@ -67,6 +67,7 @@ import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
 import { signalJob, type SignalOptions } from './signals.js';
 import { Workdays } from './workdays.js';
+import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import { SingleJobs } from './submit/single-jobs.js';
 import { Submitter, type SubmitterOptions } from './submitter.js';
 import { systemTime } from './system-time.js';
@@ -236,7 +237,7 @@ export class SynodClient {
         request.idempotencyKey,
         withSubmitTimeout([spec], options),
         ({ jobs }, once) => callUnary(jobs, 'submitJobs', { ...request, specs: [request.spec] }, once),
-      );
+      ).then(warnOfHandlerConflict);
       return submitResultOf({ jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0 });
     }
     return this.singleJobs.submit(request, options);
@@ -262,7 +263,7 @@ export class SynodClient {
     const patient = withSubmitTimeout(specs, options);
     return submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
       callUnary(jobs, 'submitJobs', request, once),
-    );
+    ).then(warnOfHandlerConflict);
   }
 
   /**
@@ -286,7 +287,9 @@ export class SynodClient {
     const request = { jobId, submitter: this.submittedBy, ...keyOf(idempotencyKey) };
     return submitUnderKey(this.calls, request.idempotencyKey, options, ({ jobs }, once) =>
       callUnary(jobs, 'resubmitJob', request, once),
-    ).then(submitResultOf);
+    )
+      .then(warnOfHandlerConflict)
+      .then(submitResultOf);
   }
 
   /** Creates a {@link Submitter}, which batches submissions on one stream to reach thousands of jobs per second. */

@@ -12,6 +12,7 @@ import { specsToWire } from './convert/spec.js';
 import { clientError, type SynodClientError } from './errors.js';
 import { isOverQueueCap, isRetryable, toClientError } from './faults.js';
 import { generateKey } from './own-keys.js';
+import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import type { JobSpec } from './types.js';
 
 export interface SubmitterOptions {
@@ -207,8 +208,8 @@ export class Submitter {
     if (!this.inFlight.has(batch.requestId)) return;
     const request = submissionOf(batch, this.submittedBy);
     try {
-      const { jobIds } = await this.calls.change(({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once), {});
-      this.accepted(batch, jobIds);
+      const response = await this.calls.change(({ jobs }, once) => callUnary(jobs, 'submitJobs', request, once), {});
+      this.accepted(batch, warnOfHandlerConflict(response).jobIds);
     } catch (error) {
       this.rejected(batch, toClientError(error));
     }

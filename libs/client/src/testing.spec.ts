@@ -102,3 +102,18 @@ describe('a test client with unique jobs', () => {
     expect(results.filter(({ duplicate }) => !duplicate)).toHaveLength(expected.length);
   });
 });
+
+describe('a test client, like a cluster,', () => {
+  it('warns when a unique key merges the jobs of two handlers', async () => {
+    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    const jobs = ['mail', 'mail', 'bill'].map((name) => defineHandler(name).job(1, { uniqueKey: 'user-7' }));
+    await new TestClient().submitMany(jobs);
+    expect(emitWarning.mock.calls).toEqual([
+      [
+        expect.stringMatching(/bill will not run.*"user-7".*mail/),
+        { type: 'SynodWarning', code: 'SYNOD_HANDLERS_MERGED' },
+      ],
+    ]);
+    emitWarning.mockRestore();
+  });
+});

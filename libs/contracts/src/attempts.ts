@@ -150,6 +150,8 @@ export interface AssignedAttempt extends AttemptRef {
   readonly input?: PartInput;
   readonly gpus?: readonly number[] | undefined;
   readonly prefetched?: true | undefined;
+  /** How many earlier attempts count towards the limit of the job's retry policy. Absent means 0. */
+  readonly failedAttempts?: number | undefined;
 }
 
 /**
@@ -158,7 +160,7 @@ export interface AssignedAttempt extends AttemptRef {
  * only `index` and `item`.
  */
 export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAttempt): WireAssignmentInput {
-  const { spec, input, gpus } = assigned;
+  const { spec, input, gpus, failedAttempts = 0 } = assigned;
   const isAlike =
     input !== undefined &&
     before?.spec === spec &&
@@ -172,12 +174,20 @@ export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAtt
     spec: isAlike
       ? null
       : jobSpecToWire(forWorker(withDate(withFiring(spec, assigned.firing ?? input?.firing), inputs?.date))),
+    triesLeft: triesLeft(spec, failedAttempts),
   };
   if (input !== undefined) wire.part = isAlike ? { index: input.index, item: input.item } : input;
   if (inputs !== undefined && !isAlike) wire.inputs = runInputsToWire(inputs);
   if (gpus !== undefined) wire.gpus = gpus;
   if (assigned.prefetched) wire.prefetched = true;
+  if (failedAttempts > 0) wire.failedAttempts = failedAttempts;
   return wire;
+}
+
+/** Returns how many tries a job has left, including the attempt that is being assigned. */
+function triesLeft({ retry, mode }: JobSpec, failedAttempts: number): number {
+  if (retry === undefined || mode === 'atMostOnce') return 1;
+  return Math.max(1, retry.maxAttempts - failedAttempts);
 }
 
 const NOT_FOR_WORKERS = [

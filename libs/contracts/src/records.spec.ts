@@ -52,6 +52,19 @@ describe('round trips over the wire', () => {
     );
   });
 
+  it('tell a worker how many tries have failed, and how many are left', () => {
+    fc.assert(
+      fc.property(anySpec, anyToken, (spec, fencingToken) => {
+        const tries = spec.mode === 'atMostOnce' ? 1 : (spec.retry?.maxAttempts ?? 1);
+        const assigned = { jobId: 'j', attempt: 7, fencingToken, spec };
+        const first = overTheWire('Assignment', assignmentToWire(assigned));
+        expect(first).toMatchObject({ failedAttempts: 0, triesLeft: tries });
+        const last = overTheWire('Assignment', assignmentToWire({ ...assigned, failedAttempts: tries - 1 }));
+        expect(last).toMatchObject({ failedAttempts: tries - 1, triesLeft: 1 });
+      }),
+    );
+  });
+
   it('keep assignments', () => {
     fc.assert(
       fc.property(anySpec, anyToken, (spec, fencingToken) => {

@@ -47,3 +47,17 @@ def test_a_submission_during_a_run_gets_its_own_run() -> None:
     client.submit(refresh.job(1))
     client.drain()
     assert runs == [1, 2]
+
+
+@synod.handler("recount", delay=timedelta(hours=1))
+def recount(version: int) -> int:
+    return version
+
+
+def test_merging_the_jobs_of_two_handlers_warns(any_client: synod.Client) -> None:
+    with pytest.warns(synod.SynodWarning, match="recount will not run, because unique_key 'shop'.*reindex") as caught:
+        first, _ = any_client.submit_many([reindex.job(1, unique_key="shop"), recount.job(1, unique_key="shop")])
+    assert caught[0].filename == __file__
+    with pytest.warns(synod.SynodWarning, match="reindex will not run"):
+        any_client.submit(recount.job(2, unique_key="shop", on_duplicate="replace"))
+    any_client.cancel(first)

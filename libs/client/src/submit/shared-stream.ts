@@ -86,11 +86,11 @@ export class SharedStream {
   }
 
   private answered({ answers }: WireSubmitStreamResponse): void {
-    for (const { requestId, jobIds, replayed, error } of answers) {
+    for (const { requestId, jobIds, replayed, handlerConflict, error } of answers) {
       const caller = this.callers.get(requestId);
       this.callers.delete(requestId);
       if (error) caller?.reject(refusalOf(error));
-      else caller?.resolve({ jobId: jobIds[0] ?? '', replayed });
+      else caller?.resolve({ jobId: jobIds[0] ?? '', replayed, handlerConflict });
     }
     // The callers may submit their next jobs in this turn of the event loop. If none does, the stream ends.
     if (this.callers.size === 0) this.planFlush();

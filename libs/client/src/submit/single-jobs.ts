@@ -5,6 +5,7 @@ import type { CallOptions, Calls } from '../calls.js';
 import type { Coordinator } from '../channels.js';
 import { clientError, SynodClientError } from '../errors.js';
 import { submitUnderKey } from '../own-keys.js';
+import { warnOfHandlerConflict } from './handler-conflict.js';
 import { SharedStream, type EncodedSubmission } from './shared-stream.js';
 import { submitResultOf, type SubmitResult } from './submit-results.js';
 
@@ -65,7 +66,7 @@ export class SingleJobs {
         return this.submitOn(this.streamFor(coordinator, once.deadlineMs), submission, request.idempotencyKey);
       });
       this.isAuthorized = true;
-      return submitResultOf(response);
+      return submitResultOf(warnOfHandlerConflict(response));
     } catch (error) {
       if (isUnauthenticated(error)) this.isAuthorized = false;
       throw error;

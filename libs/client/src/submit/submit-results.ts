@@ -11,7 +11,11 @@ export interface SubmitResult {
   readonly duplicate?: true;
 }
 
-export function submitResultOf({ jobId, replayed, duplicate }: WireSubmitJobResponse): SubmitResult {
+export function submitResultOf({
+  jobId,
+  replayed,
+  duplicate,
+}: Omit<WireSubmitJobResponse, 'handlerConflict'>): SubmitResult {
   return duplicate ? { jobId, replayed, duplicate } : { jobId, replayed };
 }
 

@@ -18,6 +18,7 @@ import { specsToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
 import type { BulkResult, Job, JobFilter, LogChunk } from '../generated/api-types.js';
 import type { JobSelection } from '../job-sets.js';
+import { warnOfHandlerConflict } from '../submit/handler-conflict.js';
 import type { SubmitResult } from '../submit/submit-results.js';
 import { systemTime } from '../system-time.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
@@ -178,7 +179,13 @@ export class TestJobs {
   private addOrMerge(spec: WireJobSpec): SubmitResult {
     const pending = this.withKeyOf(spec).find(({ job }) => job.attempts.length === 0);
     if (pending === undefined) return { jobId: this.add(spec), replayed: false };
-    if (spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE') {
+    const replaced = spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE';
+    const handler = spec.handler?.handler ?? '';
+    const pendingHandler = pending.spec.handler?.handler ?? '';
+    if (handler !== pendingHandler) {
+      warnOfHandlerConflict({ handlerConflict: { uniqueKey: spec.uniqueKey, handler, pendingHandler, replaced } });
+    }
+    if (replaced) {
       pending.spec = { ...spec, queue: pending.spec.queue };
       pending.job.spec = pending.spec;
     }
@@ -228,6 +235,7 @@ export class TestJobs {
     const { spec, job } = this.find(jobId);
     const fencingToken = String(this.nextToken++);
     const attempt = job.attempts.length + 1;
+    const failedAttempts = job.attempts.length - (job.snoozedAttempts ?? 0);
     const state = 'ATTEMPT_STATE_RUNNING';
     job.state = 'JOB_STATE_RUNNING';
     job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: Date.now() });
@@ -241,6 +249,8 @@ export class TestJobs {
       gpus: [],
       prefetched: false,
       inputs: inputsOf(spec),
+      failedAttempts,
+      triesLeft: maxTriesOf(spec) - failedAttempts,
     });
   }
 
@@ -282,9 +292,14 @@ function recordOf(stored: WireJobInput): Job {
   return jobFromWire(GetJob.responseDeserialize(GetJob.responseSerialize({ job: stored })).job);
 }
 
-function isTriedAgain({ retry }: WireJobSpec, { state, errorType = '' }: WireAttemptInput, tries: number): boolean {
-  if (!retry || tries >= (retry.maxAttempts || DEFAULT_MAX_ATTEMPTS)) return false;
-  return !retry.notRetriedErrors.includes(state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : errorType);
+function maxTriesOf({ retry, mode }: WireJobSpec): number {
+  if (!retry || mode === 'EXECUTION_MODE_AT_MOST_ONCE') return 1;
+  return retry.maxAttempts || DEFAULT_MAX_ATTEMPTS;
+}
+
+function isTriedAgain(spec: WireJobSpec, { state, errorType = '' }: WireAttemptInput, tries: number): boolean {
+  if (tries >= maxTriesOf(spec)) return false;
+  return !spec.retry?.notRetriedErrors.includes(state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : errorType);
 }
 
 async function changed(reading: LogReading): Promise<void> {

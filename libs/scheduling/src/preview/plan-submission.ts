@@ -1,4 +1,12 @@
-import { arrayTaskSpec, isParent, isSchedulable, stepSpec, timeoutText, workerFits } from '@synod/jobs';
+import {
+  arrayTaskSpec,
+  isParent,
+  isSchedulable,
+  stepSpec,
+  supportsFeature,
+  timeoutText,
+  workerFits,
+} from '@synod/jobs';
 import type { JobSpec, JobsView, Step, WaitTask, WorkerRecord } from '@synod/jobs';
 import { missingNeeds } from '../explain/missing-needs.js';
 import { rejectionsText, searchWorkers } from '../explain/worker-search.js';
@@ -72,7 +80,7 @@ export class SubmissionPlan {
     if (!hasDemands(spec) || spec.waitForWorker) return undefined;
     const key = keyOf(spec);
     const needs = attemptSpec(spec);
-    if (this.holdable.has(key) || this.workers.some((worker) => workerFits(worker, needs))) {
+    if (this.holdable.has(key) || this.workers.some((worker) => couldEverRun(worker, needs))) {
       this.holdable.add(key);
       return undefined;
     }
@@ -147,4 +155,11 @@ function keyOf(spec: JobSpec): string {
     resources,
     constraints,
   ]);
+}
+
+/** A worker that lists only some of its handlers for now may have the job's handler too. */
+function couldEverRun(worker: WorkerRecord, needs: JobSpec): boolean {
+  const { task } = needs;
+  const mayHaveHandler = task.kind === 'handler' && supportsFeature(worker.labels, 'moreHandlers');
+  return workerFits(mayHaveHandler ? { ...worker, handlers: [task.handler] } : worker, needs);
 }

@@ -4375,6 +4375,14 @@ const schema: unknown = {
                 "inputs": {
                   "type": "RunInputs",
                   "id": 60
+                },
+                "failedAttempts": {
+                  "type": "uint32",
+                  "id": 130
+                },
+                "triesLeft": {
+                  "type": "uint32",
+                  "id": 131
                 }
               }
             },
@@ -4772,6 +4780,30 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "handlerConflict": {
+                  "type": "HandlerConflict",
+                  "id": 130
+                }
+              }
+            },
+            "HandlerConflict": {
+              "fields": {
+                "uniqueKey": {
+                  "type": "string",
+                  "id": 1
+                },
+                "handler": {
+                  "type": "string",
+                  "id": 2
+                },
+                "pendingHandler": {
+                  "type": "string",
+                  "id": 3
+                },
+                "replaced": {
+                  "type": "bool",
+                  "id": 4
                 }
               }
             },
@@ -4815,6 +4847,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "uint32",
                   "id": 100
+                },
+                "handlerConflict": {
+                  "type": "HandlerConflict",
+                  "id": 130
                 }
               }
             },
@@ -4888,6 +4924,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "uint32",
                   "id": 100
+                },
+                "handlerConflict": {
+                  "type": "HandlerConflict",
+                  "id": 130
                 }
               }
             },
@@ -5136,6 +5176,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "handlerConflict": {
+                  "type": "HandlerConflict",
+                  "id": 130
                 }
               }
             },

@@ -83,6 +83,7 @@ import type { GreetResponse as _synod_v1_GreetResponse, GreetResponse__Output as
 import type { GroupIdentity as _synod_v1_GroupIdentity, GroupIdentity__Output as _synod_v1_GroupIdentity__Output } from './synod/v1/GroupIdentity.js';
 import type { GroupMember as _synod_v1_GroupMember, GroupMember__Output as _synod_v1_GroupMember__Output } from './synod/v1/GroupMember.js';
 import type { HandOver as _synod_v1_HandOver, HandOver__Output as _synod_v1_HandOver__Output } from './synod/v1/HandOver.js';
+import type { HandlerConflict as _synod_v1_HandlerConflict, HandlerConflict__Output as _synod_v1_HandlerConflict__Output } from './synod/v1/HandlerConflict.js';
 import type { HandlerTask as _synod_v1_HandlerTask, HandlerTask__Output as _synod_v1_HandlerTask__Output } from './synod/v1/HandlerTask.js';
 import type { HeartbeatRequest as _synod_v1_HeartbeatRequest, HeartbeatRequest__Output as _synod_v1_HeartbeatRequest__Output } from './synod/v1/HeartbeatRequest.js';
 import type { HeartbeatResponse as _synod_v1_HeartbeatResponse, HeartbeatResponse__Output as _synod_v1_HeartbeatResponse__Output } from './synod/v1/HeartbeatResponse.js';
@@ -298,6 +299,7 @@ export interface ProtoGrpcType {
       GroupIdentity: MessageTypeDefinition<_synod_v1_GroupIdentity, _synod_v1_GroupIdentity__Output>
       GroupMember: MessageTypeDefinition<_synod_v1_GroupMember, _synod_v1_GroupMember__Output>
       HandOver: MessageTypeDefinition<_synod_v1_HandOver, _synod_v1_HandOver__Output>
+      HandlerConflict: MessageTypeDefinition<_synod_v1_HandlerConflict, _synod_v1_HandlerConflict__Output>
       HandlerTask: MessageTypeDefinition<_synod_v1_HandlerTask, _synod_v1_HandlerTask__Output>
       HeartbeatRequest: MessageTypeDefinition<_synod_v1_HeartbeatRequest, _synod_v1_HeartbeatRequest__Output>
       HeartbeatResponse: MessageTypeDefinition<_synod_v1_HeartbeatResponse, _synod_v1_HeartbeatResponse__Output>

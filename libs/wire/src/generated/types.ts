@@ -169,6 +169,7 @@ export type { ReportGuardEndedResponse as WireReportGuardEndedResponseInput, Rep
 export type { JobServiceClient, JobServiceDefinition } from './synod/v1/JobService.js';
 export type { SubmitJobRequest as WireSubmitJobRequestInput, SubmitJobRequest__Output as WireSubmitJobRequest } from './synod/v1/SubmitJobRequest.js';
 export type { SubmitJobResponse as WireSubmitJobResponseInput, SubmitJobResponse__Output as WireSubmitJobResponse } from './synod/v1/SubmitJobResponse.js';
+export type { HandlerConflict as WireHandlerConflictInput, HandlerConflict__Output as WireHandlerConflict } from './synod/v1/HandlerConflict.js';
 export type { SubmitJobsRequest as WireSubmitJobsRequestInput, SubmitJobsRequest__Output as WireSubmitJobsRequest } from './synod/v1/SubmitJobsRequest.js';
 export type { SubmitJobsResponse as WireSubmitJobsResponseInput, SubmitJobsResponse__Output as WireSubmitJobsResponse } from './synod/v1/SubmitJobsResponse.js';
 export type { SubmitStreamRequest as WireSubmitStreamRequestInput, SubmitStreamRequest__Output as WireSubmitStreamRequest } from './synod/v1/SubmitStreamRequest.js';

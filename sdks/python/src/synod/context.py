@@ -51,7 +51,11 @@ class Context:
 
     job_id: str
     attempt: int = 1
-    """The attempt's number, starting at 1."""
+    """The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries."""
+    failures: int | None = 0
+    """How many earlier attempts failed or timed out. A manual retry resets it. None with a coordinator of 0.2."""
+    is_last_try: bool | None = False
+    """Whether a failure of this attempt fails the job, which has no retry left. None with a coordinator of 0.2."""
     fencing_token: int = 1
     """Increases with each assignment. Systems that the handler writes to can use it to reject older attempts."""
     params: Mapping[str, str | int | float | bool] = field(default_factory=dict)

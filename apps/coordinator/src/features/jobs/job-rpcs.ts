@@ -58,7 +58,7 @@ import { readEncodedSubmission, readSubmission } from './read-submission.js';
 import type { StoredJobsModules } from './stored-jobs.js';
 import { roomFor, submissionsIn } from './stream-submissions.js';
 import type { StreamedSubmission } from './stream-submissions.js';
-import type { Submissions } from './submissions.js';
+import type { Submissions, Submitted } from './submissions.js';
 import { submitRoute } from './submit-route.js';
 import { untilEnded } from './until-ended.js';
 
@@ -346,6 +346,7 @@ interface SubmitAnswer {
   readonly jobIds: string[];
   readonly replayed: boolean;
   readonly duplicates?: number[];
+  readonly handlerConflict?: NonNullable<Submitted['handlerConflict']>;
 }
 
 async function submit(
@@ -358,12 +359,18 @@ async function submit(
     await modules.reads.pass(leaderWaitMs(call.remainingMs));
     await checkHoldable(modules.view, submission.specs, fieldOf);
   }
-  const { jobIds, replayed, duplicates } = await modules.submissions.submit(readableBy(modules.view, submission), call);
-  return { jobIds: [...jobIds], replayed, ...(duplicates && { duplicates: [...duplicates] }) };
+  const submitted = await modules.submissions.submit(readableBy(modules.view, submission), call);
+  const { jobIds, replayed, duplicates, handlerConflict } = submitted;
+  if (duplicates === undefined) return { jobIds: [...jobIds], replayed };
+  return { jobIds: [...jobIds], replayed, duplicates: [...duplicates], ...(handlerConflict && { handlerConflict }) };
 }
 
-function singleAnswer({ jobIds, replayed, duplicates }: SubmitAnswer) {
-  return { jobId: jobIds[0] ?? '', replayed, ...(duplicates && { duplicate: true }) };
+function singleAnswer({ jobIds, replayed, duplicates, handlerConflict }: SubmitAnswer) {
+  return {
+    jobId: jobIds[0] ?? '',
+    replayed,
+    ...(duplicates && { duplicate: true, handlerConflict: handlerConflict ?? null }),
+  };
 }
 
 type ReadSubmission = (submission: StreamedSubmission) => Promise<SubmitJobs>;

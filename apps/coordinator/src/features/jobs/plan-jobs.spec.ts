@@ -1,4 +1,4 @@
-import { MAX_FEATURE_LEVEL } from '@synod/jobs';
+import { featureLabels, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
 import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { loadWire } from '@synod/wire';
@@ -52,6 +52,18 @@ describe('a plan', () => {
     expect(await plan(aState(), [JOB], refusal)).toEqual([
       expect.stringMatching(/^refused: .* memory of coordinator c2/),
     ]);
+  });
+
+  it.each([
+    [[], /^refused: no worker could ever hold it/],
+    [['moreHandlers'], /^waits/],
+  ])('for a handler that no worker lists depends on the features %j of a worker', async (features, outcome) => {
+    const state = aState();
+    const labels = { zone: 'a', ...featureLabels(features) };
+    const worker = { workerId: 'w9', incarnation: 1, capacity: 1, runsExec: false, version: '', host: '', labels };
+    state.apply({ type: 'openAgentSession', worker: { ...worker, handlers: ['page'] }, held: [] });
+    const job = { handler: { handler: 'book' }, constraints: ['zone == a'] };
+    expect(await plan(state, [job])).toEqual([expect.stringMatching(outcome)]);
   });
 
   it('counts the steps before it validates them', async () => {

@@ -6,12 +6,18 @@ import type { Route, RouteAnswer, RouteInput } from '../../api/http/route.js';
 import type { RouteTools } from '../../api/rpc.js';
 
 const TEXT: JsonSchema = { type: 'string' };
+const HANDLER_CONFLICT: JsonSchema = {
+  type: 'object',
+  description: 'Present if a uniqueKey merged the jobs of two different handlers. It describes the first such merge.',
+  properties: { uniqueKey: TEXT, handler: TEXT, pendingHandler: TEXT, replaced: { type: 'boolean' } },
+};
 const SUBMITTED_ONE: JsonSchema = {
   type: 'object',
   properties: {
     jobId: { type: 'string' },
     replayed: { type: 'boolean' },
     duplicate: { type: 'boolean', description: 'Present if the job was merged into one with the same uniqueKey.' },
+    handlerConflict: HANDLER_CONFLICT,
   },
   required: ['jobId', 'replayed'],
 };
@@ -25,6 +31,7 @@ const SUBMITTED_MANY: JsonSchema = {
       items: { type: 'integer' },
       description: 'The positions, from 0, of the jobs that were merged into one with the same uniqueKey, if any.',
     },
+    handlerConflict: HANDLER_CONFLICT,
   },
   required: ['jobIds', 'replayed'],
 };

@@ -55,9 +55,9 @@ export function* assignmentMessages(
 }
 
 function withInput(active: ActiveAttempt, view: Pick<JobsView, 'partInput'>): AssignedAttempt {
-  const { jobId, attempt, fencingToken, spec, part, gpus, prefetched } = active;
+  const { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts } = active;
   if (part === undefined) return active;
-  return { jobId, attempt, fencingToken, spec, gpus, prefetched, input: view.partInput(part) };
+  return { jobId, attempt, fencingToken, spec, gpus, prefetched, failedAttempts, input: view.partInput(part) };
 }
 
 function sizeOf(assignment: WireAssignmentInput): number {

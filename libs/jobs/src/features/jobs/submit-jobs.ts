@@ -15,6 +15,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
+import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
 
@@ -51,6 +52,7 @@ export function submitJobs(
   const { slot, timeMs: atMs } = entry;
   const range = { slot, firstIndex: entry.nextJobIndex, count };
   const origin = state.jobs.origins.of(principal, source);
+  const handlerConflict = newSpecs.length < own.length ? findHandlerConflict(state, command.specs) : undefined;
   const duplicates = createOrMergeJobs(state, entry, own, origin);
   if (duplicates !== undefined) Object.assign(range, { duplicates });
   for (const slice of slices) {
@@ -67,7 +69,7 @@ export function submitJobs(
       submission: { specsHashA, specsHashB, ...range },
     });
   }
-  return { type: 'submittedRange', ...range, replayed: false };
+  return { type: 'submittedRange', ...range, replayed: false, ...(handlerConflict && { handlerConflict }) };
 }
 
 /** Returns why the backlog or a queue has no room for these jobs, or undefined if they fit. Changes nothing. */

@@ -5,11 +5,18 @@ import type { JobId } from '../../model/records/job.js';
 /** Expands the stored reply to a submission into one job id for each of its specs. */
 export function submittedJobs(
   groupId: number,
-  { slot, firstIndex, count, replayed, duplicates }: Extract<StoredReply, { type: 'submittedRange' }>,
+  { slot, firstIndex, count, replayed, duplicates, handlerConflict }: Extract<StoredReply, { type: 'submittedRange' }>,
 ): Extract<CommandReply, { type: 'jobsSubmitted' }> {
   const jobIds: JobId[] = [];
   let nextIndex = firstIndex;
   for (let at = 0; at < count; at += 1) jobIds.push(duplicates?.[at] ?? mintJobId(groupId, slot, nextIndex++));
   if (duplicates === undefined) return { type: 'jobsSubmitted', jobIds, replayed };
-  return { type: 'jobsSubmitted', jobIds, replayed, duplicates: Object.keys(duplicates).map(Number) };
+  const positions = Object.keys(duplicates).map(Number);
+  return {
+    type: 'jobsSubmitted',
+    jobIds,
+    replayed,
+    duplicates: positions,
+    ...(handlerConflict && { handlerConflict }),
+  };
 }

@@ -11,7 +11,8 @@ type Labels = Readonly<Record<string, string>>;
 /**
  * The features that older workers lack, by the name that workers send in `Hello.features`. To add one, list it here,
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
- * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity.
+ * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity, or `moreHandlers`,
+ * which says that the worker lists only some of its handlers for now.
  */
 export type WorkerFeature =
   | 'scripts'
@@ -22,7 +23,8 @@ export type WorkerFeature =
   | 'fetch'
   | 'containers'
   | 'snoozing'
-  | 'longTimeouts';
+  | 'longTimeouts'
+  | 'moreHandlers';
 
 /** An agent whose container engine is unavailable withdraws the feature `containers`, and says why in this label. */
 export const ENGINE_PROBLEM_LABEL = 'synod.containers.problem';

@@ -266,3 +266,29 @@ describe('any sequence of commands', () => {
     fc.assert(property, { numRuns: 10 });
   });
 });
+
+describe('the reply to a duplicate', () => {
+  const call = (handler: string) => ({ ...KEEP, task: { kind: 'handler', handler, payload: '' } }) as const;
+  const conflict = { uniqueKey: 'k', handler: 'bill', pendingHandler: 'mail', replaced: false };
+
+  it('names both handlers if they differ, whether the duplicate is dropped or replaces the job', () => {
+    submit([call('mail')]);
+    expect(submit([call('mail')])).not.toHaveProperty('handlerConflict');
+    expect(submit([call('bill')])).toMatchObject({ handlerConflict: conflict });
+    expect(submit([{ ...call('bill'), ...REPLACE }])).toMatchObject({
+      handlerConflict: { ...conflict, replaced: true },
+    });
+    expect(submit([call('bill')])).not.toHaveProperty('handlerConflict');
+    expect(submit([KEEP])).toMatchObject({ handlerConflict: { handler: '', pendingHandler: 'bill' } });
+  });
+
+  it('names a conflict within one submission, but none between queues', () => {
+    const specs = [call('mail'), { ...call('ship'), queue: 'other' }, call('mail'), call('bill')];
+    expect(submit(specs)).toMatchObject({ handlerConflict: conflict });
+  });
+
+  it('names no conflict below feature level 13', () => {
+    driver = new WorkflowDriver({}, 12);
+    expect(submit([call('mail'), call('bill')])).not.toHaveProperty('handlerConflict');
+  });
+});

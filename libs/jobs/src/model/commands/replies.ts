@@ -6,7 +6,8 @@ import { added, count, flag, integer, only, orUndefined, text, texts, word } fro
 import { choice, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { firingOutcome, firingReason } from '../records/schedule.js';
-import { duplicateJobs } from '../records/unique-job.js';
+import { duplicateJobs, handlerConflict } from '../records/unique-job.js';
+import type { HandlerConflict } from '../records/unique-job.js';
 
 const assignmentRefusal = word(
   'jobChanged',
@@ -171,6 +172,8 @@ export const storedReply = choice('type', {
     count,
     replayed: flag,
     duplicates: added(duplicateJobs),
+    /** The first conflict among the duplicates. Available since feature level 13. */
+    handlerConflict: added(handlerConflict),
   }),
   jobsStaged: record({ type: only('jobsStaged') }),
   jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
@@ -269,4 +272,5 @@ export type CommandReply =
       readonly replayed: boolean;
       /** The positions of the specs that were duplicates, in ascending order. Absent if there were none. */
       readonly duplicates?: readonly number[];
+      readonly handlerConflict?: HandlerConflict;
     };

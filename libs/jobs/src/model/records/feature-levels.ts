@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, pools whose largest user loses first, kept runs, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, and recovery before a slot',
+      'work bounded in bytes, pools whose largest user loses first, kept runs, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, warnings about unique keys that merge handlers, and recovery before a slot',
   },
 ];
 
@@ -130,6 +130,9 @@ export const COMPONENT_ALERTS_LEVEL = 13;
 
 /** The feature level from which the leader puts the voters' memory limits into the log. */
 export const MEMORY_LIMITS_LEVEL = 13;
+
+/** The feature level from which the reply to a submission says if a unique key merged the jobs of two handlers. */
+export const HANDLER_CONFLICTS_LEVEL = 13;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 13;

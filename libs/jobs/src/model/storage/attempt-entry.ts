@@ -22,6 +22,8 @@ export interface ActiveAttempt extends AttemptRef {
   readonly gpus?: readonly number[];
   /** True if the worker was full when it got the attempt. */
   readonly prefetched?: true;
+  /** How many earlier attempts count towards the limit of the job's retry policy. Absent means 0. */
+  readonly failedAttempts?: number;
 }
 
 /** The mutable form of an attempt, used inside the state machine. Queries get an {@link AttemptRecord} instead. */
@@ -108,6 +110,7 @@ export class AttemptEntry {
     if (job.part !== undefined) active.part = job.part;
     if (this.gpus !== undefined) active.gpus = this.gpus;
     if (this.prefetched) active.prefetched = true;
+    if (job.failedAttempts > 0) active.failedAttempts = job.failedAttempts;
     return active;
   }
 }

@@ -13,6 +13,7 @@ from typing import Any, cast
 
 from synod.client._decode import decode
 from synod.client._encode import encode
+from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder
 from synod.context import Cancelled, Context, Snoozed
 from synod.errors import ConflictError, InvalidArgumentError, JobFailedError, NotFoundError
@@ -219,6 +220,7 @@ class InMemoryJobs:
             if job.state != "running" and not job.attempts:
                 if spec.get("on_duplicate") == "replace":
                     self._update(job.job_id, spec=spec)
+                warn_of_handler_conflict(_handler_conflict(spec, job.spec))
                 return JobId(job.job_id, duplicate=True)
         job_id = self._add(spec)
         if others:
@@ -254,9 +256,30 @@ def _is_call(spec: JobSpec) -> bool:
     return "handler" in spec and "array" not in spec and not spec.get("broadcast")
 
 
+def _handler_conflict(duplicate: JobSpec, pending: JobSpec) -> dict[str, Any] | None:
+    """Returns what a cluster would report about merging these two jobs."""
+    if _handler_of(duplicate) == _handler_of(pending):
+        return None
+    return {
+        "uniqueKey": duplicate["unique_key"],
+        "handler": _handler_of(duplicate),
+        "pendingHandler": _handler_of(pending),
+        "replaced": duplicate.get("on_duplicate") == "replace",
+    }
+
+
+def _handler_of(spec: JobSpec) -> str:
+    return spec["handler"]["handler"] if "handler" in spec else ""
+
+
+def max_tries_of(spec: JobSpec) -> int:
+    if "retry" not in spec or spec.get("mode") == "atMostOnce":
+        return 1
+    return spec["retry"].get("max_attempts") or _DEFAULT_MAX_ATTEMPTS
+
+
 def _is_retried(spec: JobSpec, failures: int, error_type: str) -> bool:
-    retry = spec.get("retry", {})
-    return failures < retry.get("max_attempts", 1) and error_type not in retry.get("not_retried_errors", ())
+    return failures < max_tries_of(spec) and error_type not in spec.get("retry", {}).get("not_retried_errors", ())
 
 
 def _matches(job: Job, options: ListOptions) -> bool:
@@ -280,6 +303,8 @@ def _context_of(job: Job, write_log: Callable[[str], object]) -> Context:
     return Context(
         job_id=job.job_id,
         attempt=number,
+        failures=job.failed_attempts,
+        is_last_try=job.failed_attempts + 1 >= max_tries_of(job.spec),
         fencing_token=number,
         params=values,
         param_texts=texts,

@@ -87,6 +87,9 @@ def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
         "job_id": assignment.job_id,
         "attempt": assignment.attempt,
         "fencing_token": assignment.fencing_token,
+        # A coordinator before version 0.3 sends neither number.
+        "failures": assignment.failed_attempts if assignment.tries_left else None,
+        "is_last_try": assignment.tries_left == 1 if assignment.tries_left else None,
     }
     if assignment.gpus:
         arguments["gpus"] = tuple(assignment.gpus)

@@ -14,6 +14,8 @@ export interface Assignment {
   'gpus'?: readonly (number)[] | undefined;
   'prefetched'?: (boolean) | undefined;
   'inputs'?: (_synod_v1_RunInputs | null) | undefined;
+  'failedAttempts'?: (number) | undefined;
+  'triesLeft'?: (number) | undefined;
 }
 
 export interface Assignment__Output {
@@ -25,4 +27,6 @@ export interface Assignment__Output {
   'gpus': (number)[];
   'prefetched': (boolean);
   'inputs': (_synod_v1_RunInputs__Output | null);
+  'failedAttempts': (number);
+  'triesLeft': (number);
 }

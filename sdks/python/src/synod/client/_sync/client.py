@@ -20,6 +20,7 @@ from synod.client._sync.stream import Stream
 from synod.client._sync.waits import result_of, timeout_seconds_of, wait_for_job
 from synod.client._decode import decode
 from synod.client._encode import encode, encode_query, json_text, to_seconds
+from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
 from synod.client._request import Request, id_list, key_or_random, path_of, submission
 from synod.client._settings import header_value, resolve_settings
@@ -112,6 +113,7 @@ class Client:
         """
         request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = self._calls.send(request)
+        warn_of_handler_conflict(answer.get("handlerConflict"))
         return JobId(
             answer["jobId"],
             replayed=answer["replayed"],
@@ -132,6 +134,7 @@ class Client:
             return []
         body = {"jobs": [encode("JobSpec", job, f"jobs[{index}]") for index, job in enumerate(jobs)]}
         answer = self._calls.send(submission(body, self._submitter, idempotency_key, idempotency_key_lifetime))
+        warn_of_handler_conflict(answer.get("handlerConflict"))
         duplicates = set(answer.get("duplicates", ()))
         return [
             JobId(
@@ -225,6 +228,7 @@ class Client:
         body = {"idempotencyKey": key, "submitter": self._submitter}
         request = Request("POST", path_of("jobs", job_id, ":resubmit"), body, idempotency_key=key)
         answer = self._calls.send(request)
+        warn_of_handler_conflict(answer.get("handlerConflict"))
         return JobId(
             answer["jobId"],
             replayed=answer["replayed"],

@@ -25,7 +25,9 @@ class Assignment(Message):
     gpus: Sequence[int]
     prefetched: bool
     inputs: RunInputs
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ...) -> None: ...
+    failed_attempts: int
+    tries_left: int
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]

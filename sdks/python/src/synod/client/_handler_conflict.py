@@ -1,0 +1,24 @@
+"""The warning about a unique key that merges the jobs of two handlers."""
+
+from collections.abc import Mapping
+from typing import Any
+
+from synod._warnings import warn_once
+
+
+def warn_of_handler_conflict(conflict: Mapping[str, Any] | None) -> None:
+    """Takes the field `handlerConflict` of the response to a submission."""
+    if conflict is None:
+        return
+    kept, lost = conflict["pendingHandler"], conflict["handler"]
+    if conflict["replaced"]:
+        kept, lost = lost, kept
+    warn_once(
+        ("handlers merged", lost, kept),
+        f"{_describe(lost)} will not run, because unique_key {conflict['uniqueKey']!r} merged it with "
+        f"{_describe(kept)}. A unique key applies to its whole queue: put the handler's name into the key.",
+    )
+
+
+def _describe(handler: str) -> str:
+    return f"a job of the handler {handler}" if handler else "a job without a handler"
