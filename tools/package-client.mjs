@@ -5,6 +5,7 @@ import { execFileSync } from 'node:child_process';
 import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'esbuild';
+import { builtinsWithoutRequire } from './lib/builtins-without-require.mjs';
 import { licencesOf } from './lib/licences.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
@@ -76,6 +77,7 @@ async function bundleCode() {
     format: 'cjs',
     target: 'node20',
     keepNames: true,
+    plugins: [builtinsWithoutRequire],
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',

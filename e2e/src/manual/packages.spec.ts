@@ -52,6 +52,27 @@ export async function test(schema: PayloadSchema<{ readonly id: number }>): Prom
 export const isOurs = (error: unknown): boolean => error instanceof SynodClientError && error.code === 'notFound';
 `;
 
+/** A program for bundling. It uses the parts of the client that load Node's modules late, such as packing files. */
+const BUNDLED = `
+import { defineHandler, SynodClient, SynodWorker } from '@synod/client';
+import { TestClient } from '@synod/client/testing';
+
+async function main() {
+  const double = defineHandler('bundled-double', { queue: 'bundled' });
+  const handlers = [double.handler(({ payload }) => payload * 2)];
+  const worker = new SynodWorker({ handlers });
+  await worker.start();
+  const client = new SynodClient();
+  const testClient = new TestClient({ handlers });
+  const files = await testClient.uploadFiles([process.argv[2]]);
+  const error = await client.get('j999999').catch((error) => error);
+  console.log(await client.run(double.job(21)), await testClient.run(double.job(2)), files.length, error.name);
+  client.close();
+  await worker.stop();
+}
+main();
+`;
+
 /** These tests start from what a new user has: an empty folder, Node and the two package archives. */
 describe('the npm packages, installed in an empty folder without a registry', () => {
   let directory: string;
@@ -177,6 +198,23 @@ describe('the npm packages, installed in an empty folder without a registry', ()
       // Only the quick start runs its commands through npx, because npx adds almost a second to every command.
       const place = page === 'docs/using/quick-start.md' ? run : quicker;
       expect(await place.follow(page)).toBeGreaterThan(0);
+    });
+
+    it.each([
+      ['esm', 'program.mjs'],
+      ['cjs', 'program.cjs'],
+    ])('the client works in a minified %s bundle by esbuild, with no file beside it', async (format, name) => {
+      const alone = createWorkDirectory('synod-bundle-');
+      writeFileSync(join(directory, 'bundled.mjs'), BUNDLED);
+      const flags = ['--bundle', '--minify', '--platform=node', `--format=${format}`, '--log-level=warning'];
+      const esbuild = join(ROOT, 'node_modules', '.bin', 'esbuild');
+      const built = await command(esbuild, ['bundled.mjs', ...flags, `--outfile=${join(alone, name)}`]);
+      expect(built).toMatchObject({ status: 0, stderr: '' });
+      const ran = await runToEnd(process.execPath, [name, name], {
+        cwd: alone,
+        env: { ...env, SYNOD_ADDRESS: address },
+      });
+      expect(ran).toMatchObject({ status: 0, stdout: '42 4 1 SynodClientError\n' });
     });
   });
 });
