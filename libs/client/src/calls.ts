@@ -2,6 +2,7 @@ import type { Clock, Timers } from '@synod/base';
 import { callUnary, ConcurrencyLimiter } from '@synod/rpc';
 import { AnswerTimes } from './answer-times.js';
 import { Backoff } from './backoff.js';
+import { warnIfRejected } from './callbacks.js';
 import type { Channels, Coordinator } from './channels.js';
 import { abortedError, clientError, type SynodClientError } from './errors.js';
 import { isRetryable, isUnreachable, mayHaveTakenEffect, toClientError } from './faults.js';
@@ -50,7 +51,7 @@ export interface CallsSettings {
   readonly connectDeadlineMs: number;
   /** The minimum timeout of every try. The call's deadline still applies. */
   readonly minTryMs?: number | undefined;
-  readonly onUnavailable: ((notice: UnavailableNotice) => void) | undefined;
+  readonly onUnavailable: ((notice: UnavailableNotice) => unknown) | undefined;
 }
 
 /** Performs a single try of a call against one coordinator. */
@@ -245,7 +246,9 @@ export class Outage {
     const sinceMs = this.time.monotonicMs() - this.startedAtMs;
     const { addresses } = this.channels;
     const said = this.lastServerError?.message ?? '';
-    this.settings.onUnavailable?.({ address: coordinator.address, addresses, sinceMs, message: fault.message, said });
+    const notice = { address: coordinator.address, addresses, sinceMs, message: fault.message, said };
+    // An error that the callback throws ends the call, and reaches its caller.
+    warnIfRejected('onUnavailable', this.settings.onUnavailable?.(notice));
     this.channels.moveOnFrom(coordinator);
     // Require one more failure than there are coordinators, so that the first coordinator is tried twice. On a busy
     // host, the very first try can time out just because this process is still starting.

@@ -294,7 +294,7 @@ export class SynodClient {
 
   /** Creates a {@link Submitter}, which batches submissions on one stream to reach thousands of jobs per second. */
   submitter(options?: SubmitterOptions): Submitter {
-    return new Submitter(this.calls, { submitter: this.submittedBy, ...options });
+    return new Submitter(this.calls, { ...options, submitter: options?.submitter ?? this.submittedBy });
   }
 
   /**

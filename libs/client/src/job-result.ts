@@ -1,5 +1,11 @@
+import { isUtf8 } from 'node:buffer';
 import { clientError, SynodClientError } from './errors.js';
 import type { Attempt, Job } from './generated/api-types.js';
+import { valueChanged, warnOfField, type FieldPath, type Place } from './values/field-warnings.js';
+import { roundedNumbersIn, warnOfRoundedNumbers } from './values/rounded-numbers.js';
+
+const EXACT_RESULT = "the bytes in `result` of the job's last attempt";
+const NOT_TEXT = valueChanged(`is binary, and is changed when it is read as text: read ${EXACT_RESULT}`);
 
 /**
  * The error for a job that finished without succeeding. `job.state` gives the outcome. For a failed job, `cause` is the
@@ -41,20 +47,36 @@ function causeOf(last: Attempt): { readonly text: string; readonly error: Error 
  */
 export function resultOf<Result = unknown>(job: Job): Result {
   if (job.state !== 'succeeded') throw new JobFailedError(job);
-  if (job.signal !== undefined) return resultValue(job.signal.data);
+  if (job.signal !== undefined) return resultValue(job, job.signal.data, 'job.signal.data') as Result;
   if (job.attemptsNotKept) {
     const message = `job ${job.jobId} has succeeded, but its result was deleted or is no longer kept`;
     throw clientError('notFound', message, { reason: 'JOB_UNKNOWN' });
   }
-  return resultValue(Buffer.from(job.attempts.at(-1)?.result ?? []).toString());
+  const bytes = Buffer.from(job.attempts.at(-1)?.result ?? []);
+  // A command's output may have been cut inside a character, so only a handler's result counts as binary.
+  if (!isUtf8(bytes) && job.spec.handler) warnOfField(placeOfResult(job), [], NOT_TEXT);
+  return resultValue(job, bytes.toString(), EXACT_RESULT) as Result;
 }
 
-/** Parses a result as JSON. Returns the text itself if it is not JSON, and undefined if it is empty. */
-export function resultValue<Result>(text: string): Result {
-  if (text === '') return undefined as Result;
+function resultValue(job: Job, text: string, exactText: string): unknown {
+  const { value, rounded } = parseResult(text);
+  if (rounded.length > 0) warnOfRoundedNumbers(placeOfResult(job), rounded, exactText);
+  return value;
+}
+
+function placeOfResult({ spec }: Job): Place {
+  return { name: 'result', owner: spec.handler ? `the handler ${spec.handler.handler}` : 'a job' };
+}
+
+/**
+ * Parses a result as JSON. `value` is the text itself if it is not JSON, and undefined if it is empty. `rounded` lists
+ * the numbers that lost digits.
+ */
+export function parseResult(text: string): { readonly value: unknown; readonly rounded: readonly FieldPath[] } {
+  if (text === '') return { value: undefined, rounded: [] };
   try {
-    return JSON.parse(text) as Result;
+    return { value: JSON.parse(text), rounded: roundedNumbersIn(text) };
   } catch {
-    return text as Result;
+    return { value: text, rounded: [] };
   }
 }

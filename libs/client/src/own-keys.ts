@@ -3,6 +3,7 @@ import { GENERATED_KEY_LIFETIME_MS, GENERATED_KEY_PREFIX } from '@synod/wire';
 import type { Calls, TryOptions } from './calls.js';
 import { clientError } from './errors.js';
 import { mayHaveTakenEffect, toClientError } from './faults.js';
+import { isUnset } from './values/plain.js';
 
 /** Returns a new idempotency key for this library's own retries, marked so that it can't displace a user's key. */
 export function generateKey(): string {
@@ -14,7 +15,7 @@ export function keyOf(
   idempotencyKey: string | undefined,
   lifetimeMs?: number,
 ): { readonly idempotencyKey: string; readonly idempotencyKeyLifetimeMs: number } {
-  if (idempotencyKey === undefined) {
+  if (isUnset(idempotencyKey)) {
     return { idempotencyKey: generateKey(), idempotencyKeyLifetimeMs: GENERATED_KEY_LIFETIME_MS };
   }
   // With exactly one hour, the cluster would take the caller's key for one that an older library has generated.

@@ -172,8 +172,8 @@ export class Schedules {
     const request = writeBackfillScheduleRequest(
       checked('BackfillScheduleRequest', {
         scheduleId,
-        overlap: 'bufferAll',
         ...span,
+        overlap: span.overlap ?? 'bufferAll',
         params: givenValues(span.params ?? {}, 'params'),
       }),
     );

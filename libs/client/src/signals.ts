@@ -4,6 +4,7 @@ import { readSignalJobResponse } from '@synod/wire';
 import type { CallOptions, Calls } from './calls.js';
 import { checked, invalid } from './convert/checks.js';
 import type { SignalResult } from './generated/api-types.js';
+import { jsonText } from './values/write-json.js';
 
 /** What a signal says. Without any of these options, it approves. */
 export interface SignalOptions extends CallOptions {
@@ -30,22 +31,16 @@ export async function signalJob(
   const [unknownName] = Object.keys(unknown);
   if (unknownName !== undefined) throw invalid(unknownName, 'is not an option: use data, dataText, reject or reason');
   if (typeof reject !== 'boolean') throw invalid('reject', 'must be true or false');
-  const request = { jobId, data: jsonOf(data, dataText), reject, reason, sender, idempotencyKey };
+  const request = { jobId, data: jsonOf(jobId, data, dataText), reject, reason, sender, idempotencyKey };
   checked('SignalJobRequest', request);
   return readSignalJobResponse(
     await calls.withFailover(({ jobs }, once) => callUnary(jobs, 'signalJob', request, once), options),
   );
 }
 
-function jsonOf(data: unknown, dataText: string | undefined): string {
+function jsonOf(jobId: string, data: unknown, dataText: string | undefined): string {
   if (data === undefined) return dataText ?? '';
   if (dataText !== undefined) throw invalid('data', 'excludes `dataText`: give one of them');
-  let text: string | undefined;
-  try {
-    text = JSON.stringify(data);
-  } catch (error) {
-    throw invalid('data', `can't be written as JSON: ${String(error)}`);
-  }
-  if (text === undefined) throw invalid('data', `can't be written as JSON: it is a ${typeof data}`);
-  return text;
+  const step = jobId.slice(jobId.indexOf('.') + 1);
+  return jsonText(data, { name: 'data', owner: `the signal for the step ${step}` });
 }

@@ -1,8 +1,11 @@
 import type { SynodClient } from './client.js';
 import { invalid } from './convert/checks.js';
 import type { JobOptions, StepSpec, WaitTaskSpec, WorkflowTaskSpec } from './generated/api-types.js';
+import { mergedOptions, snapshotOf } from './job-options.js';
 import { JobFailedError, resultOf } from './job-result.js';
 import type { JobSpec, NeededEnd } from './types.js';
+import { warnOfField } from './values/field-warnings.js';
+import { writeJson } from './values/write-json.js';
 import type { HandlerContext } from './worker/attempt.js';
 
 type Names<Results> = keyof Results & string;
@@ -76,15 +79,15 @@ export class Workflow<Results = object> {
     job: Spec,
     options?: Options,
   ): Workflow<Results & { readonly [Key in Name]: StepResult<Spec, Options> }> {
-    return new Workflow(this.options, [...this.steps, stepOf(name, job, options ?? {})]);
+    return new Workflow(this.options, [...this.steps, stepOf(name, snapshotOf(job), options ?? {})]);
   }
 
   /** Returns the workflow as a job spec, for `submit`, `plan` or a schedule. */
   job(options?: WorkflowOptions): JobSpec {
-    const { env, cwd, secrets, secretEnv, files, image, ...jobOptions } = { ...this.options, ...options };
+    const { env, cwd, secrets, secretEnv, files, image, ...jobOptions } = mergedOptions(this.options, options);
     const inherited = { env, cwd, secrets, secretEnv, files, image };
     const given = Object.entries(inherited).filter(([, value]) => value !== undefined);
-    return { ...jobOptions, workflow: { ...Object.fromEntries(given), steps: this.steps } };
+    return { ...jobOptions, workflow: { ...Object.fromEntries(given), steps: [...this.steps] } };
   }
 
   /** Returns the typed results of earlier steps. Call it in a step's handler, with the handler's context. */
@@ -114,7 +117,7 @@ export class Workflow<Results = object> {
 
 /** Starts building a workflow. `options` apply to the workflow as a whole. */
 export function workflow(options: WorkflowOptions = {}): Workflow {
-  return new Workflow(options, []);
+  return new Workflow(snapshotOf(options), []);
 }
 
 /**
@@ -134,14 +137,21 @@ interface PlainOptions {
 
 function stepOf(name: string, job: JobSpec, { needs = {}, forEach, ...rest }: PlainOptions): StepSpec {
   const listedEnd: NeededEnd = rest.always ? 'finished' : 'succeeded';
-  const ends = Array.isArray(needs) ? Object.fromEntries(needs.map((step: string) => [step, listedEnd])) : needs;
+  const ends = Array.isArray(needs) ? Object.fromEntries(needs.map((step: string) => [step, listedEnd])) : { ...needs };
   const step = { ...rest, name, job, needs: ends as Record<string, NeededEnd> };
   if (forEach === undefined) return step;
   if (typeof forEach === 'string') return { ...step, forEach };
+  if (!Array.isArray(forEach)) throw invalid('forEach', `of ${name} must be an array, or the path to a list`);
   if (forEach.length === 0) throw invalid('forEach', `of ${name} is empty: leave the step out`);
-  return { ...step, items: forEach.map(itemText) };
+  return { ...step, items: Array.from(forEach, (item, index) => itemText(name, item, index)) };
 }
 
-function itemText(item: unknown): string {
-  return typeof item === 'string' || typeof item === 'bigint' ? String(item) : JSON.stringify(item);
+function itemText(step: string, item: unknown, index: number): string {
+  if (typeof item === 'string' || typeof item === 'bigint') return String(item);
+  // The item is encoded inside an array, where JSON has a text for `undefined` too.
+  const { text, changes } = writeJson([item], 'forEach');
+  for (const { path, problem } of changes) {
+    warnOfField({ name: 'forEach', owner: `the step ${step}` }, path.with(0, index), problem);
+  }
+  return text.slice(1, -1);
 }

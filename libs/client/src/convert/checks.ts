@@ -1,7 +1,9 @@
 import { messageShape, TOKEN_FIELDS, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { clientError, SynodClientError } from '../errors.js';
+import { isObject, isPlainObject, isUnset, type Fields } from '../values/plain.js';
 import { fieldHint } from './field-hints.js';
+import { givenBytes, givenEntries, givenText } from './loose-fields.js';
 
 /** Creates an `invalidArgument` error. `description` follows the field name, as in `must be …` or `is missing`. */
 export function invalid(field: string, description: string): SynodClientError {
@@ -32,26 +34,47 @@ export function required<Value>(value: Value, field: string): Value {
   throw invalid(field, value === undefined ? 'is missing' : `must be an object, not ${JSON.stringify(value)}`);
 }
 
-/** Validates the value of one request field. @throws SynodClientError `invalidArgument` */
-type Check = (value: unknown, path: string, name: string) => void;
+/** Validates the value of one request field, and returns a copy of it. @throws SynodClientError `invalidArgument` */
+type Check = (value: unknown, path: string, name: string) => unknown;
 
 const checks = new Map<string, ReadonlyMap<string, Check>>();
 
 /**
- * Validates `given` against a proto message, and returns it. Rejects unknown fields, fractional integers and unknown
- * enum values, which serialization would silently drop or change. Value ranges are left to the coordinator.
+ * In the maps of these messages, an entry that is undefined or null counts as not given. Filters are not among them,
+ * because leaving out a condition would select more jobs.
+ */
+const MESSAGES_WITH_OPTIONAL_ENTRIES: ReadonlySet<string> = new Set([
+  'JobSpec',
+  'ExecTask',
+  'HttpTask',
+  'WorkflowTask',
+]);
+
+/**
+ * Validates `given` against a proto message. Rejects unknown fields, fractional integers and unknown enum values, which
+ * serialization would silently drop or change. Value ranges are left to the coordinator. Returns a deep copy, so that
+ * the caller may change its objects while the request waits to be sent or retried.
  * @throws SynodClientError `invalidArgument`
  */
 export function checked<Given extends object>(message: string, given: Given, path = ''): Given {
   const known = checksOf(message);
-  for (const name in given) {
-    const value = given[name];
+  const fields = isPlainObject(given) ? given : withGetters(given, known.keys());
+  const copy: Record<string, unknown> = {};
+  for (const name in fields) {
+    const value = fields[name];
     if (value === undefined) continue;
     const check = known.get(name);
     if (check === undefined) throw unknownField(message, name, path);
-    check(value, path, name);
+    copy[name] = check(value, path, name);
   }
-  return given;
+  return copy as Given;
+}
+
+/** Returns the fields of a class instance, including those of `names` that its class provides. */
+function withGetters(instance: object, names: Iterable<string>): Fields {
+  const fields: Record<string, unknown> = { ...instance };
+  for (const name of names) fields[name] ??= (instance as Fields)[name];
+  return fields;
 }
 
 function checksOf(message: string): ReadonlyMap<string, Check> {
@@ -65,26 +88,45 @@ function checksOf(message: string): ReadonlyMap<string, Check> {
 }
 
 function checkOf(message: string, field: FieldShape): Check {
-  const check = TOKEN_FIELDS.has(`${message}.${field.name}`) || field.isMap ? anything : checkOfItem(field);
-  if (!field.repeated) return check;
+  if (field.isMap) return checkOfMap(message, field);
+  const check = TOKEN_FIELDS.has(`${message}.${field.name}`) ? anything : checkOfItem(field);
+  if (field.repeated) return checkOfList(check);
+  if (field.type !== 'string' && field.type !== 'bytes') return check;
+  // The protobuf library takes a text or bytes field that is null as not given.
+  return (value, path, name) => (value === null ? value : check(value, path, name));
+}
+
+function checkOfList(check: Check): Check {
   return (list, path, name) => {
     if (!Array.isArray(list)) throw invalid(`${path}${name}`, `must be a list, not ${JSON.stringify(list)}`);
-    for (let index = 0; check !== anything && index < list.length; index += 1)
-      check(list[index], path, `${name}[${index}]`);
+    return Array.from(list, (item, index) => check(item, path, `${name}[${index}]`));
+  };
+}
+
+function checkOfMap(message: string, { type }: FieldShape): Check {
+  const check = type === 'string' ? givenText : anything;
+  const dropsUnset = MESSAGES_WITH_OPTIONAL_ENTRIES.has(message);
+  return (map, path, name) => {
+    if (!isObject(map)) return map;
+    const entries = givenEntries(map, path + name).filter(([, value]) => !(dropsUnset && isUnset(value)));
+    return Object.fromEntries(entries.map(([key, value]) => [key, check(value, `${path}${name}.`, key)]));
   };
 }
 
 /** A check that accepts any value. It is for fields that the protobuf library converts or rejects by itself. */
-const anything: Check = () => undefined;
+const anything: Check = (value) => value;
 
 function checkOfItem({ kind, type }: FieldShape): Check {
   if (kind === 'message')
-    return (value, path, name) => void checked(type, required(value as object, `${path}${name}`), `${path}${name}.`);
+    return (value, path, name) => checked(type, required(value as object, `${path}${name}`), `${path}${name}.`);
+  if (type === 'string') return givenText;
+  if (type === 'bytes') return givenBytes;
   if (kind === 'enum') {
     const words = ENUM_NAMES[type as keyof typeof ENUM_NAMES];
     const form = `is one of ${Object.keys(words).join(', ')}`;
     return (word, path, name) => {
       if (!Object.hasOwn(words, word as string)) throw invalid(`${path}${name}`, `${form}, not ${String(word)}`);
+      return word;
     };
   }
   const range = INTEGERS[type];
@@ -93,6 +135,7 @@ function checkOfItem({ kind, type }: FieldShape): Check {
   return (value, path, name) => {
     if (!Number.isInteger(value) || (value as number) < min || (value as number) > max)
       throw invalid(`${path}${name}`, `is a whole number ${form}, not ${String(value)}`);
+    return value;
   };
 }
 

@@ -1,7 +1,9 @@
 import type { GivenParameter } from '@synod/wire';
 import type { Parameter } from '../generated/api-types.js';
 import type { ParameterValues } from '../types.js';
+import { isWellFormed } from '../values/text-of.js';
 import { invalid, required } from './checks.js';
+import { givenEntries } from './loose-fields.js';
 
 /** Converts the defaults and allowed values of parameters to text. @throws SynodClientError `invalidArgument` */
 export function givenParameters(params: readonly Parameter[]): readonly GivenParameter[] {
@@ -23,14 +25,14 @@ export function givenParameters(params: readonly Parameter[]): readonly GivenPar
  * @throws SynodClientError `invalidArgument`
  */
 export function givenValues(values: ParameterValues, field: string): Readonly<Record<string, string>> {
-  const given = Object.entries(required(values, field)).filter(([, value]) => value !== undefined);
+  const given = givenEntries(required(values, field), field).filter(([, value]) => value !== undefined);
   return Object.fromEntries(given.map(([name, value]) => [name, valueText(value, `${field}.${name}`)]));
 }
 
 function valueText(value: unknown, field: string): string {
   if (typeof value === 'string') {
     // Encoding would replace half of a surrogate pair with another character.
-    if (/\p{Surrogate}/u.test(value)) throw invalid(field, 'is not valid Unicode: encode binary data as base64');
+    if (!isWellFormed(value)) throw invalid(field, 'is not valid Unicode: encode binary data as base64');
     return value;
   }
   if (typeof value === 'boolean' || typeof value === 'bigint') return String(value);

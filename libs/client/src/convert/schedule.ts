@@ -9,6 +9,7 @@ import type {
   WireTimingInput,
 } from '@synod/wire';
 import type { OnRequest, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from '../schedule-types.js';
+import { withoutUnset } from '../values/plain.js';
 import { checked, invalid, required, within } from './checks.js';
 import { givenParameters } from './parameters.js';
 import { givenSpec, withTask } from './spec.js';
@@ -50,7 +51,7 @@ export function timingToWire(timing: ScheduleTiming): WireTimingInput {
 }
 
 function givenTiming(given: ScheduleTiming | OnRequest): GivenTiming {
-  const timing = required(given, 'timing');
+  const timing = withoutUnset(required(given, 'timing'));
   if ('onRequest' in timing) return checked('Timing', timing, 'timing.');
   if (!('cron' in timing)) return { interval: checked('IntervalTiming', timing, 'timing.') };
   const { cron: expression, ...rest } = timing;

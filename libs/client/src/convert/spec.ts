@@ -2,6 +2,8 @@ import { NEEDS_PARTS_LABEL, NEEDS_SECRETS_LABEL, readJobSpec, SUBMIT_MAX_JOBS, w
 import type { GivenHandlerTask, GivenJobSpec, ReadJobSpec, WireJobSpec, WireJobSpecInput } from '@synod/wire';
 import type { StepSpec, WorkflowTaskSpec } from '../generated/api-types.js';
 import type { HandlerTaskSpec, JobSpec } from '../types.js';
+import { placeInHandler } from '../values/field-warnings.js';
+import { jsonText } from '../values/write-json.js';
 import { checked, invalid, required, within } from './checks.js';
 import { givenParameters, givenValues } from './parameters.js';
 
@@ -93,13 +95,7 @@ function withPayload(task: HandlerTaskSpec): GivenHandlerTask {
   if (task.json === undefined) return task;
   const { json, ...given } = task;
   if (given.payload !== undefined) throw invalid('handler.json', 'excludes `payload`: give one of them');
-  let text: string | undefined;
-  try {
-    text = JSON.stringify(json);
-  } catch (error) {
-    throw invalid('handler.json', `can't be written as JSON: ${String(error)}`);
-  }
-  if (text === undefined) throw invalid('handler.json', `can't be written as JSON: it is a ${typeof json}`);
+  const text = jsonText(json, placeInHandler('payload', task.handler), 'handler.json');
   // `given` is already a copy, and copying it again would double the cost of this hot path.
   return Object.assign(given, { payload: Buffer.from(text) });
 }

@@ -2,13 +2,16 @@ import type { Clock } from '@synod/base';
 import { workerLeaseMs } from '@synod/rpc';
 import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS, type WireAssignment } from '@synod/wire';
 import { specFromWire } from '../convert/spec.js';
-import { resultValue } from '../job-result.js';
 import { progressLine } from '../progress-line.js';
 import type { WebhookDelivery } from '../schedule-types.js';
 import type { JobSpec } from '../types.js';
+import { textOf } from '../values/text-of.js';
 import { AttemptLog } from './attempt-log.js';
+import { parseEarlierResults } from './earlier-results.js';
+import { guardedController } from './guarded-signal.js';
 import { typedValue } from './parameters.js';
 import { checkedSnoozeMs, Snoozed } from './snooze.js';
+import { logText } from './thrown.js';
 
 /** Why an attempt is asked to stop before its handler has returned. */
 export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'evicted' | 'stopped';
@@ -145,9 +148,7 @@ export class HeldAttempt implements HandlerContext {
   }
 
   get results(): HandlerContext['results'] {
-    this.earlier ??= Object.fromEntries(
-      Object.entries(this.resultTexts).map(([name, text]) => [name, resultValue(text)]),
-    );
+    this.earlier ??= parseEarlierResults(this.resultTexts);
     return this.earlier;
   }
 
@@ -190,18 +191,18 @@ export class HeldAttempt implements HandlerContext {
   }
 
   get signal(): AbortSignal {
-    this.controller ??= new AbortController();
+    this.controller ??= guardedController(this.handlerName);
     if (this.endCause !== undefined && !this.controller.signal.aborted) this.controller.abort(reasonOf(this.endCause));
     return this.controller.signal;
   }
 
   // Handlers destructure `log`, `progress` and `snooze` from their context, so these must not depend on `this`.
   get log(): HandlerContext['log'] {
-    return (text) => this.readableLog().append(text, this.clock.wallMs());
+    return (text) => this.readableLog().append(logText(text), this.clock.wallMs());
   }
 
   get progress(): HandlerContext['progress'] {
-    return (fraction, text) => this.log(progressLine(fraction, text));
+    return (fraction, text) => this.log(progressLine(fraction, textOf(text ?? '')));
   }
 
   get snooze(): HandlerContext['snooze'] {

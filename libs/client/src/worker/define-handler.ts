@@ -1,9 +1,13 @@
 import { invalid } from '../convert/checks.js';
 import type { JobOptions } from '../generated/api-types.js';
+import { mergedOptions, snapshotOf } from '../job-options.js';
 import type { HandlerJob } from '../types.js';
+import { placeInHandler, type Place } from '../values/field-warnings.js';
+import { warnOfDroppedFields, warnOfLastingChanges } from '../values/schema-losses.js';
+import { jsonText, warnOfChanges, writeJson } from '../values/write-json.js';
 import type { NamedHandler } from './runner.js';
 import { isPromiseLike, whenResolved } from './promises.js';
-import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
+import { issuesText, type PayloadSchema } from './schema.js';
 import { typedHandler, type TypedContext } from './typed-handler.js';
 
 /** The options of a handler definition: default options for its jobs, and schemas for its payload and result. */
@@ -21,8 +25,9 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
   readonly name: string;
   /**
    * Creates the spec of a job that calls this handler with `payload`. Use it wherever a job spec is expected, such as
-   * in `client.submit` or a schedule. `options` override the options given to `defineHandler`.
-   * @throws SynodClientError `invalidArgument` if the payload doesn't match the schema
+   * in `client.submit` or a schedule. `options` override the options given to `defineHandler`, unless they are
+   * undefined. The job holds copies of the payload and the options, so the caller can reuse its objects.
+   * @throws SynodClientError `invalidArgument` if the payload can't be written as JSON, or doesn't match the schema
    */
   job(
     ...given: undefined extends Input ? [payload?: Input, options?: JobOptions] : [payload: Input, options?: JobOptions]
@@ -43,40 +48,78 @@ const ANY: PayloadSchema<never, never> = {
  */
 export function defineHandler<Payload = unknown, Result = unknown, Input = Payload>(
   name: string,
-  { payload: schema = ANY, result: resultSchema = ANY, ...defaults }: HandlerOptions<Payload, Result, Input> = {},
+  { payload: schema = ANY, result: resultSchema = ANY, ...given }: HandlerOptions<Payload, Result, Input> = {},
 ): HandlerDefinition<Payload, Result, Input> {
+  const defaults: JobOptions = snapshotOf(given);
   return {
     name,
     job(payload?: Input, options?: JobOptions) {
-      if (schema !== ANY) check(name, schema, payload);
-      return { ...defaults, ...options, handler: { handler: name, ...(payload !== undefined && { json: payload }) } };
+      const json = checkedPayload(name, schema, payload);
+      const handler = json === undefined ? { handler: name } : { handler: name, json };
+      return Object.assign(mergedOptions(defaults, options), { handler });
     },
     handler: (run) => ({
       name,
       run: typedHandler(schema, (context) =>
-        whenResolved(run(context), (result) => whenResolved(resultSchema['~standard'].validate(result), writeResult)),
+        whenResolved(run(context), (result) => checkedResult(name, resultSchema, result)),
       ),
     }),
   };
 }
 
 /**
- * Validates a payload before it is submitted. The payload is converted to JSON and back first, because that is how the
- * worker receives it. If the schema validates asynchronously, only the worker checks the payload.
+ * Returns a copy of the payload as the worker will receive it, and warns if the handler won't get what was given. The
+ * schema validates that form too. If the schema validates asynchronously, only the worker refuses an invalid payload.
  */
-function check(name: string, schema: PayloadSchema<unknown>, payload: unknown): void {
-  const seen: unknown = payload === undefined ? undefined : JSON.parse(JSON.stringify(payload));
-  const validation = schema['~standard'].validate(seen);
-  if (!isPromiseLike(validation) && validation.issues !== undefined)
-    throw invalid('payload', `is not what ${name} takes: ${issuesText(validation.issues)}`);
+function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: unknown): unknown {
+  const place = placeInHandler('payload', name);
+  const { text, changes } = payload === undefined ? { text: undefined, changes: [] } : writeJson(payload, 'payload');
+  const copy = (): unknown => (text === undefined ? undefined : JSON.parse(text));
+  if (schema === ANY) {
+    warnOfChanges(place, changes);
+    return copy();
+  }
+  // The schema gets a copy of its own, because it may change its input.
+  const input = copy();
+  const checked = whenResolved(schema['~standard'].validate(input), (validation) => {
+    if (validation.issues !== undefined) {
+      // A change, such as a Set that became {}, is the likely reason.
+      warnOfChanges(place, changes);
+      throw invalid('payload', `is not what ${name} takes: ${issuesText(validation.issues)}`);
+    }
+    const validated = { schema, input, output: validation.value };
+    warnOfLastingChanges(place, payload, changes, validated);
+    warnOfDroppedFields(place, validated);
+  });
+  if (isPromiseLike(checked)) checked.then(undefined, () => undefined);
+  return copy();
 }
 
-/** Encodes a validated result as JSON. Strings are encoded too, so that the caller gets back exactly the same value. */
-function writeResult(validation: PayloadVerdict<unknown>): Uint8Array | undefined {
-  if (validation.issues !== undefined) {
-    const error = new Error(`the handler's result doesn't match its schema: ${issuesText(validation.issues)}`);
-    error.name = 'InvalidResult';
-    throw error;
+/** Validates a result, and encodes it as JSON. Strings are encoded too, so that the caller gets the same value back. */
+function checkedResult(name: string, schema: PayloadSchema<unknown>, result: unknown) {
+  return whenResolved(schema['~standard'].validate(result), (validation) => {
+    if (validation.issues !== undefined) {
+      throw invalidResult(`result doesn't match its schema: ${issuesText(validation.issues)}`);
+    }
+    const { value: output } = validation;
+    if (output === undefined) return undefined;
+    const place = placeInHandler('result', name);
+    const bytes = encodeResult(output, place);
+    if (schema !== ANY) warnOfDroppedFields(place, { schema, input: result, output });
+    return bytes;
+  });
+}
+
+function encodeResult(result: unknown, place: Place): Uint8Array {
+  try {
+    return Buffer.from(jsonText(result, place));
+  } catch (error) {
+    throw invalidResult((error as Error).message);
   }
-  return validation.value === undefined ? undefined : Buffer.from(JSON.stringify(validation.value));
+}
+
+function invalidResult(problem: string): Error {
+  const error = new Error(`the handler's ${problem}`);
+  error.name = 'InvalidResult';
+  return error;
 }

@@ -1,22 +1,22 @@
-import { types } from 'node:util';
 import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAttemptEndInput, WireAttemptReportInput } from '@synod/wire';
 import type { EndCause, HeldAttempt } from './attempt.js';
+import { resultBytes } from './result-bytes.js';
 import { endOfSnooze } from './snooze.js';
+import { describeThrown } from './thrown.js';
 
 const encoder = new TextEncoder();
 
 /** A handler's return value, or a promise of it. Bytes and strings are stored unchanged, and other values as JSON. */
 export type HandlerResult = unknown;
 
-function encodeResult(result: HandlerResult): Uint8Array | undefined {
-  if (result === undefined || result === null) return undefined;
-  if (types.isUint8Array(result)) return result;
-  return encoder.encode(typeof result === 'string' ? result : JSON.stringify(result));
+function failed(message: string): WireAttemptEndInput {
+  return { outcome: 'ATTEMPT_STATE_FAILED', message: validStart(message, MESSAGE_MAX_CHARACTERS) };
 }
 
-function failed(message: string): WireAttemptEndInput {
-  return { outcome: 'ATTEMPT_STATE_FAILED', message: message.slice(0, MESSAGE_MAX_CHARACTERS) };
+/** Returns the start of a text, as valid Unicode. Protobuf allows no half of a surrogate pair. */
+function validStart(text: string, maxCharacters: number): string {
+  return text.slice(0, maxCharacters).replaceAll(/\p{Surrogate}/gu, '\uFFFD');
 }
 
 /** Builds the outcome of an attempt whose handler returned. */
@@ -26,7 +26,7 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
   // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
   if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
   try {
-    const bytes = encodeResult(result);
+    const bytes = resultBytes(result, attempt.handlerName);
     if (bytes === undefined) return { outcome: 'ATTEMPT_STATE_SUCCEEDED' };
     if (bytes.length > RESULT_MAX_BYTES)
       return failed(
@@ -34,7 +34,7 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
       );
     return { outcome: 'ATTEMPT_STATE_SUCCEEDED', result: bytes };
   } catch (error) {
-    return failed(`the handler's result can't be written as JSON: ${String(error)}`);
+    return failed(`the handler's ${describeThrown(error).message}`);
   }
 }
 
@@ -42,42 +42,19 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
 export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
   if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
-  if (!isError(error)) return failed(String(error));
-  return {
-    ...failed(error.message || error.name),
-    // The error's name becomes the attempt's error type. A job is not retried if its retry policy lists that type in
-    // `notRetriedErrors`.
-    errorType: error.name.slice(0, ERROR_TYPE_MAX_CHARACTERS),
-    // The stack goes to stderr, as it would for a process that dies of an uncaught error.
-    stderrTail: encoder.encode(`${stackOf(error)}\n`).subarray(0, STACK_MAX_BYTES),
-  };
+  const { name, message, stack } = describeThrown(error);
+  const end = failed(message);
+  // The error's name becomes the attempt's error type. A job is not retried if its retry policy lists that type in
+  // `notRetriedErrors`.
+  if (name !== undefined) end.errorType = validStart(name, ERROR_TYPE_MAX_CHARACTERS);
+  // The stack goes to stderr, as it would for a process that dies of an uncaught error.
+  if (stack !== undefined) end.stderrTail = encoder.encode(`${stack}\n`);
+  return end;
 }
 
 /** A request to stop takes precedence over a snooze. A drain is the exception, since a snooze frees the worker too. */
 function endAfterSnooze(snoozeMs: number, cause: EndCause | undefined): WireAttemptEndInput {
   return cause === undefined || cause === 'evicted' ? endOfSnooze(snoozeMs) : endOfCause(cause);
-}
-
-/** Whether the value is an Error. Unlike `instanceof`, this also recognizes errors created in another VM context. */
-function isError(value: unknown): value is Error {
-  return value instanceof Error || types.isNativeError(value);
-}
-
-/**
- * The size limit of the stack trace that is reported as a failed attempt's stderr. The limit is below 4 KiB, because
- * clients assume that reported output of 4 KiB was truncated.
- */
-const STACK_MAX_BYTES = 4_000;
-const MAX_CAUSES = 3;
-
-/**
- * Formats an error's stack and its causes. Other properties are omitted, because they may contain secrets such as
- * request headers.
- */
-function stackOf(error: Error, causes = MAX_CAUSES): string {
-  const frames = error.stack?.match(/^ +at .*$/gm) ?? [];
-  const stack = [`${error.name}: ${error.message}`, ...frames].join('\n');
-  return causes > 0 && isError(error.cause) ? `${stack}\ncaused by ${stackOf(error.cause, causes - 1)}` : stack;
 }
 
 /** Builds the outcome of an attempt that was asked to stop. */

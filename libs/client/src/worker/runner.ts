@@ -6,6 +6,7 @@ import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAtte
 import { compareDecimals } from '../convert/integers.js';
 import { HeldAttempt, type HandlerContext } from './attempt.js';
 import type { AttemptLog } from './attempt-log.js';
+import { contextOf } from './context.js';
 import { RecentLogs } from './recent-logs.js';
 import { endOfCause, endOfError, endOfResult, endReport, startReport, type HandlerResult } from './outcome.js';
 import { isPromiseLike } from './promises.js';
@@ -106,17 +107,20 @@ export class AttemptRunner {
     }
     let result: HandlerResult;
     try {
-      result = handler(attempt);
+      result = handler(contextOf(attempt, attempt.payload));
+      // Even the test for a promise can throw, because `then` may be a getter.
+      if (isPromiseLike(result)) {
+        Promise.resolve(result).then(
+          (value) => this.end(attempt, endOfResult(attempt, value)),
+          (error: unknown) => this.end(attempt, endOfError(attempt, error)),
+        );
+        return;
+      }
     } catch (error) {
       this.end(attempt, endOfError(attempt, error));
       return;
     }
-    if (isPromiseLike(result))
-      Promise.resolve(result).then(
-        (value) => this.end(attempt, endOfResult(attempt, value)),
-        (error: unknown) => this.end(attempt, endOfError(attempt, error)),
-      );
-    else this.end(attempt, endOfResult(attempt, result));
+    this.end(attempt, endOfResult(attempt, result));
   }
 
   private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {

@@ -1,4 +1,7 @@
+import { placeInHandler } from '../values/field-warnings.js';
+import { roundedNumbersIn, warnOfRoundedNumbers } from '../values/rounded-numbers.js';
 import type { HandlerContext } from './attempt.js';
+import { contextOf } from './context.js';
 import type { HandlerResult } from './outcome.js';
 import { whenResolved } from './promises.js';
 import type { Handler } from './runner.js';
@@ -7,6 +10,11 @@ import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js
 /** The argument of a typed handler: a {@link HandlerContext} whose payload was parsed as JSON and validated. */
 export interface TypedContext<Payload> extends Omit<HandlerContext, 'payload'> {
   readonly payload: Payload;
+  /**
+   * The payload's JSON text, exactly as it was sent. Read it for numbers with more digits than JavaScript holds. Workers
+   * always set it. It is optional only so that a test can build a context without it.
+   */
+  readonly payloadText?: string;
 }
 
 /** The error name of an attempt whose payload failed validation. Use it in a retry policy's `notRetriedErrors`. */
@@ -23,20 +31,34 @@ export function typedHandler<Payload>(
   schema: PayloadSchema<Payload>,
   run: (context: TypedContext<Payload>) => HandlerResult,
 ): Handler {
-  return (context) =>
-    whenResolved(schema['~standard'].validate(readPayload(context)), (validation) =>
-      run(new CheckedContext(context, payloadOf(validation, context))),
+  return (context) => {
+    const { payloadText, value } = readPayload(context);
+    return whenResolved(schema['~standard'].validate(value), (validation) =>
+      run(Object.assign(contextOf(context, payloadOf(validation, context)), { payloadText })),
     );
+  };
 }
 
-function readPayload(context: HandlerContext): unknown {
+function readPayload(context: HandlerContext): { readonly payloadText: string; readonly value: unknown } {
   const { payload } = context;
-  if (payload.length === 0) return undefined;
+  if (payload.length === 0) return { payloadText: '', value: undefined };
   try {
-    return JSON.parse(decoder.decode(payload)) as unknown;
+    const payloadText = decoder.decode(payload);
+    const value: unknown = JSON.parse(payloadText);
+    warnIfRounded(context, payloadText);
+    return { payloadText, value };
   } catch (error) {
     throw invalidPayload(context, 'is no JSON', error instanceof Error ? error.message : String(error));
   }
+}
+
+function warnIfRounded(context: HandlerContext, payloadText: string): void {
+  const rounded = roundedNumbersIn(payloadText);
+  if (rounded.length === 0) return;
+  const { handler = '', secretPayload = false } = context.spec.handler ?? {};
+  // The keys of a secret payload are secret too.
+  const place = placeInHandler(secretPayload ? 'a number in the secret payload' : 'payload', handler);
+  warnOfRoundedNumbers(place, secretPayload ? [[]] : rounded, 'context.payloadText');
 }
 
 function payloadOf<Payload>(validation: PayloadVerdict<Payload>, context: HandlerContext): Payload {
@@ -54,87 +76,4 @@ function invalidPayload({ spec }: HandlerContext, what: string, details: string)
   );
   error.name = INVALID_PAYLOAD;
   return error;
-}
-
-/**
- * Wraps a handler's context and replaces its payload with the validated one. The other properties are forwarded by
- * getters rather than copied, because some, such as `spec` and `signal`, are created only on first use.
- */
-class CheckedContext<Payload> implements TypedContext<Payload> {
-  constructor(
-    private readonly context: HandlerContext,
-    readonly payload: Payload,
-  ) {}
-
-  get jobId(): string {
-    return this.context.jobId;
-  }
-
-  get attempt(): number {
-    return this.context.attempt;
-  }
-
-  get fencingToken(): string {
-    return this.context.fencingToken;
-  }
-
-  get spec(): HandlerContext['spec'] {
-    return this.context.spec;
-  }
-
-  get results(): HandlerContext['results'] {
-    return this.context.results;
-  }
-
-  get resultTexts(): HandlerContext['resultTexts'] {
-    return this.context.resultTexts;
-  }
-
-  get arrayIndex(): HandlerContext['arrayIndex'] {
-    return this.context.arrayIndex;
-  }
-
-  get arraySize(): HandlerContext['arraySize'] {
-    return this.context.arraySize;
-  }
-
-  get item(): HandlerContext['item'] {
-    return this.context.item;
-  }
-
-  get params(): HandlerContext['params'] {
-    return this.context.params;
-  }
-
-  get paramTexts(): HandlerContext['paramTexts'] {
-    return this.context.paramTexts;
-  }
-
-  get date(): HandlerContext['date'] {
-    return this.context.date;
-  }
-
-  get webhook(): HandlerContext['webhook'] {
-    return this.context.webhook;
-  }
-
-  get gpus(): HandlerContext['gpus'] {
-    return this.context.gpus;
-  }
-
-  get signal(): AbortSignal {
-    return this.context.signal;
-  }
-
-  get log(): HandlerContext['log'] {
-    return this.context.log;
-  }
-
-  get progress(): HandlerContext['progress'] {
-    return this.context.progress;
-  }
-
-  get snooze(): HandlerContext['snooze'] {
-    return this.context.snooze;
-  }
 }

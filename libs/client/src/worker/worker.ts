@@ -14,12 +14,14 @@ import {
   FollowedCluster,
 } from '@synod/rpc';
 import { CAPACITY_MAX, services, type WireHelloInput, type WireSessionResponse, type WireWelcome } from '@synod/wire';
+import { callGuarded } from '../callbacks.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../faults.js';
 import { systemTime } from '../system-time.js';
 import type { ClientSecurity } from '../channels.js';
 import { addressesOr, tokenOr } from '../addresses.js';
 import type { Resources } from '../types.js';
+import { withoutUnset } from '../values/plain.js';
 import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.js';
 import { AttemptRunner, type Handler } from './runner.js';
 
@@ -185,12 +187,12 @@ export class SynodWorker {
     return {
       workerId: this.workerId,
       incarnation: this.incarnation,
-      labels: this.options.labels ?? {},
+      labels: withoutUnset(this.options.labels ?? {}),
       capacity: this.capacity,
       runsExec: false,
       runsParts: true,
       features: ['params', 'webhooks'],
-      resources: this.options.resources,
+      resources: this.options.resources && withoutUnset(this.options.resources),
       handlers: this.phase === 'draining' ? [] : [...this.handlers.keys()].sort(),
       version: VERSION,
       host: hostname(),
@@ -228,7 +230,7 @@ export class SynodWorker {
     const error = this.sessionError(cause, address);
     if (isFatal(error)) this.finish(error);
     else if (this.isDrained) this.finish(undefined);
-    else this.options.onDisconnected?.(error);
+    else callGuarded('onDisconnected', () => this.options.onDisconnected?.(error));
   }
 
   private sessionError(cause: unknown, address: string): SynodClientError {

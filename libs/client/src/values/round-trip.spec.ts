@@ -1,0 +1,161 @@
+import { isDeepStrictEqual } from 'node:util';
+import { SeededRandom } from '@synod/testkit';
+import { z } from 'zod';
+import { SynodClientError } from '../errors.js';
+import { TestClient } from '../testing.js';
+import { defineHandler } from '../worker/define-handler.js';
+import { workflow } from '../workflow.js';
+import { collectWarnings } from './warnings.spec-support.js';
+
+const SEED = 55;
+const VALUES_PER_TEST = 100;
+
+/** A generated type. Each call of `create` with an equally seeded generator returns an equal value. */
+interface Type {
+  readonly schema: z.ZodType;
+  readonly create: (random: SeededRandom) => unknown;
+}
+
+class Account {
+  readonly #cents: number;
+
+  constructor(cents: number) {
+    this.#cents = cents;
+  }
+
+  get cents(): number {
+    return this.#cents;
+  }
+}
+
+class Stack extends Array<number> {}
+
+const TEXTS = ['', '007', '42', 'null', 'Zoë 😀', '"quoted" \\ \n\0', '\ud800', '[1234567890123456789]'];
+const NUMBERS = [0, -0, 1, -7, 0.1 + 0.2, 1e-7, 5e-324, 1e20, 1e21, Number.MAX_VALUE, Number.MAX_SAFE_INTEGER];
+const KEYS = ['id', 'to', '', 'a b', 'json', 'length', 'é'];
+
+const ORDINARY: readonly Type[] = [
+  { schema: z.string(), create: (random) => random.pick(TEXTS) },
+  { schema: z.number(), create: (random) => random.pick(NUMBERS) },
+  { schema: z.number(), create: (random) => random.between(-1, 1) * 10 ** random.integer(-12, 12) },
+  { schema: z.boolean(), create: (random) => random.chance(0.5) },
+  { schema: z.null(), create: () => null },
+];
+
+const UNUSUAL: readonly Type[] = [
+  { schema: z.coerce.date(), create: (random) => new Date(random.nextUint32()) },
+  { schema: z.date(), create: (random) => new Date(random.nextUint32()) },
+  { schema: z.bigint(), create: (random) => BigInt(random.nextUint32()) },
+  { schema: z.object({ id: z.number() }), create: () => ({ id: 1, notInSchema: true }) },
+  ...[
+    () => new Set([1]),
+    () => new Map([['a', 1]]),
+    () => new Account(250),
+    () => Stack.of(1),
+    () => NaN,
+    () => -Infinity,
+    () => [undefined],
+    () => new Array<number>(2),
+    () => Object.assign([1], { total: 1 }),
+    () => Buffer.from('bytes'),
+    () => Float64Array.of(0.5),
+    () => new ArrayBuffer(2),
+    () => new RangeError('too far'),
+    () => /a+/g,
+    () => new URL('https://example.org/'),
+    () => ({ rows: Promise.resolve(1) }),
+    () => ({ round: Math.round }),
+    () => ({ [Symbol.for('kind')]: 1 }),
+    () => Object.create({ inherited: 1 }) as unknown,
+  ].map((create) => ({ schema: z.unknown(), create })),
+];
+
+function typeOf(random: SeededRandom, leaves: readonly Type[], depth = 0): Type {
+  const inner = () => typeOf(random, leaves, depth + 1);
+  const shape = depth === 3 ? 'leaf' : random.pick(['leaf', 'array', 'object', 'nullable']);
+  if (shape === 'leaf') return random.pick(leaves);
+  if (shape === 'object') {
+    const keys = random.shuffle(KEYS).slice(0, random.integer(0, 3));
+    const fields = keys.map((key) => [key, inner()] as const);
+    return {
+      schema: z.object(Object.fromEntries(fields.map(([key, { schema }]) => [key, schema]))),
+      create: (values) => Object.fromEntries(fields.map(([key, { create }]) => [key, create(values)])),
+    };
+  }
+  const { schema, create } = inner();
+  if (shape === 'nullable') {
+    return { schema: schema.nullable(), create: (values) => (values.chance(0.3) ? null : create(values)) };
+  }
+  return {
+    schema: z.array(schema),
+    create: (values) => Array.from({ length: values.integer(0, 3) }, () => create(values)),
+  };
+}
+
+/** Sends a value, and resolves with what arrives. Warnings come once for each name, so every call gets a new one. */
+type Route = (name: string, value: unknown, schema: z.ZodType) => Promise<unknown>;
+
+async function asPayload(name: string, value: unknown, schema?: z.ZodType): Promise<unknown> {
+  const definition = defineHandler(name, schema && { payload: schema });
+  let arrived: unknown;
+  const client = new TestClient({ handlers: [definition.handler(({ payload }) => void (arrived = payload))] });
+  const job = definition.job(value);
+  if (typeof value === 'object' && value !== null) Object.assign(value, { changedLater: true });
+  await client.run(job);
+  return arrived;
+}
+
+function asResult(name: string, value: unknown, schema?: z.ZodType): Promise<unknown> {
+  const definition = defineHandler(name, schema && { result: schema });
+  return new TestClient({ handlers: [definition.handler(() => value)] }).run(definition.job());
+}
+
+const ROUTES: Readonly<Record<string, Route>> = {
+  'a payload': (name, value) => asPayload(name, value),
+  'a payload with a schema': asPayload,
+  'a result': (name, value) => asResult(name, value),
+  'a result with a schema': asResult,
+  'a hand-written job and a plain handler': async (name, value) => {
+    const handlers = { [name]: ({ payload }: { readonly payload: Uint8Array }) => payload };
+    return new TestClient({ handlers }).run({ handler: { handler: name, json: value } });
+  },
+  'an item': async (name, value) => {
+    const flow = workflow().step(name, { exec: { command: 'true' } }, { forEach: [[value]] });
+    const [item = ''] = flow.job().workflow?.steps[0]?.items ?? [];
+    return (JSON.parse(item) as unknown[])[0];
+  },
+};
+
+const warnings = collectWarnings();
+
+describe.each(Object.entries(ROUTES))('a generated value of a generated type, sent as %s', (routeName, route) => {
+  it('arrives equal and without a warning if its type is ordinary', async () => {
+    const random = new SeededRandom(SEED);
+    for (let index = 0; index < VALUES_PER_TEST; index += 1) {
+      const { schema, create } = typeOf(random, ORDINARY);
+      const arrived = await route(`${routeName}, ordinary ${index}`, create(new SeededRandom(index)), schema);
+      expect({ index, arrived, warnings }).toStrictEqual({
+        index,
+        arrived: create(new SeededRandom(index)),
+        warnings: [],
+      });
+    }
+  });
+
+  it('arrives equal, or its sender gets an error or a warning', async () => {
+    const random = new SeededRandom(SEED);
+    const outcomes = new Set<string>();
+    for (let index = 0; index < VALUES_PER_TEST; index += 1) {
+      const { schema, create } = typeOf(random, [...ORDINARY, ...UNUSUAL]);
+      warnings.length = 0;
+      try {
+        const arrived = await route(`${routeName}, any ${index}`, create(new SeededRandom(index)), schema);
+        const isEqual = isDeepStrictEqual(arrived, create(new SeededRandom(index)));
+        outcomes.add(warnings.length > 0 ? 'warning' : isEqual ? 'equal' : `value ${index} changed silently`);
+      } catch (error) {
+        outcomes.add(error instanceof SynodClientError ? 'error' : `value ${index} caused ${String(error)}`);
+      }
+    }
+    expect([...outcomes].sort()).toEqual(['equal', 'error', 'warning']);
+  });
+});

@@ -1,0 +1,29 @@
+import { inspect, type InspectOptions } from 'node:util';
+
+const ON_ONE_LINE: InspectOptions = { depth: 3, breakLength: Infinity, compact: true };
+
+/** Returns a readable text for any value, and never throws. An object without a text of its own shows its fields. */
+export function textOf(value: unknown): string {
+  if (typeof value === 'string') return value;
+  const text = unlessThrown(() => String(value));
+  if (text !== undefined && text !== '' && !text.includes('[object ')) return text;
+  return (
+    unlessThrown(() => inspect(value, ON_ONE_LINE)) ??
+    unlessThrown(() => inspect(value, { ...ON_ONE_LINE, customInspect: false })) ??
+    "an object that can't be shown"
+  );
+}
+
+/** Returns the result of `read`, or undefined if it throws. Any access to a user's object can run a getter or a trap. */
+export function unlessThrown<Value>(read: () => Value): Value | undefined {
+  try {
+    return read();
+  } catch {
+    return undefined;
+  }
+}
+
+/** Whether the text has no half of a surrogate pair, which UTF-8 can't hold. */
+export function isWellFormed(text: string): boolean {
+  return !/\p{Surrogate}/u.test(text);
+}
