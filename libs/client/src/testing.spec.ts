@@ -77,6 +77,13 @@ describe('a client for tests', () => {
     await expect(own.get(pending.jobId)).resolves.toMatchObject({ state: 'ready' });
   });
 
+  it('warns of a job setting among the options of a submission, unless it is undefined', async () => {
+    const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+    await client.submit({ exec: { command: 'true' } }, { delay: 5, priority: undefined } as never);
+    expect(emitWarning.mock.calls).toEqual([[expect.stringContaining('set delayMs in the job'), 'SynodWarning']]);
+    emitWarning.mockRestore();
+  });
+
   it('rejects calls that need a cluster', async () => {
     const { jobId } = await client.submit({ exec: { command: 'true' } });
     await expect(client.get(jobId)).resolves.toMatchObject({ state: 'ready', spec: { exec: { command: 'true' } } });

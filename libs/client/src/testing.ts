@@ -1,6 +1,7 @@
 import type { CallOptions } from './calls.js';
 import { SynodClient } from './client.js';
 import type { SubmitOptions } from './client.js';
+import { warnOfJobSettings } from './convert/field-hints.js';
 import type { Bundle, DeleteResult, Job, JobFilter, LogChunk } from './generated/api-types.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
 import type { SubmitResult } from './submit/submit-results.js';
@@ -26,22 +27,21 @@ export class TestClient extends SynodClient {
     this.bulk.delete = async (selection) => this.jobs.deleteMany(selection);
   }
 
-  override async submit(spec: JobSpec, { idempotencyKey }: SubmitOptions = {}): Promise<SubmitResult> {
-    return this.jobs.submit([spec], idempotencyKey)[0] as SubmitResult;
+  override async submit(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
+    return this.store([spec], options)[0] as SubmitResult;
   }
 
-  override async submitMany(
-    specs: readonly JobSpec[],
-    { idempotencyKey }: SubmitOptions = {},
-  ): Promise<readonly string[]> {
-    return this.jobs.submit(specs, idempotencyKey).map(({ jobId }) => jobId);
+  override async submitMany(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly string[]> {
+    return this.store(specs, options).map(({ jobId }) => jobId);
   }
 
-  override async submitBatch(
-    specs: readonly JobSpec[],
-    { idempotencyKey }: SubmitOptions = {},
-  ): Promise<readonly SubmitResult[]> {
-    return this.jobs.submit(specs, idempotencyKey);
+  override async submitBatch(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
+    return this.store(specs, options);
+  }
+
+  private store(specs: readonly JobSpec[], options: SubmitOptions = {}): readonly SubmitResult[] {
+    warnOfJobSettings(options);
+    return this.jobs.submit(specs, options.idempotencyKey ?? undefined);
   }
 
   /** Packs and checks the files, but stores nothing. */

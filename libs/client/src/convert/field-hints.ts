@@ -35,7 +35,8 @@ const warned = new Set<string>();
  * Such a setting has no effect, but refusing it would break programs that run today.
  */
 export function warnOfJobSettings(options: object): void {
-  for (const name of Object.keys(options)) {
+  for (const [name, value] of Object.entries(options)) {
+    if (value === undefined) continue;
     const field = [name, `${name}Ms`].find((candidate) => hasField('JobSpec', candidate));
     if (field === undefined || warned.has(name)) continue;
     warned.add(name);
