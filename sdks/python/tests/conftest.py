@@ -5,6 +5,8 @@ from pathlib import Path
 
 import pytest
 
+from synod._warnings import forget_warnings
+
 REPOSITORY = Path(__file__).resolve().parents[3]
 
 os.environ["SYNOD_TEST_COMMAND"] = shlex.join(["node", str(REPOSITORY / "apps/cli/bin/synod.cjs")])
@@ -13,6 +15,11 @@ os.environ["SYNOD_TEST_COMMAND"] = shlex.join(["node", str(REPOSITORY / "apps/cl
 @pytest.fixture(scope="session")
 def anyio_backend() -> str:
     return "asyncio"
+
+
+@pytest.fixture(autouse=True)
+def _forget_warnings() -> None:
+    forget_warnings()
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

@@ -37,7 +37,8 @@ def client() -> TestClient:
 
 
 def test_run_handler_passes_values_through_json_and_exceptions_unchanged() -> None:
-    assert run_handler(echo, {1: (2, 3)}) == {"1": [2, 3]}
+    with pytest.warns(synod.SynodWarning):
+        assert run_handler(echo, {1: (2, 3)}) == {"1": [2, 3]}
     assert run_handler(inputs, None, synod.Context(job_id="j", result_texts={"build": "[1]"})) == {"build": [1]}
     with pytest.raises(ZeroDivisionError):
         run_handler(divide, (1, 0))

@@ -4,7 +4,7 @@ import os
 import sys
 import warnings
 from collections.abc import Hashable
-from types import FrameType
+from types import CodeType, FrameType
 
 #: How many causes `warn_once` remembers. Beyond that it forgets the oldest, which can then warn again.
 MAX_REMEMBERED_CAUSES = 1000
@@ -22,21 +22,25 @@ class SynodWarning(UserWarning):
     """
 
 
-def warn_once(key: Hashable, message: str) -> None:
+def warn_once(key: Hashable, message: str, *, at: CodeType | None = None) -> None:
     """Warns at the line that called this package, unless the cause `key` has been reported before.
 
+    `at` names a function to warn at instead, for when none of the user's code is on the stack.
     A warning that a filter turns into an error doesn't count as reported, so it is raised every time.
     """
     if key in _reported_causes:
         return
-    warnings.warn(message, SynodWarning, stacklevel=_level_of_caller())
+    if at is None:
+        warnings.warn(message, SynodWarning, stacklevel=_level_of_caller())
+    else:
+        warnings.warn_explicit(message, SynodWarning, at.co_filename, at.co_firstlineno)
     _reported_causes[key] = None
     if len(_reported_causes) > MAX_REMEMBERED_CAUSES:
         _reported_causes.pop(next(iter(_reported_causes.copy())), None)
 
 
 def forget_warnings() -> None:
-    """Lets every cause warn again. The pytest plugin calls this, so that no test depends on those before it."""
+    """Lets every cause warn again. This is for tests, which must not depend on the tests before them."""
     _reported_causes.clear()
 
 

@@ -75,6 +75,9 @@ class Context:
     gpus: Sequence[int] = ()
     """The zero-based indexes of the worker's GPUs that are reserved for this attempt."""
 
+    payload_text: str = field(default="", repr=False)
+    """The payload exactly as it was sent, for example to check a signature or to read all digits of a number."""
+
     write_log: Callable[[str], object] = field(default=print, repr=False)
     """Set by the worker: receives each line of the log, without a line break at its end."""
     load_spec: Callable[[], JobSpec] | None = field(default=None, repr=False)

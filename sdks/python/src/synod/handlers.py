@@ -3,15 +3,27 @@
 from __future__ import annotations
 
 import importlib
-import inspect
 from collections.abc import Awaitable, Callable, Coroutine, Iterable
 from dataclasses import dataclass, field
-from functools import cached_property
-from types import ModuleType, SimpleNamespace
-from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, get_type_hints, overload
+from functools import cached_property, partial
+from types import ModuleType
+from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
+from synod._options import snapshot, with_defaults
+from synod._signature import HandlerSignature
+from synod._warnings import warn_once
+from synod._wrappers import LoopCaller, layers_of, runs_on_event_loop
 from synod.context import Context
-from synod.serialization import InvalidPayload, InvalidResult, JsonCodec, encode_json, parse_result
+from synod.serialization import (
+    Difference,
+    InvalidPayload,
+    InvalidResult,
+    JsonCodec,
+    encode_json,
+    large_integers_in,
+    parse_result,
+    warn_of,
+)
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
@@ -20,6 +32,8 @@ if TYPE_CHECKING:
 
 Payload = TypeVar("Payload")
 Result = TypeVar("Result")
+
+_NO_PAYLOAD: Any = object()
 
 
 @dataclass(frozen=True)
@@ -37,11 +51,14 @@ class HandlerJob(Generic[Result]):
 class HandlerDefinition(Generic[Payload, Result]):
     """A handler's name, types and default options: all that a program needs to submit its jobs."""
 
+    _is_remote = True
+    """Whether another program implements the handler, perhaps in another language."""
+
     def __init__(self, name: str, function: Callable[..., Any], options: JobOptions) -> None:
         self.name = name
-        self.options = options
+        self.options = snapshot(options)
         self.function = function
-        self._parameters = _parameters_of(name, function)
+        self._signature = HandlerSignature(name, function)
         self.__doc__ = function.__doc__
 
     def __repr__(self) -> str:
@@ -56,23 +73,26 @@ class HandlerDefinition(Generic[Payload, Result]):
     ) -> HandlerJob[Result]: ...
 
     def job(
-        self, payload: Any = None, *, secret_payload: bool = False, **options: Unpack[JobOptions]
+        self, payload: Any = _NO_PAYLOAD, *, secret_payload: bool = False, **options: Unpack[JobOptions]
     ) -> HandlerJob[Result]:
-        """Describes a job that calls this handler. `options` override the handler's defaults.
+        """Describes a job that calls this handler. `options` override the handler's defaults, unless they are None.
 
-        With `secret_payload`, the cluster shows the payload only to the worker. Raises InvalidPayload.
+        The payload and the options are copied. With `secret_payload`, the cluster shows the payload only to the worker.
+        Raises InvalidPayload, and warns with SynodWarning if the handler would get something else than `payload`.
         """
         try:
-            data = self._payload_codec.encode(payload)
+            data = self._encode_payload(payload, secret=secret_payload)
         except ValueError as error:
             raise self._invalid_payload(error, secret_payload) from None
         call: dict[str, object] = {"handler": self.name, "payload": data}
         if secret_payload:
             call["secret_payload"] = True
-        return HandlerJob(cast("JobSpec", {**self.options, **options, "handler": call}), self)
+        return HandlerJob(cast("JobSpec", {**with_defaults(options, self.options), "handler": call}), self)
 
     def decode_payload(self, data: bytes, *, secret: bool = False) -> Payload:
         """Raises InvalidPayload. With `secret`, the error omits the details, which may quote the payload."""
+        if not data and self._signature.payload_default is not None:
+            return cast(Payload, self._signature.payload_default)
         try:
             return self._payload_codec.decode(data)
         except ValueError as error:
@@ -81,7 +101,7 @@ class HandlerDefinition(Generic[Payload, Result]):
     def encode_result(self, value: Result) -> bytes | None:
         """Returns the result as JSON, or None if the handler returns nothing. Raises InvalidResult."""
         try:
-            return self._result_codec.encode(value) or None
+            return self._result_codec.encode(value, self._report_result) or None
         except ValueError as error:
             raise self._invalid_result(error) from None
 
@@ -99,26 +119,46 @@ class HandlerDefinition(Generic[Payload, Result]):
         """Raises TypeError if an annotation can't be resolved, or if JSON can't represent it."""
         _ = self._payload_codec, self._result_codec
 
+    def _encode_payload(self, payload: Any, *, secret: bool) -> bytes:
+        has_default = self._signature.payload_default is not None
+        if payload is _NO_PAYLOAD:
+            if has_default and not self._is_remote:
+                return b""
+            payload = self._signature.payload_default
+        report = partial(self._report_payload, secret=secret)
+        data = self._payload_codec.encode(payload, report)
+        if self._is_remote:
+            report(large_integers_in(data))
+        elif data and not self._signature.takes_payload:
+            message = f"handler {self.name!r} doesn't get its payload: give the function a positional parameter for it"
+            warn_once((self, "no parameter"), message)
+        # An empty payload would stand for the parameter's default instead of None.
+        return data or (b"null" if has_default else b"")
+
+    def _report_payload(self, differences: list[Difference], *, secret: bool) -> None:
+        for difference in differences:
+            # A handler in another language doesn't decode with these classes, so it may well get the right one.
+            if difference.kind == "mistaken_record" and not self._is_remote:
+                raise ValueError(difference.describe("payload"))
+        warn_of(differences, (self, "payload"), f"handler {self.name!r}: payload", hide_keys=secret)
+
+    def _report_result(self, differences: list[Difference]) -> None:
+        # The handler has done its work, so a failure could only make it run again.
+        code = getattr(layers_of(self.function)[-1], "__code__", None)
+        warn_of(differences, (self, "result"), f"handler {self.name!r}: result", at=code)
+
     # The codecs are created on first use, because an annotation may name a class that is defined after the handler.
     @cached_property
     def _payload_codec(self) -> JsonCodec[Payload]:
-        return self._codec("payload", self._parameters[0].annotation if self._parameters else Any)
+        return self._codec("payload", self._signature.payload_type, is_only_reader=not self._is_remote)
 
     @cached_property
     def _result_codec(self) -> JsonCodec[Result]:
-        return self._codec("result", inspect.signature(self.function).return_annotation)
+        return self._codec("result", self._signature.result_type, is_only_reader=False)
 
-    def _codec(self, role: str, annotation: Any) -> JsonCodec[Any]:
-        if annotation is inspect.Signature.empty:
-            return JsonCodec(Any)
-        # Only this annotation is resolved. The context's annotation may be imported for type checkers alone.
-        holder = SimpleNamespace(__annotations__={role: annotation})
-        namespace = getattr(inspect.unwrap(self.function), "__globals__", {})
+    def _codec(self, role: str, resolve_type: Callable[[], Any], *, is_only_reader: bool) -> JsonCodec[Any]:
         try:
-            resolved = get_type_hints(holder, namespace, include_extras=True)[role]
-            if resolved is Context:
-                raise TypeError("the context comes second, so write (payload: None, context: Context)")
-            return JsonCodec(resolved)
+            return JsonCodec(resolve_type(), is_only_reader=is_only_reader)
         except NameError as error:
             raise TypeError(
                 f"the {role} type of handler {self.name!r} can't be resolved ({error}): "
@@ -139,15 +179,25 @@ class HandlerDefinition(Generic[Payload, Result]):
 class Handler(HandlerDefinition[Payload, Result]):
     """A handler that a Python worker can run. `function` is the undecorated function."""
 
+    _is_remote = False
+
+    def __init__(self, name: str, function: Callable[..., Any], options: JobOptions) -> None:
+        super().__init__(name, function, options)
+        self._signature.warn_of_unclear_parameters()
+        self._loop_caller = LoopCaller()
+
     @cached_property
     def is_async(self) -> bool:
-        # A decorator may hide an `async def` behind a plain function that returns its coroutine.
-        return inspect.iscoroutinefunction(inspect.unwrap(self.function, stop=inspect.iscoroutinefunction))
+        """Whether `invoke` must be called on an event loop."""
+        return runs_on_event_loop(self.function)
 
     def invoke(self, payload: Payload, context: Context) -> Result | Awaitable[Result]:
-        """Calls the function with the arguments that it takes. Returns an awaitable if `is_async`."""
-        arguments = (payload, context)[: len(self._parameters)]
-        return cast("Result | Awaitable[Result]", self.function(*arguments))
+        """Calls the function with the arguments that it takes.
+
+        Returns an awaitable if `is_async`. A plain function may return one too, which the caller must then await.
+        """
+        call = self._signature.bind(payload, context)
+        return cast("Result | Awaitable[Result]", self._loop_caller.call(call) if self.is_async else call())
 
 
 @dataclass(frozen=True)
@@ -229,36 +279,3 @@ def _path_of(found: Handler[Any, Any]) -> str:
 def _check_name(name: object) -> None:
     if not isinstance(name, str) or not name:
         raise TypeError('a handler needs a name, as in @synod.handler("resize")')
-
-
-def _parameters_of(name: str, function: Callable[..., Any]) -> list[inspect.Parameter]:
-    """Returns the parameters that receive the payload and the context."""
-    if inspect.isgeneratorfunction(function) or inspect.isasyncgenfunction(function):
-        raise TypeError(f"handler {name!r} is a generator: return one result instead of yielding")
-    signature = inspect.signature(function)
-    positional = [
-        parameter
-        for parameter in signature.parameters.values()
-        if parameter.kind in (parameter.POSITIONAL_ONLY, parameter.POSITIONAL_OR_KEYWORD)
-    ][:2]
-    others = [parameter for parameter in signature.parameters.values() if parameter not in positional]
-    if any(map(_is_required, others)) or not all(map(_may_be_context, positional[1:])):
-        raise TypeError(
-            f"handler {name!r} must take (payload, context: Context), (payload) or nothing, not {signature}: "
-            "put several values into one dataclass"
-        )
-    return positional
-
-
-def _is_required(parameter: inspect.Parameter) -> bool:
-    is_variadic = parameter.kind in (parameter.VAR_POSITIONAL, parameter.VAR_KEYWORD)
-    return parameter.default is parameter.empty and not is_variadic
-
-
-def _may_be_context(parameter: inspect.Parameter) -> bool:
-    """Tells a context from a second value, as in `add(x: int, y: int)`. The annotation may be an unresolved string."""
-    return (
-        parameter.annotation is parameter.empty
-        or "Context" in str(parameter.annotation)
-        or parameter.name.lstrip("_") in ("context", "ctx", "")
-    )

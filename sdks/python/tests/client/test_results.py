@@ -1,5 +1,7 @@
 """Results of handlers and workflows. A real worker runs the handlers in this module."""
 
+import asyncio
+import functools
 import sys
 import traceback
 from collections.abc import Iterator
@@ -30,6 +32,21 @@ def grow(payload: Box, context: synod.Context) -> Box:
 @synod.handler("client-look-up")
 def look_up(payload: dict[str, int], context: synod.Context) -> int:
     return payload["n"]
+
+
+async def read_text(payload: Any, context: synod.Context) -> str:
+    return context.payload_text
+
+
+@synod.handler("client-own-loop")
+@functools.wraps(read_text)
+def in_own_loop(*arguments: Any) -> str:
+    return asyncio.run(read_text(*arguments))
+
+
+@synod.handler("client-mean")
+def mean() -> dict[str, Any]:
+    return {"mean": float("nan")}
 
 
 @pytest.fixture(scope="module", autouse=True)
@@ -68,6 +85,17 @@ def test_a_failure_shows_the_handlers_traceback(client: Client, job: Any) -> Non
     assert 'return payload["n"]' in "".join(traceback.format_exception(caught.value))
 
 
+def test_a_wrapper_with_its_own_loop_gets_the_exact_text(client: Client) -> None:
+    text = "[ 0.12345678901234567890 ]"
+    assert client.run({"handler": {"handler": in_own_loop.name, "payload": text.encode()}}) == text
+
+
+def test_the_warning_for_a_changed_result_is_in_the_attempts_log(client: Client) -> None:
+    job = client.wait(client.submit(mean.job()))
+    assert job.state == "succeeded"
+    assert b"SynodWarning: handler 'client-mean': result['mean'] is NaN" in job.attempts[0].stderr_tail
+
+
 def test_a_workflow_gives_the_result_of_each_step(client: Client) -> None:
     flow = (
         Workflow(labels={"team": "data"}, env={"WORD": "hello"})
@@ -79,7 +107,8 @@ def test_a_workflow_gives_the_result_of_each_step(client: Client) -> None:
     )
     job_id = client.submit(flow)
     assert client.result(job_id.step("first")) == Box(2)
-    client.signal(job_id.step("approve"), Box(7))
+    with pytest.warns(synod.SynodWarning, match="data is sent as Box, but arrives as dict"):
+        client.signal(job_id.step("approve"), Box(7))
     assert client.result(job_id) == {
         "first": Box(2),
         "approve": {"size": 7},

@@ -11,9 +11,10 @@ from synod.client._field import Field
 from synod.client._schema import ENUMS, FIELDS
 from synod.errors import InvalidArgumentError
 from synod.models import EPOCH
-from synod.serialization import encode_json
+from synod.serialization import Difference, JsonCodec, warn_of
 
 _MILLISECOND = timedelta(milliseconds=1)
+_UNTYPED_CODEC: JsonCodec[object] = JsonCodec(Any)
 _invalid = InvalidArgumentError.for_field
 
 
@@ -58,10 +59,18 @@ def encode_query(model: str, value: object) -> dict[str, Any]:
     return query
 
 
-def json_text(value: object, path: str) -> str:
-    """Write a user's value as JSON, by the rules for payloads."""
+def json_text(value: object, path: str, receiver: str, *, arrives_as_text: bool = False) -> str:
+    """Write a user's value as JSON, by the rules for payloads without an annotation.
+
+    Warns if `receiver` will get something else. If it gets the JSON as text, a change of class is no surprise.
+    """
+
+    def report(differences: list[Difference]) -> None:
+        surprises = [each for each in differences if not (arrives_as_text and each.kind == "class")]
+        warn_of(surprises, (receiver, path), f"{receiver}: {path}")
+
     try:
-        return encode_json(value).decode()
+        return _UNTYPED_CODEC.encode(value, report).decode() or "null"
     except ValueError as error:
         raise _invalid(path, f"can't be written as JSON: {error}") from None
 
@@ -118,7 +127,7 @@ def _encode_value(kind: str, value: object, path: str) -> object:
         return encode(kind, value, path)
     if value not in ENUMS[kind]:
         raise _invalid(path, f"can't be {value!r}: {_suggest(str(value), ENUMS[kind])}")
-    return value
+    return _string(value, path)
 
 
 def _string(value: object, path: str) -> str:
@@ -128,7 +137,8 @@ def _string(value: object, path: str) -> str:
         value.encode()
     except UnicodeEncodeError:
         raise _invalid(path, "is not valid Unicode: encode binary data as base64") from None
-    return value
+    # In a query, a member of a string enum would be written as its name.
+    return str.__str__(value)
 
 
 def _bool(value: object, path: str) -> bool:
@@ -174,8 +184,11 @@ def _parameter(value: object, path: str) -> str:
         return _string(value, path)
     if isinstance(value, bool):
         return "true" if value else "false"
-    if isinstance(value, int | float):
-        return format(_float(value, path))
+    # These are the methods of the base classes, because a member of an enum would be written as its name.
+    if isinstance(value, int):
+        return int.__repr__(value)
+    if isinstance(value, float):
+        return float.__repr__(_float(value, path))
     if isinstance(value, date):
         return value.isoformat()
     raise _wrong_type(path, "a str, a number, a bool or a date", value)

@@ -8,6 +8,7 @@ from typing import Any, Generic, Protocol
 
 from typing_extensions import TypeVar
 
+from synod._warnings import warn_once
 from synod.client._workflow import Workflow
 from synod.models import HasSpec
 from synod.serialization import parse_result
@@ -22,7 +23,12 @@ class TypedJob(HasSpec, Protocol[Result_co]):
 
 
 def _decode_untyped(data: bytes) -> Any:
-    return parse_result(data.decode(errors="replace"))
+    try:
+        return parse_result(data.decode())
+    except UnicodeDecodeError:
+        message = "a result is not UTF-8, so some of its bytes were replaced: read `wait(job_id).attempts[-1].result`"
+        warn_once("binary result", message)
+        return parse_result(data.decode(errors="replace"))
 
 
 @dataclass(frozen=True)

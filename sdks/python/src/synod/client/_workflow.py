@@ -7,6 +7,7 @@ from typing import Any, Literal, cast
 
 from typing_extensions import Unpack
 
+from synod._options import snapshot
 from synod.client._encode import json_text
 from synod.errors import InvalidArgumentError
 from synod.models import HasSpec, JobSpec, Step, WaitTask, WorkflowOptions, WorkflowTask
@@ -29,7 +30,7 @@ class Workflow:
     """
 
     def __init__(self, **options: Unpack[WorkflowOptions]) -> None:
-        self._options = options
+        self._options = snapshot(options)
         self._steps: dict[str, Step] = {}
 
     def step(
@@ -37,7 +38,7 @@ class Workflow:
         name: str,
         job: JobSpec | HasSpec,
         *,
-        needs: Sequence[str] | Mapping[str, Literal["succeeded", "ran", "failed", "finished"]] = (),
+        needs: Sequence[str] | Mapping[str, Literal["succeeded", "ran", "failed", "finished"]] | None = (),
         when: str | None = None,
         for_each: str | Iterable[object] | None = None,
         always: bool = False,
@@ -56,11 +57,11 @@ class Workflow:
         """
         if name in self._steps:
             raise InvalidArgumentError.for_field("name", f"the workflow already has a step {name!r}")
-        step: Step = {"name": name, "job": job}
+        step: Step = {"name": name, "job": snapshot(job)}
         if isinstance(needs, Mapping):
             step["needs"] = dict(needs)
         else:
-            names = [needs] if isinstance(needs, str) else needs
+            names = [needs] if isinstance(needs, str) else needs or ()
             step["needs"] = dict.fromkeys(names, "finished" if always else "succeeded")
         if when is not None:
             step["when"] = when
@@ -69,7 +70,7 @@ class Workflow:
         if isinstance(for_each, str):
             step["for_each"] = for_each
         elif for_each is not None:
-            step["items"] = [item if isinstance(item, str) else json_text(item, "for_each") for item in for_each]
+            step["items"] = [_item_text(item, name) for item in for_each]
             if not step["items"]:
                 raise InvalidArgumentError.for_field("for_each", f"is empty: leave the step {name!r} out")
         self._steps[name] = step
@@ -89,6 +90,12 @@ class Workflow:
             owner = task if name in WorkflowTask.__annotations__ else spec
             owner[name] = value
         return cast(JobSpec, spec)
+
+
+def _item_text(item: object, step_name: str) -> str:
+    if isinstance(item, str):
+        return item
+    return json_text(item, "for_each", f"step {step_name!r}", arrives_as_text=True)
 
 
 def wait_for_signal(**options: Unpack[WaitTask]) -> JobSpec:

@@ -86,7 +86,7 @@ class TestClient(Client):
         return iter(self._jobs.matching(options))
 
     def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
-        return self._jobs.cancel(job_id, options.get("reason", ""))
+        return self._jobs.cancel(job_id, options.get("reason") or "")
 
     def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
         return self._jobs.delete(job_id)
@@ -153,7 +153,7 @@ class AsyncTestClient(AsyncClient):
             yield job
 
     async def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
-        return self._jobs.cancel(job_id, options.get("reason", ""))
+        return self._jobs.cancel(job_id, options.get("reason") or "")
 
     async def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
         return self._jobs.delete(job_id)

@@ -11,6 +11,7 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from typing import Any, cast
 
+from synod._options import snapshot
 from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._handler_conflict import warn_of_handler_conflict
@@ -31,13 +32,14 @@ from synod.models import (
     ListOptions,
     SkippedJob,
 )
+from synod.serialization import parse_number
 from synod.testing.snooze import with_snooze
 
 _DEFAULT_MAX_ATTEMPTS = 3
 _SUPPORTED_FILTERS = {"states", "queue", "labels", "page_size", "view"}
 _PARAMETER_TYPES: Mapping[str, Callable[[str], int | float | bool]] = {
     "integer": int,
-    "number": float,
+    "number": parse_number,
     "boolean": lambda text: text == "true",
 }
 
@@ -74,7 +76,7 @@ class InMemoryJobs:
         self._lock = threading.RLock()
 
     def submit(self, jobs: Iterable[JobSpec | HasSpec], key: str | None) -> list[JobId[Any]]:
-        jobs = list(jobs)
+        jobs = [snapshot(job) for job in jobs]
         specs = [_checked_spec(job) for job in jobs]
         with self._lock:
             earlier = self._submissions.get(key or "")
@@ -96,7 +98,7 @@ class InMemoryJobs:
     def matching(self, options: ListOptions) -> list[Job]:
         """Returns the jobs that pass the filters, newest first."""
         encode("ListOptions", options)
-        if unsupported := options.keys() - _SUPPORTED_FILTERS:
+        if unsupported := {name for name, value in options.items() if value is not None} - _SUPPORTED_FILTERS:
             raise needs_cluster(f"listing by {min(unsupported)}")
         return [job for job in reversed(self._jobs.copy().values()) if _matches(job, options)]
 
@@ -287,7 +289,7 @@ def _matches(job: Job, options: ListOptions) -> bool:
         return False
     if (queue := options.get("queue")) and job.spec["queue"] != queue:
         return False
-    return options.get("labels", {}).items() <= job.spec.get("labels", {}).items()
+    return (options.get("labels") or {}).items() <= job.spec.get("labels", {}).items()
 
 
 def _context_of(job: Job, write_log: Callable[[str], object]) -> Context:

@@ -3,6 +3,8 @@
 from __future__ import annotations
 
 import asyncio
+import inspect
+from collections.abc import Awaitable
 from typing import Any, TypeVar
 
 from synod.context import Cancelled, Context
@@ -28,21 +30,42 @@ async def run_handler_async(
 
 def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
     """Calls a handler with a JSON payload, and returns its result as JSON."""
-    if not handler.is_async:
-        return handler.encode_result(handler.invoke(handler.decode_payload(payload), context)) or b""
-    if _is_loop_running():
-        raise RuntimeError(f"{handler.name} is async and so is its caller: use run_handler_async or AsyncTestClient")
-    return asyncio.run(run_encoded_async(handler, payload, context))
+    value = _invoke(handler, payload, context)
+    if inspect.isawaitable(value):
+        if _is_loop_running():
+            if inspect.iscoroutine(value):
+                value.close()
+            raise RuntimeError(
+                f"{handler.name} is async and so is its caller: use run_handler_async or AsyncTestClient"
+            )
+        value = asyncio.run(_await_unless_cancelled(value, context))
+    return handler.encode_result(value) or b""
 
 
 async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
-    """Like `run_encoded`. Cancelling the context cancels the handler's task, as it does in a worker."""
-    if not handler.is_async:
-        return await asyncio.to_thread(run_encoded, handler, payload, context)
-    task = asyncio.ensure_future(handler.invoke(handler.decode_payload(payload), context))
+    """Like `run_encoded`. A handler that is not async runs in a thread."""
+    if handler.is_async:
+        value = _invoke(handler, payload, context)
+    else:
+        value = await asyncio.to_thread(_invoke, handler, payload, context)
+    if inspect.isawaitable(value):
+        value = await _await_unless_cancelled(value, context)
+    return handler.encode_result(value) or b""
+
+
+def _invoke(handler: Handler[Any, Any], payload: bytes, context: Context) -> Any:
+    # A test may pass a stand-in of its own, which need not accept new attributes.
+    if isinstance(context, Context):
+        context.payload_text = payload.decode(errors="replace")
+    return handler.invoke(handler.decode_payload(payload), context)
+
+
+async def _await_unless_cancelled(awaitable: Awaitable[Any], context: Context) -> Any:
+    """Cancelling the context cancels the handler's task, as it does in a worker."""
+    task = asyncio.ensure_future(awaitable)
     unsubscribe = context.on_cancel(lambda: task.get_loop().call_soon_threadsafe(task.cancel))
     try:
-        return handler.encode_result(await task) or b""
+        return await task
     except asyncio.CancelledError:
         if context.cancelled:
             raise Cancelled(context.cancel_reason) from None

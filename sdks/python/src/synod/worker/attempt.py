@@ -5,6 +5,7 @@ import time
 from typing import Any, Literal
 
 from synod.context import CancelReason
+from synod.serialization import parse_number
 from synod.worker.attempt_log import AttemptLog
 from synod.worker.cluster.lease import lease_seconds
 from synod.worker.generated import wire
@@ -124,7 +125,7 @@ def _typed_value(parameter: wire.ParameterValue) -> str | int | float | bool:
             case wire.PARAMETER_TYPE_INTEGER:
                 return int(parameter.value)
             case wire.PARAMETER_TYPE_NUMBER:
-                return float(parameter.value)
+                return parse_number(parameter.value)
     except ValueError:
         # Python refuses to parse an integer with thousands of digits, so such a value stays text.
         pass

@@ -129,10 +129,14 @@ class Client:
         idempotency_key_lifetime: timedelta | None = None,
     ) -> builtins.list[JobId[Result]]:
         """Submit up to 10,000 jobs or 4 MiB in one request, all or none. Return their ids in the same order."""
-        jobs = tuple(jobs)
-        if not jobs:
+        specs, decoders = [], []
+        # A generator may yield one dict again and again, so each job is encoded before the next is taken.
+        for index, job in enumerate(jobs):
+            specs.append(encode("JobSpec", job, f"jobs[{index}]"))
+            decoders.append(ResultDecoder.for_job(job))
+        if not specs:
             return []
-        body = {"jobs": [encode("JobSpec", job, f"jobs[{index}]") for index, job in enumerate(jobs)]}
+        body = {"jobs": specs}
         answer = self._calls.send(submission(body, self._submitter, idempotency_key, idempotency_key_lifetime))
         warn_of_handler_conflict(answer.get("handlerConflict"))
         duplicates = set(answer.get("duplicates", ()))
@@ -141,9 +145,9 @@ class Client:
                 job_id,
                 replayed=answer["replayed"],
                 duplicate=position in duplicates,
-                decoder=ResultDecoder.for_job(job),
+                decoder=decoder,
             )
-            for position, (job_id, job) in enumerate(zip(answer["jobIds"], jobs, strict=True))
+            for position, (job_id, decoder) in enumerate(zip(answer["jobIds"], decoders, strict=True))
         ]
 
     def run(
@@ -282,7 +286,7 @@ class Client:
         key = key_or_random(options.get("idempotency_key"))
         body = {"sender": self._submitter, **encode("SignalOptions", options), "idempotencyKey": key}
         if data is not None:
-            body["data"] = json_text(data, "data")
+            body["data"] = json_text(data, "data", f"the signal for step {str(step_id).rpartition('.')[2]!r}")
         request = Request("POST", path_of("jobs", step_id, ":signal"), body, idempotency_key=key)
         return decode(models.SignalResult, self._calls.send(request))
 

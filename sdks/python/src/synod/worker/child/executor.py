@@ -101,6 +101,7 @@ class Executor:
         webhook = run.context.pop("webhook", None)
         context = Context(
             **run.context,
+            payload_text=run.payload.decode(errors="replace"),
             webhook=webhook and WebhookDelivery(**webhook),
             write_log=partial(self._output.write_line, run.key),
             load_spec=partial(_load_spec, run.spec),

@@ -1,0 +1,106 @@
+"""Converts the ordinary types that msgspec doesn't know, such as models, paths and subclasses of str."""
+
+from __future__ import annotations
+
+import ipaddress
+import sys
+from collections import Counter, OrderedDict, deque
+from collections.abc import Callable, Mapping
+from datetime import date, datetime, time, timedelta
+from decimal import Decimal
+from pathlib import PurePath
+from types import GenericAlias
+from typing import Any, get_args, get_origin
+
+import msgspec
+
+from synod.serialization._pydantic import has_pydantic_schema, is_model, pydantic_codec_of
+
+_TYPES_WRITTEN_AS_TEXT = (
+    PurePath,
+    ipaddress.IPv4Address,
+    ipaddress.IPv4Network,
+    ipaddress.IPv6Address,
+    ipaddress.IPv6Network,
+)
+
+# These are the methods of the base classes, because a subclass may override its own. The first match is used.
+_ENCODERS: Mapping[type, Callable[[Any], object]] = {
+    str: str.__str__,
+    int: int.__int__,
+    float: float.__float__,
+    bytes: memoryview,
+    Decimal: Decimal,
+    datetime: datetime.isoformat,
+    date: date.isoformat,
+    time: time.isoformat,
+    timedelta: timedelta(0).__add__,
+    deque: list,
+    Mapping: dict,
+    **dict.fromkeys(_TYPES_WRITTEN_AS_TEXT, str),
+}
+
+_PLAIN_TYPES_BY_NUMPY_KIND = {"b": bool, "i": int, "u": int, "f": float}
+
+
+def encode_other(value: Any) -> object:
+    """Returns a value that msgspec can write in place of `value`. Raises TypeError if there is none."""
+    cls: type = type(value)
+    if is_model(cls):
+        return msgspec.Raw(value.model_dump_json(by_alias=True, round_trip=True))
+    for base, encode in _ENCODERS.items():
+        if isinstance(value, base):
+            return encode(value)
+    if plain_type := plain_type_of_numpy(cls):
+        return plain_type(value)
+    if is_secret(value):
+        raise TypeError(f"{cls.__name__} would be written as asterisks: send a plain value, with secret_payload=True")
+    if has_pydantic_schema(cls):
+        return msgspec.Raw(pydantic_codec_of(cls).encode(value))
+    raise _unsupported(cls)
+
+
+def decode_other(annotation: Any, value: object) -> object:
+    """Converts a plain JSON value to the annotated type. Raises TypeError or ValueError if that is not possible."""
+    cls, arguments = get_origin(annotation) or annotation, get_args(annotation)
+    if cls is object:
+        return value
+    if has_pydantic_schema(cls):
+        return pydantic_codec_of(cls).decode(msgspec.json.encode(value))
+    plain_type = _plain_type_of(cls, arguments)
+    if plain_type is None:
+        raise _unsupported(cls)
+    return cls(msgspec.json.decode(msgspec.json.encode(value), type=plain_type, dec_hook=decode_other))
+
+
+def plain_type_of_numpy(cls: Any) -> type | None:
+    """Returns bool, int or float for one of numpy's scalar types, and None for any other class."""
+    numpy = sys.modules.get("numpy")
+    if numpy is None or numpy.generic not in getattr(cls, "__mro__", ()):
+        return None
+    return _PLAIN_TYPES_BY_NUMPY_KIND.get(numpy.dtype(cls).kind)
+
+
+def is_secret(value: object) -> bool:
+    """Whether a value is a `SecretStr` or one of its kin."""
+    return hasattr(type(value), "get_secret_value")
+
+
+def _plain_type_of(cls: Any, arguments: tuple[Any, ...]) -> Any:
+    """Returns the type of the value from which `cls` can be constructed, or None."""
+    if cls is deque:
+        return GenericAlias(list, arguments or Any)
+    if cls is OrderedDict:
+        return GenericAlias(dict, arguments or (str, Any))
+    if cls is Counter:
+        return GenericAlias(dict, (*(arguments or [str]), int))
+    for base in getattr(cls, "__mro__", ()):
+        if base in (str, int, float, bytes, Decimal):
+            return base
+        if base in _TYPES_WRITTEN_AS_TEXT:
+            return str
+    return plain_type_of_numpy(cls)
+
+
+def _unsupported(cls: type) -> TypeError:
+    return TypeError(f"{cls.__name__} has no JSON form: use plain values, a dataclass, a TypedDict or a pydantic model")

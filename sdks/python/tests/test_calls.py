@@ -1,0 +1,191 @@
+"""How a handler's function is called: with which arguments and options, and whether on an event loop."""
+
+from __future__ import annotations
+
+import asyncio
+import functools
+import ssl
+from collections.abc import Awaitable, Callable
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+import synod
+from synod.testing import TestClient, run_handler, run_handler_async
+
+pytestmark = pytest.mark.filterwarnings("error::synod.SynodWarning")
+
+CONTEXT = synod.Context(job_id="j1")
+
+
+def define(function: Any) -> synod.Handler[Any, Any]:
+    return synod.handler("test")(function)
+
+
+def typed_flag(payload: str, force: bool = False) -> Any:
+    return force
+
+
+def typed_limit(payload: str, limit: int | None = None) -> Any:
+    return limit
+
+
+def other_context(payload: str, tls: ssl.SSLContext | None = None) -> Any:
+    return tls
+
+
+def optional_context(payload: str, job: synod.Context | None = None) -> Any:
+    return job
+
+
+def keyword_context(payload: str, force: bool = False, *, job: synod.Context) -> Any:
+    return force, job
+
+
+class Service:
+    def remove(self, payload: str, context: synod.Context) -> Any:
+        return payload, context
+
+
+@pytest.mark.parametrize(
+    ("function", "expected"),
+    [
+        (lambda folder, force=False: force, False),
+        (lambda folder, context_lines=3: context_lines, 3),
+        (lambda folder, *, force=None: force, None),
+        (typed_flag, False),
+        (typed_limit, None),
+        (other_context, None),
+        (functools.partial(typed_flag, force=True), True),
+        (lambda folder, job: job, CONTEXT),
+        (lambda folder, ctx=False: ctx, CONTEXT),
+        (lambda folder, *, context: context, CONTEXT),
+        (optional_context, CONTEXT),
+        (keyword_context, (False, CONTEXT)),
+        (Service().remove, ("drafts", CONTEXT)),
+        (functools.partial(Service.remove, Service()), ("drafts", CONTEXT)),
+        (lambda *arguments: arguments, ("drafts",)),
+        (functools.cache(typed_flag), False),
+    ],
+)
+def test_only_a_parameter_for_the_context_gets_the_context(function: Any, expected: object) -> None:
+    assert define(function).invoke("drafts", CONTEXT) == expected
+
+
+@pytest.mark.parametrize(
+    ("function", "message", "expected"),
+    [
+        (lambda folder, force=None: force, "`force` .* gets the context", CONTEXT),
+        (lambda folder, *, context=None: context, "`context` .* stays None", None),
+        (lambda ctx, folder: ctx, "`ctx` .* gets the payload", "drafts"),
+    ],
+)
+def test_an_unclear_parameter_is_filled_as_before_with_a_warning(function: Any, message: str, expected: object) -> None:
+    with pytest.warns(synod.SynodWarning, match=message):
+        assert define(function).invoke("drafts", CONTEXT) == expected
+
+
+def test_an_unbound_method_is_refused() -> None:
+    with pytest.raises(TypeError, match="bound method"):
+        define(lambda self, payload: None)
+
+
+def test_a_payload_that_no_parameter_takes_is_reported() -> None:
+    with pytest.warns(synod.SynodWarning, match="doesn't get its payload"):
+        define(lambda *, folder="all": folder).job({"folder": "drafts"})
+
+
+def test_a_job_without_a_payload_leaves_the_parameter_at_its_default() -> None:
+    handler = define(lambda limit=10: limit)
+    client = TestClient(handler)
+    assert [client.run(job) for job in (handler.job(), handler.job(None), handler.job(0))] == [10, None, 0]
+
+
+def test_a_wrapper_with_its_own_parameters_gets_those() -> None:
+    def query(database: object, order: int) -> str:
+        return f"{order!r} from {database}"
+
+    @functools.wraps(query)
+    def with_database(order: int, context: synod.Context) -> str:
+        return query(context.job_id, order)
+
+    assert run_handler(define(with_database), 7, CONTEXT) == "7 from j1"
+    with pytest.raises(synod.InvalidPayload):
+        define(with_database).job("7")
+
+
+def test_an_option_that_is_none_keeps_the_handlers_default() -> None:
+    defaults: Any = {"mode": "atMostOnce", "timeout": timedelta(seconds=5), "retry": {"max_attempts": 5}}
+    handler = synod.handler("charge", **defaults)(lambda: None)
+    unset: Any = {"mode": None, "timeout": None, "queue": None, "retry": {"max_attempts": None}}
+    client = TestClient()
+    spec = client.get(client.submit(handler.job(**unset))).spec
+    assert spec == {**defaults, "queue": "default", "handler": {"handler": "charge"}}
+    no_filters: Any = {"labels": None, "parent": None}
+    assert len(list(client.list(**no_filters))) == 1
+
+
+def test_changing_a_job_leaves_the_handlers_defaults_alone() -> None:
+    handler = synod.handler("charge", retry={"max_attempts": 5})(lambda: None)
+    handler.job().spec["retry"]["max_attempts"] = 1
+    assert handler.job().spec["retry"] == {"max_attempts": 5}
+
+
+async def double(number: int) -> int:
+    await asyncio.sleep(0)
+    return 2 * number
+
+
+def run_to_end(awaitable: Any) -> Any:
+    return asyncio.run(awaitable)
+
+
+class Runner:
+    """Hides `asyncio.run` where only a call finds it."""
+
+    def complete(self, coroutine: Any) -> Any:
+        try:
+            return asyncio.run(coroutine)
+        finally:
+            coroutine.close()
+
+
+class Doubler:
+    async def __call__(self, number: int) -> int:
+        return await double(number)
+
+
+def returns_awaitable(number: int) -> Awaitable[int]:
+    return double(number)
+
+
+def wrapping(wrapper: Callable[..., Any]) -> Any:
+    return functools.wraps(double)(wrapper)
+
+
+WRAPPERS = {
+    "asyncio.run": wrapping(lambda *arguments: asyncio.run(double(*arguments))),
+    "a helper with asyncio.run": wrapping(lambda *arguments: run_to_end(double(*arguments))),
+    "a method with asyncio.run": wrapping(lambda *arguments: Runner().complete(double(*arguments))),
+    "the coroutine": wrapping(lambda *arguments: double(*arguments)),
+    "a task": wrapping(lambda *arguments: asyncio.create_task(double(*arguments))),
+    "a cached value": wrapping(lambda *arguments: 8),
+    "no wraps": lambda *arguments: double(*arguments),
+    "a declared awaitable": returns_awaitable,
+    "a partial": functools.partial(double),
+    "an object": Doubler(),
+}
+
+
+@pytest.mark.parametrize("name", WRAPPERS)
+def test_a_wrapper_runs_whether_it_awaits_or_returns_the_coroutine(name: str) -> None:
+    handler = define(WRAPPERS[name])
+    assert run_handler(handler, 4) == 8
+    assert asyncio.run(run_handler_async(handler, 4)) == 8
+
+
+def test_a_wrapper_that_runs_its_own_loop_is_not_async() -> None:
+    assert not define(WRAPPERS["asyncio.run"]).is_async
+    assert not define(WRAPPERS["a helper with asyncio.run"]).is_async
+    assert define(WRAPPERS["an object"]).is_async
