@@ -1,6 +1,6 @@
 // npm run codegen: generates TypeScript from proto/**/*.proto. The output is committed to git.
 //   libs/wire/src/generated/     wire types, converters and the schema
-//   libs/client/src/generated/   the client's public API types
+//   libs/client/src/generated/   the client's public API types, and the code of the worker's standby thread
 //   sdks/python/src/synod/       the Python client's models, and client/_sync from client/_async
 //                                and the worker's protobuf messages in worker/generated
 //   --out DIR                    write these folders under DIR instead of the repository (for tools/src/codegen.spec.ts)
@@ -18,6 +18,7 @@ import { convertersModule, typesModule, wordsModule } from './lib/converters.mjs
 import { formatted } from './lib/formatted.mjs';
 import { writePythonClient } from './lib/python-client.mjs';
 import { writePythonProtocol } from './lib/python-protocol.mjs';
+import { standbySourceModule } from './lib/standby-source.mjs';
 import { ROOT, filesUnder } from './lib/workspace.mjs';
 
 const PROTO_DIR = join(ROOT, 'proto');
@@ -27,6 +28,7 @@ const { values } = parseArgs({ options: { out: { type: 'string' } } });
 const outRoot = values.out ?? ROOT;
 const wireDir = join(outRoot, 'libs/wire/src/generated');
 const clientTypesFile = join(outRoot, 'libs/client/src/generated/api-types.ts');
+const standbySourceFile = join(outRoot, 'libs/client/src/generated/standby-source.ts');
 
 const protoFiles = filesUnder(PROTO_DIR, (path) => path.endsWith('.proto')).map((path) => relative(PROTO_DIR, path));
 if (protoFiles.length === 0) throw new Error('no .proto file under proto/');
@@ -154,6 +156,7 @@ try {
 const clientTypes = clientTypesModule(schema({ alternateCommentMode: true }));
 mkdirSync(dirname(clientTypesFile), { recursive: true });
 writeFileSync(clientTypesFile, await formatted(clientTypesFile, clientTypes));
+writeFileSync(standbySourceFile, await formatted(standbySourceFile, await standbySourceModule()));
 
 writePythonClient(schema({ alternateCommentMode: true }), outRoot);
 writePythonProtocol(schema({ keepCase: true }), outRoot);

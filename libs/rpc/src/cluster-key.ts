@@ -20,6 +20,8 @@ export interface ClusterKey {
   matches(metadata: Metadata): boolean;
   /** Adds the key to each call of a client. */
   readonly interceptor: Interceptor;
+  /** The header that `interceptor` adds. */
+  readonly headers: Readonly<Record<string, string>>;
 }
 
 const known = new Map<string, ClusterKey>();
@@ -71,6 +73,7 @@ function keyOf(lines: readonly string[]): ClusterKey {
       return digests.some((it) => timingSafeEqual(it, digest));
     },
     interceptor: withHeader(HEADER, shown),
+    headers: { [HEADER]: shown },
   };
 }
 

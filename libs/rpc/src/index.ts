@@ -22,6 +22,8 @@ export {
   knownFieldsMetadata,
 } from './known-fields.js';
 export { callOnOwnConnection } from './own-connection.js';
+export { plainSettingsOf } from './plain-settings.js';
+export type { PlainSettings } from './plain-settings.js';
 export {
   failedPrecondition,
   invalidArgument,
@@ -35,6 +37,7 @@ export {
 } from './rpc-error.js';
 export { httpsCredentials, onHttpsRenewed, serverCredentials } from './security.js';
 export type { RpcSecurity } from './security.js';
+export { checkServer } from './server-identity.js';
 export { createRpcServer } from './server.js';
 export type { RpcServer, RpcServerOptions } from './server.js';
 export { decodeStatus, encodeStatus, toRpcError } from './status-details.js';

@@ -1,10 +1,8 @@
-import { checkServerIdentity } from 'node:tls';
-import type { PeerCertificate } from 'node:tls';
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
-import { identityIn } from '@synod/base';
 import { isLoopback, parseAddress } from './address.js';
 import { RenewedChannelCredentials, RenewedServerCredentials } from './renewed-credentials.js';
 import { RpcSetupError } from './rpc-error.js';
+import { checkServer } from './server-identity.js';
 import { incomplete, tlsFilesOf } from './tls-files.js';
 import type { TlsFiles, TlsMaterial } from './tls-files.js';
 
@@ -117,33 +115,21 @@ export function channelCredentials(address: string, security: RpcSecurity): Chan
   const files = tlsFilesOf(security);
   let cached = channels.get(files);
   if (cached === undefined) {
-    const own = files.material.own?.identity;
     const credentials = (strict: boolean) =>
       new RenewedChannelCredentials(files, { checkServerIdentity: (host, cert) => checkServer(host, cert, strict) });
-    // Decide whether to refuse a server whose certificate doesn't say what kind of process it belongs to, such as a
-    // coordinator. Such a server is refused if this process's own certificate identifies it as one of the cluster's
-    // processes. Clients don't refuse it, because during an upgrade they may get the new kind of certificate before the
-    // servers do.
-    const strict = credentials(own !== undefined && own.role !== 'client');
+    const strict = credentials(needsServerIdentity(files.material));
     channels.set(files, (cached = { strict, lenient: credentials(false) }));
   }
   return security.allowUnidentified === true ? cached.lenient : cached.strict;
 }
 
 /**
- * Checks that a server's certificate matches the host name and was issued to a coordinator or a registry. This stops an
- * agent or client from using its own certificate to pose as a server. Some certificates don't say what kind of process
- * they were issued to. Those are refused only if `strict` is true.
+ * Whether to refuse a server whose certificate doesn't say what kind of process it belongs to, such as a coordinator.
+ * Such a server is refused if this process's own certificate identifies it as one of the cluster's processes. Clients
+ * don't refuse it, because during an upgrade they may get the new kind of certificate before the servers do.
  */
-function checkServer(host: string, cert: PeerCertificate, strict: boolean): Error | undefined {
-  const wrongHost = checkServerIdentity(host, cert);
-  if (wrongHost !== undefined) return wrongHost;
-  const server = identityIn(cert.subjectaltname);
-  if (server?.role === 'coordinator' || server?.role === 'registry') return undefined;
-  if (server !== undefined)
-    return new Error(`${host} has the certificate of the ${server.role} ${server.name}, which is not a server`);
-  if (!strict) return undefined;
-  return new Error(`the certificate of ${host} doesn't say that it is a coordinator or registry`);
+export function needsServerIdentity({ own }: TlsMaterial): boolean {
+  return own?.identity !== undefined && own.identity.role !== 'client';
 }
 
 export function usesTls(security: RpcSecurity): boolean {

@@ -6,6 +6,7 @@ import { progressLine } from '../progress-line.js';
 import type { WebhookDelivery } from '../schedule-types.js';
 import type { JobSpec } from '../types.js';
 import { textOf } from '../values/text-of.js';
+import { abortAttempt } from './abort.js';
 import { AttemptLog } from './attempt-log.js';
 import { parseEarlierResults } from './earlier-results.js';
 import { guardedController } from './guarded-signal.js';
@@ -16,7 +17,8 @@ import { logText } from './thrown.js';
 /** Why an attempt is asked to stop before its handler has returned. */
 export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'evicted' | 'stopped';
 
-const REASONS: Readonly<Record<EndCause, string>> = {
+/** Each cause in words, for the signal's `reason` and for warnings. */
+export const REASONS: Readonly<Record<EndCause, string>> = {
   cancelled: 'the job was cancelled',
   timedOut: 'the attempt ran out of its time',
   leaseLapsed: 'no coordinator has responded for too long: the job may run elsewhere',
@@ -68,7 +70,7 @@ export interface HandlerContext {
   /**
    * Aborts when the handler should stop: the job was cancelled, timed out or may be running elsewhere, or the worker is
    * stopping. After a cancellation, a handler that returns normally still counts as successful. In the other cases its
-   * result is ignored.
+   * result is ignored. The signal also aborts when the handler has thrown, so that work which it left running stops.
    */
   readonly signal: AbortSignal;
   /**
@@ -102,17 +104,27 @@ export class HeldAttempt implements HandlerContext {
    * last heartbeat that was acknowledged. Infinity for an at-least-once job, which never has to stop for this reason.
    */
   readonly leaseMs: number;
+  /** The lease that follows from the job's `lostAfterMs`. After a longer silence, even an at-least-once attempt is lost. */
+  readonly nominalLeaseMs: number;
   readonly timeoutMs: number;
   readonly killGraceMs: number;
   /** Why the attempt was asked to stop. Undefined if it was not. */
   endCause: EndCause | undefined;
   /** When the attempt was asked to stop, on the monotonic clock. Set together with {@link endCause}. */
   endAskedAtMs = 0;
+  /** Why the attempt's signal is aborted, in words. Undefined if it is not. */
+  abortReason: string | undefined;
+  /** The state of the handler. It is `overdue` once it has ignored its signal for the whole grace period. */
+  handlerState: 'waiting' | 'running' | 'overdue' | 'returned' = 'waiting';
+  /** Whether the worker was in contact with the cluster when the handler started. An at-least-once job needs none. */
+  startedInContact = false;
+  /** Whether the attempt's outcome is decided. An overdue handler may still be running. */
   ended = false;
   /** Set once the handler has called `snooze`. */
   snoozeMs: number | undefined;
-  readonly startedAtMs: number;
-  readonly startedMonotonicMs: number;
+  /** When the handler started, in Unix milliseconds and on the monotonic clock. Set by {@link begin}. */
+  startedAtMs = 0;
+  startedMonotonicMs = 0;
   private controller: AbortController | undefined;
   private earlier: HandlerContext['results'] | undefined;
   private lines: AttemptLog | undefined;
@@ -121,15 +133,14 @@ export class HeldAttempt implements HandlerContext {
     private readonly assignment: WireAssignment,
     private readonly clock: Clock,
   ) {
-    this.startedAtMs = clock.wallMs();
-    this.startedMonotonicMs = clock.monotonicMs();
     const { jobId, attempt, fencingToken, spec } = assignment;
     this.jobId = jobId;
     this.attempt = attempt;
     this.fencingToken = fencingToken;
     this.payload = spec?.handler?.payload ?? NO_PAYLOAD;
     const leftAlone = spec?.mode === 'EXECUTION_MODE_AT_LEAST_ONCE';
-    this.leaseMs = leftAlone ? Infinity : workerLeaseMs(spec?.lostAfterMs || LOST_AFTER_DEFAULT_MS);
+    this.nominalLeaseMs = workerLeaseMs(spec?.lostAfterMs || LOST_AFTER_DEFAULT_MS);
+    this.leaseMs = leftAlone ? Infinity : this.nominalLeaseMs;
     this.timeoutMs = spec?.startToCloseTimeoutMs || Infinity;
     this.killGraceMs = spec?.killGraceMs ?? KILL_GRACE_DEFAULT_MS;
   }
@@ -192,7 +203,8 @@ export class HeldAttempt implements HandlerContext {
 
   get signal(): AbortSignal {
     this.controller ??= guardedController(this.handlerName);
-    if (this.endCause !== undefined && !this.controller.signal.aborted) this.controller.abort(reasonOf(this.endCause));
+    if (this.abortReason !== undefined && !this.controller.signal.aborted)
+      abortAttempt(this.controller, this.abortReason);
     return this.controller.signal;
   }
 
@@ -224,17 +236,25 @@ export class HeldAttempt implements HandlerContext {
     return this.lines;
   }
 
+  /** Call this just before the handler. The attempt's timeout counts from here. */
+  begin(): void {
+    this.handlerState = 'running';
+    this.startedAtMs = this.clock.wallMs();
+    this.startedMonotonicMs = this.clock.monotonicMs();
+  }
+
   /** Asks the handler to stop by aborting its signal. Only the first cause is recorded. */
   askToEnd(cause: EndCause, nowMs: number): void {
     if (this.endCause !== undefined || this.ended) return;
     this.endCause = cause;
     this.endAskedAtMs = nowMs;
-    this.controller?.abort(reasonOf(cause));
+    this.abort(REASONS[cause]);
   }
-}
 
-function reasonOf(cause: EndCause): Error {
-  const reason = new Error(REASONS[cause]);
-  reason.name = 'AbortError';
-  return reason;
+  /** Aborts the attempt's signal. Only the first reason is kept. */
+  abort(reason: string): void {
+    if (this.abortReason !== undefined) return;
+    this.abortReason = reason;
+    if (this.controller !== undefined) abortAttempt(this.controller, reason);
+  }
 }

@@ -90,7 +90,8 @@ export function endReport(
   end: WireAttemptEndInput,
 ): WireAttemptReportInput {
   // The fields are listed explicitly, because spreading an object would dominate the cost of this hot path.
-  const { jobId, attempt: number, fencingToken, startedAtMs, writtenLog } = attempt;
+  const { jobId, attempt: number, fencingToken, writtenLog } = attempt;
+  const startedAtMs = attempt.handlerState === 'waiting' ? undefined : attempt.startedAtMs;
   if (writtenLog !== undefined) end.stdoutTail = writtenLog.tail();
   return { jobId, attempt: number, fencingToken, startedAtMs, finishedAtMs, end };
 }

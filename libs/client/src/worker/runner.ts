@@ -4,12 +4,17 @@ import type { WorkerLease } from '@synod/rpc';
 import { LONG_ATTEMPT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAttemptReportInput } from '@synod/wire';
 import { compareDecimals } from '../convert/integers.js';
-import { HeldAttempt, type HandlerContext } from './attempt.js';
+import { HeldAttempt, REASONS, type EndCause, type HandlerContext } from './attempt.js';
 import type { AttemptLog } from './attempt-log.js';
 import { contextOf } from './context.js';
+import type { AttemptWarnings } from './attempt-warnings.js';
+import { endOfInterruption, type Interruptions } from './interruptions.js';
 import { RecentLogs } from './recent-logs.js';
 import { endOfCause, endOfError, endOfResult, endReport, startReport, type HandlerResult } from './outcome.js';
 import { isPromiseLike } from './promises.js';
+import { BLOCKED_BEFORE_START } from './standby/messages.js';
+import type { StandbyThread } from './standby/standby-thread.js';
+import type { StartQueue } from './start-queue.js';
 
 /** Runs one attempt of a job. Throwing fails the attempt. A handler must stop when `context.signal` aborts. */
 export type Handler = (context: HandlerContext) => HandlerResult;
@@ -33,7 +38,18 @@ export interface RunnerModules {
    * which the coordinator resends the assignments that are still valid.
    */
   onDoubt(): void;
+  /** Without a queue, as in a test client, each handler starts as soon as it is assigned. */
+  readonly queue?: Pick<StartQueue, 'add' | 'markOverdue' | 'release'>;
+  readonly standby?: Pick<StandbyThread, 'catchUp' | 'claim' | 'release'>;
+  readonly interruptions?: Pick<Interruptions, 'review'>;
+  readonly warnings?: Pick<AttemptWarnings, 'lost' | 'probablyLost' | 'overdue'>;
 }
+
+/** The error type of a lost attempt that certainly never ran. Even an at-most-once job then runs again. */
+export const NOT_STARTED = 'notStarted';
+
+/** A handler starts only if less than this share of its lease has passed since the last acknowledged heartbeat. */
+const FRESH_LEASE_SHARE = 0.6;
 
 /** Runs this worker's attempts, and tracks each from its assignment until its final report is acknowledged. */
 export class AttemptRunner {
@@ -49,6 +65,8 @@ export class AttemptRunner {
    */
   private highestToken = '0';
   private inDoubt = false;
+  /** Set once all handlers were asked to stop. No handler starts after that. */
+  private isStopped = false;
   private readonly recentLogs = new RecentLogs();
 
   constructor(
@@ -61,7 +79,7 @@ export class AttemptRunner {
   }
 
   /**
-   * The shortest lease of any running attempt. A lease is how long an attempt may run without a confirmed heartbeat.
+   * The shortest lease of any unfinished attempt. A lease is how long an attempt may run without a confirmed heartbeat.
    * Returns 0 if some attempt has no lease, and Infinity if nothing is running.
    */
   get shortestLeaseMs(): number {
@@ -82,27 +100,61 @@ export class AttemptRunner {
 
   assign(assignment: WireAssignment): void {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
-    const { clock, lease } = this.modules;
+    const { clock, lease, queue } = this.modules;
     const attempt = new HeldAttempt(assignment, clock);
     // This worker's lease (its permission to run jobs) may have expired, so the job may already be running elsewhere.
     // Ignore the assignment and open a new session, in which the coordinator resends the assignments that are still
     // valid. Until then, ignore later assignments too. Accepting a later one would raise `highestToken`, and the resent
     // assignment would then be mistaken for a duplicate.
-    if (!lease.isSure(attempt.leaseMs, clock.monotonicMs())) {
-      this.inDoubt = true;
-      return this.modules.onDoubt();
-    }
+    if (!lease.isSure(attempt.leaseMs, clock.monotonicMs())) return this.doubt();
     this.highestToken = assignment.fencingToken;
     this.held.set(attempt.fencingToken, attempt);
-    this.recent.push(attempt);
-    this.start(attempt);
+    if (this.isStopped) this.askToEnd(attempt, 'stopped');
+    else if (queue === undefined) this.start(attempt);
+    else queue.add(attempt);
   }
 
-  private start(attempt: HeldAttempt): void {
+  /** Accepts and starts nothing until a new session has shown which attempts are still valid. */
+  doubt(): void {
+    this.inDoubt = true;
+    this.modules.onDoubt();
+  }
+
+  /** Whether an attempt that has waited for its turn certainly still belongs to this worker. */
+  mayStart(attempt: HeldAttempt): boolean {
+    const { clock, lease, standby } = this.modules;
+    standby?.catchUp();
+    if (this.inDoubt || attempt.ended) return false;
+    const nowMs = clock.monotonicMs();
+    if (lease.isSure(attempt.leaseMs, nowMs)) return !lease.hasLapsed(FRESH_LEASE_SHARE * attempt.leaseMs, nowMs);
+    this.doubt();
+    return false;
+  }
+
+  /** Calls the attempt's handler. */
+  start(attempt: HeldAttempt): void {
+    const { lease, queue, standby } = this.modules;
+    attempt.begin();
+    if (standby?.claim(attempt) === false) {
+      attempt.handlerState = 'waiting';
+      queue?.release(attempt);
+      return this.giveBack(attempt, BLOCKED_BEFORE_START);
+    }
+    attempt.startedInContact = lease.isSure(attempt.nominalLeaseMs, attempt.startedMonotonicMs);
+    this.recent.push(attempt);
+    this.callHandler(attempt);
+  }
+
+  /** Returns an attempt that has not started to the cluster. */
+  giveBack(attempt: HeldAttempt, message: string): void {
+    this.end(attempt, { outcome: 'ATTEMPT_STATE_LOST', errorType: NOT_STARTED, message });
+  }
+
+  private callHandler(attempt: HeldAttempt): void {
     const handler = this.handlers.get(attempt.handlerName);
     if (handler === undefined) {
       const message = `this worker has no handler named ${attempt.handlerName}`;
-      this.end(attempt, { outcome: 'ATTEMPT_STATE_FAILED', message });
+      this.returned(attempt, { outcome: 'ATTEMPT_STATE_FAILED', message });
       return;
     }
     let result: HandlerResult;
@@ -111,30 +163,77 @@ export class AttemptRunner {
       // Even the test for a promise can throw, because `then` may be a getter.
       if (isPromiseLike(result)) {
         Promise.resolve(result).then(
-          (value) => this.end(attempt, endOfResult(attempt, value)),
-          (error: unknown) => this.end(attempt, endOfError(attempt, error)),
+          (value) => this.returned(attempt, endOfResult(attempt, value)),
+          (error: unknown) => this.threw(attempt, error),
         );
         return;
       }
     } catch (error) {
-      this.end(attempt, endOfError(attempt, error));
+      this.threw(attempt, error);
       return;
     }
-    this.end(attempt, endOfResult(attempt, result));
+    this.returned(attempt, endOfResult(attempt, result));
+  }
+
+  private returned(attempt: HeldAttempt, end: WireAttemptEndInput): void {
+    this.release(attempt, end);
+    this.end(attempt, end);
+  }
+
+  private threw(attempt: HeldAttempt, error: unknown): void {
+    const { interruptions } = this.modules;
+    const end = endOfError(attempt, error);
+    const isFailure = end.outcome === 'ATTEMPT_STATE_FAILED' && end.snoozeMs === undefined;
+    if (interruptions === undefined || !isFailure) return this.returned(attempt, end);
+    this.release(attempt, end);
+    interruptions.review(error, attempt.startedMonotonicMs, (isInterrupted) => {
+      // An at-most-once job can't run again, so it keeps its error.
+      this.end(attempt, isInterrupted && attempt.spec.mode !== 'atMostOnce' ? endOfInterruption(end) : end);
+    });
+  }
+
+  /** Frees the slot of a handler that has returned. Unless it succeeded, the work that it left running must stop. */
+  private release(attempt: HeldAttempt, end: WireAttemptEndInput): void {
+    attempt.handlerState = 'returned';
+    if (end.outcome !== 'ATTEMPT_STATE_SUCCEEDED') attempt.abort('the attempt has ended without success');
+    this.modules.standby?.release(attempt);
+    this.modules.queue?.release(attempt);
   }
 
   private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {
     if (attempt.ended) return;
     attempt.ended = true;
+    if (end.outcome === 'ATTEMPT_STATE_LOST') this.modules.warnings?.lost(attempt, end.message ?? '');
+    else this.warnIfSilent(attempt);
     if (types.isUint8Array(end.stderrTail)) attempt.readableLog().close(end.stderrTail);
     else attempt.writtenLog?.close();
     if (attempt.endCause === 'outdated') this.drop(attempt);
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));
   }
 
+  /** Warns if the cluster went without a heartbeat for longer than the job allows, while the handler ran. */
+  private warnIfSilent(attempt: HeldAttempt): void {
+    const { clock, lease, standby, warnings } = this.modules;
+    if (!attempt.startedInContact) return;
+    standby?.catchUp();
+    if (!lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs())) warnings?.probablyLost(attempt);
+  }
+
+  /** Aborts the handler's signal, or ends the attempt at once if its handler has not started. */
+  private askToEnd(attempt: HeldAttempt | undefined, cause: EndCause): void {
+    if (attempt === undefined || attempt.ended || attempt.endCause !== undefined) return;
+    attempt.askToEnd(cause, this.modules.clock.monotonicMs());
+    // Warn now, because the handler may never return.
+    if (isLoss(cause)) this.modules.warnings?.lost(attempt, REASONS[cause]);
+    if (attempt.handlerState !== 'waiting') return;
+    const end = endOfCause(cause);
+    if (isLoss(cause)) this.giveBack(attempt, end.message ?? '');
+    else this.end(attempt, end);
+  }
+
   /** Asks an attempt to stop because its job was cancelled. An unknown attempt has already finished, and is ignored. */
   cancel(ref: WireAttemptRefInput): void {
-    this.held.get(String(ref.fencingToken))?.askToEnd('cancelled', this.modules.clock.monotonicMs());
+    this.askToEnd(this.held.get(String(ref.fencingToken)), 'cancelled');
   }
 
   /**
@@ -142,7 +241,7 @@ export class AttemptRunner {
    * attempt is reported as lost.
    */
   evict(ref: WireAttemptRefInput): void {
-    this.held.get(String(ref.fencingToken))?.askToEnd('evicted', this.modules.clock.monotonicMs());
+    this.askToEnd(this.held.get(String(ref.fencingToken)), 'evicted');
   }
 
   /**
@@ -151,9 +250,21 @@ export class AttemptRunner {
    */
   dropOutdated(ref: WireAttemptRefInput): void {
     const attempt = this.held.get(String(ref.fencingToken));
-    if (attempt === undefined) return;
-    attempt.askToEnd('outdated', this.modules.clock.monotonicMs());
-    if (attempt.ended) this.drop(attempt);
+    this.askToEnd(attempt, 'outdated');
+    if (attempt?.ended) this.drop(attempt);
+  }
+
+  /**
+   * Stops the handlers whose lease lapsed at any time in this session. Call this after a block of the event loop, during
+   * which no sweep could notice a lapse that later heartbeats have since covered up.
+   */
+  stopUnsure(): void {
+    const { clock, lease } = this.modules;
+    const nowMs = clock.monotonicMs();
+    for (const attempt of this.held.values()) {
+      if (attempt.handlerState !== 'running' || lease.isSure(attempt.leaseMs, nowMs)) continue;
+      this.askToEnd(attempt, hasTimedOut(attempt, nowMs) ? 'timedOut' : 'leaseLapsed');
+    }
   }
 
   /** Forgets an attempt whose final report the cluster has acknowledged. */
@@ -200,25 +311,40 @@ export class AttemptRunner {
     const recent = this.recent;
     this.recent = [];
     for (const attempt of recent) if (!attempt.ended) this.modules.report(attempt.fencingToken, startReport(attempt));
-    for (const attempt of this.held.values()) if (!attempt.ended) this.sweepAttempt(attempt, nowMs);
+    for (const attempt of this.held.values()) if (attempt.handlerState === 'running') this.sweepAttempt(attempt, nowMs);
   }
 
   private sweepAttempt(attempt: HeldAttempt, nowMs: number): void {
     if (attempt.endCause === undefined) {
-      if (nowMs - attempt.startedMonotonicMs >= attempt.timeoutMs) attempt.askToEnd('timedOut', nowMs);
-      else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) attempt.askToEnd('leaseLapsed', nowMs);
+      if (hasTimedOut(attempt, nowMs)) this.askToEnd(attempt, 'timedOut');
+      else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) this.askToEnd(attempt, 'leaseLapsed');
       return;
     }
-    // The handler was asked to stop, but is still running. A cancelled or timed-out attempt is reported as finished
-    // once the grace period is over. Any other attempt is not reported until its handler stops. Otherwise the cluster
-    // would start the job on another worker while this handler still runs.
-    const mayRunAgain = attempt.endCause !== 'cancelled' && attempt.endCause !== 'timedOut';
-    if (mayRunAgain || nowMs - attempt.endAskedAtMs < attempt.killGraceMs) return;
+    if (nowMs - attempt.endAskedAtMs < attempt.killGraceMs) return;
+    attempt.handlerState = 'overdue';
+    this.modules.queue?.markOverdue(attempt);
+    this.modules.warnings?.overdue(attempt);
+    // A cancelled or timed-out attempt is reported as finished now. Any other attempt is not reported until its handler
+    // stops. Otherwise the cluster would start the job on another worker while this handler still runs.
+    if (isLoss(attempt.endCause)) return;
     this.end(attempt, endOfCause(attempt.endCause, 'the handler did not heed its signal within the grace time'));
   }
 
-  /** Asks every handler to stop. */
+  /** Asks every handler to stop, and gives back the attempts that have not started or arrive later. */
   endAll(cause: 'stopped'): void {
-    for (const attempt of this.held.values()) attempt.askToEnd(cause, this.modules.clock.monotonicMs());
+    this.isStopped = true;
+    for (const attempt of this.held.values()) {
+      // A handler that has returned keeps its outcome.
+      if (attempt.handlerState !== 'returned') this.askToEnd(attempt, cause);
+    }
   }
+}
+
+/** Whether an attempt that stops for this cause counts as lost, so that its job runs again. */
+function isLoss(cause: EndCause): boolean {
+  return cause !== 'cancelled' && cause !== 'timedOut';
+}
+
+function hasTimedOut({ startedMonotonicMs, timeoutMs }: HeldAttempt, nowMs: number): boolean {
+  return nowMs - startedMonotonicMs >= timeoutMs;
 }

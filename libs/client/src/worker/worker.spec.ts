@@ -105,6 +105,8 @@ async function start(
     addresses: started.map((fake) => fake.address),
     workerId: 'w1',
     capacity: 10,
+    // The standby thread runs on real time. On a busy machine, it could open sessions that these tests don't expect.
+    maxBlockedMs: 0,
     handlers: { echo: handler },
   });
   workers.push(worker);

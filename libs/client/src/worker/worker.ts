@@ -13,7 +13,8 @@ import {
   WorkerSession,
   FollowedCluster,
 } from '@synod/rpc';
-import { CAPACITY_MAX, services, type WireHelloInput, type WireSessionResponse, type WireWelcome } from '@synod/wire';
+import { CAPACITY_MAX, services } from '@synod/wire';
+import type { WireAttemptReportInput, WireHelloInput, WireSessionResponse, WireWelcome } from '@synod/wire';
 import { callGuarded } from '../callbacks.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../faults.js';
@@ -22,13 +23,21 @@ import type { ClientSecurity } from '../channels.js';
 import { addressesOr, tokenOr } from '../addresses.js';
 import type { Resources } from '../types.js';
 import { withoutUnset } from '../values/plain.js';
+import type { HeldAttempt } from './attempt.js';
+import { AttemptWarnings } from './attempt-warnings.js';
+import { Availability } from './availability.js';
 import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.js';
-import { AttemptRunner, type Handler } from './runner.js';
+import { Interruptions } from './interruptions.js';
+import { AttemptRunner, NOT_STARTED, type Handler } from './runner.js';
+import { BLOCKED_BEFORE_START } from './standby/messages.js';
+import { StandbyThread } from './standby/standby-thread.js';
+import { StartQueue } from './start-queue.js';
 
 const SWEEP_INTERVAL_MS = 100;
 /** How long `stop` waits for handlers to return after it has aborted their signals. */
 const ABORT_GRACE_MS = 1_000;
 const DEFAULT_CAPACITY = 10;
+const DEFAULT_MAX_BLOCKED_MS = 300_000;
 
 export interface SynodWorkerOptions {
   /** The coordinators' addresses, as host:port. One is enough. The default is the same as for {@link SynodClient}. */
@@ -47,6 +56,11 @@ export interface SynodWorkerOptions {
   /** The resources that jobs can reserve on this worker. Defaults to none. */
   readonly resources?: Resources;
   readonly handlers: WorkerHandlers;
+  /**
+   * How long the worker keeps its jobs while its event loop is blocked without a break. Defaults to five minutes. With
+   * 0, the worker starts no thread for heartbeats, and a block that outlasts a job's `lostAfterMs` loses that job.
+   */
+  readonly maxBlockedMs?: number | undefined;
   /** Called when the session with a coordinator breaks. The worker reconnects automatically. */
   readonly onDisconnected?: (error: SynodClientError) => void;
 }
@@ -66,16 +80,27 @@ export class SynodWorker {
   private readonly capacity: number;
   private readonly handlers: ReadonlyMap<string, Handler>;
   private readonly coordinators = new CoordinatorAddresses();
+  private readonly followed = new FollowedCluster();
   private readonly lease = new WorkerLease();
-  private readonly outbox = new ReportOutbox((fencingToken) => this.runner.acknowledged(fencingToken));
+  private readonly outbox = new ReportOutbox((fencingToken) => this.acknowledged(fencingToken));
+  private readonly interruptions = new Interruptions(systemTime);
+  private readonly warnings: AttemptWarnings;
+  private readonly queue: StartQueue;
+  private readonly standby: StandbyThread;
+  private readonly availability: Availability;
   private readonly runner: AttemptRunner;
   private readonly heartbeats: Heartbeats;
   private readonly logs: LogPusher;
   private readonly session: WorkerSession;
   private phase: Phase = 'idle';
   private helloSentAtMs = 0;
+  private lastHello: WireHelloInput = {};
   private hasSaidGoodbye = false;
-  private stopSweep: CancelTimer = () => undefined;
+  /** True after a block of the event loop, until the reports that the block held up are acknowledged. */
+  private hasDelayedReports = false;
+  /** The timers that run until the worker has stopped. */
+  private readonly timers: CancelTimer[] = [];
+  private giveUpAtMs = Infinity;
   private resolveStopped: () => void = () => undefined;
   private rejectStopped: (error: SynodClientError) => void = () => undefined;
   private firstWelcome: { resolve: () => void; reject: (error: SynodClientError) => void } | undefined;
@@ -85,7 +110,8 @@ export class SynodWorker {
     const addresses = addressesOr(options.addresses);
     this.capacity = options.capacity ?? DEFAULT_CAPACITY;
     this.handlers = handlersByName(options.handlers);
-    checkOptions({ addresses, capacity: this.capacity, handlers: this.handlers });
+    const maxBlockedMs = options.maxBlockedMs ?? DEFAULT_MAX_BLOCKED_MS;
+    checkOptions({ addresses, capacity: this.capacity, handlers: this.handlers, maxBlockedMs });
     this.coordinators.set('options', addresses);
     this.workerId = options.workerId ?? `${hostname()}-${randomUUID().slice(0, 8)}`;
     this.stopped = new Promise((resolve, reject) => {
@@ -93,15 +119,6 @@ export class SynodWorker {
       this.rejectStopped = reject;
     });
     this.stopped.catch(() => undefined);
-    this.runner = new AttemptRunner(this.handlers, {
-      clock: systemTime,
-      lease: this.lease,
-      report: (fencingToken, report) => {
-        this.outbox.add(fencingToken, report);
-        this.session.flush();
-      },
-      onDoubt: () => this.session.renew(),
-    });
     const security = { insecure: false, ...options.security, token: tokenOr(options.token) };
     const service = services.AgentService;
     this.logs = new LogPusher({
@@ -117,7 +134,7 @@ export class SynodWorker {
         ...modules,
         shortestLeaseMs: () => this.runner.shortestLeaseMs,
         connect: (address) => connect(service, address, security, { ownConnection: true, keepalive: false }),
-        onAcknowledged: (sentAtMs) => this.lease.heard(sentAtMs, systemTime.monotonicMs()),
+        onAcknowledged: (sentAtMs) => this.heartbeatAcknowledged(sentAtMs),
         onStranded: (silent, answering) => this.session.leave(silent, answering),
       },
     );
@@ -128,7 +145,7 @@ export class SynodWorker {
         outbox: this.outbox,
         random: { nextUint32: () => randomInt(2 ** 32) },
         connect: (address) => connect(service, address, security, { ownConnection: true }),
-        followed: new FollowedCluster(),
+        followed: this.followed,
       },
       {
         hello: () => this.hello(),
@@ -138,6 +155,41 @@ export class SynodWorker {
         outputToCopy: () => this.runner.outputToCopy(),
       },
     );
+    this.warnings = new AttemptWarnings(this.workerId, systemTime);
+    this.standby = new StandbyThread(
+      {
+        workerId: this.workerId,
+        incarnation: this.incarnation,
+        capacity: this.capacity,
+        maxBlockedMs,
+        addresses,
+        security,
+      },
+      {
+        lease: this.lease,
+        heartbeats: this.heartbeats,
+        onTookOver: () => this.resumeAfterBlock(),
+        onCancelled: (ref) => this.runner.cancel(ref),
+        onGaveBack: (ref) => this.warnings.lost(ref, BLOCKED_BEFORE_START),
+      },
+    );
+    this.queue = new StartQueue(this.capacity, {
+      time: systemTime,
+      mayStart: (attempt) => this.mayStart(attempt),
+      start: (attempt) => this.runner.start(attempt),
+      giveBack: (attempt, reason) => this.runner.giveBack(attempt, reason),
+    });
+    this.availability = new Availability({ clock: systemTime, queue: this.queue, session: this.session });
+    this.runner = new AttemptRunner(this.handlers, {
+      clock: systemTime,
+      lease: this.lease,
+      queue: this.queue,
+      standby: this.standby,
+      interruptions: this.interruptions,
+      warnings: this.warnings,
+      report: (fencingToken, report) => this.report(fencingToken, report),
+      onDoubt: () => this.session.renew(),
+    });
   }
 
   /** Starts the worker. Keeps trying to connect, and resolves when a coordinator has accepted the worker. */
@@ -145,10 +197,9 @@ export class SynodWorker {
     this.started ??= new Promise<void>((resolve, reject) => {
       this.firstWelcome = { resolve, reject };
       this.phase = 'running';
-      this.stopSweep = systemTime.every(SWEEP_INTERVAL_MS, () => {
-        this.runner.sweep();
-        this.endWhenDrained();
-      });
+      this.timers.push(systemTime.every(SWEEP_INTERVAL_MS, () => this.sweep()));
+      this.interruptions.startObserving();
+      this.standby.start();
       this.session.start();
     });
     return this.started;
@@ -158,6 +209,8 @@ export class SynodWorker {
    * Stops the worker gracefully: it accepts no new attempts, waits for running attempts, reports their results and
    * disconnects. After `graceMs`, the remaining handlers' signals are aborted and the cluster runs their jobs again. By
    * default, there is no time limit. The cluster may then take a few more seconds to copy the handlers' logs.
+   *
+   * Call it again with a shorter `graceMs` to hurry a stop that is under way. The earliest deadline applies.
    */
   async stop({ graceMs }: { readonly graceMs?: number } = {}): Promise<void> {
     if (this.phase === 'idle') this.finish(undefined);
@@ -166,7 +219,12 @@ export class SynodWorker {
       // Reconnect without advertising any handlers, so that the cluster assigns no more jobs to this worker.
       // Assignments that are already on their way are still run.
       this.session.renew();
-      if (graceMs !== undefined) systemTime.after(graceMs, () => this.giveUp());
+      this.interruptions.workerStopping();
+    }
+    const giveUpAtMs = systemTime.monotonicMs() + (graceMs ?? Infinity);
+    if (this.phase === 'draining' && giveUpAtMs < this.giveUpAtMs) {
+      this.giveUpAtMs = giveUpAtMs;
+      this.timers.push(systemTime.after(graceMs ?? 0, () => this.giveUp()));
     }
     await this.stopped.catch(() => undefined);
   }
@@ -176,19 +234,72 @@ export class SynodWorker {
     this.runner.endAll('stopped');
     // Give the aborted handlers a moment to stop, and then disconnect. The attempts of handlers that stop in time are
     // reported at once. The remaining jobs run on another worker after the cluster has declared this worker lost.
-    systemTime.after(ABORT_GRACE_MS, () => {
+    const cancel = systemTime.after(ABORT_GRACE_MS, () => {
       if (!this.hasSaidGoodbye) this.finish(undefined);
     });
+    this.timers.push(cancel);
+  }
+
+  private sweep(): void {
+    this.standby.pulse(!this.runner.isEmpty);
+    this.standby.catchUp();
+    this.warnings.sweep();
+    this.runner.sweep();
+    this.queue.sweep();
+    this.availability.update();
+    this.endWhenDrained();
+  }
+
+  private mayStart(attempt: HeldAttempt): boolean {
+    if (!this.runner.mayStart(attempt)) return false;
+    if (this.outbox.isEmpty) this.hasDelayedReports = false;
+    return !this.hasDelayedReports;
+  }
+
+  private report(fencingToken: string, report: WireAttemptReportInput): void {
+    // A job is not to blame if this worker doesn't start it, or stops in the middle of it.
+    const isLost = report.end?.outcome === 'ATTEMPT_STATE_LOST';
+    if (isLost && (report.end?.errorType === NOT_STARTED || this.phase === 'draining')) {
+      this.availability.givingBack(fencingToken);
+    }
+    this.outbox.add(fencingToken, report);
+    this.session.flush();
+  }
+
+  private acknowledged(fencingToken: string): void {
+    this.runner.acknowledged(fencingToken);
+    this.availability.acknowledged(fencingToken);
+    if (this.hasDelayedReports) this.queue.wake();
+  }
+
+  private heartbeatAcknowledged(sentAtMs: number): void {
+    this.standby.catchUp();
+    this.lease.heard(sentAtMs, systemTime.monotonicMs());
+    this.standby.brief();
+    this.queue.wake();
+  }
+
+  /** Takes the session back from the standby thread. */
+  private resumeAfterBlock(): void {
+    this.hasDelayedReports = true;
+    this.runner.doubt();
+    this.availability.blocked();
+    this.runner.stopUnsure();
   }
 
   private hello(): WireHelloInput {
     this.helloSentAtMs = systemTime.monotonicMs();
     this.lease.helloSent(this.helloSentAtMs);
+    this.lastHello = this.describe();
+    return this.lastHello;
+  }
+
+  private describe(): WireHelloInput {
     return {
       workerId: this.workerId,
       incarnation: this.incarnation,
       labels: withoutUnset(this.options.labels ?? {}),
-      capacity: this.capacity,
+      capacity: this.availability.advertiseCapacity(),
       runsExec: false,
       runsParts: true,
       features: ['params', 'webhooks'],
@@ -211,10 +322,15 @@ export class SynodWorker {
     for (const ref of welcome.outdated) this.runner.dropOutdated(ref);
     this.firstWelcome?.resolve();
     this.firstWelcome = undefined;
+    this.standby.welcomed(welcome, address, { ...this.lastHello, ...this.followed.served });
+    this.standby.catchUp();
+    this.availability.update();
+    this.queue.wake();
   }
 
   private receive(message: WireSessionResponse, address: string): void {
     const { assignments, cancellations, evictions, tailLogs } = message;
+    this.standby.catchUp();
     if (tailLogs) this.logs.push(tailLogs, address);
     if (assignments) {
       for (const it of assignments.assignments) this.runner.assign(it);
@@ -228,6 +344,8 @@ export class SynodWorker {
     this.logs.stop();
     if (cause === undefined) return;
     const error = this.sessionError(cause, address);
+    // The worker's own standby thread has opened a session. That is no outage.
+    if (error.facts.reason === 'SESSION_REPLACED' && !this.isDrained) return;
     if (isFatal(error)) this.finish(error);
     else if (this.isDrained) this.finish(undefined);
     else callGuarded('onDisconnected', () => this.options.onDisconnected?.(error));
@@ -254,7 +372,9 @@ export class SynodWorker {
   private finish(error: SynodClientError | undefined): void {
     if (this.phase === 'stopped') return;
     this.phase = 'stopped';
-    this.stopSweep();
+    for (const cancel of this.timers.splice(0)) cancel();
+    this.interruptions.stopObserving();
+    this.standby.stop();
     this.heartbeats.stop();
     this.session.stop();
     this.logs.stop();
@@ -273,13 +393,16 @@ interface CheckedOptions {
   readonly addresses: readonly string[];
   readonly capacity: number;
   readonly handlers: ReadonlyMap<string, Handler>;
+  readonly maxBlockedMs: number;
 }
 
-function checkOptions({ addresses, capacity, handlers }: CheckedOptions): void {
+function checkOptions({ addresses, capacity, handlers, maxBlockedMs }: CheckedOptions): void {
   if (addresses.length === 0) throw invalidOption('addresses', 'give a worker the address of one coordinator at least');
   if (!Number.isInteger(capacity) || capacity < 1 || capacity > CAPACITY_MAX)
     throw invalidOption('capacity', `a worker's capacity is a whole number from 1 to ${CAPACITY_MAX}, not ${capacity}`);
   if (handlers.size === 0) throw invalidOption('handlers', 'give a worker one handler at least');
+  if (typeof maxBlockedMs !== 'number' || !(maxBlockedMs >= 0))
+    throw invalidOption('maxBlockedMs', `maxBlockedMs is a number of milliseconds, 0 or more, not ${maxBlockedMs}`);
 }
 
 /** Whether the error is permanent, so that trying another coordinator would not help. */

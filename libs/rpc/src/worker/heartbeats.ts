@@ -170,6 +170,17 @@ export class Heartbeats {
     if (this.#wantedMs > this.#intervalMs) this.#beatIfDue(0);
   }
 
+  /** The highest leader ballot seen in the current cluster. */
+  get leader(): WireBallot | undefined {
+    return this.#leader;
+  }
+
+  /** Takes note of a leader that another thread of this worker has seen. Answers of earlier leaders are then ignored. */
+  noteLeader(leader: WireBallot | undefined): void {
+    if (leader === undefined) return;
+    if (this.#leader === undefined || compareBallots(leader, this.#leader) > 0) this.#leader = leader;
+  }
+
   stop(): void {
     this.#stopChecks?.();
     this.#stopChecks = undefined;

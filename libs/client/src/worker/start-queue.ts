@@ -1,0 +1,161 @@
+import type { Clock, Timers } from '@synod/base';
+import type { HeldAttempt } from './attempt.js';
+
+export interface StartQueueModules {
+  readonly time: Clock & Timers;
+  /** Whether the attempt may start now, apart from slots. If not, it and all later attempts wait for the next `wake`. */
+  mayStart(attempt: HeldAttempt): boolean;
+  /** Calls the attempt's handler. {@link StartQueue.release} must follow when the handler has returned. */
+  start(attempt: HeldAttempt): void;
+  giveBack(attempt: HeldAttempt, reason: string): void;
+}
+
+/** How long handlers may occupy the event loop in a row before the queue pauses. */
+const SLICE_MS = 50;
+/** How long a pause lasts. Sending a report takes several turns of the event loop, so one turn would not do. */
+const PAUSE_MS = 5;
+/** The most starts that are scheduled for one turn of the event loop. */
+const MAX_STARTS_PER_TURN = 1_000;
+
+/**
+ * How long an attempt waits for another handler to return before it is given back. The wait doubles each time that the
+ * same job comes back, since evidently no other worker is free.
+ */
+const FIRST_WAIT_MS = 1_000;
+const MAX_WAIT_MS = 30_000;
+
+/**
+ * Decides when assigned attempts start. No more handlers run than the capacity allows, and never two for one job, even
+ * if the cluster has given up on the earlier one. Handlers start in order, with pauses for reports and heartbeats.
+ */
+export class StartQueue {
+  private readonly waiting: HeldAttempt[] = [];
+  /** The attempts whose turn has come, but whose slot or job is still in use, with the time to give each back. */
+  private readonly parked = new Map<HeldAttempt, number>();
+  /** The ids of the jobs whose handlers are running. */
+  private readonly running = new Set<string>();
+  /** The ids of the jobs whose handlers run past their grace period, with how often each job was given back since. */
+  private readonly overdue = new Map<string, number>();
+  /** The names of the handlers whose latest start did not block the event loop. */
+  private readonly quickHandlers = new Set<string>();
+  private scheduledSteps = 0;
+  private isPaused = false;
+  private sliceStartMs: number | undefined;
+  /** The attempt that the previous step started. */
+  private justStarted: HeldAttempt | undefined;
+
+  constructor(
+    private readonly capacity: number,
+    private readonly modules: StartQueueModules,
+  ) {}
+
+  /** Whether any attempt waits for its turn. */
+  get hasBacklog(): boolean {
+    return this.waiting.length > 0;
+  }
+
+  /**
+   * How many attempts the cluster may assign to this worker. Overdue handlers occupy slots that the cluster takes for
+   * free. A job's next attempt shares the slot of the handler that it waits for, so that it keeps no other job out.
+   */
+  get usableCapacity(): number {
+    let usable = this.capacity - this.overdue.size;
+    for (const { jobId, ended } of this.parked.keys()) if (!ended && this.overdue.has(jobId)) usable += 1;
+    return Math.min(usable, this.capacity);
+  }
+
+  add(attempt: HeldAttempt): void {
+    this.waiting.push(attempt);
+    this.wake();
+  }
+
+  /** Notes that the attempt's handler has ignored its signal for the whole grace period. */
+  markOverdue({ jobId }: HeldAttempt): void {
+    this.overdue.set(jobId, 0);
+  }
+
+  /** Frees the slot of an attempt whose handler has returned. */
+  release({ jobId }: HeldAttempt): void {
+    this.running.delete(jobId);
+    this.overdue.delete(jobId);
+    if (this.parked.size > 0) this.wake();
+  }
+
+  /** Gives back the attempts that have waited too long for another handler. Call this periodically. */
+  sweep(): void {
+    const nowMs = this.modules.time.monotonicMs();
+    for (const [attempt, giveBackAtMs] of this.parked) {
+      if (attempt.ended) this.parked.delete(attempt);
+      else if (nowMs >= giveBackAtMs && !this.hasRoomFor(attempt)) this.giveBack(attempt);
+    }
+    this.wake();
+  }
+
+  /**
+   * Schedules a step for each attempt, and one more that measures the last start. Node runs all pending promise
+   * callbacks between two steps, so a step also sees a handler that blocks after an `await` of a ready value.
+   */
+  wake(): void {
+    const attempts = Math.min(this.waiting.length + this.parked.size, MAX_STARTS_PER_TURN);
+    if (this.isPaused || attempts === 0) return;
+    if (this.scheduledSteps === 0) this.sliceStartMs = undefined;
+    for (; this.scheduledSteps <= attempts; this.scheduledSteps += 1) setImmediate(this.step);
+  }
+
+  private readonly step = (): void => {
+    this.scheduledSteps -= 1;
+    const nowMs = this.modules.time.monotonicMs();
+    const previous = this.justStarted;
+    this.justStarted = undefined;
+    if (previous !== undefined) {
+      if (nowMs - previous.startedMonotonicMs < SLICE_MS) this.quickHandlers.add(previous.handlerName);
+      else this.quickHandlers.delete(previous.handlerName);
+    }
+    if (this.isPaused) return;
+    if (nowMs - (this.sliceStartMs ?? nowMs) >= SLICE_MS) return this.pause();
+    const attempt = this.next(nowMs);
+    if (attempt === undefined || !this.modules.mayStart(attempt)) return;
+    // Let the previous handler's report go out before a handler that may block.
+    if (previous !== undefined && !this.quickHandlers.has(attempt.handlerName)) return this.pause();
+    if (!this.parked.delete(attempt)) this.waiting.shift();
+    this.sliceStartMs ??= nowMs;
+    this.justStarted = attempt;
+    this.running.add(attempt.jobId);
+    this.modules.start(attempt);
+    if (this.scheduledSteps === 0) this.wake();
+  };
+
+  /** Returns the oldest attempt that has room, and parks the attempts before it. */
+  private next(nowMs: number): HeldAttempt | undefined {
+    for (const attempt of this.parked.keys()) if (!attempt.ended && this.hasRoomFor(attempt)) return attempt;
+    for (let attempt = this.waiting[0]; attempt !== undefined; attempt = this.waiting[0]) {
+      if (!attempt.ended && this.hasRoomFor(attempt)) return attempt;
+      this.waiting.shift();
+      const waitMs = Math.min(FIRST_WAIT_MS * 2 ** (this.overdue.get(attempt.jobId) ?? 0), MAX_WAIT_MS);
+      if (!attempt.ended) this.parked.set(attempt, nowMs + waitMs);
+    }
+    return undefined;
+  }
+
+  private hasRoomFor({ jobId }: HeldAttempt): boolean {
+    return this.running.size < this.capacity && !this.running.has(jobId);
+  }
+
+  private giveBack(attempt: HeldAttempt): void {
+    this.parked.delete(attempt);
+    const givenBack = this.overdue.get(attempt.jobId);
+    if (givenBack !== undefined) this.overdue.set(attempt.jobId, givenBack + 1);
+    const reason = this.running.has(attempt.jobId)
+      ? "the handler of the job's previous attempt is still running on this worker"
+      : 'handlers that ignore their signals have filled this worker';
+    this.modules.giveBack(attempt, reason);
+  }
+
+  private pause(): void {
+    this.isPaused = true;
+    this.modules.time.after(PAUSE_MS, () => {
+      this.isPaused = false;
+      this.wake();
+    });
+  }
+}
