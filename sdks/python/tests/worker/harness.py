@@ -25,7 +25,7 @@ def until(condition: Callable[[], object]) -> None:
 
 
 class Harness:
-    """Runs workers as users do, in a directory with a copy of tasks.py. pytest captures their output."""
+    """Runs workers as users do, in a directory with copies of the handlers. pytest captures their output."""
 
     def __init__(self, cluster: LocalCluster, directory: Path) -> None:
         self.directory = directory
@@ -33,7 +33,8 @@ class Harness:
         self._environment = {name: value for name, value in os.environ.items() if not is_setting(name)} | cluster.env
         self._workers: dict[str, subprocess.Popen[bytes]] = {}
         self._job_ids: list[str] = []
-        shutil.copy(Path(__file__).with_name("tasks.py"), directory)
+        for module in ["tasks.py", "untidy.py"]:
+            shutil.copy(Path(__file__).with_name(module), directory)
 
     def spawn(self, *arguments: str) -> subprocess.Popen[bytes]:
         worker_id = f"python-{os.urandom(4).hex()}"

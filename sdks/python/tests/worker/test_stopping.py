@@ -1,10 +1,16 @@
 import os
 import signal
+from contextlib import suppress
 from datetime import timedelta
 
-from synod.worker.process_tree import descendants
+import pytest
 
-from . import tasks
+from synod.worker.attempt import Attempt
+from synod.worker.generated import wire
+from synod.worker.process_tree import descendants
+from synod.worker.suspect_failures import SuspectFailures
+
+from . import tasks, untidy
 from .harness import Harness, exit_status, until
 
 SHORT_GRACE = timedelta(milliseconds=100)
@@ -71,6 +77,54 @@ def test_sigterm_drains_even_if_every_process_gets_it(harness: Harness) -> None:
     assert exit_status(supervisor) == 0
     assert harness.outcomes(job_id) == ["succeeded"]
     assert [pid for pid in processes if os.path.exists(f"/proc/{pid}")] == []
+
+
+def signal_all(pids: list[int], number: int) -> None:
+    for pid in pids:
+        with suppress(ProcessLookupError):
+            os.kill(pid, number)
+
+
+@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT], ids=lambda number: number.name)
+def test_a_job_whose_program_gets_the_workers_signal_is_given_back(harness: Harness, number: int) -> None:
+    supervisor = harness.start("untidy", "--processes=2")
+    job_id = harness.submit_and_await_start(untidy.encode.job())
+    bystander = harness.submit_and_await_start(tasks.hold.job("a"))
+
+    signal_all([supervisor.pid, *descendants(supervisor.pid)], number)
+
+    until(lambda: harness.client.get(job_id).attempts[0].state in ("lost", "failed"))
+    job = harness.client.get(job_id)
+    assert (job.drained_attempts, job.lost_attempts, job.failed_attempts) == (1, 0, 0)
+    harness.release()
+    assert exit_status(supervisor) == 0
+    assert harness.outcomes(bystander) == ["succeeded"]
+
+
+def test_a_signal_to_all_processes_while_they_start_is_an_orderly_stop(harness: Harness) -> None:
+    supervisor = harness.spawn("tasks", "--processes=2")
+    until(lambda: descendants(supervisor.pid))
+    signal_all([*descendants(supervisor.pid), supervisor.pid], signal.SIGTERM)
+    assert exit_status(supervisor) == 0
+
+
+@pytest.mark.parametrize(
+    ("message", "is_signalled", "state"),
+    [
+        ("died with <Signals.SIGTERM: 15>.", True, wire.ATTEMPT_STATE_LOST),
+        ("returned non-zero exit status 143.", True, wire.ATTEMPT_STATE_LOST),
+        ("died with <Signals.SIGTERM: 15>.", False, wire.ATTEMPT_STATE_FAILED),
+        ("'convert page-2' returned non-zero exit status 1.", True, wire.ATTEMPT_STATE_FAILED),
+    ],
+)
+def test_a_programs_death_waits_for_the_supervisors_signal(message: str, is_signalled: bool, state: int) -> None:
+    attempt = Attempt(wire.Assignment(), received_at=0, hello_at=0)
+    attempt.is_exposed = True
+    suspects = SuspectFailures()
+    assert suspects.hold(attempt, wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, message=message), now=0)
+    assert suspects.take_decided(now=0.1) == []
+    suspects.is_worker_signalled = is_signalled
+    assert [end.outcome for _, end in suspects.take_decided(now=2)] == [state]
 
 
 def test_the_stop_timeout_gives_the_job_back_without_counting_a_loss(harness: Harness) -> None:

@@ -10,6 +10,7 @@ from synod.worker.attempt_log import AttemptLog
 from synod.worker.cluster.lease import lease_seconds
 from synod.worker.generated import wire
 from synod.worker.messages import Run
+from synod.worker.shared_state import SharedState
 
 StopCause = CancelReason | Literal["evicted"]
 
@@ -37,13 +38,27 @@ class Attempt:
         self.kill_at = math.inf
         self.stop_cause: StopCause | None = None
         self.deferred_end: wire.AttemptEnd | None = None
-        """The handler's outcome, if it may be reported only when the handler's process is gone."""
+        """The handler's outcome, if it may be reported only when the work that the handler has left is gone."""
+        self.has_certain_leftovers = True
+        """False if that work may belong to other attempts in the process."""
+        self.is_exposed = False
+        """Whether a signal to all processes of the worker could have caused the attempt's failure."""
+        self.handovers = 0
+        """How many children have been given the attempt."""
+        self._process: SharedState | None = None
         self.log: AttemptLog | None = None
 
     @property
     def grace_seconds(self) -> float:
         spec = self.assignment.spec
         return (spec.kill_grace_ms if spec.HasField("kill_grace_ms") else _DEFAULT_KILL_GRACE_MS) / 1000
+
+    @property
+    def is_process_signalled(self) -> bool:
+        return self._process is not None and self._process.is_signalled
+
+    def __str__(self) -> str:
+        return f"attempt {self.assignment.attempt} of job {self.assignment.job_id}"
 
     def lease_end(self, renewed_at: float) -> float:
         return math.inf if self.lease_seconds == math.inf else renewed_at + self.lease_seconds
@@ -53,9 +68,11 @@ class Attempt:
             self.log = AttemptLog()
         return self.log
 
-    def start(self, key: int) -> Run:
+    def start(self, key: int, process: SharedState) -> Run:
         """Starts the attempt's clock, and returns the message for its child."""
         spec = self.assignment.spec
+        self.handovers += 1
+        self._process = process
         self.started_at_ms = time.time_ns() // 1_000_000
         self.long_at = time.monotonic() + _LONG_ATTEMPT_SECONDS
         if spec.start_to_close_timeout_ms:

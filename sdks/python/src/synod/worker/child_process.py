@@ -1,6 +1,7 @@
 """The supervisor's handle on one child and its watchdog."""
 
 import asyncio
+import logging
 import math
 import os
 import signal
@@ -14,18 +15,31 @@ from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from synod.worker import messages, outcome, shared_state
+from synod.worker import messages, outcome, process_tree, shared_state
 from synod.worker.attempt import Attempt, StopCause
 from synod.worker.cluster.lease import Lease
 from synod.worker.generated import wire
 from synod.worker.outcome import ProcessExit
 from synod.worker.pipe import Pipe
 
+_logger = logging.getLogger("synod.worker")
+
 _WATCHDOG = str(Path(__file__).with_name("watchdog.py"))
+# How long past its grace an attempt's leftover work may run, so that the other attempts in its process can finish.
+_NEIGHBOUR_WAIT_SECONDS = 30
+# How long a retired child may stay for the background work of successful attempts.
+_BACKGROUND_WAIT_SECONDS = 300
+# An event loop that has not run for this long counts as blocked.
+_BLOCKED_SECONDS = 1
+# How long a child must have been unable to take attempts before it counts as stuck.
+_STUCK_SECONDS = 3
 
 
 class ChildProcess:
-    """Calls `on_end` once for each attempt, when the attempt's handler has returned or its process is gone."""
+    """Calls `on_end` once for each attempt: when it has succeeded, or else when all of its work is gone.
+
+    A child that is not fit for further attempts is retired. It finishes those that it has, and then exits.
+    """
 
     def __init__(
         self,
@@ -40,7 +54,14 @@ class ChildProcess:
         """The running attempts, by their keys in the child's messages."""
         self.has_loaded = False
         self.load_error: str | None = None
+        self.retired = asyncio.Event()
+        """Set if the child takes no more attempts, but may live on for a while."""
+        self._retired_at = math.inf
+        self._kill_at = math.inf
         self._is_ending = False
+        self._is_killed = False
+        self._async_handlers: set[str] = set()
+        self._has_sync_handlers = True
         self._concurrency = load.concurrency
         self._lease = lease
         self._on_ready = on_ready
@@ -54,11 +75,24 @@ class ChildProcess:
     def has_room(self) -> bool:
         return self.has_loaded and not self._is_ending and len(self.attempts) < self._concurrency
 
+    def can_run(self, attempt: Attempt) -> bool:
+        """An `async def` handler could only wait in a process whose loop is blocked, while its timeout runs."""
+        if self._concurrency == 1 or self._blocked_seconds() < _BLOCKED_SECONDS:
+            return True
+        return attempt.assignment.spec.handler.handler not in self._async_handlers
+
+    @property
+    def is_stuck(self) -> bool:
+        """Whether the child has for some time been unable to take any attempt, for another reason than being full."""
+        if time.monotonic() - self._retired_at >= _STUCK_SECONDS:
+            return True
+        return self._concurrency > 1 and not self._has_sync_handlers and self._blocked_seconds() >= _STUCK_SECONDS
+
     def run(self, attempt: Attempt) -> None:
         self._last_key += 1
         self.attempts[self._last_key] = attempt
         self._shared.deadline = min(self._shared.deadline, attempt.lease_end(self._lease.renewed_at))
-        self._work.write(messages.encode(attempt.start(self._last_key)))
+        self._work.write(messages.encode(attempt.start(self._last_key, self._shared)))
 
     def update_deadline(self) -> None:
         """Tells the watchdog when the first of the attempts' leases ends."""
@@ -70,7 +104,7 @@ class ChildProcess:
         attempt = self.attempts[key]
         if attempt.stop_cause is None:
             attempt.stop_cause = cause
-            attempt.kill_at = time.monotonic() + attempt.grace_seconds
+            attempt.kill_at = min(attempt.kill_at, time.monotonic() + attempt.grace_seconds)
             self._stops.write(messages.encode(messages.Stop(key, "stopped" if cause == "evicted" else cause)))
         if not grace:
             self.kill()
@@ -79,13 +113,26 @@ class ChildProcess:
         for key, attempt in self.attempts.items():
             if now >= attempt.lease_end(self._lease.renewed_at):
                 self.stop(key, "lease_lapsed", grace=False)
+            elif attempt.deferred_end is not None:
+                if now >= attempt.kill_at:
+                    self._end_leftovers(attempt, now)
             elif now >= attempt.kill_at:
                 self.kill()
             elif now >= attempt.timeout_at:
                 self.stop(key, "timed_out")
+        if now >= self._kill_at:
+            self.end_background_work()
+
+    def end_background_work(self) -> bool:
+        """Kills a retired child, unless a handler still runs in it. Returns whether the child is being killed."""
+        if not self._is_killed and not self._running():
+            _logger.warning("A replaced process is killed, with any background work of earlier jobs.")
+            self.kill()
+        return self._is_killed
 
     def kill(self) -> None:
         self._is_ending = True
+        self._is_killed = True
         with suppress(OSError):
             self._control.shutdown(socket.SHUT_WR)
         # A handler may have suspended its whole process group, and the watchdog with it.
@@ -93,6 +140,8 @@ class ChildProcess:
 
     def close(self) -> None:
         """Lets an idle child exit normally, and kills any other."""
+        for key in self.attempts:
+            self.stop(key, "stopped")
         if self.attempts or not self.has_loaded:
             self.kill()
         else:
@@ -104,8 +153,8 @@ class ChildProcess:
         report = b""
         while data := await asyncio.get_running_loop().sock_recv(self._control, 64):
             report += data
-        was_asked = self._is_ending
-        self._is_ending = True
+        was_asked = self._is_killed
+        self._is_ending = self._is_killed = True
         # This matters if the watchdog itself was killed. Its process id can't be reused before it is reaped.
         with suppress(ProcessLookupError, PermissionError):
             os.killpg(self._watchdog.pid, signal.SIGKILL)
@@ -133,16 +182,21 @@ class ChildProcess:
         inherited = (shared_fd, their_control, their_work, their_stops)
         watchdog = [sys.executable, "-I", "-S", _WATCHDOG, str(their_control), str(shared_fd)]
         child = [sys.executable, "-m", "synod.worker.child", str(their_work), str(their_stops), str(shared_fd)]
-        # In a session of its own, the watchdog gets neither Ctrl-C nor Ctrl-Z from the supervisor's terminal.
-        self._watchdog = subprocess.Popen(
-            watchdog + child,
-            stdin=subprocess.DEVNULL,
-            stdout=their_stdout,
-            stderr=their_stderr,
-            pass_fds=inherited,
-            env=environment,
-            start_new_session=True,
-        )
+        # The new processes inherit the mask, and unblock the signals when they are ready to survive them.
+        mask = signal.pthread_sigmask(signal.SIG_BLOCK, process_tree.STOP_SIGNALS)
+        try:
+            # In a session of its own, the watchdog gets neither Ctrl-C nor Ctrl-Z from the supervisor's terminal.
+            self._watchdog = subprocess.Popen(
+                watchdog + child,
+                stdin=subprocess.DEVNULL,
+                stdout=their_stdout,
+                stderr=their_stderr,
+                pass_fds=inherited,
+                env=environment,
+                start_new_session=True,
+            )
+        finally:
+            signal.pthread_sigmask(signal.SIG_SETMASK, mask)
         for fd in (*inherited, their_stdout, their_stderr):
             os.close(fd)
         self._control = socket.socket(fileno=control)
@@ -158,6 +212,10 @@ class ChildProcess:
             match message:
                 case messages.Finished():
                     self._finished(message)
+                case messages.Cleared():
+                    self._cleared(message.key)
+                case messages.Retire():
+                    self._retire_requested(message)
                 case messages.Output():
                     _log(self.attempts.get(message.key), message.data, message.is_stderr)
                 case messages.LoadFailed():
@@ -167,31 +225,83 @@ class ChildProcess:
                 case messages.Ready():
                     self._read_output()
                     self.has_loaded = True
+                    self._shared.loop_ran_at = time.monotonic()
+                    self._async_handlers = message.async_handlers
+                    self._has_sync_handlers = len(message.async_handlers) < len(message.queue_by_handler)
                     self._on_ready(message)
 
     def _finished(self, finished: messages.Finished) -> None:
         self._read_output()
         attempt = self.attempts[finished.key]
         end = outcome.of_handler(finished, attempt.stop_cause)
-        if self._needs_kill(attempt, finished):
+        attempt.is_exposed = finished.is_exposed
+        # A handler that returned before it saw its timeout has succeeded as far as the child knows.
+        is_late = finished.may_have_background_work and end.outcome != wire.ATTEMPT_STATE_SUCCEEDED
+        if finished.has_leftovers or is_late:
             attempt.deferred_end = end
-            self._is_ending = True
+            attempt.kill_at = min(attempt.kill_at, time.monotonic() + attempt.grace_seconds)
+            if is_late:
+                self._retire(f"{attempt} timed out, and may have left work running")
         else:
-            del self.attempts[finished.key]
-            self.update_deadline()
-            self._on_end(attempt, end)
-        if self._is_ending and all(other.deferred_end for other in self.attempts.values()):
+            self._release(finished.key, end)
+        self._exit_if_done()
+
+    def _cleared(self, key: int) -> None:
+        attempt = self.attempts[key]
+        assert attempt.deferred_end is not None, "only a finished attempt is cleared"
+        self._read_output()
+        # The process may still hold the attempt's locks, so the report waits if the process is about to end anyway.
+        if not (self._is_killed or (self.retired.is_set() and attempt.stop_cause == "stopped")):
+            self._release(key, attempt.deferred_end)
+
+    def _release(self, key: int, end: wire.AttemptEnd) -> None:
+        attempt = self.attempts.pop(key)
+        self.update_deadline()
+        self._on_end(attempt, end)
+
+    def _retire_requested(self, request: messages.Retire) -> None:
+        attempt = None if request.key is None else self.attempts.get(request.key)
+        if attempt is not None:
+            attempt.has_certain_leftovers = request.is_certain
+        is_needed = request.has_background_work or bool(self._running())
+        self._retire(f"{attempt or 'an earlier attempt'} {request.reason}", at_once=not is_needed)
+        self._exit_if_done()
+
+    def _retire(self, reason: str, *, at_once: bool = False) -> None:
+        if not self._is_ending:
+            _logger.warning("A child process is being replaced, because %s.", reason)
+            self._is_ending = True
+            self._retired_at = time.monotonic()
+            if not at_once:
+                self.retired.set()
+        if at_once:
             self.kill()
 
-    def _needs_kill(self, attempt: Attempt, finished: messages.Finished) -> bool:
-        """Whether a stopped handler may have left work running, so that its end is reported only after a kill.
+    def _exit_if_done(self) -> None:
+        if self.retired.is_set() and self._kill_at == math.inf and not self._running():
+            self._kill_at = time.monotonic() + _BACKGROUND_WAIT_SECONDS
+            self._work.write(messages.encode(messages.Exit(after_background_work=True)))
 
-        In a shared process, the work may belong to other attempts, and a kill costs those that outlast the grace.
-        That price is paid only for processes, and only if the job may run again.
-        """
-        if len(self.attempts) == 1:
-            return finished.threads_remain or finished.processes_remain
-        return finished.processes_remain and attempt.stop_cause != "cancelled"
+    def _end_leftovers(self, attempt: Attempt, now: float) -> None:
+        """The attempt's grace is over. Other attempts get more time, because the kill makes them start again."""
+        neighbours = self._running()
+        if self.retired.is_set():
+            self.end_background_work()
+        self._retire(f"{attempt} left work that does not stop", at_once=not neighbours)
+        # When the worker stops, the other attempts have been asked to stop too.
+        wait_seconds = 0 if attempt.stop_cause == "stopped" else _NEIGHBOUR_WAIT_SECONDS
+        if now >= attempt.kill_at + wait_seconds and attempt.has_certain_leftovers:
+            modes = {neighbour.assignment.spec.mode for neighbour in neighbours}
+            # Such a job could not start again.
+            if wire.EXECUTION_MODE_AT_MOST_ONCE not in modes:
+                self.kill()
+
+    def _running(self) -> list[Attempt]:
+        """The attempts whose handlers have not returned."""
+        return [attempt for attempt in self.attempts.values() if attempt.deferred_end is None]
+
+    def _blocked_seconds(self) -> float:
+        return time.monotonic() - self._shared.loop_ran_at
 
     def _read_output(self) -> None:
         self._stdout.read_available()
@@ -217,7 +327,11 @@ class ChildProcess:
                 end = outcome.lost("its process was killed to stop another attempt")
             elif process_exit.killed_by_watchdog:
                 end = outcome.of_stop("lease_lapsed")
+            elif len(started) == 1 and self._shared.has_background_work:
+                # The next attempt gets a new process. If it crashes that one too, it is blamed.
+                end = outcome.lost(f"its process, which also ran background work of an earlier job, {process_exit}")
             elif len(started) == 1:
+                attempt.is_exposed = True
                 end = outcome.of_crash(process_exit)
             else:
                 # Nothing shows which of the attempts caused the crash, so none of them is blamed.

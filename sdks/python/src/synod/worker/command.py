@@ -3,12 +3,14 @@
 import asyncio
 import logging
 import os
+import signal
 import sys
 from collections.abc import Sequence
 from contextlib import suppress
 
 from synod.worker.errors import WorkerError
 from synod.worker.options import parse_options
+from synod.worker.process_tree import STOP_SIGNALS
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -17,6 +19,8 @@ def main(arguments: Sequence[str]) -> int:
     if os.name != "posix":
         print("The worker needs Linux. On Windows, run it in WSL or in a container.", file=sys.stderr)
         return 1
+    # A request to stop waits until the supervisor can handle it.
+    signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
     logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s")
     logging.getLogger("synod").setLevel(options.log_level)
     _raise_open_file_limit()

@@ -21,6 +21,7 @@ class Load(NamedTuple):
 
 class Ready(NamedTuple):
     queue_by_handler: dict[str, str]
+    async_handlers: set[str]
 
 
 class LoadFailed(NamedTuple):
@@ -60,19 +61,42 @@ class Finished(NamedTuple):
     error_message: str = ""
     snooze_ms: int | None = None
     saw_stop: bool = False
-    threads_remain: bool = False
-    """Set only with `saw_stop`: whether threads or asyncio tasks exist that handlers have started."""
-    processes_remain: bool = False
-    """Set only with `saw_stop`: whether processes exist that handlers have started."""
+    has_leftovers: bool = False
+    """The attempt did not succeed, and some of its work still runs. `Cleared` follows when that work is gone."""
+    may_have_background_work: bool = False
+    """The attempt succeeded after starting threads, tasks or programs, which the child leaves alone."""
+    is_exposed: bool = False
+    """A signal to all processes of the worker could have caused the error."""
+    is_disturbed: bool = False
+    """The error is probably due to the cancellation of a task that another attempt had left."""
+
+
+class Cleared(NamedTuple):
+    key: int
+
+
+class Retire(NamedTuple):
+    """The child is not fit for further attempts."""
+
+    key: int | None
+    """The attempt that has caused this, unless it has been reported."""
+    reason: str
+    """What that attempt has done, such as "left programs running"."""
+    has_background_work: bool = True
+    """False if it is certain that no work of a successful attempt still runs."""
+    is_certain: bool = True
+    """False if the leftovers may belong to other attempts."""
 
 
 class Exit(NamedTuple):
-    """Asks an idle child to exit normally, so that its `atexit` functions run."""
+    """Asks a child without running handlers to exit normally, so that its `atexit` functions run."""
+
+    after_background_work: bool = False
 
 
-Message = Load | Ready | LoadFailed | Run | Stop | Output | Finished | Exit
+Message = Load | Ready | LoadFailed | Run | Stop | Output | Finished | Cleared | Retire | Exit
 
-_TYPES = (Load, Ready, LoadFailed, Run, Stop, Output, Finished, Exit)
+_TYPES = (Load, Ready, LoadFailed, Run, Stop, Output, Finished, Cleared, Retire, Exit)
 _HEADER = struct.Struct("<BI")
 READ_BYTES = 64 * 1024
 

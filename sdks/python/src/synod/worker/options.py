@@ -3,13 +3,14 @@
 import argparse
 import ipaddress
 import math
-import os
 import re
 import secrets
 import socket
 import ssl
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
+
+from synod.worker.processors import usable_processors
 
 _DEFAULT_ADDRESSES = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 _MAX_CAPACITY = 10_000
@@ -69,9 +70,14 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
 
 def _add_worker_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    processors = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
     add("modules", nargs="+", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks")
-    add("--processes", type=_count, default=processors, metavar="N", help="child processes (default: one a processor)")
+    add(
+        "--processes",
+        type=_count,
+        default=usable_processors(),
+        metavar="N",
+        help="child processes (default: one a processor, within the CPU quota: %(default)s here)",
+    )
     add("--concurrency", type=_count, default=1, metavar="N", help="attempts that share a process (default: 1)")
     add(
         "--id",

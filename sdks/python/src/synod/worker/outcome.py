@@ -7,6 +7,7 @@ from synod.worker.attempt import StopCause
 from synod.worker.generated import wire
 from synod.worker.messages import Finished
 
+_MAX_QUOTED_CHARACTERS = 500
 _LOSS_MESSAGES = {
     "lease_lapsed": "no coordinator acknowledged a heartbeat in time",
     "outdated": "the cluster has given the attempt up",
@@ -44,6 +45,8 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
     has_failed = finished.error_type is not None
     if cause == "timed_out" or (cause and finished.saw_stop and (has_failed or cause != "cancelled")):
         return of_stop(cause)
+    if finished.is_disturbed:
+        return lost("it awaited a task that was cancelled because another attempt had left it")
     if has_failed:
         return wire.AttemptEnd(
             outcome=wire.ATTEMPT_STATE_FAILED, error_type=finished.error_type, message=finished.error_message
@@ -78,6 +81,10 @@ def of_crash(process_exit: ProcessExit) -> wire.AttemptEnd:
     else:
         end.signal = process_exit.signal_name
     return end
+
+
+def of_interruption(failure: wire.AttemptEnd) -> wire.AttemptEnd:
+    return lost(f"the worker stopped, and its signal also hit the attempt: {failure.message[:_MAX_QUOTED_CHARACTERS]}")
 
 
 def lost(message: str) -> wire.AttemptEnd:

@@ -4,8 +4,11 @@ import asyncio
 import logging
 from collections.abc import Callable
 
+from synod.worker.attempt import Attempt
 from synod.worker.child_process import ChildProcess
 from synod.worker.errors import WorkerError
+from synod.worker.outcome import ProcessExit
+from synod.worker.tasks import race
 
 _logger = logging.getLogger("synod.worker")
 
@@ -18,7 +21,16 @@ class Pool:
     def __init__(self) -> None:
         self.children: list[ChildProcess] = []
         self._tasks: list[asyncio.Task[None]] = []
+        self._exits: dict[ChildProcess, asyncio.Task[ProcessExit]] = {}
         self._closing = False
+
+    @property
+    def has_room(self) -> bool:
+        return any(child.has_room for child in self.children)
+
+    @property
+    def is_stuck(self) -> bool:
+        return bool(self.children) and all(child.is_stuck for child in self.children)
 
     async def run(self, size: int, spawn: Callable[[], ChildProcess]) -> None:
         """Raises `WorkerError` if a child can't be started. The other children run on until `close`."""
@@ -26,11 +38,11 @@ class Pool:
         done, _ = await asyncio.wait(self._tasks, return_when=asyncio.FIRST_COMPLETED)
         done.pop().result()
 
-    def least_loaded(self) -> ChildProcess | None:
-        """Returns None if no child has room."""
+    def least_loaded(self, attempt: Attempt) -> ChildProcess | None:
+        """Returns None if no child can run the attempt now."""
         best = None
         for child in self.children:
-            if child.has_room:
+            if child.has_room and child.can_run(attempt):
                 if not child.attempts:
                     return child
                 if best is None or len(child.attempts) < len(best.attempts):
@@ -41,13 +53,18 @@ class Pool:
         self._closing = True
         for child in self.children:
             child.close()
-        if self._tasks:
-            await asyncio.wait(self._tasks, timeout=_EXIT_TIMEOUT_SECONDS)
+        if self._exits:
+            await asyncio.wait(self._exits.values(), timeout=_EXIT_TIMEOUT_SECONDS)
+        self.kill()
+        await asyncio.gather(*self._tasks, *self._exits.values(), return_exceptions=True)
+
+    def kill(self) -> None:
         for child in self.children:
             child.kill()
-        await asyncio.gather(*self._tasks, return_exceptions=True)
 
     async def _keep_child(self, spawn: Callable[[], ChildProcess]) -> None:
+        """Keeps one child that takes attempts, and beside it at most one that is retired."""
+        retired: list[ChildProcess] = []
         # An import that has worked before may fail for a moment, for example while a database restarts.
         tries_left = 1
         while not self._closing:
@@ -56,17 +73,39 @@ class Pool:
             except OSError as error:
                 raise WorkerError(f"Can't start a process: {error}. Try fewer --processes.") from error
             self.children.append(child)
-            process_exit = await child.wait()
-            self.children.remove(child)
+            exit_task = self._exits[child] = asyncio.create_task(self._await_exit(child))
+            await race(asyncio.shield(exit_task), child.retired.wait())
             if self._closing:
                 return
+            retired = [other for other in (*retired, child) if other in self._exits]
             if child.has_loaded:
                 tries_left = _MAX_FAILED_LOADS
-                if not process_exit.killed_by_watchdog:
-                    _logger.warning("A child process %s. Starting another.", process_exit)
-                continue
-            tries_left -= 1
-            if tries_left == 0:
-                cause = child.load_error or f"The process that imported them {process_exit}."
+                if len(retired) > 1:
+                    await self._make_room(retired)
+            elif retired:
+                # The retired child may hold what the import needs, such as a port or a GPU's memory.
+                await self._make_room(retired)
+            elif tries_left > 1:
+                tries_left -= 1
+                await asyncio.sleep(_RELOAD_DELAY_SECONDS)
+            else:
+                cause = child.load_error or f"The process that imported them {exit_task.result()}."
                 raise WorkerError(f"Can't load the handlers.\n{cause}")
-            await asyncio.sleep(_RELOAD_DELAY_SECONDS)
+
+    async def _make_room(self, retired: list[ChildProcess]) -> None:
+        """Waits until one of the children is gone. Kills the oldest that runs no handler."""
+        exits = [self._exits[child] for child in retired]
+        while not any(task.done() for task in exits):
+            done, _ = await asyncio.wait(exits, timeout=_RELOAD_DELAY_SECONDS, return_when=asyncio.FIRST_COMPLETED)
+            for child in () if done else retired:
+                if child.end_background_work():
+                    break
+
+    async def _await_exit(self, child: ChildProcess) -> ProcessExit:
+        process_exit = await child.wait()
+        self.children.remove(child)
+        del self._exits[child]
+        is_expected = self._closing or process_exit.killed_by_watchdog or child.retired.is_set()
+        if child.has_loaded and not is_expected:
+            _logger.warning("A child process %s. Starting another.", process_exit)
+        return process_exit

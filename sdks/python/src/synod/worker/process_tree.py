@@ -7,8 +7,21 @@ import sys
 from collections import defaultdict
 from contextlib import suppress
 
+STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+
 _PR_SET_PDEATHSIG = 1
 _PR_SET_CHILD_SUBREAPER = 36
+
+
+class Process:
+    def __init__(self, pid: int, stat: bytes) -> None:
+        """`stat` is the content of the file /proc/PID/stat."""
+        fields = stat.rpartition(b")")[2].split()
+        self.pid = pid
+        self.parent = int(fields[1])
+        self.start_tick = int(fields[19])
+        # A process whose main thread has ended shows as a zombie while its other threads run.
+        self.is_zombie = fields[0] == b"Z" and int(fields[17]) <= 1
 
 
 def adopt_orphans() -> None:
@@ -20,20 +33,25 @@ def die_with_parent() -> None:
     _prctl(_PR_SET_PDEATHSIG, signal.SIGKILL)
 
 
-def descendants(ancestor: int) -> list[int]:
-    """Lists the process ids below `ancestor`, with parents before their children."""
+def children_by_parent() -> dict[int, list[Process]]:
     if sys.platform != "linux":
-        return []
+        return {}
     children = defaultdict(list)
     for pid in filter(str.isdigit, os.listdir("/proc")):
         # A process may end at any point in between.
         with suppress(OSError, IndexError), open(f"/proc/{pid}/stat", "rb") as stat:
-            parent = stat.read().rpartition(b")")[2].split()[1]
-            children[int(parent)].append(int(pid))
+            process = Process(int(pid), stat.read())
+            children[process.parent].append(process)
+    return children
+
+
+def descendants(ancestor: int) -> list[int]:
+    """Lists the process ids below `ancestor`, with parents before their children."""
+    children = children_by_parent()
     found = children.pop(ancestor, [])
     for descendant in found:
-        found.extend(children.pop(descendant, []))
-    return found
+        found.extend(children.pop(descendant.pid, []))
+    return [process.pid for process in found]
 
 
 def kill_descendants() -> None:

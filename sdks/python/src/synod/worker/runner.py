@@ -1,5 +1,6 @@
 """Takes each attempt from its assignment to its report."""
 
+import bisect
 import logging
 import math
 import time
@@ -13,10 +14,12 @@ from synod.worker.cluster.lease import Lease
 from synod.worker.cluster.outbox import Outbox
 from synod.worker.generated import wire
 from synod.worker.pool import Pool
+from synod.worker.suspect_failures import SuspectFailures
 
 _logger = logging.getLogger("synod.worker")
 
 _MAX_PREFETCH_WAIT_SECONDS = 0.5
+_MAX_HANDOVERS = 3
 
 
 class Runner:
@@ -27,6 +30,7 @@ class Runner:
         self._capacity = capacity
         self._waiting: deque[Attempt] = deque()
         """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
+        self._suspects = SuspectFailures()
         self._recent_logs = RecentLogs()
         self._cluster_id = ""
         self._highest_token = 0
@@ -35,6 +39,7 @@ class Runner:
         yield from self._waiting
         for child in self._pool.children:
             yield from child.attempts.values()
+        yield from self._suspects.attempts()
 
     def held(self) -> list[wire.AttemptRef]:
         """The attempts that have not ended, or whose reports are not acknowledged."""
@@ -69,6 +74,16 @@ class Runner:
         ]
 
     def welcomed(self, welcome: wire.Welcome) -> None:
+        unfinished = {attempt.assignment.fencing_token for attempt in self.attempts()}
+        reports = self._outbox.unacknowledged()
+        for ref in welcome.outdated:
+            report = reports.get(ref.fencing_token)
+            if report and ref.fencing_token not in unfinished and report.end.outcome != wire.ATTEMPT_STATE_LOST:
+                _logger.warning(
+                    "Attempt %d of job %s was lost, unless its report had arrived before the session broke.",
+                    ref.attempt,
+                    ref.job_id,
+                )
         self.stop(welcome.outdated, "outdated", grace=False)
         if welcome.cluster_id != self._cluster_id:
             # The fencing tokens of a newly founded cluster start over.
@@ -94,14 +109,29 @@ class Runner:
 
     def dispatch(self) -> None:
         """Hands waiting attempts to children, in the order of their assignment."""
-        while self._waiting and (child := self._pool.least_loaded()):
-            if time.monotonic() >= self._waiting[0].lease_end(self._lease.renewed_at):
+        index = 0
+        while index < len(self._waiting):
+            attempt = self._waiting[index]
+            if time.monotonic() >= attempt.lease_end(self._lease.renewed_at):
                 return
-            child.run(self._waiting.popleft())
+            if child := self._pool.least_loaded(attempt):
+                del self._waiting[index]
+                child.run(attempt)
+            elif self._pool.has_room:
+                # The room is in processes whose event loops are blocked. A later attempt may need only a thread.
+                index += 1
+            else:
+                return
 
     def ended(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
+        if attempt.started_at_ms is None and attempt.stop_cause is None and attempt.handovers < _MAX_HANDOVERS:
+            # The process died before it took the attempt, so another one can run it.
+            bisect.insort(self._waiting, attempt, key=lambda it: it.assignment.fencing_token)
+            self.dispatch()
+            return
         self.dispatch()
-        self._report_end(attempt, end)
+        if not self._suspects.hold(attempt, end, time.monotonic()):
+            self._report_end(attempt, end)
         # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
         if len(self._waiting) <= self._capacity:
             self._outbox.flush()
@@ -114,8 +144,11 @@ class Runner:
                 if attempt.assignment.fencing_token in tokens:
                     child.stop(key, cause, grace=grace)
 
-    def give_back_waiting(self) -> None:
-        self._end_waiting(lambda _: True, outcome.of_stop("stopped"))
+    def worker_signalled(self) -> None:
+        self._suspects.is_worker_signalled = True
+
+    def give_back_waiting(self, reason: str) -> None:
+        self._end_waiting(lambda _: True, outcome.lost(reason))
 
     def renew_lease(self, sent_at: float) -> None:
         now = time.monotonic()
@@ -128,7 +161,12 @@ class Runner:
 
     def sweep(self) -> None:
         """Called periodically. An attempt that starts and ends between two calls needs only one report."""
-        self._enforce_limits(time.monotonic())
+        now = time.monotonic()
+        self._enforce_limits(now)
+        for attempt, end in self._suspects.take_decided(now):
+            self._report_end(attempt, end)
+        # A blocked event loop may be running again.
+        self.dispatch()
         for attempt in self.attempts():
             if attempt.started_at_ms is not None and not attempt.start_reported:
                 attempt.start_reported = True
@@ -156,8 +194,7 @@ class Runner:
         report = attempt.report(end)
         if attempt.started_at_ms is None and end.outcome == wire.ATTEMPT_STATE_LOST:
             report.end.error_type = "notStarted"
-        elif end.message:
-            _logger.warning("Attempt %d of job %s ended: %s", report.attempt, report.job_id, end.message)
+        _log_end(attempt, end)
         if log := attempt.log:
             log.close()
             report.end.stdout_tail = log.stdout.tail()
@@ -165,3 +202,20 @@ class Runner:
             self._recent_logs.add(report.job_id, report.attempt, attempt.assignment.spec.queue, log)
         if attempt.stop_cause != "outdated":
             self._outbox.add(report)
+
+
+def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:
+    number, job_id = attempt.assignment.attempt, attempt.assignment.job_id
+    if attempt.stop_cause == "outdated":
+        end = outcome.of_stop("outdated")
+    if end.outcome == wire.ATTEMPT_STATE_LOST and attempt.started_at_ms is None:
+        # Giving back a prefetched attempt is routine, and costs its job nothing.
+        level = logging.INFO if attempt.assignment.prefetched else logging.WARNING
+        _logger.log(level, "Attempt %d of job %s was lost: %s. It had not started.", number, job_id, end.message)
+    elif end.outcome == wire.ATTEMPT_STATE_LOST:
+        _logger.warning("Attempt %d of job %s was lost: %s", number, job_id, end.message)
+    elif end.HasField("snooze_ms"):
+        # The message of a snooze is meant only for a cluster that refuses it.
+        _logger.debug("Attempt %d of job %s asked to snooze for %d ms.", number, job_id, end.snooze_ms)
+    elif end.message:
+        _logger.warning("Attempt %d of job %s ended: %s", number, job_id, end.message)

@@ -1,6 +1,7 @@
 """The worker's main process. It connects the cluster to the children, and decides when the worker stops."""
 
 import asyncio
+import enum
 import importlib.metadata
 import logging
 import signal
@@ -20,16 +21,26 @@ from synod.worker.errors import WorkerError
 from synod.worker.generated import wire
 from synod.worker.options import WorkerOptions
 from synod.worker.pool import Pool
+from synod.worker.process_tree import STOP_SIGNALS
 from synod.worker.runner import Runner
 from synod.worker.tasks import race
 
 _logger = logging.getLogger("synod.worker")
 
-_STOP_SIGNALS = (signal.SIGTERM, signal.SIGINT)
+_STUCK = "its processes are blocked, or wait to be replaced"
 _SWEEP_INTERVAL_SECONDS = 0.05
 # How long a drained worker tries to deliver its last reports: normally, and when it was told to hurry.
 _DELIVERY_TIMEOUT_SECONDS = 60
 _HURRIED_DELIVERY_TIMEOUT_SECONDS = 3
+
+
+class _Urgency(enum.IntEnum):
+    """Each signal raises the urgency by one step."""
+
+    NONE = 0
+    DRAIN = 1
+    STOP = 2
+    KILL = 3
 
 
 class Supervisor:
@@ -56,20 +67,26 @@ class Supervisor:
         self._handlers: list[str] = []
         self._loaded = asyncio.Event()
         self._draining = asyncio.Event()
-        self._signals = 0
+        self._urgency = _Urgency.NONE
+        self._is_closing = False
+        self._has_lost_pool = False
         self._pool_error: WorkerError | None = None
 
     async def run(self) -> None:
         """Returns when the worker has drained. No child is left, even if this raises `WorkerError`."""
         loop = asyncio.get_running_loop()
-        for number in _STOP_SIGNALS:
+        for number in STOP_SIGNALS:
             loop.add_signal_handler(number, self._signalled)
+        signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
         try:
             await race(self._run_pool(), self._run_session(), self._heartbeats.run(), self._sweep(), self._drain())
         finally:
+            self._is_closing = True
+            self._runner.give_back_waiting("the worker stopped")
             await self._pool.close()
             # One more Ctrl-C during the exit would only print a traceback.
-            for number in _STOP_SIGNALS:
+            signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
+            for number in STOP_SIGNALS:
                 loop.remove_signal_handler(number)
                 signal.signal(number, signal.SIG_IGN)
         if self._pool_error:
@@ -124,7 +141,12 @@ class Supervisor:
         try:
             await self._pool.run(self._options.processes, self._spawn)
         except WorkerError as error:
-            self._pool_error = error
+            if self._urgency == _Urgency.NONE:
+                self._pool_error = error
+            else:
+                # The signal may have killed a program that an import was running.
+                _logger.warning("%s", error)
+            self._has_lost_pool = True
             self._draining.set()
             # The other children may finish their attempts. The end of the drain cancels this wait.
             await asyncio.Future()
@@ -137,7 +159,7 @@ class Supervisor:
 
     def _child_ready(self, ready: messages.Ready) -> None:
         self._queue_by_handler = ready.queue_by_handler
-        if sum(child.has_loaded for child in self._pool.children) == self._options.processes:
+        if sum(child.has_loaded for child in self._pool.children) >= self._options.processes:
             self._loaded.set()
         self._runner.dispatch()
 
@@ -149,14 +171,21 @@ class Supervisor:
     async def _sweep(self) -> None:
         while True:
             await asyncio.sleep(_SWEEP_INTERVAL_SECONDS)
+            if self._session.pause(_STUCK if self._pool.is_stuck else None):
+                self._runner.give_back_waiting(f"the worker can't run it: {_STUCK}")
             self._runner.sweep()
 
     def _signalled(self) -> None:
-        self._signals += 1
+        self._urgency = _Urgency(min(self._urgency + 1, _Urgency.KILL))
+        # The cluster must learn of the drain before any attempt is reported as lost, or it counts the loss.
+        self._session.drain()
         self._draining.set()
-        if self._signals == 1:
+        self._runner.worker_signalled()
+        if self._is_closing:
+            self._pool.kill()
+        elif self._urgency == _Urgency.DRAIN:
             _logger.info("Draining: running attempts may finish. Send the signal again to stop them.")
-        elif self._signals == 2:
+        elif self._urgency == _Urgency.STOP:
             _logger.info("Stopping the running attempts. Send the signal again to kill them.")
 
     async def _drain(self) -> None:
@@ -166,11 +195,13 @@ class Supervisor:
         started_at = last_busy_at = time.monotonic()
         while True:
             now = time.monotonic()
-            is_hurried = self._signals >= 2 or now - started_at >= self._options.stop_timeout_seconds
+            if now - started_at >= self._options.stop_timeout_seconds:
+                self._urgency = max(self._urgency, _Urgency.STOP)
+            is_hurried = self._urgency >= _Urgency.STOP
             if is_hurried:
-                self._runner.stop(self._runner.held(), "stopped", grace=self._signals < 3)
-            if self._pool_error:
-                self._runner.give_back_waiting()
+                self._runner.stop(self._runner.held(), "stopped", grace=self._urgency < _Urgency.KILL)
+            if self._has_lost_pool:
+                self._runner.give_back_waiting("the worker stopped")
             is_idle = not any(self._runner.attempts())
             self._session.leave_when_idle(is_idle)
             if not is_idle:

@@ -28,9 +28,11 @@ _POLL_INTERVAL_SECONDS = 0.1
 def main(control_fd: int, shared_fd: int, command: list[str]) -> None:
     process_tree.adopt_orphans()
     os.set_inheritable(control_fd, False)
-    signal_fd = _redirect_signals()
     shared = shared_state.SharedState(shared_fd)
+    signal_fd = _redirect_signals(shared)
+    # The supervisor has blocked these signals. The child inherits that, so they can't kill it while it starts.
     child = os.posix_spawn(command[0], command, os.environ)
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, process_tree.STOP_SIGNALS)
 
     status = _watch(child, shared, control_fd, signal_fd)
     was_killed = status is None or time.monotonic() >= shared.deadline
@@ -46,13 +48,18 @@ def main(control_fd: int, shared_fd: int, command: list[str]) -> None:
     os.killpg(os.getpid(), signal.SIGKILL)
 
 
-def _redirect_signals() -> int:
+def _redirect_signals(shared: shared_state.SharedState) -> int:
     """Returns a pipe that becomes readable at a signal. A service manager's SIGTERM is meant for the supervisor."""
+
+    def note(number: int, _: object) -> None:
+        if number in process_tree.STOP_SIGNALS:
+            shared.is_signalled = True
+
     reader, writer = os.pipe()
     os.set_blocking(writer, False)
     signal.set_wakeup_fd(writer)
-    for number in (signal.SIGCHLD, signal.SIGTERM, signal.SIGINT, signal.SIGHUP):
-        signal.signal(number, lambda *_: None)
+    for number in (signal.SIGCHLD, signal.SIGHUP, *process_tree.STOP_SIGNALS):
+        signal.signal(number, note)
     return reader
 
 

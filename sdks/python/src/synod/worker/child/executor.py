@@ -2,13 +2,15 @@
 
 import asyncio
 import contextvars
+import inspect
 import math
 import os
 import threading
 import time
-from collections.abc import Mapping
+from collections.abc import Awaitable, Coroutine, Mapping
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
+from dataclasses import dataclass
 from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -16,11 +18,14 @@ from typing import TYPE_CHECKING, Any
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.handlers import Handler
 from synod.serialization import InvalidResult
-from synod.worker import process_tree
-from synod.worker.child import errors
+from synod.worker.child import errors, event_loop
+from synod.worker.child.leftovers import Leftovers
 from synod.worker.child.link import Link
 from synod.worker.child.output import Output, current_key
-from synod.worker.messages import Finished, Run, Stop
+from synod.worker.child.process_state import ProcessState
+from synod.worker.child.signals import StopSignals
+from synod.worker.child.work import Tracker, Work
+from synod.worker.messages import Exit, Finished, Message, Retire, Run, Stop
 from synod.worker.shared_state import SharedState
 
 if TYPE_CHECKING:
@@ -28,6 +33,15 @@ if TYPE_CHECKING:
 
 _MAX_RESULT_BYTES = 64 * 1024
 _THREAD_PREFIX = "synod-worker"
+_PULSE_SECONDS = 0.25
+_BACKGROUND_POLL_SECONDS = 0.25
+
+
+@dataclass
+class _Call:
+    run: Run
+    context: Context
+    work: Work
 
 
 class Executor:
@@ -39,48 +53,94 @@ class Executor:
         link: Link,
         output: Output,
         shared: SharedState,
-        loop: asyncio.AbstractEventLoop,
+        tracker: Tracker,
+        signals: StopSignals,
     ) -> None:
         self._handlers = handlers
         self._link = link
         self._output = output
         self._shared = shared
-        self._loop = loop
+        self._tracker = tracker
+        self._signals = signals
+        self._loop = tracker.loop
+        self._process_state = ProcessState(self._loop)
+        self._may_change_while_idle = False
+        """Whether attempts have left threads or garbage behind, which can change the process between two jobs."""
+        self._is_shared = False
         self._lock = threading.Lock()
         self._contexts: dict[int, Context] = {}
+        """The attempts whose handlers have not returned."""
         self._early_stops: dict[int, CancelReason] = {}
         """Requests to stop that have overtaken their `Run` message."""
         self._tasks: set[asyncio.Task[Any]] = set()
         """The tasks that run handlers. The event loop itself keeps only weak references."""
-        self._initial_threads = set(threading.enumerate())
-        self._initial_processes = set(process_tree.descendants(os.getppid()))
 
     def serve(self, concurrency: int, stops: Link) -> None:
         """Returns when the supervisor asks the process to exit."""
+        self._is_shared = concurrency > 1
         threading.Thread(target=self._receive_stops, args=(stops,), name=f"{_THREAD_PREFIX}-stops", daemon=True).start()
-        if concurrency == 1:
-            self._serve_in_main_thread()
-            return
-        threading.Thread(target=self._dispatch, args=(concurrency,), name=f"{_THREAD_PREFIX}-runs", daemon=True).start()
-        self._loop.run_forever()
+        last_message = self._serve_in_parallel(concurrency) if self._is_shared else self._serve_in_main_thread()
+        if isinstance(last_message, Exit) and last_message.after_background_work:
+            self._await_background_work()
+        if self._tracker.active():
+            # A normal exit would wait for the threads that an abandoned attempt has left.
+            os._exit(0)
 
-    def _serve_in_main_thread(self) -> None:
-        while isinstance(run := self._link.receive(), Run):
-            context = self._accept(run)
+    def _serve_in_main_thread(self) -> Message:
+        while True:
+            # Tasks that an attempt has left must run on now, and not wake up inside a later job.
+            if self._tracker.has_used_loop and self._can_run_loop() and not self._link.has_buffered_data:
+                event_loop.run_until_readable(self._loop, self._link.fileno())
+            run = self._link.receive()
+            if not isinstance(run, Run):
+                return run
+            call = self._accept(run)
             if self._is_async(run):
-                self._loop.run_until_complete(self._run_async(run, context))
+                self._run_on_loop(self._run_async(call))
             else:
-                contextvars.copy_context().run(self._run_sync, run, context)
+                # `asyncio.run` in an earlier handler has unset the current loop.
+                asyncio.set_event_loop(self._loop)
+                contextvars.copy_context().run(self._run_sync, call)
 
-    def _dispatch(self, concurrency: int) -> None:
-        threads = ThreadPoolExecutor(concurrency, _THREAD_PREFIX)
-        while isinstance(run := self._link.receive(), Run):
-            context = self._accept(run)
-            if self._is_async(run):
-                asyncio.run_coroutine_threadsafe(self._run_async(run, context), self._loop)
+    def _serve_in_parallel(self, concurrency: int) -> Message:
+        last_message: asyncio.Future[Message] = self._loop.create_future()
+
+        def dispatch() -> None:
+            threads = ThreadPoolExecutor(concurrency, _THREAD_PREFIX)
+            while isinstance(run := self._link.receive(), Run):
+                call = self._accept(run)
+                if self._is_async(run):
+                    self._run_on_loop(self._run_async(call))
+                else:
+                    threads.submit(contextvars.copy_context().run, self._run_sync, call)
+            self._loop.call_soon_threadsafe(last_message.set_result, run)
+
+        threading.Thread(target=dispatch, name=f"{_THREAD_PREFIX}-runs", daemon=True).start()
+        self._pulse()
+        event_loop.run_until_done(self._loop, last_message)
+        return last_message.result()
+
+    def _pulse(self) -> None:
+        """Shows the supervisor that no handler blocks the loop."""
+        self._shared.loop_ran_at = time.monotonic()
+        self._loop.call_later(_PULSE_SECONDS, self._pulse)
+
+    def _await_background_work(self) -> None:
+        while self._tracker.has_background_work():
+            if self._can_run_loop():
+                event_loop.run_for(self._loop, _BACKGROUND_POLL_SECONDS)
             else:
-                threads.submit(contextvars.copy_context().run, self._run_sync, run, context)
-        self._loop.call_soon_threadsafe(self._loop.stop)
+                time.sleep(_BACKGROUND_POLL_SECONDS)
+
+    def _can_run_loop(self) -> bool:
+        """The user's code may have closed the loop, or may run it in a thread of its own."""
+        return not self._loop.is_closed() and not self._loop.is_running()
+
+    def _run_on_loop(self, coroutine: Coroutine[Any, Any, None]) -> None:
+        if self._is_shared:
+            asyncio.run_coroutine_threadsafe(coroutine, self._loop)
+        else:
+            event_loop.run_until_done(self._loop, self._loop.create_task(coroutine))
 
     def _receive_stops(self, stops: Link) -> None:
         while isinstance(stop := stops.receive(), Stop):
@@ -89,12 +149,14 @@ class Executor:
                 if stop.key > self._shared.started_key:
                     self._early_stops[stop.key] = stop.reason
             if context:
-                context.request_cancel(stop.reason)
+                # Later attempts need this thread, even if a callback calls `sys.exit`.
+                with suppress(BaseException):
+                    context.request_cancel(stop.reason)
 
     def _is_async(self, run: Run) -> bool:
         return run.handler in self._handlers and self._handlers[run.handler].is_async
 
-    def _accept(self, run: Run) -> Context:
+    def _accept(self, run: Run) -> _Call:
         if time.monotonic() >= self._shared.deadline:
             # The supervisor was suspended while it sent the attempt, and the watchdog is about to kill this process.
             os._exit(1)
@@ -106,81 +168,138 @@ class Executor:
             write_log=partial(self._output.write_line, run.key),
             load_spec=partial(_load_spec, run.spec),
         )
+        work = self._tracker.begin(run.key, _package_of(self._handlers.get(run.handler)))
         with self._lock:
+            if not self._contexts and self._may_change_while_idle:
+                self._process_state.restore(is_in_use=False)
+                self._shared.has_background_work = self._tracker.has_background_activities()
             self._shared.started_key = run.key
             self._contexts[run.key] = context
             if reason := self._early_stops.pop(run.key, None):
                 context.request_cancel(reason)
-        return context
+        return _Call(run, context, work)
 
-    def _run_sync(self, run: Run, context: Context) -> None:
+    def _run_sync(self, call: _Call) -> None:
         try:
-            finished = self._succeeded(run, self._invoke(run, context))
+            value = self._invoke(call)
+            is_pending = inspect.isawaitable(value)
+            result = None if is_pending else self._encode(call.run, value)
         except BaseException as error:
-            finished = self._failed(run, context, error)
-        self._finish(finished, context)
+            self._finish(call, error=error)
+            return
+        if is_pending:
+            # A lambda or a decorator has hidden an `async def`.
+            self._run_on_loop(self._run_async(call, value))
+        else:
+            self._finish(call, result=result)
 
-    async def _run_async(self, run: Run, context: Context) -> None:
+    async def _run_async(self, call: _Call, awaitable: Awaitable[object] | None = None) -> None:
         task = asyncio.current_task()
         assert task is not None
         self._tasks.add(task)
-        context.on_cancel(partial(self._loop.call_soon_threadsafe, task.cancel))
+        self._tracker.disown(task)
+        call.context.on_cancel(partial(self._loop.call_soon_threadsafe, task.cancel))
         try:
-            finished = self._succeeded(run, await self._invoke(run, context))
+            result = self._encode(call.run, await (self._invoke(call) if awaitable is None else awaitable))
         except BaseException as error:
-            finished = self._failed(run, context, error)
-        self._finish(finished, context)
+            self._finish(call, error=error)
+        else:
+            self._finish(call, result=result)
         self._tasks.remove(task)
 
-    def _invoke(self, run: Run, context: Context) -> Any:
+    def _invoke(self, call: _Call) -> Any:
+        run, context = call.run, call.context
         current_key.set(run.key)
+        self._tracker.enter(call.work)
         context.raise_if_cancelled()
         handler = self._handlers.get(run.handler)
         if handler is None:
             raise LookupError(f"the worker's modules no longer have the handler {run.handler}: restart the worker")
         return handler.invoke(handler.decode_payload(run.payload, secret=run.secret_payload), context)
 
-    def _succeeded(self, run: Run, value: object) -> Finished:
+    def _encode(self, run: Run, value: object) -> bytes | None:
         result = self._handlers[run.handler].encode_result(value)
         if result is not None and len(result) > _MAX_RESULT_BYTES:
             raise InvalidResult(
                 f"the result has {len(result)} bytes, more than {_MAX_RESULT_BYTES}: store it and return where"
             )
-        return Finished(run.key, result)
+        return result
 
-    def _failed(self, run: Run, context: Context, error: BaseException) -> Finished:
-        if self._link.is_inherited and isinstance(error, SystemExit):
-            self._output.flush()
-            os._exit(error.code if isinstance(error.code, int) else int(error.code is not None))
-        has_stopped = context.cancelled and isinstance(error, Cancelled | asyncio.CancelledError)
-        has_snoozed = context.snoozed_for is not None and isinstance(error, Snoozed)
-        if not (has_stopped or has_snoozed):
-            with suppress(OSError):
-                self._output.write_line(run.key, errors.traceback_of(error), is_stderr=True)
-        return Finished(run.key, error_type=errors.type_of(error), error_message=errors.message_of(error))
-
-    def _finish(self, finished: Finished, context: Context) -> None:
-        self._output.flush()
+    def _finish(self, call: _Call, *, result: bytes | None = None, error: BaseException | None = None) -> None:
         if self._link.is_inherited:
-            # The handler has forked, and the fork has returned from the handler too.
-            os._exit(0 if finished.error_type is None else 1)
-        del self._contexts[finished.key]
+            self._exit_fork(call, error)
+        key, context, work = call.run.key, call.context, call.work
+        is_exposed = error is not None and self._is_exposed_to_signals(work)
+        self._output.flush()
+        with self._lock:
+            del self._contexts[key]
+            self._may_change_while_idle |= work.has_activities or error is not None
+            changed_setting = self._process_state.restore(is_in_use=bool(self._contexts))
+        finished = self._outcome_of(call, result, error)._replace(saw_stop=context.cancelled, is_exposed=is_exposed)
+        self._output.flush()
+        if changed_setting:
+            self._link.send(Retire(key, f"ended with a change to {changed_setting}"))
+
+        if error is None and finished.snooze_ms is None and not finished.saw_stop:
+            work.state = "succeeded"
+            self._tracker.forget(work)
+            self._link.send(finished._replace(may_have_background_work=work.has_activities or work.has_programs))
+            return
+        work.state = "abandoned"
+        leftovers = Leftovers(work, self._tracker, self._link)
+        if leftovers.exist():
+            self._link.send(finished._replace(has_leftovers=True))
+            leftovers.end_in_background()
+        else:
+            self._tracker.forget(work)
+            self._link.send(finished)
+
+    def _outcome_of(self, call: _Call, result: bytes | None, error: BaseException | None) -> Finished:
+        key, context = call.run.key, call.context
+        if error is not None and not _is_requested_exit(error, context):
+            self._log_traceback(key, error)
         if context.snoozed_for is not None:
-            finished = Finished(finished.key, snooze_ms=math.ceil(context.snoozed_for / timedelta(milliseconds=1)))
-        if context.cancelled:
-            finished = finished._replace(
-                saw_stop=True, threads_remain=self._threads_remain(), processes_remain=self._processes_remain()
-            )
-        self._link.send(finished)
+            return Finished(key, snooze_ms=math.ceil(context.snoozed_for / timedelta(milliseconds=1)))
+        if error is None:
+            return Finished(key, result)
+        return Finished(
+            key,
+            error_type=errors.type_of(error),
+            error_message=errors.message_of(error),
+            is_disturbed=call.work.is_disturbed and isinstance(error, asyncio.CancelledError),
+        )
 
-    def _threads_remain(self) -> bool:
-        if asyncio.all_tasks(self._loop) - self._tasks:
-            return True
-        new_threads = set(threading.enumerate()) - self._initial_threads
-        return any(not thread.name.startswith(_THREAD_PREFIX) for thread in new_threads)
+    def _is_exposed_to_signals(self, work: Work) -> bool:
+        # A program that the modules or an earlier attempt have started may have served this attempt.
+        may_share_programs = self._tracker.has_run_programs and self._shared.is_signalled
+        return work.has_programs or may_share_programs or not self._signals.are_ignored
 
-    def _processes_remain(self) -> bool:
-        return not self._initial_processes.issuperset(process_tree.descendants(os.getppid()))
+    def _log_traceback(self, key: int, error: BaseException) -> None:
+        with suppress(OSError):
+            self._output.write_line(key, errors.traceback_of(error), is_stderr=True)
+
+    def _exit_fork(self, call: _Call, error: BaseException | None) -> None:
+        """The handler has forked, and the fork has left the handler too."""
+        status = int(error is not None)
+        if isinstance(error, SystemExit):
+            status = error.code if isinstance(error.code, int) else int(error.code is not None)
+        elif error is not None:
+            self._log_traceback(call.run.key, error)
+        self._output.flush()
+        os._exit(status)
+
+
+def _is_requested_exit(error: BaseException, context: Context) -> bool:
+    """Whether the exception only carries out a snooze or a request to stop. A task group may have wrapped it."""
+    if errors.is_group(error):
+        return all(_is_requested_exit(inner, context) for inner in getattr(error, "exceptions", ()))
+    if isinstance(error, Snoozed):
+        return context.snoozed_for is not None
+    return context.cancelled and isinstance(error, Cancelled | asyncio.CancelledError)
+
+
+def _package_of(handler: Handler[Any, Any] | None) -> str:
+    return str(getattr(handler and handler.function, "__module__", "")).partition(".")[0]
 
 
 def _load_spec(data: bytes) -> "JobSpec":

@@ -22,6 +22,13 @@ class Link:
         """Whether this process is a fork of the child, which must not use the socket."""
         return os.getpid() != self._pid
 
+    @property
+    def has_buffered_data(self) -> bool:
+        return bool(self._received)
+
+    def fileno(self) -> int:
+        return self._socket.fileno()
+
     def receive(self) -> messages.Message:
         while (message := messages.take_message(self._received)) is None:
             data = self._socket.recv(messages.READ_BYTES)

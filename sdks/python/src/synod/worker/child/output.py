@@ -52,15 +52,30 @@ class Output:
                 chunk = chunk[os.write(fd, chunk) :]
 
     def flush(self) -> None:
-        # A handler may have closed a stream.
+        # A handler may have closed a descriptor.
         with suppress(ValueError, OSError):
             self._stdout.flush()
             self._stderr.flush()
 
     def _open(self, fd: int) -> io.TextIOWrapper:
         # A buffer would mix the output of attempts that share the process.
-        binary = _AttemptWriter(self, fd) if self._is_shared else io.BufferedWriter(io.FileIO(fd, "w", closefd=False))
-        return io.TextIOWrapper(binary, "utf-8", "backslashreplace", line_buffering=True, write_through=True)
+        binary = _AttemptWriter(self, fd) if self._is_shared else _LastingBuffer(io.FileIO(fd, "w", closefd=False))
+        return _LastingStream(binary, "utf-8", "backslashreplace", line_buffering=True, write_through=True)
+
+
+class _LastingStream(io.TextIOWrapper):
+    """Stays usable when a handler closes or detaches it, because later attempts and `logging` still need it."""
+
+    def close(self) -> None:
+        self.flush()
+
+    def detach(self) -> Any:
+        return self.buffer
+
+
+class _LastingBuffer(io.BufferedWriter):
+    def close(self) -> None:
+        self.flush()
 
 
 class _AttemptWriter(io.FileIO):
@@ -72,3 +87,6 @@ class _AttemptWriter(io.FileIO):
         data = bytes(buffer)
         self._output.write(current_key.get(), data, self.fileno())
         return len(data)
+
+    def close(self) -> None:
+        """Stays open for later attempts."""

@@ -45,6 +45,9 @@ class Session:
         """The fields of Hello by which an outdated cluster recognizes that it is outdated."""
         self._failures = 0
         self._draining = False
+        self._pause_reason: str | None = None
+        self._has_paused = False
+        self._knows_ready = False
         self._leaving = False
         self._goodbye_sent = False
         self._copies_output = False
@@ -73,6 +76,17 @@ class Session:
         """Asks for no more assignments, in this and every later session."""
         self._draining = True
         self._outbox.due.set()
+
+    def pause(self, reason: str | None) -> bool:
+        """Asks for no assignments until this is called with None. Returns whether the worker is paused now."""
+        # An old coordinator could not put the worker back into service.
+        reason = reason if self._knows_ready else None
+        if reason != self._pause_reason:
+            if reason is not None:
+                _logger.warning("The worker takes no jobs for now: %s.", reason)
+            self._pause_reason = reason
+            self._outbox.due.set()
+        return reason is not None
 
     def leave_when_idle(self, is_idle: bool) -> None:
         """While `is_idle` is true, the session says goodbye as soon as all reports are acknowledged."""
@@ -129,19 +143,28 @@ class Session:
         hello.MergeFrom(self._served)
         await stream.write(wire.SessionRequest(hello=hello))
         await welcomed.wait()
-        draining_sent = False
+        draining_sent = pause_sent = False
+        # The pause of an earlier session may still be in force.
+        is_ready_due = self._has_paused and self._knows_ready
         while True:
             self._outbox.due.clear()
             if self._draining and not draining_sent:
                 draining_sent = True
                 await stream.write(wire.SessionRequest(draining=wire.Draining(reason="the worker is stopping")))
                 await stream.write(wire.SessionRequest(reports=self._outbox.barrier()))
+            elif self._pause_reason is not None and not pause_sent and not draining_sent:
+                self._has_paused = pause_sent = is_ready_due = True
+                await stream.write(wire.SessionRequest(draining=wire.Draining(reason=self._pause_reason)))
             elif unannounced:
                 request = wire.SessionRequest(output_written=wire.OutputWritten(attempts=unannounced))
                 unannounced.clear()
                 await stream.write(request)
             elif batch := self._outbox.next_batch():
                 await stream.write(wire.SessionRequest(reports=batch))
+            elif is_ready_due and self._pause_reason is None and not draining_sent:
+                # This follows the reports, so that the attempts that were given back don't count as losses.
+                pause_sent = is_ready_due = False
+                await stream.write(wire.SessionRequest(ready=wire.Ready()))
             elif self._leaving and self._outbox.is_empty and self.is_open:
                 self._goodbye_sent = True
                 await stream.write(wire.SessionRequest(goodbye=wire.Goodbye()))
@@ -179,6 +202,7 @@ class Session:
             self._served = wire.Hello(served_cluster_id=welcome.cluster_id, served_base=welcome.base)
         self.is_open = True
         self._copies_output = welcome.copies_output
+        self._knows_ready = welcome.knows_ready
         self._failures = 0
         self._owner.welcomed(welcome, address)
 

@@ -1,0 +1,198 @@
+"""Handlers that leave work behind, or change their process. Work holds the file `lock` for as long as it runs."""
+
+import asyncio
+import codecs
+import fcntl
+import logging
+import os
+import resource
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from pathlib import Path
+from typing import IO, Any
+
+import synod
+
+POOL = ThreadPoolExecutor(1)
+TASKS: set[asyncio.Task[None]] = set()
+
+
+def take_lock() -> IO[str]:
+    lock = Path("lock").open("w")  # noqa: SIM115
+    fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    return lock
+
+
+def wait_for(name: str) -> None:
+    while not Path(name).exists():
+        time.sleep(0.01)
+
+
+def work_until(name: str, lock: IO[str]) -> None:
+    with lock:
+        wait_for(name)
+
+
+async def work_forever(lock: IO[str]) -> None:
+    with lock:
+        await asyncio.Future()
+
+
+async def refuse() -> None:
+    raise ValueError("bad row")
+
+
+@synod.handler("leave")
+def leave(what: str, context: synod.Context) -> None:
+    lock = take_lock()
+    if what == "pool call":
+        call = POOL.submit(work_until, "never", lock)
+        while not call.running():
+            time.sleep(0.01)
+    elif what == "daemon":
+        with lock:
+            subprocess.run("sleep 600 &", shell=True, check=True, pass_fds=[lock.fileno()], start_new_session=True)
+    elif what == "fork":
+        with lock:
+            if os.fork() == 0:
+                wait_for("never")
+    else:
+        threading.Thread(target=work_until, args=("done", lock)).start()
+    if what == "thread, and snooze":
+        context.snooze(timedelta(hours=1))
+    raise ValueError(what)
+
+
+@synod.handler("warm_up")
+async def warm_up() -> int:
+    """Afterwards, both pools have an idle thread."""
+    POOL.submit(int).result()
+    return await asyncio.to_thread(os.getpid)
+
+
+@synod.handler("leave_async")
+async def leave_async(what: str) -> None:
+    if what == "branch":
+        await asyncio.gather(work_forever(take_lock()), refuse())
+    if what == "task":
+        TASKS.add(asyncio.create_task(work_forever(take_lock())))
+        await asyncio.sleep(0)
+    if what == "timer":
+        asyncio.get_running_loop().call_later(600, take_lock().close)
+    if what == "to_thread":
+        await asyncio.to_thread(start_and_work_forever)
+    raise ValueError(what)
+
+
+def start_and_work_forever() -> None:
+    lock = take_lock()
+    Path("started").touch()
+    work_until("never", lock)
+
+
+@synod.handler("start_background")
+async def start_background() -> int:
+    """Each kind of work answers the file `ask` with a file of its own name."""
+
+    def answer() -> None:
+        wait_for("ask")
+        Path("thread").touch()
+
+    async def answer_async() -> None:
+        while not Path("ask").exists():
+            await asyncio.sleep(0.01)
+        Path("task").touch()
+
+    threading.Thread(target=answer, daemon=True).start()
+    TASKS.add(asyncio.create_task(answer_async()))
+    subprocess.run("(until [ -e ask ]; do sleep 0.05; done; touch program) &", shell=True, check=True)
+    return os.getpid()
+
+
+@synod.handler("die_later")
+def die_later(how: str) -> None:
+    def die() -> None:
+        wait_for("started")
+        try:
+            os._exit(1) if how == "exit" else signal.raise_signal(signal.SIGKILL)
+        finally:
+            Path("release").touch()
+
+    threading.Thread(target=die).start()
+
+
+def rewrap_stdout() -> None:
+    sys.stdout = codecs.getwriter("ascii")(sys.stdout.detach())  # type: ignore[union-attr]
+
+
+CHANGES: dict[str, Callable[[], object]] = {
+    "directory": lambda: os.chdir("/"),
+    "environment": lambda: os.environ.clear(),
+    "umask": lambda: os.umask(0o777),
+    "closed stream": lambda: sys.stderr.close(),
+    "detached stream": rewrap_stdout,
+    "descriptor": lambda: os.close(1),
+    "alarm": lambda: signal.alarm(600),
+    "recursion": lambda: sys.setrecursionlimit(100),
+    "limit": lambda: resource.setrlimit(resource.RLIMIT_FSIZE, (0, resource.getrlimit(resource.RLIMIT_FSIZE)[1])),
+    "socket timeout": lambda: socket.setdefaulttimeout(0.001),
+}
+
+
+@synod.handler("change")
+def change(what: str) -> None:
+    if what == "closed loop":
+        asyncio.get_event_loop().close()
+    elif what == "stdin":
+        sys.stdin.close()
+    elif what == "import":
+        __import__("lazy_settings")
+    else:
+        CHANGES[what]()
+
+
+@synod.handler("disturb_loop")
+async def disturb_loop() -> None:
+    async def leave_process() -> None:
+        sys.exit(2)
+
+    signal.signal(signal.SIGTERM, signal.SIG_DFL)
+    asyncio.get_running_loop().stop()
+    await asyncio.create_task(leave_process())
+
+
+@synod.handler("inspect_process")
+async def inspect_process() -> dict[str, Any]:
+    print("printed \N{CHECK MARK}")
+    logging.warning("logged")
+    umask = os.umask(0)
+    os.umask(umask)
+    return {
+        "directory": os.getcwd(),
+        "environment": sorted(os.environ),
+        "umask": umask,
+        "stdin": sys.stdin.read(),
+        "alarm": signal.alarm(0),
+        "survives SIGTERM": callable(signal.getsignal(signal.SIGTERM)),
+        "recursion": sys.getrecursionlimit(),
+        "limit": resource.getrlimit(resource.RLIMIT_FSIZE),
+        "socket timeout": socket.getdefaulttimeout(),
+    }
+
+
+@synod.handler("encode")
+def encode() -> None:
+    program = "import os, time\nopen('started', 'w')\nwhile not os.path.exists('release'): time.sleep(0.01)"
+    subprocess.run([sys.executable, "-S", "-c", program], check=True)
+
+
+@synod.handler("hidden_async")
+def hidden_async(delay: float) -> Any:
+    return asyncio.sleep(delay, "awaited")
