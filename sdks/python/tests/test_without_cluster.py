@@ -51,6 +51,24 @@ def test_a_failure_has_the_handlers_traceback(client: TestClient) -> None:
     assert "pair[0] / pair[1]" in raised.value.traceback
 
 
+def test_an_unprintable_error_fails_its_job_and_keeps_its_cause() -> None:
+    class Unprintable(Exception):
+        def __str__(self) -> str:
+            raise RuntimeError("no text")
+
+    @synod.handler("fail")
+    def fail() -> None:
+        raise Unprintable from KeyError("id")
+
+    client = TestClient(fail)
+    assert client.wait(client.submit(fail.job())).attempts[0].message == "Unprintable; caused by KeyError: 'id'"
+
+
+def test_a_result_that_a_worker_would_refuse_for_its_size_is_refused() -> None:
+    with pytest.raises(synod.InvalidResult, match="more than 65536"):
+        run_handler(echo, "x" * 65_536)
+
+
 @pytest.mark.parametrize(
     ("options", "state", "attempts"),
     [

@@ -33,6 +33,7 @@ if TYPE_CHECKING:
 Payload = TypeVar("Payload")
 Result = TypeVar("Result")
 
+_MAX_RESULT_BYTES = 64 * 1024
 _NO_PAYLOAD: Any = object()
 
 
@@ -101,9 +102,14 @@ class HandlerDefinition(Generic[Payload, Result]):
     def encode_result(self, value: Result) -> bytes | None:
         """Returns the result as JSON, or None if the handler returns nothing. Raises InvalidResult."""
         try:
-            return self._result_codec.encode(value, self._report_result) or None
+            data = self._result_codec.encode(value, self._report_result)
         except ValueError as error:
             raise self._invalid_result(error) from None
+        if len(data) > _MAX_RESULT_BYTES:
+            raise InvalidResult(
+                f"the result has {len(data)} bytes, more than {_MAX_RESULT_BYTES}: store it and return where"
+            )
+        return data or None
 
     def decode_result(self, data: bytes) -> Result:
         """Converts the result of a successful attempt to the result type. Raises InvalidResult."""

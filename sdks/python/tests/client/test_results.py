@@ -44,6 +44,9 @@ def in_own_loop(*arguments: Any) -> str:
     return asyncio.run(read_text(*arguments))
 
 
+hidden_coroutine = synod.handler("client-lambda")(lambda payload, context: read_text(payload, context))
+
+
 @synod.handler("client-mean")
 def mean() -> dict[str, Any]:
     return {"mean": float("nan")}
@@ -85,9 +88,12 @@ def test_a_failure_shows_the_handlers_traceback(client: Client, job: Any) -> Non
     assert 'return payload["n"]' in "".join(traceback.format_exception(caught.value))
 
 
-def test_a_wrapper_with_its_own_loop_gets_the_exact_text(client: Client) -> None:
+@pytest.mark.parametrize("handler", [in_own_loop, hidden_coroutine], ids=repr)
+def test_a_wrapped_async_function_runs_and_gets_the_exact_text(
+    client: Client, handler: synod.Handler[Any, Any]
+) -> None:
     text = "[ 0.12345678901234567890 ]"
-    assert client.run({"handler": {"handler": in_own_loop.name, "payload": text.encode()}}) == text
+    assert client.run({"handler": {"handler": handler.name, "payload": text.encode()}}) == text
 
 
 def test_the_warning_for_a_changed_result_is_in_the_attempts_log(client: Client) -> None:

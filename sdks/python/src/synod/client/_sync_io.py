@@ -2,8 +2,9 @@
 
 import os
 import ssl
+import weakref
 from collections import deque
-from contextlib import AbstractContextManager, nullcontext
+from contextlib import AbstractContextManager, nullcontext, suppress
 from time import sleep
 
 import httpx
@@ -31,6 +32,8 @@ class Pool:
         self.is_closed = False
         self._ssl_context = ssl_context
         self._idle: deque[tuple[int, Connection]] = deque()
+        # A client that is never closed would otherwise cause a ResourceWarning.
+        weakref.finalize(self, _close_all, self._idle)
 
     def turn(self, timeout_seconds: float, *, is_long_poll: bool) -> AbstractContextManager[None]:
         """Admit a call at once. The number of threads already limits the concurrent calls."""
@@ -53,12 +56,17 @@ class Pool:
 
     def close(self) -> None:
         self.is_closed = True
-        while entry := self._pop():
-            _, connection = entry
-            connection.close()
+        _close_all(self._idle)
 
     def _pop(self) -> tuple[int, Connection] | None:
         try:
             return self._idle.pop()
         except IndexError:
             return None
+
+
+def _close_all(idle: deque[tuple[int, Connection]]) -> None:
+    with suppress(IndexError):
+        while True:
+            _, connection = idle.pop()
+            connection.close()

@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import itertools
 import threading
-import traceback
 from collections.abc import Callable, Iterable, Iterator, Mapping
 from contextlib import contextmanager
 from dataclasses import dataclass, replace
@@ -34,6 +33,7 @@ from synod.models import (
 )
 from synod.serialization import parse_number
 from synod.testing.snooze import with_snooze
+from synod.worker.child import errors
 
 _DEFAULT_MAX_ATTEMPTS = 3
 _SUPPORTED_FILTERS = {"states", "queue", "labels", "page_size", "view"}
@@ -164,9 +164,9 @@ class InMemoryJobs:
             record = replace(
                 record,
                 state="cancelled" if running.context.cancelled else "failed",
-                error_type=type(error).__name__,
-                message=str(error),
-                stderr_tail=traceback.format_exc().encode(errors="replace"),
+                error_type=errors.type_of(error),
+                message=errors.message_of(error),
+                stderr_tail=f"{errors.traceback_of(error)}\n".encode(errors="replace"),
             )
         finally:
             output = "".join(f"{line}\n" for line in log).encode(errors="replace")

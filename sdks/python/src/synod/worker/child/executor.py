@@ -17,7 +17,6 @@ from typing import TYPE_CHECKING, Any
 
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.handlers import Handler
-from synod.serialization import InvalidResult
 from synod.worker.child import errors, event_loop
 from synod.worker.child.leftovers import Leftovers
 from synod.worker.child.link import Link
@@ -31,7 +30,6 @@ from synod.worker.shared_state import SharedState
 if TYPE_CHECKING:
     from synod.models import JobSpec
 
-_MAX_RESULT_BYTES = 64 * 1024
 _THREAD_PREFIX = "synod-worker"
 _PULSE_SECONDS = 0.25
 _BACKGROUND_POLL_SECONDS = 0.25
@@ -218,12 +216,7 @@ class Executor:
         return handler.invoke(handler.decode_payload(run.payload, secret=run.secret_payload), context)
 
     def _encode(self, run: Run, value: object) -> bytes | None:
-        result = self._handlers[run.handler].encode_result(value)
-        if result is not None and len(result) > _MAX_RESULT_BYTES:
-            raise InvalidResult(
-                f"the result has {len(result)} bytes, more than {_MAX_RESULT_BYTES}: store it and return where"
-            )
-        return result
+        return self._handlers[run.handler].encode_result(value)
 
     def _finish(self, call: _Call, *, result: bytes | None = None, error: BaseException | None = None) -> None:
         if self._link.is_inherited:
