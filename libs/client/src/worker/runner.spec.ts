@@ -189,6 +189,18 @@ describe('attempts of a worker', () => {
     expect(bench.ends()).toEqual(['ATTEMPT_STATE_CANCELLED', 'ATTEMPT_STATE_SUCCEEDED']);
   });
 
+  it('the signal of a failed attempt aborts, and the signal of a successful attempt does not', async () => {
+    const bench = new Bench();
+    bench.runner.assign(assignment(1));
+    bench.runner.assign(assignment(2));
+    const signals = [...bench.running.values()].map(({ context }) => context.signal);
+    bench.running.get('j1')?.fail();
+    bench.running.get('j2')?.finish();
+    await bench.settled();
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
+    expect(bench.ends()).toEqual(['ATTEMPT_STATE_FAILED', 'ATTEMPT_STATE_SUCCEEDED']);
+  });
+
   it('an outdated attempt is stopped, and is not reported', async () => {
     const bench = new Bench();
     bench.runner.assign(assignment(1));

@@ -26,12 +26,21 @@ interface Seen {
 const fakes: FakeCoordinator[] = [];
 const workers: SynodWorker[] = [];
 
+let emitWarning: jest.SpyInstance;
+
+beforeEach(() => {
+  emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+});
+
 afterEach(async () => {
   await Promise.all(workers.splice(0).map((worker) => worker.stop({ graceMs: 0 })));
   await Promise.all(fakes.splice(0).map((fake) => fake.kill()));
+  emitWarning.mockRestore();
 });
 
-const WELCOME = { welcome: { clusterId: 'k', coordinatorId: 'c1', heartbeatIntervalMs: 1_000, outdated: [] } };
+const WELCOME = {
+  welcome: { clusterId: 'k', coordinatorId: 'c1', heartbeatIntervalMs: 1_000, outdated: [], knowsReady: true },
+};
 
 function assignment(token: number, more: WireAssignmentInput['spec'] = {}): WireAssignmentInput {
   const spec = { handler: { handler: 'echo', payload: Buffer.from(`p${token}`) }, lostAfterMs: 10_000, ...more };
@@ -45,19 +54,23 @@ function assignment(token: number, more: WireAssignmentInput['spec'] = {}): Wire
 class Bench {
   readonly sessions: Seen[] = [];
   readonly reports: WireAttemptReport[] = [];
+  /** Draining, Ready and the outcomes of attempts, in the order of their arrival. */
+  readonly events: string[] = [];
   readonly goodbye = new Signal();
   acknowledges = true;
   private waiting: { done: () => boolean; resolve: () => void }[] = [];
 
   readonly behaviour: FakeBehaviour = {
     session: (stream, from) => {
-      stream.on('data', ({ hello, reports, goodbye }) => {
+      stream.on('data', ({ hello, reports, goodbye, draining, ready }) => {
+        if (draining || ready) this.events.push(draining ? 'draining' : 'ready');
         if (hello) {
           this.sessions.push({ hello, stream, from });
           stream.write(WELCOME);
         }
         if (reports) {
           this.reports.push(...reports.reports);
+          this.events.push(...reports.reports.flatMap(({ end }) => end?.outcome ?? []));
           if (this.acknowledges) stream.write({ reportsAcknowledged: { sequences: [reports.sequence] } });
         }
         if (goodbye) {
@@ -94,6 +107,7 @@ async function start(
   handler: Handler,
   coordinators = 1,
   behaviour: FakeBehaviour = {},
+  capacity = 10,
 ): Promise<SynodWorker> {
   const started = await Promise.all(
     Array.from({ length: coordinators }, (_, i) =>
@@ -104,7 +118,7 @@ async function start(
   const worker = new SynodWorker({
     addresses: started.map((fake) => fake.address),
     workerId: 'w1',
-    capacity: 10,
+    capacity,
     // The standby thread runs on real time. On a busy machine, it could open sessions that these tests don't expect.
     maxBlockedMs: 0,
     handlers: { echo: handler },
@@ -243,5 +257,62 @@ describe('worker', () => {
     await bench.goodbye.happened;
     await stopping;
     expect(bench.reports.some((report) => report.end?.outcome === 'ATTEMPT_STATE_SUCCEEDED')).toBe(true);
+  });
+
+  it('a second stop with a shorter grace period takes effect, and the loss is logged and does not count', async () => {
+    const bench = new Bench();
+    const started = new Signal();
+    const worker = await start(bench, ({ signal }) => {
+      started.resolve();
+      return new Promise((resolve) => signal.addEventListener('abort', resolve));
+    });
+    bench.assign(await bench.session(1), assignment(21));
+    await started.happened;
+    const stopping = worker.stop({ graceMs: 3_600_000 });
+    await bench.session(2);
+    await Promise.all([worker.stop({ graceMs: 0 }), stopping]);
+    expect(bench.events.slice(0, 2)).toEqual(['draining', 'ATTEMPT_STATE_LOST']);
+    expect(emitWarning.mock.calls).toEqual([
+      [
+        expect.stringMatching(/job j21 .* lost: the worker stopped/),
+        { type: 'SynodWarning', code: 'SYNOD_ATTEMPT_LOST' },
+      ],
+    ]);
+  });
+
+  it('a handler whose subprocess was killed together with the worker loses its attempt instead of failing', async () => {
+    const bench = new Bench();
+    const worker = await start(bench, () => {
+      process.nextTick(() => void worker.stop());
+      throw Object.assign(new Error('Command failed'), { signal: null, status: 1 });
+    });
+    bench.assign(await bench.session(1), assignment(1));
+    await worker.stopped;
+    expect(bench.events.slice(0, 2)).toEqual(['draining', 'ATTEMPT_STATE_LOST']);
+  });
+
+  it('a worker that an overdue handler fills says so, and takes no job until the handler returns', async () => {
+    const bench = new Bench();
+    const release = new Signal();
+    await start(bench, () => release.happened, 1, {}, 1);
+    bench.assign(await bench.session(1), assignment(31, { startToCloseTimeoutMs: 1, killGraceMs: 0 }));
+    await bench.until(() => bench.events.length >= 2);
+    expect(emitWarning.mock.calls).toEqual([
+      [expect.stringContaining('job j31'), { type: 'SynodWarning', code: 'SYNOD_HANDLER_OVERDUE' }],
+    ]);
+    release.resolve();
+    await bench.until(() => bench.events.length >= 3);
+    expect(bench.events).toEqual(['draining', 'ATTEMPT_STATE_TIMED_OUT', 'ready']);
+  });
+
+  it('an overdue handler lowers the capacity before its timeout is reported, and until it returns', async () => {
+    const bench = new Bench();
+    const release = new Signal();
+    await start(bench, () => release.happened);
+    bench.assign(await bench.session(1), assignment(1, { startToCloseTimeoutMs: 1, killGraceMs: 0 }));
+    await bench.until(() => bench.events.length > 0);
+    expect(bench.sessions.map(({ hello }) => hello.capacity)).toEqual([10, 9]);
+    release.resolve();
+    expect((await bench.session(3)).hello.capacity).toBe(10);
   });
 });

@@ -1,0 +1,29 @@
+// A worker whose handlers misbehave. Its first argument holds further options as JSON.
+import { spawn } from 'node:child_process';
+import { existsSync } from 'node:fs';
+import { setTimeout as pause } from 'node:timers/promises';
+import { defineHandler, SynodWorker, type SynodWorkerOptions } from '@synod/client';
+
+/** Blocks the event loop until the file in its payload exists. */
+const block = defineHandler<string>('block').handler(({ payload }) => {
+  const neverChanged = new Int32Array(new SharedArrayBuffer(4));
+  while (!existsSync(payload)) Atomics.wait(neverChanged, 0, 0, 20);
+});
+
+const echo = defineHandler('echo').handler(({ payload }) => payload);
+
+/** Fails, and leaves work behind whose errors nobody handles. */
+const abandon = defineHandler('abandon').handler(({ signal }) => {
+  void pause(3_600_000, undefined, { signal });
+  spawn('sleep', ['3600'], { signal });
+  throw new Error('out of paper');
+});
+
+const options = JSON.parse(process.argv[2] ?? '{}') as Partial<SynodWorkerOptions>;
+const worker = new SynodWorker({
+  ...options,
+  workerId: process.env['WORKER_ID'] ?? '',
+  handlers: [block, echo, abandon],
+});
+process.once('SIGTERM', () => void worker.stop());
+void worker.start();
