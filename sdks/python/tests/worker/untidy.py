@@ -182,7 +182,7 @@ async def inspect_process() -> dict[str, Any]:
         "alarm": signal.alarm(0),
         "survives SIGTERM": callable(signal.getsignal(signal.SIGTERM)),
         "recursion": sys.getrecursionlimit(),
-        "limit": resource.getrlimit(resource.RLIMIT_FSIZE),
+        "limit": resource.getrlimit(resource.RLIMIT_FSIZE)[0],
         "socket timeout": socket.getdefaulttimeout(),
     }
 
