@@ -5,6 +5,7 @@ import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from '../harness/cluster.js';
 import { ProxyNetwork } from '../harness/proxy.js';
 import { until } from '../harness/until.js';
+import { PROGRAMS } from './commands.js';
 import { Hold } from './hold.js';
 import { Relay } from './relay.js';
 import { WorkerProcess } from './worker-process.js';
@@ -60,6 +61,11 @@ export interface HoldOptions extends JobOptions {
   readonly stubborn?: boolean;
 }
 
+export interface ProgramOptions extends JobOptions {
+  /** What the handler does once its program runs. */
+  readonly action: 'wait' | 'block' | 'return' | 'fail';
+}
+
 export interface HeldJob {
   readonly jobId: string;
   readonly hold: Hold;
@@ -112,9 +118,15 @@ export class Fixture {
 
   /** Submits a job of the handler `hold`. */
   async submitHeld({ stubborn = false, ...options }: HoldOptions = {}): Promise<HeldJob> {
-    const hold = await Hold.open();
-    this.holds.push(hold);
+    const hold = await this.openHold();
     return { jobId: await this.submit(handlerJob('hold', { port: hold.port, stubborn }, options)), hold };
+  }
+
+  /** Submits a job of the handler `program`, whose program acts like the handler `hold`. */
+  async submitProgram({ action, ...options }: ProgramOptions): Promise<HeldJob> {
+    const hold = await this.openHold();
+    const command = [process.execPath, join(PROGRAMS, 'hold.cjs'), String(hold.port)];
+    return { jobId: await this.submit(handlerJob('program', { command, action }, options)), hold };
   }
 
   /** Submits a job of the handler `hold`, and waits until the handler runs and the worker has reported its start. */
@@ -132,6 +144,21 @@ export class Fixture {
     });
   }
 
+  /** Waits until the worker has had this many more heartbeats acknowledged. They come once a second. */
+  async heartbeats(count: number): Promise<void> {
+    for (let seen = 0; seen < count; seen += 1) {
+      await this.relay.next('an acknowledged heartbeat', ({ heartbeatResponse }) => heartbeatResponse);
+    }
+  }
+
+  /** Waits until the worker has said that it takes no more jobs. */
+  async untilDraining(): Promise<void> {
+    await until('the worker to send Draining, or a Hello without handlers', async () => {
+      const { scheduling, handlers } = await this.client.worker(this.workerId);
+      return scheduling !== 'active' || handlers.length === 0 || undefined;
+    });
+  }
+
   /** Removes everything that could affect the next case. */
   async close(): Promise<void> {
     await Promise.all(this.workers.map((worker) => worker.kill()));
@@ -143,5 +170,11 @@ export class Fixture {
       await this.client.setWorkerScheduling(this.workerId, { scheduling: 'cordoned' });
     }
     await Promise.all(this.jobIds.map((jobId) => this.client.cancel(jobId)));
+  }
+
+  private async openHold(): Promise<Hold> {
+    const hold = await Hold.open();
+    this.holds.push(hold);
+    return hold;
   }
 }

@@ -12,6 +12,8 @@ import { until } from '../harness/until.js';
 export class Hold {
   /** The attempt's number for each call of the handler so far. */
   readonly calls: number[] = [];
+  /** The attempts that started while another attempt was still connected. */
+  readonly overlaps: number[] = [];
   private readonly attemptsBySocket = new Map<Socket, number>();
   private readonly server = createServer((socket) => this.accept(socket));
   private released = false;
@@ -31,8 +33,8 @@ export class Hold {
     return [...this.attemptsBySocket.values()];
   }
 
-  async untilCalled(): Promise<void> {
-    await until('the handler to start', () => this.calls.length > 0 || undefined);
+  async untilCalled(times = 1): Promise<void> {
+    await until('the handler to start', () => this.calls.length >= times || undefined);
   }
 
   async untilStopped(attempt: number): Promise<void> {
@@ -52,12 +54,12 @@ export class Hold {
 
   private accept(socket: Socket): void {
     const lines = createInterface({ input: socket });
-    // The connection of a killed handler may be reset. The `close` event follows.
-    socket.on('error', () => undefined);
+    // The connection of a killed handler may be reset. `close` comes so late that the next attempt could overtake it.
+    for (const event of ['end', 'error', 'close']) socket.on(event, () => this.attemptsBySocket.delete(socket));
     lines.on('error', () => undefined);
-    socket.on('close', () => this.attemptsBySocket.delete(socket));
     lines.once('line', (line) => {
       this.calls.push(Number(line));
+      if (this.attemptsBySocket.size > 0) this.overlaps.push(Number(line));
       this.attemptsBySocket.set(socket, Number(line));
       if (this.released) socket.write('\n');
     });

@@ -1,3 +1,5 @@
+import { BLOCKING_CASES } from './cases/blocking.spec-support.js';
+import { ISOLATION_CASES } from './cases/isolation.spec-support.js';
 import { LEASE_CASES } from './cases/leases.spec-support.js';
 import { RESULT_CASES } from './cases/results.spec-support.js';
 import { SESSION_CASES } from './cases/sessions.spec-support.js';
@@ -8,6 +10,8 @@ import type { ConformanceCase, Testbed } from './fixture.js';
 const GROUPS: Record<string, Record<string, ConformanceCase>> = {
   results: RESULT_CASES,
   stopping: STOPPING_CASES,
+  isolation: ISOLATION_CASES,
+  blocking: BLOCKING_CASES,
   sessions: SESSION_CASES,
   leases: LEASE_CASES,
 };

@@ -1,6 +1,6 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
-import { closeSync, openSync, readFileSync } from 'node:fs';
+import { closeSync, openSync, readdirSync, readFileSync } from 'node:fs';
 import type { SynodClient } from '@synod/client';
 import { killOnExit } from '../harness/leftovers.js';
 import { ownEnv, ROOT } from '../harness/processes.js';
@@ -36,16 +36,19 @@ export class WorkerProcess {
     return this.child.exitCode ?? this.child.signalCode ?? undefined;
   }
 
+  /** What the worker has written to stdout and stderr so far. */
+  get output(): string {
+    return readFileSync(this.options.logFile, 'utf8');
+  }
+
   /** Waits until the cluster knows the worker. Throws with the worker's output if the process exits first. */
   async untilRegistered(client: SynodClient): Promise<void> {
-    const { command, workerId, logFile } = this.options;
+    const { command, workerId } = this.options;
     await until(`a worker to register with the id in WORKER_ID (${workerId})`, async () => {
       return this.status ?? (await client.worker(workerId));
     });
     if (this.status === undefined) return;
-    throw new Error(
-      `\`${command}\` exited with ${this.status} before it registered:\n${readFileSync(logFile, 'utf8')}`,
-    );
+    throw new Error(`\`${command}\` exited with ${this.status} before it registered:\n${this.output}`);
   }
 
   /** Waits for the process to exit, and returns its exit code or the fatal signal. */
@@ -58,10 +61,38 @@ export class WorkerProcess {
     this.child.kill(signal);
   }
 
+  /** Sends a signal to the worker's main process and then to all its descendants, as systemd does to a service. */
+  signalAll(signal: NodeJS.Signals): void {
+    if (this.child.pid === undefined) return;
+    for (const pid of withDescendants(this.child.pid)) unlessGone(() => process.kill(pid, signal));
+  }
+
   /** Kills the whole process group, unless the worker has exited. */
   async kill(): Promise<void> {
     if (this.child.pid === undefined || this.status !== undefined) return;
     process.kill(-this.child.pid, 'SIGKILL');
     await this.untilExited();
+  }
+}
+
+function withDescendants(root: number): readonly number[] {
+  const pids = readdirSync('/proc').map(Number).filter(Number.isInteger);
+  const parents = new Map(pids.map((pid) => [pid, unlessGone(() => parentOf(pid))]));
+  const found = [root];
+  for (const parent of found) found.push(...pids.filter((pid) => parents.get(pid) === parent));
+  return found;
+}
+
+function parentOf(pid: number): number {
+  return Number(/^PPid:\s*(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1]);
+}
+
+/** Runs an action on a process that may have exited meanwhile. */
+function unlessGone<Result>(action: () => Result): Result | undefined {
+  try {
+    return action();
+  } catch (error) {
+    if (['ESRCH', 'ENOENT'].includes((error as NodeJS.ErrnoException).code ?? '')) return undefined;
+    throw error;
   }
 }

@@ -3,7 +3,7 @@ import { defineHandler, SynodWorker, workflow } from '@synod/client';
 import type { HandlerContext, JobOptions, SynodWorkerOptions } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { LocalCluster } from '../harness/cluster.js';
-import { until } from '../harness/until.js';
+import { until, untilPasses } from '../harness/until.js';
 
 let cluster: LocalCluster;
 const workers: SynodWorker[] = [];
@@ -172,4 +172,27 @@ it('an array whose leader is killed in the middle runs each index once; a retry 
     { state: 'succeeded' },
   ]);
   expect([...runs.keys()].filter((index) => runs[index] !== 1)).toEqual([17, 4_095, 4_096]);
+});
+
+it('handlers that wait for jobs of their own worker finish, also with more of them in the queue', async () => {
+  const { client } = cluster;
+  const page = defineHandler<undefined, number>('page');
+  const book = defineHandler<undefined, string>('book');
+  const pages = workflow()
+    .step('pages', page.job(undefined, { array: 2 }))
+    .job();
+  const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const workerId = await startWorker({
+    capacity: 1,
+    handlers: [
+      page.handler(() => 1),
+      book.handler(async () => (await client.wait((await client.submit(pages)).jobId)).state),
+    ],
+  });
+  expect(await Promise.all([client.run(book.job()), client.run(book.job())])).toEqual(['succeeded', 'succeeded']);
+  expect(emitWarning).toHaveBeenCalledWith(expect.stringContaining('jobs of page beyond'), expect.anything());
+  emitWarning.mockRestore();
+  await untilPasses('the worker to return to its capacity', async () => {
+    expect(await client.worker(workerId)).toMatchObject({ capacity: 1, handlers: ['book', 'page'] });
+  });
 });

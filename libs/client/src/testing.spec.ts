@@ -111,6 +111,24 @@ describe('a test client with unique jobs', () => {
 });
 
 describe('a test client, like a cluster,', () => {
+  it.each([
+    [{ retry: { maxAttempts: 2 } }, ['0 false', '0 false', '1 true']],
+    [{}, ['0 true', '0 true']],
+  ])(
+    'tells a handler with %j its failures and its last try, which a snooze leaves alone',
+    async (options, expected) => {
+      const seen: string[] = [];
+      const flaky = defineHandler('flaky', options);
+      const handler = flaky.handler(({ attempt, failures, isLastTry, snooze }) => {
+        seen.push(`${failures} ${isLastTry}`);
+        if (attempt === 1) snooze(0);
+        throw new Error('out of paper');
+      });
+      await expect(new TestClient({ handlers: [handler] }).run(flaky.job())).rejects.toThrow('out of paper');
+      expect(seen).toEqual(expected);
+    },
+  );
+
   it('warns when a unique key merges the jobs of two handlers', async () => {
     const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
     const jobs = ['mail', 'mail', 'bill'].map((name) => defineHandler(name).job(1, { uniqueKey: 'user-7' }));

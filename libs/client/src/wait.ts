@@ -6,6 +6,7 @@ import { EndWatch } from './end-watch.js';
 import { abortedError, clientError } from './errors.js';
 import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
+import { observeWait } from './observed-waits.js';
 import { isFinal } from './types.js';
 
 /**
@@ -70,11 +71,13 @@ export class JobWaits {
 
   /** Resolves with the job when it has finished. Retries indefinitely if coordinators fail. */
   wait(jobId: string, options: WaitOptions): Promise<Job> {
-    return withWaitLimits(this.calls.time, jobId, options, async (signal) => {
+    const endObservation = observeWait(this.calls, jobId);
+    const finished = withWaitLimits(this.calls.time, jobId, options, async (signal) => {
       if (jobId.includes('.')) return this.pollChildJob(jobId, signal);
       const job = (await this.shortWait(jobId, signal)) ?? (await this.end(jobId, signal));
       return isFinal(job.state) ? job : this.pollChildJob(`${job.parent}.${job.part}`, signal);
     });
+    return endObservation === undefined ? finished : finished.finally(endObservation);
   }
 
   close(): void {

@@ -3,7 +3,9 @@ from datetime import timedelta
 
 import pytest
 
+import synod
 from synod import Cancelled, Context
+from synod.testing import TestClient
 
 
 def test_progress_is_one_log_line_between_0_and_100_percent() -> None:
@@ -46,3 +48,18 @@ def test_each_remaining_callback_runs_once_even_if_another_fails() -> None:
     context.request_cancel()
     context.on_cancel(lambda: calls.append("late"))
     assert calls == ["early", "late"]
+
+
+def test_a_test_client_counts_failures_but_not_snoozes() -> None:
+    seen: list[tuple[int | None, bool | None]] = []
+
+    @synod.handler("flaky", retry={"max_attempts": 2})
+    def flaky(_payload: None, context: synod.Context) -> None:
+        seen.append((context.failures, context.is_last_try))
+        if context.attempt == 1:
+            context.snooze(timedelta(0))
+        raise OSError("out of paper")
+
+    with pytest.raises(synod.JobFailedError):
+        TestClient(flaky).run(flaky.job(None))
+    assert seen == [(0, False), (0, False), (1, True)]

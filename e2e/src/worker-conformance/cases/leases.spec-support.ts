@@ -1,5 +1,5 @@
 import { statesWithLossesMerged } from '../../harness/jobs.js';
-import { until } from '../../harness/until.js';
+import { until, untilPasses } from '../../harness/until.js';
 import { NEVER_MS } from '../fixture.js';
 import type { ConformanceCase, Fixture, HeldJob } from '../fixture.js';
 import type { Message } from '../relay.js';
@@ -40,12 +40,13 @@ async function expectLeaseToLapse(fixture: Fixture, route: (message: Message) =>
   relay.breakSessions();
   relay.heal();
   await expectSuccessAfterLoss(fixture, held);
+  await untilPasses('the worker to log the lost attempt', () => expect(fixture.worker.output).toContain(held.jobId));
 }
 
 /** The rules that keep two attempts of a job from running at the same time. */
 export const LEASE_CASES = {
   lapsedLease: {
-    claim: 'a handler stops when its lease lapses, before the cluster gives the job away',
+    claim: 'a handler stops when its lease lapses, before the cluster gives the job away, and the worker logs the loss',
     check: (fixture) => expectLeaseToLapse(fixture, () => undefined),
   },
 

@@ -30,6 +30,8 @@ export const RESULT_CASES = {
       expect(resultOf(job)).toEqual({
         jobId: job.jobId,
         attempt: 1,
+        failures: 0,
+        isLastTry: true,
         fencingToken: job.attempts[0]?.fencingToken,
         results: {},
         arrayIndex: null,
@@ -50,6 +52,37 @@ export const RESULT_CASES = {
         expect(attempts[0]?.message).toContain('out of paper');
         expect(textOf(attempts[0]?.stderrTail)).toContain('out of paper');
       }
+    },
+  },
+
+  oddErrors: {
+    claim: 'whatever a handler throws becomes a readable failure, with its causes and inner errors',
+    async check(fixture) {
+      const expected = { cause: ['outer', 'root cause'], group: ['first', 'second'], object: [], other: [] };
+      for (const [kind, texts] of Object.entries(expected)) {
+        const { attempts } = await fixture.run(handlerJob('throw', { kind }));
+        expect({ kind, attempts }).toMatchObject({ attempts: [{ state: 'failed' }] });
+        expect(attempts[0]?.message).toMatch(/\w/);
+        for (const text of texts) expect(textOf(attempts[0]?.stderrTail)).toContain(`${text} error`);
+      }
+      expect((await fixture.run(handlerJob('echo', {}))).attempts).toMatchObject([{ state: 'succeeded' }]);
+    },
+  },
+
+  tries: {
+    claim: 'a handler knows the failures of its job and its last try, also in an array and after a manual retry',
+    async check(fixture) {
+      const retry = { maxAttempts: 2, backoff: 'fixed', initialMs: 1 } as const;
+      const oneRun = [null, '0 false', '1 true'];
+      const reported = ({ attempts }: Job) =>
+        attempts.map(({ message }) => /\d+ (true|false)/.exec(message)?.[0] ?? null);
+
+      const { jobId } = await fixture.run(handlerJob('tries', {}, { retry }));
+      await fixture.client.retry(jobId);
+      expect(reported(await fixture.finished(jobId))).toEqual([...oneRun, ...oneRun.slice(1)]);
+
+      const array = await fixture.run(handlerJob('tries', {}, { retry, array: 2 }));
+      for (const index of [0, 1]) expect(reported(await fixture.client.get(`${array.jobId}.${index}`))).toEqual(oneRun);
     },
   },
 

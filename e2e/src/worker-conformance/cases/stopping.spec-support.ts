@@ -1,6 +1,15 @@
 import { until } from '../../harness/until.js';
 import { handlerJob, NEVER_MS } from '../fixture.js';
-import type { ConformanceCase } from '../fixture.js';
+import type { ConformanceCase, Fixture } from '../fixture.js';
+
+/** Checks that the job's only attempt was lost, and that the job waits for another worker. */
+async function expectToRunAgain({ client }: Fixture, jobId: string): Promise<void> {
+  const job = await until('the attempt to end', async () => {
+    const current = await client.get(jobId);
+    return current.state === 'assigned' || current.state === 'running' ? undefined : current;
+  });
+  expect(job).toMatchObject({ state: 'ready', attempts: [{ state: 'lost' }] });
+}
 
 /** How attempts and the worker itself are stopped. */
 export const STOPPING_CASES = {
@@ -47,19 +56,40 @@ export const STOPPING_CASES = {
   sigterm: {
     claim: 'on SIGTERM the worker takes no more jobs, finishes its attempts, says goodbye and exits with 0',
     async check(fixture) {
-      const { client, worker, workerId } = fixture;
+      const { client, worker } = fixture;
       const { jobId, hold } = await fixture.startHeld();
       worker.signal('SIGTERM');
-      await until('the worker to send Draining, or a Hello without handlers', async () => {
-        const { scheduling, handlers } = await client.worker(workerId);
-        return scheduling !== 'active' || handlers.length === 0 || undefined;
-      });
+      await fixture.untilDraining();
       const late = await fixture.submitHeld({ waitForWorker: true });
       hold.release();
       expect(await worker.untilExited()).toBe(0);
       expect((await client.get(jobId)).attempts).toMatchObject([{ state: 'succeeded' }]);
       expect(late.hold.calls).toEqual([]);
       await fixture.relay.first('Goodbye', ({ request }) => request?.goodbye);
+    },
+  },
+
+  sigtermToAll: {
+    claim: "SIGTERM to all of the worker's processes fails no job whose program it ends",
+    async check(fixture) {
+      const { jobId, hold } = await fixture.submitProgram({ action: 'wait', maxLostAttempts: 1 });
+      await hold.untilCalled();
+      fixture.worker.signalAll('SIGTERM');
+      expect(await fixture.worker.untilExited()).toBe(0);
+      await expectToRunAgain(fixture, jobId);
+    },
+  },
+
+  secondSigterm: {
+    claim: 'a second SIGTERM stops the running handlers, and their jobs can run again',
+    async check(fixture) {
+      const { jobId, hold } = await fixture.startHeld();
+      fixture.worker.signal('SIGTERM');
+      await fixture.untilDraining();
+      fixture.worker.signal('SIGTERM');
+      await hold.untilStopped(1);
+      expect(await fixture.worker.untilExited()).toBe(0);
+      await expectToRunAgain(fixture, jobId);
     },
   },
 

@@ -1,9 +1,13 @@
-"""The handlers that docs/internals/worker-conformance.md asks for, except `hold`, which has two forms."""
+"""The handlers that docs/internals/worker-conformance.md asks for, except those that have two forms."""
 
+import sys
 from datetime import timedelta
 from typing import Any
 
 import synod
+
+if sys.version_info < (3, 11):
+    from exceptiongroup import ExceptionGroup
 
 
 class ConformanceError(Exception):
@@ -20,6 +24,36 @@ def fail(payload: dict[str, str]) -> None:
     raise ConformanceError(payload["message"])
 
 
+class UnprintableError(Exception):
+    def __str__(self) -> str:
+        return {"code": 7}
+
+
+@synod.handler("throw")
+def throw(payload: dict[str, str]) -> None:
+    match payload["kind"]:
+        case "cause":
+            raise ConformanceError(_text("outer")) from OSError(_text("root cause"))
+        case "group":
+            raise ExceptionGroup("several", [OSError(_text("first")), ValueError(_text("second"))])
+        case "object":
+            raise UnprintableError
+        case _:
+            raise SystemExit
+
+
+def _text(name: str) -> str:
+    """Builds a message at run time, because a traceback would also show a literal in its source lines."""
+    return f"{name} error"
+
+
+@synod.handler("tries")
+def tries(_payload: Any, context: synod.Context) -> None:
+    if context.attempt == 1:
+        context.snooze(timedelta(0))
+    raise ConformanceError(f"{context.failures} {str(context.is_last_try).lower()}")
+
+
 @synod.handler("snooze")
 def snooze(delays_ms: list[int], context: synod.Context) -> None:
     if context.attempt <= len(delays_ms):
@@ -31,6 +65,8 @@ def describe(_payload: Any, context: synod.Context) -> dict[str, Any]:
     return {
         "jobId": context.job_id,
         "attempt": context.attempt,
+        "failures": context.failures,
+        "isLastTry": context.is_last_try,
         "fencingToken": str(context.fencing_token),
         "results": dict(context.results),
         "arrayIndex": context.array_index,

@@ -1,6 +1,7 @@
-"""The handler `hold` as a coroutine, whose task the worker cancels."""
+"""The handlers `hold` and `program` as coroutines, whose tasks the worker cancels."""
 
 import asyncio
+import subprocess
 from typing import Any
 
 import synod
@@ -20,3 +21,17 @@ async def hold(payload: dict[str, Any], context: synod.Context) -> None:
         await reader.readline()
     finally:
         writer.close()
+
+
+@synod.handler("program")
+async def program(payload: dict[str, Any], context: synod.Context) -> None:
+    command = [*payload["command"], str(context.attempt)]
+    if payload["action"] == "block":
+        subprocess.run(command, check=True)
+        return
+    process = await asyncio.create_subprocess_exec(*command, stdout=subprocess.PIPE)
+    await process.stdout.readline()
+    if payload["action"] == "fail":
+        raise RuntimeError("the program is left behind")
+    if payload["action"] == "wait" and await process.wait() != 0:
+        raise subprocess.CalledProcessError(process.returncode, command)

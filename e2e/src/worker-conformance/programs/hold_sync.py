@@ -1,7 +1,8 @@
-"""The handler `hold` as a plain function, which polls for its cancellation."""
+"""The handlers `hold` and `program` as plain functions. `hold` polls for its cancellation."""
 
 import select
 import socket
+import subprocess
 from typing import Any
 
 import synod
@@ -18,3 +19,14 @@ def hold(payload: dict[str, Any], context: synod.Context) -> None:
         while not select.select([connection], [], [], POLL_SECONDS)[0]:
             if not payload["stubborn"]:
                 context.raise_if_cancelled()
+
+
+@synod.handler("program")
+def program(payload: dict[str, Any], context: synod.Context) -> None:
+    command = [*payload["command"], str(context.attempt)]
+    if payload["action"] in ("wait", "block"):
+        subprocess.run(command, check=True)
+        return
+    subprocess.Popen(command, stdout=subprocess.PIPE).stdout.readline()
+    if payload["action"] == "fail":
+        raise RuntimeError("the program is left behind")

@@ -1,6 +1,8 @@
 // The TypeScript worker with the handlers that docs/internals/worker-conformance.md asks for.
+import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
+import { promisify } from 'node:util';
 import { defineHandler, SynodWorker } from '@synod/client';
 
 class ConformanceError extends Error {
@@ -13,6 +15,22 @@ const fail = defineHandler<{ message: string }>('fail').handler(({ payload }) =>
   throw new ConformanceError(payload.message);
 });
 
+const THROWN: Readonly<Record<string, unknown>> = {
+  cause: new ConformanceError('outer error', { cause: new Error('root cause error') }),
+  group: new AggregateError([new Error('first error'), new Error('second error')], 'several'),
+  object: Object.assign(new Error('replaced'), { message: { code: 7 } }),
+  other: undefined,
+};
+
+const throwing = defineHandler<{ kind: string }>('throw').handler(({ payload }) => {
+  throw THROWN[payload.kind];
+});
+
+const tries = defineHandler('tries').handler((context) => {
+  if (context.attempt === 1) context.snooze(0);
+  throw new ConformanceError(`${context.failures} ${context.isLastTry}`);
+});
+
 const snooze = defineHandler<number[]>('snooze').handler((context) => {
   const delayMs = context.payload[context.attempt - 1];
   if (delayMs !== undefined) context.snooze(delayMs);
@@ -21,6 +39,8 @@ const snooze = defineHandler<number[]>('snooze').handler((context) => {
 const describe = defineHandler('describe').handler((context) => ({
   jobId: context.jobId,
   attempt: context.attempt,
+  failures: context.failures,
+  isLastTry: context.isLastTry,
   fencingToken: context.fencingToken,
   results: context.results,
   arrayIndex: context.arrayIndex ?? null,
@@ -43,12 +63,30 @@ const hold = defineHandler<{ port: number; stubborn: boolean }>('hold').handler(
   }
 });
 
+const program = defineHandler<{ command: string[]; action: string }>('program').handler(async (context) => {
+  const { payload, attempt, signal } = context;
+  const [file = '', ...args] = [...payload.command, String(attempt)];
+  if (payload.action === 'block') {
+    execFileSync(file, args);
+  } else if (payload.action === 'wait') {
+    await promisify(execFile)(file, args, { signal });
+  } else {
+    // The signal aborts when the attempt fails, which ends the program.
+    const child = spawn(file, args, { signal }).on('error', () => undefined);
+    await once(child.stdout, 'data');
+    if (payload.action === 'fail') throw new ConformanceError('the program is left behind');
+  }
+});
+
 const worker = new SynodWorker({
   workerId: process.env['WORKER_ID'] ?? '',
   capacity: 2,
-  handlers: [echo, fail, snooze, describe, hold],
+  handlers: [echo, fail, throwing, tries, snooze, describe, hold, program],
 });
-process.once('SIGTERM', () => void worker.stop());
+process.once('SIGTERM', () => {
+  process.once('SIGTERM', () => void worker.stop({ graceMs: 0 }));
+  void worker.stop();
+});
 Promise.all([worker.start(), worker.stopped]).catch((error: unknown) => {
   process.stderr.write(`${String(error)}\n`);
   process.exitCode = 1;

@@ -30,8 +30,18 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
 /** The argument that a handler receives for each attempt. */
 export interface HandlerContext {
   readonly jobId: string;
-  /** The attempt's number, starting at 1. */
+  /** The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries. */
   readonly attempt: number;
+  /**
+   * How many earlier attempts have failed or timed out. A manual retry resets it. Undefined if the coordinator is older
+   * than version 0.3.
+   */
+  readonly failures?: number | undefined;
+  /**
+   * Whether a failure of this attempt fails the job, which has no retry left. Undefined if the coordinator is older
+   * than version 0.3.
+   */
+  readonly isLastTry?: boolean | undefined;
   /**
    * A 64-bit number in decimal that increases with each assignment. Pass it to the systems that the handler writes to,
    * so that they can reject writes from older attempts.
@@ -143,6 +153,14 @@ export class HeldAttempt implements HandlerContext {
     this.leaseMs = leftAlone ? Infinity : this.nominalLeaseMs;
     this.timeoutMs = spec?.startToCloseTimeoutMs || Infinity;
     this.killGraceMs = spec?.killGraceMs ?? KILL_GRACE_DEFAULT_MS;
+  }
+
+  get failures(): number | undefined {
+    return this.assignment.triesLeft > 0 ? this.assignment.failedAttempts : undefined;
+  }
+
+  get isLastTry(): boolean | undefined {
+    return this.assignment.triesLeft > 0 ? this.assignment.triesLeft === 1 : undefined;
   }
 
   get queue(): string {

@@ -26,6 +26,8 @@ export function contextOf<Payload>(source: HandlerContext, payload: Payload): Co
   const context: Omit<Context<Payload>, (typeof LAZY_FIELDS)[number]> = {
     jobId: source.jobId,
     attempt: source.attempt,
+    failures: source.failures,
+    isLastTry: source.isLastTry,
     fencingToken: source.fencingToken,
     payload,
     resultTexts: source.resultTexts,

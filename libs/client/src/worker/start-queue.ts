@@ -29,11 +29,13 @@ const MAX_WAIT_MS = 30_000;
  * if the cluster has given up on the earlier one. Handlers start in order, with pauses for reports and heartbeats.
  */
 export class StartQueue {
+  /** The slots beyond the usual capacity, which the worker adds while all of its handlers wait for other jobs. */
+  extraSlots = 0;
   private readonly waiting: HeldAttempt[] = [];
   /** The attempts whose turn has come, but whose slot or job is still in use, with the time to give each back. */
   private readonly parked = new Map<HeldAttempt, number>();
-  /** The ids of the jobs whose handlers are running. */
-  private readonly running = new Set<string>();
+  /** The fencing tokens of the attempts whose handlers are running, by job id. */
+  private readonly running = new Map<string, string>();
   /** The ids of the jobs whose handlers run past their grace period, with how often each job was given back since. */
   private readonly overdue = new Map<string, number>();
   /** The names of the handlers whose latest start did not block the event loop. */
@@ -45,7 +47,7 @@ export class StartQueue {
   private justStarted: HeldAttempt | undefined;
 
   constructor(
-    private readonly capacity: number,
+    private readonly usualCapacity: number,
     private readonly modules: StartQueueModules,
   ) {}
 
@@ -62,6 +64,15 @@ export class StartQueue {
     let usable = this.capacity - this.overdue.size;
     for (const { jobId, ended } of this.parked.keys()) if (!ended && this.overdue.has(jobId)) usable += 1;
     return Math.min(usable, this.capacity);
+  }
+
+  private get capacity(): number {
+    return this.usualCapacity + this.extraSlots;
+  }
+
+  /** Whether the attempt's handler has been called and has not returned. */
+  isRunning({ jobId, fencingToken }: Pick<HeldAttempt, 'jobId' | 'fencingToken'>): boolean {
+    return this.running.get(jobId) === fencingToken;
   }
 
   add(attempt: HeldAttempt): void {
@@ -120,7 +131,7 @@ export class StartQueue {
     if (!this.parked.delete(attempt)) this.waiting.shift();
     this.sliceStartMs ??= nowMs;
     this.justStarted = attempt;
-    this.running.add(attempt.jobId);
+    this.running.set(attempt.jobId, attempt.fencingToken);
     this.modules.start(attempt);
     if (this.scheduledSteps === 0) this.wake();
   };

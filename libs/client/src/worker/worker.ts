@@ -32,6 +32,7 @@ import { AttemptRunner, NOT_STARTED, type Handler } from './runner.js';
 import { BLOCKED_BEFORE_START } from './standby/messages.js';
 import { StandbyThread } from './standby/standby-thread.js';
 import { StartQueue } from './start-queue.js';
+import { WaitingHandlers } from './waiting-handlers.js';
 
 const SWEEP_INTERVAL_MS = 100;
 /** How long `stop` waits for handlers to return after it has aborted their signals. */
@@ -88,6 +89,7 @@ export class SynodWorker {
   private readonly queue: StartQueue;
   private readonly standby: StandbyThread;
   private readonly availability: Availability;
+  private readonly waitingHandlers: WaitingHandlers;
   private readonly runner: AttemptRunner;
   private readonly heartbeats: Heartbeats;
   private readonly logs: LogPusher;
@@ -180,7 +182,16 @@ export class SynodWorker {
       giveBack: (attempt, reason) => this.runner.giveBack(attempt, reason),
     });
     this.availability = new Availability({ clock: systemTime, queue: this.queue, session: this.session });
-    this.runner = new AttemptRunner(this.handlers, {
+    this.waitingHandlers = new WaitingHandlers(this.handlers, this.capacity, {
+      clock: systemTime,
+      isRunning: (attempt) => this.queue.isRunning(attempt),
+      takesJobs: () => this.phase === 'running',
+      onChange: () => {
+        this.queue.extraSlots = this.waitingHandlers.extraSlots?.count ?? 0;
+        this.session.renew();
+      },
+    });
+    this.runner = new AttemptRunner(this.waitingHandlers.handlers, {
       clock: systemTime,
       lease: this.lease,
       queue: this.queue,
@@ -245,6 +256,7 @@ export class SynodWorker {
     this.standby.catchUp();
     this.warnings.sweep();
     this.runner.sweep();
+    this.waitingHandlers.sweep();
     this.queue.sweep();
     this.availability.update();
     this.endWhenDrained();
@@ -295,6 +307,7 @@ export class SynodWorker {
   }
 
   private describe(): WireHelloInput {
+    const { extraSlots } = this.waitingHandlers;
     return {
       workerId: this.workerId,
       incarnation: this.incarnation,
@@ -302,9 +315,9 @@ export class SynodWorker {
       capacity: this.availability.advertiseCapacity(),
       runsExec: false,
       runsParts: true,
-      features: ['params', 'webhooks'],
+      features: ['params', 'webhooks', ...(extraSlots ? ['moreHandlers'] : [])],
       resources: this.options.resources && withoutUnset(this.options.resources),
-      handlers: this.phase === 'draining' ? [] : [...this.handlers.keys()].sort(),
+      handlers: this.phase === 'draining' ? [] : (extraSlots?.handlers ?? [...this.handlers.keys()].sort()),
       version: VERSION,
       host: hostname(),
       held: this.runner.refs(),

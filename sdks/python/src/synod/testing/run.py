@@ -9,6 +9,8 @@ from typing import Any, TypeVar
 
 from synod.context import Cancelled, Context
 from synod.handlers import Handler
+from synod.models import JobSpec
+from synod.testing.jobs import max_tries_of
 
 Payload = TypeVar("Payload")
 Result = TypeVar("Result")
@@ -16,16 +18,18 @@ Result = TypeVar("Result")
 
 def run_handler(handler: Handler[Payload, Result], payload: Payload, context: Context | None = None) -> Result:
     """Calls a handler once. Payload and result pass through JSON, and the handler's exceptions reach the caller."""
-    data = handler.job(payload).spec["handler"]["payload"]
-    return handler.decode_result(run_encoded(handler, data, context or Context(job_id="test")))
+    spec = handler.job(payload).spec
+    data = spec["handler"]["payload"]
+    return handler.decode_result(run_encoded(handler, data, context or _first_context(spec)))
 
 
 async def run_handler_async(
     handler: Handler[Payload, Result], payload: Payload, context: Context | None = None
 ) -> Result:
     """Like `run_handler`, for async tests. An `async def` handler runs in the test's event loop."""
-    data = handler.job(payload).spec["handler"]["payload"]
-    return handler.decode_result(await run_encoded_async(handler, data, context or Context(job_id="test")))
+    spec = handler.job(payload).spec
+    data = spec["handler"]["payload"]
+    return handler.decode_result(await run_encoded_async(handler, data, context or _first_context(spec)))
 
 
 def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
@@ -51,6 +55,10 @@ async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context:
     if inspect.isawaitable(value):
         value = await _await_unless_cancelled(value, context)
     return handler.encode_result(value) or b""
+
+
+def _first_context(spec: JobSpec) -> Context:
+    return Context(job_id="test", is_last_try=max_tries_of(spec) == 1)
 
 
 def _invoke(handler: Handler[Any, Any], payload: bytes, context: Context) -> Any:

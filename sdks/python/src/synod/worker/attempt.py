@@ -46,6 +46,9 @@ class Attempt:
         self.handovers = 0
         """How many children have been given the attempt."""
         self._process: SharedState | None = None
+        self.seen_waiting_at = -math.inf
+        """When the handler was last seen waiting for another job."""
+        self.has_reported_stall = False
         self.log: AttemptLog | None = None
 
     @property

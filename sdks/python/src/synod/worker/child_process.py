@@ -48,6 +48,7 @@ class ChildProcess:
         lease: Lease,
         *,
         on_ready: Callable[[messages.Ready], None],
+        on_wait: Callable[[Attempt, messages.Waiting], None],
         on_end: Callable[[Attempt, wire.AttemptEnd], None],
     ) -> None:
         self.attempts: dict[int, Attempt] = {}
@@ -65,6 +66,7 @@ class ChildProcess:
         self._concurrency = load.concurrency
         self._lease = lease
         self._on_ready = on_ready
+        self._on_wait = on_wait
         self._on_end = on_end
         self._last_key = 0
         self._received = bytearray()
@@ -216,6 +218,8 @@ class ChildProcess:
                     self._cleared(message.key)
                 case messages.Retire():
                     self._retire_requested(message)
+                case messages.Waiting() if message.key in self.attempts:
+                    self._on_wait(self.attempts[message.key], message)
                 case messages.Output():
                     _log(self.attempts.get(message.key), message.data, message.is_stderr)
                 case messages.LoadFailed():

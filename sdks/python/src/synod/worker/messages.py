@@ -88,15 +88,26 @@ class Retire(NamedTuple):
     """False if the leftovers may belong to other attempts."""
 
 
+class Waiting(NamedTuple):
+    """Sent every few seconds while a handler waits for another job."""
+
+    key: int
+    seconds: float
+    held_up_job_id: str | None
+    """The awaited job, or one of its steps or tasks, that is due but has not started."""
+    ready_handlers: list[str]
+    """The handlers of such jobs that need a free slot."""
+
+
 class Exit(NamedTuple):
     """Asks a child without running handlers to exit normally, so that its `atexit` functions run."""
 
     after_background_work: bool = False
 
 
-Message = Load | Ready | LoadFailed | Run | Stop | Output | Finished | Cleared | Retire | Exit
+Message = Load | Ready | LoadFailed | Run | Stop | Output | Finished | Cleared | Retire | Waiting | Exit
 
-_TYPES = (Load, Ready, LoadFailed, Run, Stop, Output, Finished, Cleared, Retire, Exit)
+_TYPES = (Load, Ready, LoadFailed, Run, Stop, Output, Finished, Cleared, Retire, Waiting, Exit)
 _HEADER = struct.Struct("<BI")
 READ_BYTES = 64 * 1024
 

@@ -38,6 +38,11 @@ class Pool:
         done, _ = await asyncio.wait(self._tasks, return_when=asyncio.FIRST_COMPLETED)
         done.pop().result()
 
+    def grow(self, size: int, spawn: Callable[[], ChildProcess]) -> None:
+        """Adds children until there are `size`. An added child that can't be started is not tried again."""
+        while len(self._tasks) < size:
+            self._tasks.append(asyncio.create_task(self._keep_added_child(spawn)))
+
     def least_loaded(self, attempt: Attempt) -> ChildProcess | None:
         """Returns None if no child can run the attempt now."""
         best = None
@@ -91,6 +96,12 @@ class Pool:
             else:
                 cause = child.load_error or f"The process that imported them {exit_task.result()}."
                 raise WorkerError(f"Can't load the handlers.\n{cause}")
+
+    async def _keep_added_child(self, spawn: Callable[[], ChildProcess]) -> None:
+        try:
+            await self._keep_child(spawn)
+        except WorkerError as error:
+            _logger.warning("An additional process could not be started. %s", error)
 
     async def _make_room(self, retired: list[ChildProcess]) -> None:
         """Waits until one of the children is gone. Kills the oldest that runs no handler."""

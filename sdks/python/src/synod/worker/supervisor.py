@@ -4,6 +4,7 @@ import asyncio
 import enum
 import importlib.metadata
 import logging
+import math
 import signal
 import socket
 import time
@@ -24,6 +25,7 @@ from synod.worker.pool import Pool
 from synod.worker.process_tree import STOP_SIGNALS
 from synod.worker.runner import Runner
 from synod.worker.tasks import race
+from synod.worker.waiting_handlers import ExtraSlots, WaitingHandlers
 
 _logger = logging.getLogger("synod.worker")
 
@@ -65,6 +67,10 @@ class Supervisor:
         )
         self._queue_by_handler: dict[str, str] = {}
         self._handlers: list[str] = []
+        self._waiting_handlers = WaitingHandlers(options.capacity)
+        self._extra_slots: ExtraSlots | None = None
+        self._most_processes = 0
+        """The most children that have been ready for attempts at one time."""
         self._loaded = asyncio.Event()
         self._draining = asyncio.Event()
         self._urgency = _Urgency.NONE
@@ -95,15 +101,22 @@ class Supervisor:
 
     def hello(self) -> wire.Hello:
         self._lease.hello_sent(time.monotonic())
+        extra = self._extra_slots
+        features = ["params", "webhooks"]
+        if extra:
+            features.append("moreHandlers")
+        # Prefetched attempts would start in the added processes, beyond the capacity.
+        if self._most_processes <= self._options.processes:
+            features.append("prefetch")
         return wire.Hello(
             worker_id=self._options.worker_id,
             incarnation=self._incarnation,
             labels=self._options.labels,
             resources=self._options.resources,
-            capacity=self._options.capacity,
-            handlers=self._handlers,
+            capacity=self._options.capacity + (extra.size if extra else 0),
+            handlers=extra.handlers if extra else self._handlers,
             runs_parts=True,
-            features=["params", "prefetch", "webhooks"],
+            features=features,
             version=_version(),
             host=socket.gethostname(),
             held=self._runner.held(),
@@ -154,18 +167,26 @@ class Supervisor:
     def _spawn(self) -> ChildProcess:
         load = messages.Load(self._options.modules, self._options.concurrency, self._options.log_level)
         return ChildProcess(
-            load, self._child_environment, self._lease, on_ready=self._child_ready, on_end=self._runner.ended
+            load,
+            self._child_environment,
+            self._lease,
+            on_ready=self._child_ready,
+            on_wait=self._waiting_handlers.record,
+            on_end=self._runner.ended,
         )
 
     def _child_ready(self, ready: messages.Ready) -> None:
         self._queue_by_handler = ready.queue_by_handler
         if sum(child.has_loaded for child in self._pool.children) >= self._options.processes:
             self._loaded.set()
+        usable = sum(child.has_loaded and not child.retired.is_set() for child in self._pool.children)
+        self._most_processes = max(self._most_processes, usable)
         self._runner.dispatch()
 
     async def _run_session(self) -> None:
         await self._loaded.wait()
         self._handlers = _offered_handlers(self._queue_by_handler, self._options)
+        self._waiting_handlers.handlers = self._handlers
         await self._session.run()
 
     async def _sweep(self) -> None:
@@ -174,6 +195,25 @@ class Supervisor:
             if self._session.pause(_STUCK if self._pool.is_stuck else None):
                 self._runner.give_back_waiting(f"the worker can't run it: {_STUCK}")
             self._runner.sweep()
+            if not self._draining.is_set():
+                self._offer(self._waiting_handlers.extra_slots(self._runner.attempts()))
+
+    def _offer(self, extra: ExtraSlots | None) -> None:
+        """Tells the cluster of extra slots, as soon as there are processes for them."""
+        if extra == self._extra_slots:
+            return
+        if extra:
+            processes = math.ceil((self._options.capacity + extra.size) / self._options.concurrency)
+            self._pool.grow(processes, self._spawn)
+            if self._most_processes < processes:
+                return
+            _logger.warning(
+                "All slots hold handlers that wait for other jobs, so jobs of %s run in an extra process. "
+                "This is slow: run those jobs on a worker of their own, or use a workflow.",
+                ", ".join(extra.handlers),
+            )
+        self._extra_slots = extra
+        self._session.renew()
 
     def _signalled(self) -> None:
         self._urgency = _Urgency(min(self._urgency + 1, _Urgency.KILL))

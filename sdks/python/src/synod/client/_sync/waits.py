@@ -5,16 +5,25 @@
 
 import math
 import time
+from contextlib import suppress
 from datetime import timedelta
 from typing import Any
 
+from synod import _wait_observer
 from synod.client._sync.calls import Calls
 from synod.client._sync_io import sleep
 from synod.client._decode import decode
-from synod.client._encode import to_seconds
+from synod.client._encode import encode_query, to_seconds
 from synod.client._job_id import ResultDecoder
 from synod.client._request import Request, path_of
-from synod.errors import InvalidArgumentError, JobFailedError, NotFoundError, UnavailableError, WaitTimeoutError
+from synod.errors import (
+    InvalidArgumentError,
+    JobFailedError,
+    NotFoundError,
+    SynodError,
+    UnavailableError,
+    WaitTimeoutError,
+)
 from synod.models import Job
 
 _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
@@ -25,6 +34,8 @@ _POLL_PAUSE_SECONDS = 0.2
 """The pause between requests to a coordinator of the first 0.2 release, which has no long polls."""
 _LAST_READ_SECONDS = 2.0
 """The deadline of the read that is made when a wait's timeout has passed."""
+_LONG_WAIT_SECONDS = 0.5
+"""A worker is not told of a shorter wait."""
 
 
 def timeout_seconds_of(timeout: timedelta | None) -> float:
@@ -34,7 +45,8 @@ def timeout_seconds_of(timeout: timedelta | None) -> float:
 def wait_for_job(calls: Calls, job_id: str, timeout_seconds: float) -> Job:
     """Return the job once it has finished. Only the timeout limits how long an outage may last."""
     read = Request("GET", path_of("jobs", job_id))
-    ends_at = time.monotonic() + timeout_seconds
+    started_at = time.monotonic()
+    ends_at = started_at + timeout_seconds
     message = f"job {job_id} has not finished within {timeout_seconds:g} s, and is not cancelled"
     can_long_poll = True
 
@@ -51,6 +63,7 @@ def wait_for_job(calls: Calls, job_id: str, timeout_seconds: float) -> Job:
         else:
             if job.get("state") in _FINAL_STATES:
                 return decode(Job, job)
+            _report_wait(calls, job, time.monotonic() - started_at)
             if not can_long_poll:
                 sleep(min(_POLL_PAUSE_SECONDS, seconds_left))
 
@@ -69,6 +82,29 @@ def result_of(calls: Calls, job: Job, decoder: ResultDecoder) -> Any:
     if not job.skipped and job.state != "succeeded":
         raise JobFailedError(job, _failed_child(calls, job))
     return _collect(calls, job, decoder)
+
+
+def _report_wait(calls: Calls, job: dict[str, Any], waited_seconds: float) -> None:
+    """Tell the worker, if this is a handler's process, that the wait for this unfinished job goes on."""
+    if _wait_observer.observer is None or waited_seconds < _LONG_WAIT_SECONDS:
+        return
+    # The wait's own requests raise any error that matters to the handler.
+    with suppress(SynodError):
+        _wait_observer.observer(_find_held_up(calls, decode(Job, job)), waited_seconds)
+
+
+def _find_held_up(calls: Calls, job: Job) -> list[Job]:
+    if job.state in ("ready", "assigned") or job.wait_reason == "uniqueKey":
+        return [job]
+    if job.state != "running" or job.parts is None:
+        return []
+    # One page is enough, because the search is repeated for as long as the wait lasts.
+    query = encode_query("ListOptions", {"parent": job.job_id, "states": ["ready", "assigned", "running"], "view": "summary"})
+    page = calls.send(Request("GET", "/v1/jobs", query=query), _LAST_READ_SECONDS)
+    found: list[Job] = []
+    for child in page["jobs"]:
+        found += _find_held_up(calls, decode(Job, child))
+    return found
 
 
 def _long_poll(path: str, seconds_left: float) -> Request:

@@ -7,7 +7,7 @@ import math
 import os
 import threading
 import time
-from collections.abc import Awaitable, Coroutine, Mapping
+from collections.abc import Awaitable, Coroutine, Mapping, Sequence
 from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
@@ -15,6 +15,7 @@ from datetime import timedelta
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
+from synod import _wait_observer
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.handlers import Handler
 from synod.worker.child import errors, event_loop
@@ -24,11 +25,11 @@ from synod.worker.child.output import Output, current_key
 from synod.worker.child.process_state import ProcessState
 from synod.worker.child.signals import StopSignals
 from synod.worker.child.work import Tracker, Work
-from synod.worker.messages import Exit, Finished, Message, Retire, Run, Stop
+from synod.worker.messages import Exit, Finished, Message, Retire, Run, Stop, Waiting
 from synod.worker.shared_state import SharedState
 
 if TYPE_CHECKING:
-    from synod.models import JobSpec
+    from synod.models import Job, JobSpec
 
 _THREAD_PREFIX = "synod-worker"
 _PULSE_SECONDS = 0.25
@@ -76,6 +77,7 @@ class Executor:
     def serve(self, concurrency: int, stops: Link) -> None:
         """Returns when the supervisor asks the process to exit."""
         self._is_shared = concurrency > 1
+        _wait_observer.observer = self._report_wait
         threading.Thread(target=self._receive_stops, args=(stops,), name=f"{_THREAD_PREFIX}-stops", daemon=True).start()
         last_message = self._serve_in_parallel(concurrency) if self._is_shared else self._serve_in_main_thread()
         if isinstance(last_message, Exit) and last_message.after_background_work:
@@ -150,6 +152,16 @@ class Executor:
                 # Later attempts need this thread, even if a callback calls `sys.exit`.
                 with suppress(BaseException):
                     context.request_cancel(stop.reason)
+
+    def _report_wait(self, held_up: Sequence["Job"], seconds: float) -> None:
+        if self._link.is_inherited:
+            return
+        job_id = held_up[0].job_id if held_up else None
+        handlers = {job.spec["handler"]["handler"] for job in held_up if job.state == "ready" and "handler" in job.spec}
+        # A thread that a handler has started doesn't know its attempt, so its wait counts for all of them.
+        own_key = current_key.get()
+        for key in list(self._contexts) if own_key is None else [own_key]:
+            self._link.send(Waiting(key, seconds, job_id, sorted(handlers)))
 
     def _is_async(self, run: Run) -> bool:
         return run.handler in self._handlers and self._handlers[run.handler].is_async

@@ -1,0 +1,35 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { callUnary } from '@synod/rpc';
+import type { Calls } from './calls.js';
+import { jobFromWire } from './convert/job.js';
+import type { Job } from './generated/api-types.js';
+import { getJob } from './jobs.js';
+
+/** A call that waits for a job to finish. */
+export interface ObservedWait {
+  /** Returns the awaited job if it is due but has not started, or else such jobs among its steps and array tasks. */
+  findHeldUp(): Promise<readonly Job[]>;
+}
+
+/** Is called when a wait starts. Returns the function to call when that wait ends. */
+export type WaitObserver = (wait: ObservedWait) => () => void;
+
+/** A worker sets the observer around each call of a handler, and so learns of the handler's waits on any client. */
+export const waitObserver = new AsyncLocalStorage<WaitObserver>();
+
+/** Tells the current observer, if there is one, that a wait starts. Returns the function that ends the wait. */
+export function observeWait(calls: Calls, jobId: string): (() => void) | undefined {
+  return waitObserver.getStore()?.({ findHeldUp: async () => findHeldUp(calls, await getJob(calls, jobId)) });
+}
+
+async function findHeldUp(calls: Calls, job: Job): Promise<readonly Job[]> {
+  if (job.state === 'ready' || job.state === 'assigned' || job.waitReason === 'uniqueKey') return [job];
+  if (job.state !== 'running' || job.parts === undefined) return [];
+  // One page is enough, because the search is repeated for as long as the wait lasts.
+  const states = ['JOB_STATE_READY', 'JOB_STATE_ASSIGNED', 'JOB_STATE_RUNNING'] as const;
+  const request = { parent: job.jobId, states, view: 'JOB_VIEW_SUMMARY' } as const;
+  const page = await calls.withFailover(({ jobs }, once) => callUnary(jobs, 'listJobs', request, once));
+  const found: Job[] = [];
+  for (const child of page.jobs) found.push(...(await findHeldUp(calls, jobFromWire(child))));
+  return found;
+}
