@@ -12,7 +12,7 @@ const LONG_WAIT_MS = 1_000;
 const MEMORY_MS = 5_000;
 /** After this long, a wait for a job that hasn't started is reported as a possible deadlock. */
 const STALLED_MS = 10_000;
-const MAX_EXTRA_SLOTS = 64;
+export const MAX_EXTRA_SLOTS = 64;
 
 /** What a worker offers beyond its capacity. */
 export interface ExtraSlots {

@@ -32,7 +32,7 @@ import { AttemptRunner, NOT_STARTED, type Handler } from './runner.js';
 import { BLOCKED_BEFORE_START } from './standby/messages.js';
 import { StandbyThread } from './standby/standby-thread.js';
 import { StartQueue } from './start-queue.js';
-import { WaitingHandlers } from './waiting-handlers.js';
+import { MAX_EXTRA_SLOTS, WaitingHandlers } from './waiting-handlers.js';
 
 const SWEEP_INTERVAL_MS = 100;
 /** How long `stop` waits for handlers to return after it has aborted their signals. */
@@ -162,7 +162,7 @@ export class SynodWorker {
       {
         workerId: this.workerId,
         incarnation: this.incarnation,
-        capacity: this.capacity,
+        capacity: this.capacity + MAX_EXTRA_SLOTS,
         maxBlockedMs,
         addresses,
         security,

@@ -11,6 +11,7 @@ import { SharedState } from './shared-state.js';
 export interface StandbyOptions {
   readonly workerId: string;
   readonly incarnation: number;
+  /** The most handlers that can run at once. */
   readonly capacity: number;
   readonly maxBlockedMs: number;
   readonly addresses: readonly string[];
