@@ -6,9 +6,11 @@ import asyncio
 import functools
 import ssl
 from collections.abc import Awaitable, Callable
+from contextlib import closing
 from datetime import timedelta
 from typing import Any
 
+import anyio
 import pytest
 
 import synod
@@ -142,13 +144,30 @@ def run_to_end(awaitable: Any) -> Any:
 
 
 class Runner:
-    """Hides `asyncio.run` where only a call finds it."""
-
     def complete(self, coroutine: Any) -> Any:
-        try:
-            return asyncio.run(coroutine)
-        finally:
-            coroutine.close()
+        return asyncio.run(coroutine)
+
+
+class Blocking:
+    def __init__(self, function: Callable[..., Any]) -> None:
+        functools.update_wrapper(self, function)
+        self.function = function
+        self.runner = Runner()
+
+    def __call__(self, *arguments: Any) -> Any:
+        return self.runner.complete(self.function(*arguments))
+
+
+def on_new_loop(number: int) -> int:
+    with closing(asyncio.new_event_loop()) as loop:
+        return loop.run_until_complete(loop.create_task(double(number)))
+
+
+def on_any_loop(number: int) -> Any:
+    try:
+        return asyncio.get_running_loop().create_task(double(number))
+    except RuntimeError:
+        return asyncio.run(double(number))
 
 
 class Doubler:
@@ -168,6 +187,10 @@ WRAPPERS = {
     "asyncio.run": wrapping(lambda *arguments: asyncio.run(double(*arguments))),
     "a helper with asyncio.run": wrapping(lambda *arguments: run_to_end(double(*arguments))),
     "a method with asyncio.run": wrapping(lambda *arguments: Runner().complete(double(*arguments))),
+    "an object with asyncio.run": Blocking(double),
+    "anyio.run": wrapping(lambda *arguments: anyio.run(double, *arguments)),
+    "a new loop": wrapping(lambda *arguments: on_new_loop(*arguments)),
+    "any loop": wrapping(lambda *arguments: on_any_loop(*arguments)),
     "the coroutine": wrapping(lambda *arguments: double(*arguments)),
     "a task": wrapping(lambda *arguments: asyncio.create_task(double(*arguments))),
     "a cached value": wrapping(lambda *arguments: 8),
@@ -189,3 +212,18 @@ def test_a_wrapper_that_runs_its_own_loop_is_not_async() -> None:
     assert not define(WRAPPERS["asyncio.run"]).is_async
     assert not define(WRAPPERS["a helper with asyncio.run"]).is_async
     assert define(WRAPPERS["an object"]).is_async
+    assert define(WRAPPERS["any loop"]).is_async
+
+
+def test_a_wrapper_that_hides_its_loop_is_entered_once_and_gets_advice() -> None:
+    runners = {"default": asyncio.run}
+    calls = []
+
+    def wrapper(number: int) -> int:
+        calls.append(number)
+        with closing(double(number)) as coroutine:
+            return runners["default"](coroutine)
+
+    with pytest.raises(RuntimeError, match="plain `def`"):
+        run_handler(define(wrapping(wrapper)), 4)
+    assert calls == [4]

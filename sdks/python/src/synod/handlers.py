@@ -12,7 +12,7 @@ from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 from synod._options import snapshot, with_defaults
 from synod._signature import HandlerSignature
 from synod._warnings import warn_once
-from synod._wrappers import LoopCaller, layers_of, runs_on_event_loop
+from synod._wrappers import call_on_event_loop, layers_of, runs_on_event_loop
 from synod.context import Context
 from synod.serialization import (
     Difference,
@@ -190,7 +190,6 @@ class Handler(HandlerDefinition[Payload, Result]):
     def __init__(self, name: str, function: Callable[..., Any], options: JobOptions) -> None:
         super().__init__(name, function, options)
         self._signature.warn_of_unclear_parameters()
-        self._loop_caller = LoopCaller()
 
     @cached_property
     def is_async(self) -> bool:
@@ -203,7 +202,7 @@ class Handler(HandlerDefinition[Payload, Result]):
         Returns an awaitable if `is_async`. A plain function may return one too, which the caller must then await.
         """
         call = self._signature.bind(payload, context)
-        return cast("Result | Awaitable[Result]", self._loop_caller.call(call) if self.is_async else call())
+        return cast("Result | Awaitable[Result]", call_on_event_loop(call) if self.is_async else call())
 
 
 @dataclass(frozen=True)
