@@ -61,6 +61,16 @@ class Dog(Animal):
     breed: str
 
 
+@dataclass
+class Plant:
+    height: int
+
+
+@dataclass
+class Person:
+    name: str
+
+
 class Purge(BaseModel, extra="forbid"):
     dry_run: bool = Field(False, serialization_alias="dryRun")
     keep_days: int = Field(0, validation_alias="keepDays")
@@ -140,6 +150,8 @@ def import_source(source: str, folder: Path, monkeypatch: pytest.MonkeyPatch) ->
         (Purge, PURGE),
         (Command, Rename(name="a")),
         (Batch, Batch([Close(account=1), Rename(name="a")])),
+        (Animal | Plant, Plant(3)),
+        (list[Animal | Dog], [Dog("Rex", "pug"), Animal("Tom")]),
         (Upload, Upload(b"text")),
         (pydantic.HttpUrl, pydantic.HttpUrl("https://example.com/a")),
         (Name, Name("a")),
@@ -227,6 +239,8 @@ def test_one_way_aliases_keep_the_keys_that_other_languages_read() -> None:
 def test_a_payload_that_would_be_taken_for_another_model_is_refused() -> None:
     with pytest.raises(synod.InvalidPayload, match=r"sent as Reopen, but arrives as Close.*Literal"):
         taking(Close | Reopen).job(Reopen(account=1))
+    with pytest.raises(synod.InvalidPayload, match=r"sent as Person, but arrives as Animal.*Literal"):
+        taking(Animal | Person).job(Person("Ann"))
 
 
 def test_a_changed_result_is_reported_at_its_handler_and_fails_nothing() -> None:

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Callable
 from contextlib import suppress
 from functools import cached_property
+from importlib.util import find_spec
 from typing import Any, Generic, TypeVar
 
 import msgspec
@@ -33,9 +34,12 @@ class JsonCodec(Generic[Value]):
             try:
                 self._decode = _msgspec_decoder(self._annotation)
                 return
-            except TypeError:
-                # For example, a dataclass may hold a union of models, which only pydantic can read.
-                if not any(map(needs_pydantic, parts_of(annotation, with_fields=True))):
+            except TypeError as error:
+                # Only pydantic reads a union whose members look alike in JSON, such as two dataclasses.
+                if "union" in str(error).lower():
+                    if find_spec("pydantic") is None:
+                        raise TypeError(f"{error}. Install pydantic, which can read such a union") from None
+                elif not any(map(needs_pydantic, parts_of(annotation, with_fields=True))):
                     raise
         self._pydantic = PydanticCodec(annotation)
         self._decode = self._pydantic.decode
@@ -103,7 +107,3 @@ def _msgspec_decoder(annotation: Any) -> Callable[[bytes], Any]:
         return msgspec.json.Decoder(annotation, dec_hook=decode_other).decode
     except RecursionError:
         raise TypeError("a field has a `type` alias that contains itself: annotate that field with Any") from None
-    except TypeError as error:
-        if "union" not in str(error).lower():
-            raise
-        raise TypeError(f"{error}. Use pydantic models in the union, each with a Literal field of its own") from None

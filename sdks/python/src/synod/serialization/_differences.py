@@ -113,7 +113,7 @@ class Comparison:
         elif is_record(sent) and is_record(arrived):
             lost = ", ".join(name for name in fields_of(sent) if name not in fields_of(arrived))
             loss = f", without {lost}" if lost else ""
-            remedy = f"annotate it as {type(sent).__name__}, or as a union of pydantic models with a Literal field"
+            remedy = f"annotate it as {type(sent).__name__}, or as a union of classes with a Literal field"
             self._add(Difference("content", path, f"{change}{loss}: {remedy}"))
         else:
             remedy = "declare the type in the receiver's annotation, or convert the value yourself"

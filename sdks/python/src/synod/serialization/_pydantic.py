@@ -1,4 +1,4 @@
-"""Converts the types that pydantic defines. pydantic is imported only in programs that have imported it themselves."""
+"""Converts the types that pydantic defines. pydantic is optional, and is imported only for types that need it."""
 
 from __future__ import annotations
 
