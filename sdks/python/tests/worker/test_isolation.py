@@ -6,7 +6,7 @@ import signal
 import pytest
 
 from . import tasks, untidy
-from .harness import Harness, until
+from .harness import Harness, exit_status, until
 
 
 @pytest.mark.parametrize("concurrency", [1, 2])
@@ -40,6 +40,7 @@ def test_the_next_job_finds_the_process_as_the_imports_left_it(harness: Harness,
     (harness.directory / "lazy_settings.py").write_text("import os; os.environ['LAZY'] = '1'")
     harness.run(untidy.change.job("import"))
     assert "LAZY" in harness.run(untidy.inspect_process.job())["environment"]
+    assert [harness.run(untidy.use_environment.job(tenant)) for tenant in "ab"] == [["key.json", None]] * 2
 
 
 def test_a_process_that_dies_through_no_fault_of_a_job_does_not_fail_it(
@@ -65,6 +66,15 @@ def test_a_process_that_dies_through_no_fault_of_a_job_does_not_fail_it(
     until(lambda: harness.client.get(job_id).state == "running")
     os.kill(pid, signal.SIGKILL)
     assert harness.outcomes(job_id) == ["succeeded"]
+
+
+def test_a_worker_refuses_threads_that_gevent_has_patched(harness: Harness, capfd: pytest.CaptureFixture[str]) -> None:
+    (harness.directory / "green.py").write_text(
+        "import sys, types\n"
+        "sys.modules['gevent.monkey'] = types.SimpleNamespace(is_module_patched=lambda name: name == 'threading')\n"
+    )
+    assert exit_status(harness.spawn("green", "tasks")) != 0
+    assert "patch_all(thread=False)" in capfd.readouterr().err
 
 
 def test_a_worker_whose_loop_is_blocked_keeps_its_job_and_takes_no_others(harness: Harness) -> None:

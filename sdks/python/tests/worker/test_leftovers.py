@@ -33,6 +33,12 @@ def test_what_an_unsuccessful_attempt_leaves_is_gone_before_its_report(harness: 
         assert harness.run(tasks.pid.job()) != pid
 
 
+def test_a_replaced_process_runs_its_atexit_functions(harness: Harness) -> None:
+    harness.start("untidy")
+    assert harness.outcomes(harness.submit(untidy.report_error.job(kill_grace=ENDLESS_GRACE))) == ["failed"]
+    assert (harness.directory / "reported").exists()
+
+
 def test_a_snooze_ends_its_threads_and_logs_no_complaint(harness: Harness, capfd: pytest.CaptureFixture[str]) -> None:
     harness.start("untidy")
     job_id = harness.submit(untidy.leave.job("thread, and snooze"))
@@ -57,7 +63,7 @@ def test_background_work_of_a_successful_attempt_outlives_later_failures(harness
 
 def test_leftovers_in_a_shared_process_spare_the_other_attempts(harness: Harness) -> None:
     harness.start("untidy", "--concurrency=3")
-    bystander = harness.submit_and_await_start(untidy.encode.job())
+    bystander = harness.submit_and_await_start(untidy.encode.job(True))
     pid = harness.run(tasks.pid.job())
     assert harness.outcomes(harness.submit(tasks.chatter.job({}))) == ["failed"]
     assert harness.run(tasks.pid.job()) == pid

@@ -85,15 +85,15 @@ def signal_all(pids: list[int], number: int) -> None:
             os.kill(pid, number)
 
 
-@pytest.mark.parametrize("number", [signal.SIGTERM, signal.SIGINT], ids=lambda number: number.name)
-def test_a_job_whose_program_gets_the_workers_signal_is_given_back(harness: Harness, number: int) -> None:
+@pytest.mark.parametrize(("number", "check"), [(signal.SIGTERM, True), (signal.SIGINT, True), (signal.SIGTERM, False)])
+def test_a_job_whose_program_gets_the_workers_signal_is_given_back(harness: Harness, number: int, check: bool) -> None:
     supervisor = harness.start("untidy", "--processes=2")
-    job_id = harness.submit_and_await_start(untidy.encode.job())
+    job_id = harness.submit_and_await_start(untidy.encode.job(check))
     bystander = harness.submit_and_await_start(tasks.hold.job("a"))
 
     signal_all([supervisor.pid, *descendants(supervisor.pid)], number)
 
-    until(lambda: harness.client.get(job_id).attempts[0].state in ("lost", "failed"))
+    until(lambda: harness.client.get(job_id).attempts[0].state in ("lost", "failed", "succeeded"))
     job = harness.client.get(job_id)
     assert (job.drained_attempts, job.lost_attempts, job.failed_attempts) == (1, 0, 0)
     harness.release()

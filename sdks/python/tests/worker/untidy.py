@@ -1,8 +1,10 @@
 """Handlers that leave work behind, or change their process. Work holds the file `lock` for as long as it runs."""
 
 import asyncio
+import atexit
 import codecs
 import fcntl
+import functools
 import logging
 import os
 import resource
@@ -158,6 +160,27 @@ def change(what: str) -> None:
         CHANGES[what]()
 
 
+@functools.cache
+def set_up_once() -> None:
+    os.environ["CREDENTIALS"] = "key.json"
+
+
+@synod.handler("use_environment")
+def use_environment(tenant: str) -> list[str | None]:
+    set_up_once()
+    found = [os.environ.get("CREDENTIALS"), os.environ.get("TENANT")]
+    os.environ["TENANT"] = tenant
+    return found
+
+
+@synod.handler("report_error")
+def report_error() -> None:
+    """Like an error tracker, this starts a thread at the first error, and sends what is left at the exit."""
+    threading.Thread(target=wait_for, args=("never",), daemon=True).start()
+    atexit.register(Path("reported").touch)
+    raise ValueError("bad row")
+
+
 @synod.handler("disturb_loop")
 async def disturb_loop() -> None:
     async def leave_process() -> None:
@@ -188,9 +211,9 @@ async def inspect_process() -> dict[str, Any]:
 
 
 @synod.handler("encode")
-def encode() -> None:
+def encode(check: bool) -> None:
     program = "import os, time\nopen('started', 'w')\nwhile not os.path.exists('release'): time.sleep(0.01)"
-    subprocess.run([sys.executable, "-S", "-c", program], check=True)
+    subprocess.run([sys.executable, "-S", "-c", program], check=check)
 
 
 @synod.handler("hidden_async")

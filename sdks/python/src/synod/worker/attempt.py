@@ -42,7 +42,7 @@ class Attempt:
         self.has_certain_leftovers = True
         """False if that work may belong to other attempts in the process."""
         self.is_exposed = False
-        """Whether a signal to all processes of the worker could have caused the attempt's failure."""
+        """Whether a signal to all processes of the worker could have failed the attempt, or cut its work short."""
         self.handovers = 0
         """How many children have been given the attempt."""
         self._process: SharedState | None = None

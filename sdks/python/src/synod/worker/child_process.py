@@ -267,8 +267,7 @@ class ChildProcess:
         attempt = None if request.key is None else self.attempts.get(request.key)
         if attempt is not None:
             attempt.has_certain_leftovers = request.is_certain
-        is_needed = request.has_background_work or bool(self._running())
-        self._retire(f"{attempt or 'an earlier attempt'} {request.reason}", at_once=not is_needed)
+        self._retire(f"{attempt or 'an earlier attempt'} {request.reason}")
         self._exit_if_done()
 
     def _retire(self, reason: str, *, at_once: bool = False) -> None:

@@ -66,7 +66,7 @@ class Finished(NamedTuple):
     may_have_background_work: bool = False
     """The attempt succeeded after starting threads, tasks or programs, which the child leaves alone."""
     is_exposed: bool = False
-    """A signal to all processes of the worker could have caused the error."""
+    """A signal to all processes of the worker could have caused the error, or has ended one of its programs."""
     is_disturbed: bool = False
     """The error is probably due to the cancellation of a task that another attempt had left."""
 
@@ -82,8 +82,6 @@ class Retire(NamedTuple):
     """The attempt that has caused this, unless it has been reported."""
     reason: str
     """What that attempt has done, such as "left programs running"."""
-    has_background_work: bool = True
-    """False if it is certain that no work of a successful attempt still runs."""
     is_certain: bool = True
     """False if the leftovers may belong to other attempts."""
 

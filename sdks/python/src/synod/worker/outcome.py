@@ -83,8 +83,9 @@ def of_crash(process_exit: ProcessExit) -> wire.AttemptEnd:
     return end
 
 
-def of_interruption(failure: wire.AttemptEnd) -> wire.AttemptEnd:
-    return lost(f"the worker stopped, and its signal also hit the attempt: {failure.message[:_MAX_QUOTED_CHARACTERS]}")
+def of_interruption(end: wire.AttemptEnd) -> wire.AttemptEnd:
+    detail = end.message[:_MAX_QUOTED_CHARACTERS] or "a program that it ran did not finish"
+    return lost(f"the worker stopped, and its signal also hit the attempt: {detail}")
 
 
 def lost(message: str) -> wire.AttemptEnd:

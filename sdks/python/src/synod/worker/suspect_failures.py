@@ -2,6 +2,7 @@
 
 A service manager may send its signal to every process of the worker, in any order. The worker's own processes survive
 it, but a program that a handler runs doesn't. The handler may then fail before the supervisor has got its signal.
+A handler that ignores the program's exit status returns normally instead, and that success is just as suspect.
 """
 
 import re
@@ -36,7 +37,8 @@ class SuspectFailures:
 
     def hold(self, attempt: Attempt, end: wire.AttemptEnd, now: float) -> bool:
         """Returns False if the end is not suspect, and can be reported at once."""
-        if not attempt.is_exposed or end.outcome != wire.ATTEMPT_STATE_FAILED or end.HasField("snooze_ms"):
+        is_handlers_outcome = end.outcome in (wire.ATTEMPT_STATE_FAILED, wire.ATTEMPT_STATE_SUCCEEDED)
+        if not attempt.is_exposed or not is_handlers_outcome or end.HasField("snooze_ms"):
             return False
         self._failures.append(_Failure(attempt, end, now))
         return True

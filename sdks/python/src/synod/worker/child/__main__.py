@@ -36,7 +36,7 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     asyncio.set_event_loop(loop)
     tracker = Tracker(loop, is_shared=load.concurrency > 1)
     late_exit = messages.Retire(None, "left code running that called os._exit")
-    hooks.install(tracker, on_late_exit=lambda: link.send(late_exit))
+    hooks.install(tracker, shared, on_late_exit=lambda: link.send(late_exit))
     handlers = _import_handlers(load.modules, link)
     tracker.modules_loaded()
     output.capture_logging(load.log_level)
@@ -52,13 +52,22 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
 
 def _import_handlers(modules: list[str], link: Link) -> dict[str, Handler[Any, Any]]:
     try:
-        return find_handlers(modules)
+        handlers = find_handlers(modules)
+        _refuse_green_threads()
+        return handlers
     except Exception as error:
         message = errors.traceback_of(error)
         if isinstance(error, ModuleNotFoundError) and any(f"{name}.".startswith(f"{error.name}.") for name in modules):
             message += f"\nStart the worker in the directory that contains it (not {os.getcwd()}), or set PYTHONPATH."
         link.send(messages.LoadFailed(message))
         sys.exit(1)
+
+
+def _refuse_green_threads() -> None:
+    """As a greenlet, the thread that waits for the supervisor's requests would block the whole process."""
+    monkey = sys.modules.get("gevent.monkey")
+    if monkey is not None and monkey.is_module_patched("threading"):
+        raise RuntimeError("gevent has patched threads, which the worker needs: use monkey.patch_all(thread=False)")
 
 
 if __name__ == "__main__":

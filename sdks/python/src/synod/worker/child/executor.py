@@ -1,6 +1,7 @@
 """Runs handlers, and tells the supervisor how they ended."""
 
 import asyncio
+import atexit
 import contextvars
 import inspect
 import math
@@ -16,6 +17,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from synod import _wait_observer
+from synod._wrappers import layers_of
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.handlers import Handler
 from synod.worker.child import errors, event_loop
@@ -62,7 +64,8 @@ class Executor:
         self._tracker = tracker
         self._signals = signals
         self._loop = tracker.loop
-        self._process_state = ProcessState(self._loop)
+        layers = (layer for handler in handlers.values() for layer in layers_of(handler.function))
+        self._process_state = ProcessState(self._loop, {it.__code__ for it in layers if hasattr(it, "__code__")})
         self._may_change_while_idle = False
         """Whether attempts have left threads or garbage behind, which can change the process between two jobs."""
         self._is_shared = False
@@ -83,7 +86,9 @@ class Executor:
         if isinstance(last_message, Exit) and last_message.after_background_work:
             self._await_background_work()
         if self._tracker.active():
-            # A normal exit would wait for the threads that an abandoned attempt has left.
+            # A normal exit would wait for the threads that an abandoned attempt has left. The `atexit` functions still
+            # run, because an error tracker may have started one of those threads to report the attempt's failure.
+            atexit._run_exitfuncs()
             os._exit(0)
 
     def _serve_in_main_thread(self) -> Message:
@@ -234,7 +239,7 @@ class Executor:
         if self._link.is_inherited:
             self._exit_fork(call, error)
         key, context, work = call.run.key, call.context, call.work
-        is_exposed = error is not None and self._is_exposed_to_signals(work)
+        is_exposed = work.has_interrupted_program or (error is not None and self._is_exposed_to_signals(work))
         self._output.flush()
         with self._lock:
             del self._contexts[key]

@@ -17,15 +17,20 @@ from types import ModuleType
 from typing import Any
 
 from synod.worker.child.work import Tracker, Work, acting_for
+from synod.worker.shared_state import SharedState
 
 Function = Callable[..., Any]
 
+#: How `subprocess` and shells report a death by SIGTERM or SIGINT.
+_STOP_STATUSES = frozenset({-15, -2, 143, 130})
 
-def install(tracker: Tracker, on_late_exit: Callable[[], None]) -> None:
+
+def install(tracker: Tracker, shared: SharedState, on_late_exit: Callable[[], None]) -> None:
     """Call it before importing the user's modules, which may keep references to the functions."""
     _track_threads(tracker)
     _track_event_loops(tracker)
-    _track_programs(tracker)
+    _track_programs(tracker, shared)
+    _track_exit_statuses(tracker, shared)
     _intercept_late_exits(tracker, on_late_exit)
 
 
@@ -107,7 +112,7 @@ def _track_event_loops(tracker: Tracker) -> None:
     wrap(asyncio.BaseEventLoop, "call_at", set_timer)
 
 
-def _track_programs(tracker: Tracker) -> None:
+def _track_programs(tracker: Tracker, shared: SharedState) -> None:
     def track(holder: type | ModuleType, name: str, pid_of: Callable[[tuple[Any, ...], Any], int | None]) -> None:
         def start(original: Function, /, *args: Any, **kwargs: Any) -> Any:
             work = tracker.current()
@@ -115,6 +120,8 @@ def _track_programs(tracker: Tracker) -> None:
             result = original(*args, **kwargs)
             if work is not None and (pid := pid_of(args, result)):
                 tracker.programs.record(pid, work)
+                if not shared.is_signalled:
+                    work.pids_before_signal.add(pid)
             return result
 
         wrap(holder, name, start)
@@ -125,6 +132,44 @@ def _track_programs(tracker: Tracker) -> None:
     track(os, "forkpty", lambda _, result: result[0])
     for name in ("fork", "posix_spawn", "posix_spawnp"):
         track(os, name, lambda _, result: result)
+
+
+def _track_exit_statuses(tracker: Tracker, shared: SharedState) -> None:
+    def is_interruption(status: int) -> bool:
+        # A program may end before this process has handled the signal. Others, such as ffmpeg, pick their own status.
+        return status in _STOP_STATUSES or (status != 0 and shared.is_signalled)
+
+    def note(pid: int, status: int | None) -> int | None:
+        work = tracker.current()
+        if work is not None and status is not None and pid in work.pids_before_signal:
+            work.pids_before_signal.discard(pid)
+            work.has_interrupted_program |= is_interruption(status)
+        return status
+
+    def wait(original: Function, program: subprocess.Popen[Any], /, *args: Any, **kwargs: Any) -> int | None:
+        return note(program.pid, original(program, *args, **kwargs))
+
+    async def wait_async(original: Function, program: asyncio.subprocess.Process) -> int | None:
+        return note(program.pid, await original(program))
+
+    def system(original: Function, /, *args: Any, **kwargs: Any) -> Any:
+        was_signalled = shared.is_signalled
+        status = original(*args, **kwargs)
+        if status > 0 and not was_signalled and (work := tracker.current()):
+            work.has_interrupted_program |= is_interruption(os.waitstatus_to_exitcode(status))
+        return status
+
+    def send_signal(original: Function, program: subprocess.Popen[Any], /, *args: Any, **kwargs: Any) -> None:
+        """A handler that stops its own program expects the status."""
+        if work := tracker.current():
+            work.pids_before_signal.discard(program.pid)
+        original(program, *args, **kwargs)
+
+    wrap(subprocess.Popen, "wait", wait)
+    wrap(subprocess.Popen, "poll", wait)
+    wrap(subprocess.Popen, "send_signal", send_signal)
+    wrap(asyncio.subprocess.Process, "wait", wait_async)
+    wrap(os, "system", system)
 
 
 def _intercept_late_exits(tracker: Tracker, on_late_exit: Callable[[], None]) -> None:

@@ -7,15 +7,14 @@ import resource
 import signal
 import socket
 import sys
-import time
-from collections.abc import Callable
+from collections.abc import Callable, Set
 from contextlib import suppress
 from dataclasses import dataclass
-from types import FrameType
+from types import CodeType
 from typing import Any
 
 from synod._warnings import warn_once
-from synod.worker.child import hooks
+from synod.worker.child.environment import Environment
 
 _STREAM_NAMES = ("stdin", "stdout", "stderr", "__stdin__", "__stdout__", "__stderr__")
 _TIMERS = (signal.ITIMER_REAL, signal.ITIMER_VIRTUAL, signal.ITIMER_PROF)
@@ -48,8 +47,10 @@ class _Setting:
 class ProcessState:
     """Create it in the main thread, after importing the user's modules."""
 
-    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
-        # Limits and alarms could interrupt the rest. A stream that is dropped may close its descriptor.
+    def __init__(self, loop: asyncio.AbstractEventLoop, handler_codes: Set[CodeType]) -> None:
+        self._environment = Environment(handler_codes)
+        # Limits and alarms come first, because they could interrupt the restoring of the other settings.
+        # Streams come before descriptors, because a stream that is dropped may close its descriptor.
         self._settings = [
             _recursion_limit(),
             _resource_limits(),
@@ -60,7 +61,7 @@ class ProcessState:
             _descriptors(),
             _directory(),
             _umask(),
-            _environment(),
+            _environment(self._environment),
             _value("the default timeout of sockets", socket.getdefaulttimeout, socket.setdefaulttimeout),
             _value("the user or group", lambda: (os.geteuid(), os.getegid())),
             _value("the event loop", lambda: _is_usable(loop)),
@@ -71,6 +72,8 @@ class ProcessState:
 
         With `is_in_use`, nothing is restored, because an attempt that is still running may have made the change.
         """
+        if not is_in_use:
+            self._environment.keep_set_up()
         changed = None
         for setting in self._settings:
             if setting.is_intact():
@@ -199,49 +202,12 @@ def _umask() -> _Setting:
     return _Setting("the umask", check, lambda: os.umask(initial))
 
 
-def _environment() -> _Setting:
-    """Notes each write, because comparing the whole environment after each job would be slow."""
-    environ = os.environ
-    expected = dict(environ)
-    written: set[str] = set()
-
-    def write(original: Callable[..., None], name: str | bytes, *value: str | bytes) -> None:
-        original(name, *value)
-        if not _is_importing():
-            written.add(os.fsdecode(name))
-        elif value:
-            # A module that a handler imports runs only once, so later jobs need what it has set.
-            expected[os.fsdecode(name)] = os.fsdecode(value[0])
-        else:
-            expected.pop(os.fsdecode(name), None)
-
-    def changed() -> list[str]:
-        return [name for name in written.copy() if environ.get(name) != expected.get(name)]
-
+def _environment(environment: Environment) -> _Setting:
     def restore() -> None:
-        os.environ = environ  # noqa: B003
-        names = changed()
-        for name in names:
-            if name in expected:
-                environ[name] = expected[name]
-            else:
-                del environ[name]
-        written.clear()
-        if "TZ" in names:
-            time.tzset()
-        if names:
+        if names := environment.restore():
             _warn(f"os.environ[{min(names)!r}]")
 
-    hooks.wrap(os, "putenv", write)
-    hooks.wrap(os, "unsetenv", write)
-    return _Setting("os.environ", lambda: os.environ is environ and not changed(), restore)
-
-
-def _is_importing() -> bool:
-    frame: FrameType | None = sys._getframe()
-    while frame is not None and not frame.f_code.co_filename.startswith("<frozen importlib"):
-        frame = frame.f_back
-    return frame is not None
+    return _Setting("os.environ", environment.is_intact, restore)
 
 
 def _is_usable(loop: asyncio.AbstractEventLoop) -> bool:

@@ -8,7 +8,7 @@ from collections.abc import Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
 from contextvars import ContextVar
-from dataclasses import dataclass
+from dataclasses import dataclass, field
 from typing import Any, Literal
 from weakref import WeakKeyDictionary
 
@@ -29,6 +29,10 @@ class Work:
     state: Literal["running", "succeeded", "abandoned"] = "running"
     has_activities: bool = False
     has_programs: bool = False
+    pids_before_signal: set[int] = field(default_factory=set)
+    """The programs that started before any stop signal had reached this process, and whose end has not been seen."""
+    has_interrupted_program: bool = False
+    """Whether such a signal seems to have ended one of those programs. The handler may have ignored that."""
     has_rival: bool = False
     """Whether other code has run programs meanwhile, so that a process of unknown origin may be theirs."""
     is_disturbed: bool = False
