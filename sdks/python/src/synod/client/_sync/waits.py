@@ -99,7 +99,9 @@ def _find_held_up(calls: Calls, job: Job) -> list[Job]:
     if job.state != "running" or job.parts is None:
         return []
     # One page is enough, because the search is repeated for as long as the wait lasts.
-    query = encode_query("ListOptions", {"parent": job.job_id, "states": ["ready", "assigned", "running"], "view": "summary"})
+    query = encode_query(
+        "ListOptions", {"parent": job.job_id, "states": ["ready", "assigned", "running"], "view": "summary"}
+    )
     page = calls.send(Request("GET", "/v1/jobs", query=query), _LAST_READ_SECONDS)
     found: list[Job] = []
     for child in page["jobs"]:
