@@ -61,6 +61,8 @@ class ChildProcess:
         self._kill_at = math.inf
         self._is_ending = False
         self._is_killed = False
+        self._exits_soon = False
+        """Whether the child is retired, and has nothing left to run but its `atexit` functions."""
         self._async_handlers: set[str] = set()
         self._has_sync_handlers = True
         self._concurrency = load.concurrency
@@ -255,7 +257,8 @@ class ChildProcess:
         assert attempt.deferred_end is not None, "only a finished attempt is cleared"
         self._read_output()
         # The process may still hold the attempt's locks, so the report waits if the process is about to end anyway.
-        if not (self._is_killed or (self.retired.is_set() and attempt.stop_cause == "stopped")):
+        is_stopping = self.retired.is_set() and attempt.stop_cause == "stopped"
+        if not (self._is_killed or self._exits_soon or is_stopping):
             self._release(key, attempt.deferred_end)
 
     def _release(self, key: int, end: wire.AttemptEnd) -> None:
@@ -267,6 +270,7 @@ class ChildProcess:
         attempt = None if request.key is None else self.attempts.get(request.key)
         if attempt is not None:
             attempt.has_certain_leftovers = request.is_certain
+        self._exits_soon = not request.has_background_work and not self._running()
         self._retire(f"{attempt or 'an earlier attempt'} {request.reason}")
         self._exit_if_done()
 

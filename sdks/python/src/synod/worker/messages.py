@@ -82,6 +82,8 @@ class Retire(NamedTuple):
     """The attempt that has caused this, unless it has been reported."""
     reason: str
     """What that attempt has done, such as "left programs running"."""
+    has_background_work: bool = True
+    """False if it is certain that no work of a successful attempt still runs."""
     is_certain: bool = True
     """False if the leftovers may belong to other attempts."""
 

@@ -59,7 +59,7 @@ class Leftovers:
         self._link.send(messages.Cleared(self._work.key))
 
     def _retire(self, reason: str, *, is_certain: bool = True) -> None:
-        self._link.send(messages.Retire(self._work.key, reason, is_certain))
+        self._link.send(messages.Retire(self._work.key, reason, self._tracker.has_background_work(), is_certain))
 
     def _cancel_tasks(self) -> bool:
         """Returns whether tasks remain. Tasks that a `finally` block starts are spared until that block has ended."""
