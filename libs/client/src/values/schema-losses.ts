@@ -54,6 +54,13 @@ export function warnOfDroppedFields(place: Place, { schema, input, output }: Val
   });
 }
 
+/** Returns the names of the fields that the schema's output lacks. All items of an array count as the same field. */
+export function missingFields({ input, output }: Validated): readonly string[] {
+  const missing = new Set<FieldPath>();
+  unlessThrown(() => withWatchedFields(input, output, [], missing));
+  return Array.from(missing, (path) => path.filter((key) => typeof key === 'string').join('.'));
+}
+
 /** Calls `next` with the schema's output, or with undefined if the schema refuses the value or throws. */
 function probe(
   schema: PayloadSchema<unknown>,

@@ -75,11 +75,34 @@ it('the data of a signal is checked like a payload', async () => {
   expect(warnings).toEqual([containing('data.limit of the signal for the step approve is NaN')]);
 });
 
-it('a plain handler gets a warning for a string that its caller reads as a number', async () => {
-  const client = new TestClient({ handlers: { zip: () => '12345', text: () => '12 Main Street', json: () => '[1]' } });
-  for (const handler of ['zip', 'text', 'json']) await client.run({ handler: { handler } });
-  expect(warnings).toEqual([containing('result of the handler zip is a string that callers read as a number')]);
+it('a worker warns of a field that its schema drops, and runs the schema again only for the first such job', async () => {
+  const refine = jest.fn(() => true);
+  const clean = defineHandler('clean', { payload: z.object({ folder: z.string() }).refine(refine) });
+  const client = new TestClient({ handlers: [clean.handler(() => undefined)] });
+  for (const folder of ['a', 'b']) await client.run({ handler: { handler: 'clean', json: { folder, dryRun: true } } });
+  expect(warnings).toEqual([containing('SYNOD_FIELD_DROPPED: payload.dryRun of the handler clean')]);
+  expect(refine).toHaveBeenCalledTimes(3);
 });
+
+it.each(['12345', '[1]', '"quoted"', '', null])(
+  'a plain handler gets a warning for the result %j, which its caller reads as another value',
+  async (result) => {
+    const handler = `returns ${result}`;
+    expect(await new TestClient({ handlers: { [handler]: () => result } }).run({ handler: { handler } })).not.toBe(
+      result,
+    );
+    expect(warnings).toEqual([containing(`result of the handler ${handler} is `)]);
+  },
+);
+
+it.each(['12 Main Street', '[draft] text', undefined])(
+  'a plain handler gets no warning for the result %j',
+  async (result) => {
+    const client = new TestClient({ handlers: { text: () => result } });
+    expect(await client.run({ handler: { handler: 'text' } })).toBe(result);
+    expect(warnings).toEqual([]);
+  },
+);
 
 describe('a number with more digits than JavaScript holds', () => {
   it.each([
@@ -101,7 +124,8 @@ describe('a number with more digits than JavaScript holds', () => {
   });
 
   it('causes a warning for the caller that reads it in a result', async () => {
-    await new TestClient({ handlers: { id: () => '{"id": 1234567890123456789}' } }).run({ handler: { handler: 'id' } });
+    const id = () => Buffer.from('{"id": 1234567890123456789}');
+    await new TestClient({ handlers: { id } }).run({ handler: { handler: 'id' } });
     expect(warnings).toEqual([containing('SYNOD_NUMBER_ROUNDED: result.id of the handler id')]);
   });
 

@@ -1,5 +1,6 @@
 import { placeInHandler } from '../values/field-warnings.js';
 import { roundedNumbersIn, warnOfRoundedNumbers } from '../values/rounded-numbers.js';
+import { missingFields, warnOfDroppedFields, type Validated } from '../values/schema-losses.js';
 import type { HandlerContext } from './attempt.js';
 import { contextOf } from './context.js';
 import type { HandlerResult } from './outcome.js';
@@ -20,6 +21,9 @@ export interface TypedContext<Payload> extends Omit<HandlerContext, 'payload'> {
 /** The error name of an attempt whose payload failed validation. Use it in a retry policy's `notRetriedErrors`. */
 export const INVALID_PAYLOAD = 'InvalidPayload';
 
+/** Keys can be data, so a handler stops looking for dropped fields after this many. */
+const MAX_CHECKED_FIELDS = 100;
+
 const decoder = new TextDecoder('utf-8', { fatal: true });
 
 /**
@@ -31,12 +35,31 @@ export function typedHandler<Payload>(
   schema: PayloadSchema<Payload>,
   run: (context: TypedContext<Payload>) => HandlerResult,
 ): Handler {
+  const checkedFields = new Set<string>();
   return (context) => {
     const { payloadText, value } = readPayload(context);
-    return whenResolved(schema['~standard'].validate(value), (validation) =>
-      run(Object.assign(contextOf(context, payloadOf(validation, context)), { payloadText })),
-    );
+    return whenResolved(schema['~standard'].validate(value), (validation) => {
+      const payload = payloadOf(validation, context);
+      warnIfDropped(context, { schema, input: value, output: payload }, checkedFields);
+      return run(Object.assign(contextOf(context, payload), { payloadText }));
+    });
   };
+}
+
+/**
+ * Warns of fields that the schema drops. The sender may have had another schema, or none. The check runs the schema
+ * again, so each field is checked only once.
+ */
+function warnIfDropped(context: HandlerContext, validated: Validated, checkedFields: Set<string>): void {
+  if (checkedFields.size >= MAX_CHECKED_FIELDS) return;
+  const fields = missingFields(validated).filter((field) => !checkedFields.has(field));
+  if (fields.length === 0) return;
+  // A context that a test has built may have no spec.
+  const { handler = '', secretPayload = false } = (context as Partial<HandlerContext>).spec?.handler ?? {};
+  // The keys of a secret payload are secret too.
+  if (secretPayload) return;
+  for (const field of fields) checkedFields.add(field);
+  warnOfDroppedFields(placeInHandler('payload', handler), validated);
 }
 
 function readPayload(context: HandlerContext): { readonly payloadText: string; readonly value: unknown } {
