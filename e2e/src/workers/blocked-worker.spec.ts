@@ -21,6 +21,7 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
   let blocking: WorkerProcess;
   let free: SynodWorker | undefined;
   let logFile: string;
+  let command: string;
 
   beforeAll(async () => {
     authority = await Authority.create();
@@ -35,7 +36,7 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
     const source = join(__dirname, 'programs/blocking-worker.ts');
     execFileSync(join(ROOT, 'node_modules/.bin/esbuild'), [source, `--outfile=${bundle}`, ...flags]);
     logFile = join(cluster.directory, 'logs', 'blocking.log');
-    const command = `'${process.execPath}' '${bundle}' '${JSON.stringify(credentials)}'`;
+    command = `'${process.execPath}' '${bundle}' '${JSON.stringify(credentials)}'`;
     blocking = new WorkerProcess({ command, workerId: 'blocking', addresses: cluster.addresses, logFile });
     await blocking.untilRegistered(cluster.client);
   });
@@ -57,6 +58,22 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
 
   it('the errors of work that a failed attempt left behind do not end the worker', async () => {
     expect((await run(job('abandon', null))).attempts).toMatchObject([{ state: 'failed', message: 'out of paper' }]);
+    expect((await run(job('echo', 1))).attempts).toMatchObject([{ state: 'succeeded' }]);
+  });
+
+  it.each([
+    ['a timer', 'uncaught in a timer'],
+    ['a promise', 'uncaught in a promise'],
+    ['an event', 'spawn no-such-program ENOENT'],
+  ])('an uncaught error in %s fails only its attempt, even if the handler never returns', async (where, message) => {
+    const { attempts } = await run(job('uncaught', where, { killGraceMs: 10 * HANG_LIMIT_MS }));
+    expect(attempts).toMatchObject([{ state: 'failed', message }]);
+  });
+
+  it('an uncaught error after the end of its attempt is logged, and the worker goes on', async () => {
+    expect((await run(job('uncaught', 'a late timer'))).state).toBe('succeeded');
+    const warning = /SYNOD_UNCAUGHT_ERROR.*uncaught in a late timer/;
+    await until('the warning', async () => warning.test(readFileSync(logFile, 'utf8')) || undefined);
     expect((await run(job('echo', 1))).attempts).toMatchObject([{ state: 'succeeded' }]);
   });
 
@@ -105,5 +122,13 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
   it('the standby thread does not keep a stopped worker alive', async () => {
     blocking.signal('SIGTERM');
     expect(await blocking.untilExited()).toBe(0);
+  });
+
+  it("an uncaught error of the program itself still ends its process, also after one of a handler's", async () => {
+    blocking = new WorkerProcess({ command, workerId: 'crashing', addresses: cluster.addresses, logFile });
+    await blocking.untilRegistered(cluster.client);
+    expect((await run(job('uncaught', 'a promise'))).state).toBe('failed');
+    blocking.signal('SIGHUP');
+    expect(await blocking.untilExited()).toBe(1);
   });
 });

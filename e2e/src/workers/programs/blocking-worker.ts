@@ -19,11 +19,32 @@ const abandon = defineHandler('abandon').handler(({ signal }) => {
   throw new Error('out of paper');
 });
 
+/** Leaves an error uncaught, in the way that its payload names. */
+const uncaught = defineHandler<string>('uncaught').handler(({ payload, signal }) => {
+  const fail = (): never => {
+    throw new Error(`uncaught in ${payload}`);
+  };
+  switch (payload) {
+    case 'a timer':
+      return new Promise((resolve) => setTimeout(() => resolve(fail()), 0));
+    case 'an event':
+      return new Promise((resolve) => spawn('no-such-program').on('exit', resolve));
+    case 'a promise':
+      void Promise.resolve().then(fail);
+      return pause(3_600_000, undefined, { signal });
+    default:
+      return void setTimeout(fail, 0);
+  }
+});
+
 const options = JSON.parse(process.argv[2] ?? '{}') as Partial<SynodWorkerOptions>;
 const worker = new SynodWorker({
   ...options,
   workerId: process.env['WORKER_ID'] ?? '',
-  handlers: [block, echo, abandon],
+  handlers: [block, echo, abandon, uncaught],
 });
 process.once('SIGTERM', () => void worker.stop());
+process.once('SIGHUP', () => {
+  throw new Error('an error of the program itself');
+});
 void worker.start();

@@ -1,13 +1,14 @@
 import type { Clock } from '@synod/base';
 import { workerLeaseMs } from '@synod/rpc';
-import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS, type WireAssignment } from '@synod/wire';
+import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
+import type { WireAssignment, WireAttemptEndInput } from '@synod/wire';
 import { specFromWire } from '../convert/spec.js';
 import { progressLine } from '../progress-line.js';
 import type { WebhookDelivery } from '../schedule-types.js';
 import type { JobSpec } from '../types.js';
-import { textOf } from '../values/text-of.js';
-import { abortAttempt } from './abort.js';
+import { textOf, unlessThrown } from '../values/text-of.js';
 import { AttemptLog } from './attempt-log.js';
+import { abortInScope, type AttemptScope } from './attempt-scope.js';
 import { parseEarlierResults } from './earlier-results.js';
 import { guardedController } from './guarded-signal.js';
 import { typedValue } from './parameters.js';
@@ -15,7 +16,7 @@ import { checkedSnoozeMs, Snoozed } from './snooze.js';
 import { logText } from './thrown.js';
 
 /** Why an attempt is asked to stop before its handler has returned. */
-export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'evicted' | 'stopped';
+export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'evicted' | 'stopped' | 'uncaughtError';
 
 /** Each cause in words, for the signal's `reason` and for warnings. */
 export const REASONS: Readonly<Record<EndCause, string>> = {
@@ -25,6 +26,7 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
   outdated: 'the attempt is no longer the current one of its job',
   evicted: 'the worker is being drained',
   stopped: 'the worker stopped',
+  uncaughtError: 'work that the handler started has thrown an error that nobody caught',
 };
 
 /** The argument that a handler receives for each attempt. */
@@ -100,11 +102,16 @@ export interface HandlerContext {
 
 const NO_PAYLOAD = new Uint8Array(0);
 
+/** Returns the process's working directory, or undefined if it was deleted. Node caches the path, so this is cheap. */
+export function workingDirectory(): string | undefined {
+  return unlessThrown(() => process.cwd());
+}
+
 /**
  * An attempt that is running on this worker, or whose final report is not yet acknowledged. A worker creates thousands
  * of these objects per second, so their properties are computed lazily where possible.
  */
-export class HeldAttempt implements HandlerContext {
+export class HeldAttempt implements HandlerContext, AttemptScope {
   readonly jobId: string;
   readonly attempt: number;
   readonly fencingToken: string;
@@ -130,6 +137,14 @@ export class HeldAttempt implements HandlerContext {
   startedInContact = false;
   /** Whether the attempt's outcome is decided. An overdue handler may still be running. */
   ended = false;
+  /** The promise that the handler has returned, until the attempt's first uncaught error. */
+  promise: Promise<unknown> | undefined;
+  /** The outcome that an uncaught error has decided. Set together with the cause `uncaughtError`. */
+  uncaughtErrorEnd: WireAttemptEndInput | undefined;
+  /** An outcome that is not reported while the attempt's subprocesses run, and until when it waits for them. */
+  delayedEnd: { readonly end: WireAttemptEndInput; readonly untilMs: number } | undefined;
+  /** The process's working directory when the handler started. */
+  workingDirectory: string | undefined;
   /** Set once the handler has called `snooze`. */
   snoozeMs: number | undefined;
   /** When the handler started, in Unix milliseconds and on the monotonic clock. Set by {@link begin}. */
@@ -142,6 +157,7 @@ export class HeldAttempt implements HandlerContext {
   constructor(
     private readonly assignment: WireAssignment,
     private readonly clock: Clock,
+    readonly onUncaughtError: AttemptScope['onUncaughtError'],
   ) {
     const { jobId, attempt, fencingToken, spec } = assignment;
     this.jobId = jobId;
@@ -222,7 +238,7 @@ export class HeldAttempt implements HandlerContext {
   get signal(): AbortSignal {
     this.controller ??= guardedController(this.handlerName);
     if (this.abortReason !== undefined && !this.controller.signal.aborted)
-      abortAttempt(this.controller, this.abortReason);
+      abortInScope(this, this.controller, this.abortReason);
     return this.controller.signal;
   }
 
@@ -257,6 +273,7 @@ export class HeldAttempt implements HandlerContext {
   /** Call this just before the handler. The attempt's timeout counts from here. */
   begin(): void {
     this.handlerState = 'running';
+    this.workingDirectory = workingDirectory();
     this.startedAtMs = this.clock.wallMs();
     this.startedMonotonicMs = this.clock.monotonicMs();
   }
@@ -273,6 +290,6 @@ export class HeldAttempt implements HandlerContext {
   abort(reason: string): void {
     if (this.abortReason !== undefined) return;
     this.abortReason = reason;
-    if (this.controller !== undefined) abortAttempt(this.controller, reason);
+    if (this.controller !== undefined) abortInScope(this, this.controller, reason);
   }
 }

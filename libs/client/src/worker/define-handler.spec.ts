@@ -11,7 +11,7 @@ async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
   const assignment = { jobId: 'j1', attempt: 1, fencingToken: '1', spec } as unknown as ConstructorParameters<
     typeof HeldAttempt
   >[0];
-  const result = await run(new HeldAttempt(assignment, new VirtualClock()));
+  const result = await run(new HeldAttempt(assignment, new VirtualClock(), () => undefined));
   return result === undefined ? undefined : JSON.parse(Buffer.from(result as Uint8Array).toString());
 }
 

@@ -21,6 +21,7 @@ function validStart(text: string, maxCharacters: number): string {
 
 /** Builds the outcome of an attempt whose handler returned. */
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
+  if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
   if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
   // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
   // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
@@ -40,6 +41,7 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
 
 /** Builds the outcome of an attempt whose handler threw. */
 export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
+  if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
   if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
   const { name, message, stack } = describeThrown(error);
@@ -64,6 +66,8 @@ export function endOfCause(cause: EndCause, detail = ''): WireAttemptEndInput {
       return { outcome: 'ATTEMPT_STATE_CANCELLED', message: detail };
     case 'timedOut':
       return { outcome: 'ATTEMPT_STATE_TIMED_OUT', message: detail };
+    case 'uncaughtError':
+      return failed(detail);
     case 'leaseLapsed':
       return { outcome: 'ATTEMPT_STATE_LOST', message: 'no coordinator acknowledged a heartbeat in time' };
     case 'evicted':

@@ -4,10 +4,12 @@ import type { WorkerLease } from '@synod/rpc';
 import { LONG_ATTEMPT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAttemptReportInput } from '@synod/wire';
 import { compareDecimals } from '../convert/integers.js';
+import { whenAbandoned } from './abandoned-promise.js';
 import { HeldAttempt, REASONS, type EndCause, type HandlerContext } from './attempt.js';
 import type { AttemptLog } from './attempt-log.js';
+import { isCausedByAbort, runInScope } from './attempt-scope.js';
 import { contextOf } from './context.js';
-import type { AttemptWarnings } from './attempt-warnings.js';
+import { warnOfLateError, type AttemptWarnings } from './attempt-warnings.js';
 import { endOfInterruption, type Interruptions } from './interruptions.js';
 import { RecentLogs } from './recent-logs.js';
 import { endOfCause, endOfError, endOfResult, endReport, startReport, type HandlerResult } from './outcome.js';
@@ -15,6 +17,7 @@ import { isPromiseLike } from './promises.js';
 import { BLOCKED_BEFORE_START } from './standby/messages.js';
 import type { StandbyThread } from './standby/standby-thread.js';
 import type { StartQueue } from './start-queue.js';
+import type { Subprocesses } from './subprocesses.js';
 
 /** Runs one attempt of a job. Throwing fails the attempt. A handler must stop when `context.signal` aborts. */
 export type Handler = (context: HandlerContext) => HandlerResult;
@@ -42,7 +45,8 @@ export interface RunnerModules {
   readonly queue?: Pick<StartQueue, 'add' | 'markOverdue' | 'release'>;
   readonly standby?: Pick<StandbyThread, 'catchUp' | 'claim' | 'release'>;
   readonly interruptions?: Pick<Interruptions, 'review'>;
-  readonly warnings?: Pick<AttemptWarnings, 'lost' | 'probablyLost' | 'overdue'>;
+  readonly subprocesses?: Pick<Subprocesses, 'findRunning'>;
+  readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
 }
 
 /** The error type of a lost attempt that certainly never ran. Even an at-most-once job then runs again. */
@@ -101,7 +105,7 @@ export class AttemptRunner {
   assign(assignment: WireAssignment): void {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
     const { clock, lease, queue } = this.modules;
-    const attempt = new HeldAttempt(assignment, clock);
+    const attempt: HeldAttempt = new HeldAttempt(assignment, clock, (error) => this.uncaughtError(attempt, error));
     // This worker's lease (its permission to run jobs) may have expired, so the job may already be running elsewhere.
     // Ignore the assignment and open a new session, in which the coordinator resends the assignments that are still
     // valid. Until then, ignore later assignments too. Accepting a later one would raise `highestToken`, and the resent
@@ -159,10 +163,11 @@ export class AttemptRunner {
     }
     let result: HandlerResult;
     try {
-      result = handler(contextOf(attempt, attempt.payload));
+      result = runInScope(attempt, () => handler(contextOf(attempt, attempt.payload)));
       // Even the test for a promise can throw, because `then` may be a getter.
       if (isPromiseLike(result)) {
-        Promise.resolve(result).then(
+        attempt.promise = Promise.resolve(result);
+        attempt.promise.then(
           (value) => this.returned(attempt, endOfResult(attempt, value)),
           (error: unknown) => this.threw(attempt, error),
         );
@@ -175,29 +180,59 @@ export class AttemptRunner {
     this.returned(attempt, endOfResult(attempt, result));
   }
 
-  private returned(attempt: HeldAttempt, end: WireAttemptEndInput): void {
+  /** Fails the attempt for an error that its handler can't catch, such as one in a timer, and asks the handler to stop. */
+  private uncaughtError(attempt: HeldAttempt, error: unknown): void {
+    if (attempt.handlerState === 'running' && attempt.endCause === undefined) {
+      attempt.uncaughtErrorEnd = endOfError(attempt, error);
+      this.askToEnd(attempt, 'uncaughtError');
+    } else if (!isCausedByAbort(error)) {
+      warnOfLateError(attempt, error);
+    }
+    // The handler may be waiting for the very callback that has thrown. It would then keep its slot for ever.
+    if (attempt.promise !== undefined) whenAbandoned(attempt.promise, () => this.threw(attempt, undefined));
+    attempt.promise = undefined;
+  }
+
+  private returned(attempt: HeldAttempt, end: WireAttemptEndInput, error?: unknown): void {
+    const { interruptions } = this.modules;
     this.release(attempt, end);
-    this.end(attempt, end);
+    const isFailure = end.outcome === 'ATTEMPT_STATE_FAILED' && end.snoozeMs === undefined;
+    if (interruptions === undefined || !isFailure) return this.endAfterSubprocesses(attempt, end);
+    interruptions.review(error, attempt.startedMonotonicMs, (isInterrupted) => {
+      // An at-most-once job can't run again, so it keeps its error.
+      const runsAgain = isInterrupted && attempt.spec.mode !== 'atMostOnce';
+      this.endAfterSubprocesses(attempt, runsAgain ? endOfInterruption(end) : end);
+    });
   }
 
   private threw(attempt: HeldAttempt, error: unknown): void {
-    const { interruptions } = this.modules;
-    const end = endOfError(attempt, error);
-    const isFailure = end.outcome === 'ATTEMPT_STATE_FAILED' && end.snoozeMs === undefined;
-    if (interruptions === undefined || !isFailure) return this.returned(attempt, end);
-    this.release(attempt, end);
-    interruptions.review(error, attempt.startedMonotonicMs, (isInterrupted) => {
-      // An at-most-once job can't run again, so it keeps its error.
-      this.end(attempt, isInterrupted && attempt.spec.mode !== 'atMostOnce' ? endOfInterruption(end) : end);
-    });
+    this.returned(attempt, endOfError(attempt, error), error);
   }
 
   /** Frees the slot of a handler that has returned. Unless it succeeded, the work that it left running must stop. */
   private release(attempt: HeldAttempt, end: WireAttemptEndInput): void {
     attempt.handlerState = 'returned';
+    attempt.promise = undefined;
+    this.modules.warnings?.checkWorkingDirectory(attempt);
     if (end.outcome !== 'ATTEMPT_STATE_SUCCEEDED') attempt.abort('the attempt has ended without success');
     this.modules.standby?.release(attempt);
     this.modules.queue?.release(attempt);
+  }
+
+  /**
+   * Ends the attempt. If it has neither succeeded nor snoozed, its subprocesses first get the grace period to exit, so
+   * that they don't run beside the retry. They are not killed, because other jobs may share them.
+   */
+  private endAfterSubprocesses(attempt: HeldAttempt, end: WireAttemptEndInput): void {
+    const { clock, subprocesses, warnings } = this.modules;
+    const mayLeaveWork = end.outcome === 'ATTEMPT_STATE_SUCCEEDED' || end.snoozeMs !== undefined;
+    const subprocess = mayLeaveWork ? undefined : subprocesses?.findRunning(attempt);
+    if (subprocess === undefined) return this.end(attempt, end);
+    const nowMs = clock.monotonicMs();
+    attempt.delayedEnd ??= { end, untilMs: nowMs + attempt.killGraceMs };
+    if (nowMs >= attempt.delayedEnd.untilMs) warnings?.subprocessLeft(attempt, subprocess.spawnfile);
+    else if (!this.isStopped) return;
+    this.end(attempt, end);
   }
 
   private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {
@@ -311,7 +346,10 @@ export class AttemptRunner {
     const recent = this.recent;
     this.recent = [];
     for (const attempt of recent) if (!attempt.ended) this.modules.report(attempt.fencingToken, startReport(attempt));
-    for (const attempt of this.held.values()) if (attempt.handlerState === 'running') this.sweepAttempt(attempt, nowMs);
+    for (const attempt of this.held.values()) {
+      if (attempt.handlerState === 'running') this.sweepAttempt(attempt, nowMs);
+      else if (attempt.delayedEnd && !attempt.ended) this.endAfterSubprocesses(attempt, attempt.delayedEnd.end);
+    }
   }
 
   private sweepAttempt(attempt: HeldAttempt, nowMs: number): void {
@@ -324,10 +362,11 @@ export class AttemptRunner {
     attempt.handlerState = 'overdue';
     this.modules.queue?.markOverdue(attempt);
     this.modules.warnings?.overdue(attempt);
-    // A cancelled or timed-out attempt is reported as finished now. Any other attempt is not reported until its handler
+    // A cancelled, timed-out or failed attempt is reported as finished now. A lost one is not reported until its handler
     // stops. Otherwise the cluster would start the job on another worker while this handler still runs.
     if (isLoss(attempt.endCause)) return;
-    this.end(attempt, endOfCause(attempt.endCause, 'the handler did not heed its signal within the grace time'));
+    const detail = 'the handler did not heed its signal within the grace time';
+    this.end(attempt, attempt.uncaughtErrorEnd ?? endOfCause(attempt.endCause, detail));
   }
 
   /** Asks every handler to stop, and gives back the attempts that have not started or arrive later. */
@@ -342,7 +381,7 @@ export class AttemptRunner {
 
 /** Whether an attempt that stops for this cause counts as lost, so that its job runs again. */
 function isLoss(cause: EndCause): boolean {
-  return cause !== 'cancelled' && cause !== 'timedOut';
+  return cause !== 'cancelled' && cause !== 'timedOut' && cause !== 'uncaughtError';
 }
 
 function hasTimedOut({ startedMonotonicMs, timeoutMs }: HeldAttempt, nowMs: number): boolean {

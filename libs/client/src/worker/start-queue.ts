@@ -2,7 +2,7 @@ import type { Clock, Timers } from '@synod/base';
 import type { HeldAttempt } from './attempt.js';
 
 export interface StartQueueModules {
-  readonly time: Clock & Timers;
+  readonly time: Pick<Clock & Timers, 'monotonicMs' | 'after'>;
   /** Whether the attempt may start now, apart from slots. If not, it and all later attempts wait for the next `wake`. */
   mayStart(attempt: HeldAttempt): boolean;
   /** Calls the attempt's handler. {@link StartQueue.release} must follow when the handler has returned. */

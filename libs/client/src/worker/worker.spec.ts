@@ -1,3 +1,4 @@
+import { spawn, type ChildProcess } from 'node:child_process';
 import { rpcError } from '@synod/rpc';
 import { STEPPED_TIME } from '@synod/testkit';
 import type {
@@ -289,6 +290,49 @@ describe('worker', () => {
     bench.assign(await bench.session(1), assignment(1));
     await worker.stopped;
     expect(bench.events.slice(0, 2)).toEqual(['draining', 'ATTEMPT_STATE_LOST']);
+  });
+
+  it('a failure is reported only after the subprocesses of its attempt have exited', async () => {
+    const bench = new Bench();
+    let subprocess: ChildProcess | undefined;
+    await start(bench, ({ jobId }) => {
+      if (jobId === 'j1') subprocess = spawn('cat');
+      throw new Error('no luck');
+    });
+    const endedJobs = () => bench.reports.filter(({ end }) => end).map(({ jobId }) => jobId);
+    bench.assign(await bench.session(1), assignment(1, { killGraceMs: 3_600_000 }), assignment(2));
+    await bench.until(() => endedJobs().length > 0);
+    expect(endedJobs()).toEqual(['j2']);
+    subprocess?.stdin?.end();
+    await bench.until(() => endedJobs().includes('j1'));
+  });
+
+  it('a subprocess that outlasts the grace period of its failed attempt causes a warning, and runs on', async () => {
+    const bench = new Bench();
+    let subprocess: ChildProcess | undefined;
+    await start(bench, () => {
+      subprocess = spawn('cat');
+      throw new Error('no luck');
+    });
+    bench.assign(await bench.session(1), assignment(1, { killGraceMs: 0 }));
+    await bench.until(() => bench.events.length > 0);
+    expect(subprocess?.killed).toBe(false);
+    subprocess?.stdin?.end();
+    expect(emitWarning.mock.calls).toEqual([
+      [expect.stringContaining('program cat'), { type: 'SynodWarning', code: 'SYNOD_SUBPROCESS_LEFT' }],
+    ]);
+  });
+
+  it('a handler that changes the working directory causes a warning', async () => {
+    const bench = new Bench();
+    const cwd = jest.spyOn(process, 'cwd');
+    await start(bench, () => void cwd.mockReturnValue('/elsewhere'));
+    bench.assign(await bench.session(1), assignment(1));
+    await bench.until(() => bench.events.length > 0);
+    cwd.mockRestore();
+    expect(emitWarning.mock.calls).toEqual([
+      [expect.stringContaining('handler echo'), { type: 'SynodWarning', code: 'SYNOD_DIRECTORY_CHANGED' }],
+    ]);
   });
 
   it('a worker that an overdue handler fills says so, and takes no job until the handler returns', async () => {

@@ -1,5 +1,6 @@
 import { randomInt, randomUUID } from 'node:crypto';
 import { hostname } from 'node:os';
+import timers from 'node:timers';
 import { VERSION } from '@synod/base';
 import type { CancelTimer } from '@synod/base';
 import {
@@ -32,6 +33,7 @@ import { AttemptRunner, NOT_STARTED, type Handler } from './runner.js';
 import { BLOCKED_BEFORE_START } from './standby/messages.js';
 import { StandbyThread } from './standby/standby-thread.js';
 import { StartQueue } from './start-queue.js';
+import { Subprocesses } from './subprocesses.js';
 import { MAX_EXTRA_SLOTS, WaitingHandlers } from './waiting-handlers.js';
 
 const SWEEP_INTERVAL_MS = 100;
@@ -39,6 +41,9 @@ const SWEEP_INTERVAL_MS = 100;
 const ABORT_GRACE_MS = 1_000;
 const DEFAULT_CAPACITY = 10;
 const DEFAULT_MAX_BLOCKED_MS = 300_000;
+
+/** Node's own timer functions, which stay the same when a user's test installs fake timers. */
+const { setTimeout: setRealTimeout, clearTimeout: clearRealTimeout } = timers;
 
 export interface SynodWorkerOptions {
   /** The coordinators' addresses, as host:port. One is enough. The default is the same as for {@link SynodClient}. */
@@ -85,6 +90,7 @@ export class SynodWorker {
   private readonly lease = new WorkerLease();
   private readonly outbox = new ReportOutbox((fencingToken) => this.acknowledged(fencingToken));
   private readonly interruptions = new Interruptions(systemTime);
+  private readonly subprocesses = new Subprocesses();
   private readonly warnings: AttemptWarnings;
   private readonly queue: StartQueue;
   private readonly standby: StandbyThread;
@@ -176,7 +182,7 @@ export class SynodWorker {
       },
     );
     this.queue = new StartQueue(this.capacity, {
-      time: systemTime,
+      time: { monotonicMs: () => systemTime.monotonicMs(), after: afterRealTime },
       mayStart: (attempt) => this.mayStart(attempt),
       start: (attempt) => this.runner.start(attempt),
       giveBack: (attempt, reason) => this.runner.giveBack(attempt, reason),
@@ -197,6 +203,7 @@ export class SynodWorker {
       queue: this.queue,
       standby: this.standby,
       interruptions: this.interruptions,
+      subprocesses: this.subprocesses,
       warnings: this.warnings,
       report: (fencingToken, report) => this.report(fencingToken, report),
       onDoubt: () => this.session.renew(),
@@ -210,6 +217,7 @@ export class SynodWorker {
       this.phase = 'running';
       this.timers.push(systemTime.every(SWEEP_INTERVAL_MS, () => this.sweep()));
       this.interruptions.startObserving();
+      this.subprocesses.startObserving();
       this.standby.start();
       this.session.start();
     });
@@ -387,6 +395,7 @@ export class SynodWorker {
     this.phase = 'stopped';
     for (const cancel of this.timers.splice(0)) cancel();
     this.interruptions.stopObserving();
+    this.subprocesses.stopObserving();
     this.standby.stop();
     this.heartbeats.stop();
     this.session.stop();
@@ -400,6 +409,12 @@ export class SynodWorker {
     this.firstWelcome?.reject(error);
     this.rejectStopped(error);
   }
+}
+
+/** A timer for the pauses between handlers. With a fake timer, such a pause would never end. */
+function afterRealTime(delayMs: number, callback: () => void): CancelTimer {
+  const timer = setRealTimeout(callback, delayMs);
+  return () => clearRealTimeout(timer);
 }
 
 interface CheckedOptions {
