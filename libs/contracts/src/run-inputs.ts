@@ -3,7 +3,7 @@ import { ENUM_NAMES, ENV_MAX, HTTP_HEADERS_MAX } from '@synod/wire';
 import type { WireJobSpecInput, WireRunInputsInput } from '@synod/wire';
 
 /** Converts the inputs of a run for an assignment. */
-export function runInputsToWire({ params, webhook, ...others }: RunInputs): WireRunInputsInput {
+export function runInputsToWire({ params, webhook, schedule: _, ...others }: RunInputs): WireRunInputsInput {
   return {
     params: params?.map(({ name, type, value }) => ({ name, type: ENUM_NAMES.ParameterType[type], value })),
     webhook: webhook && { ...webhook, body: Buffer.from(webhook.body, 'base64') },

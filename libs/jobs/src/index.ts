@@ -288,5 +288,5 @@ export { dueAtMs, durationMs, startedAtMs } from './features/jobs/run-times.js';
 export { textSearchCost } from './model/records/text-search.js';
 export { PARAMETERS_ROOT } from './features/workflows/read-parameter.js';
 export type { Parameter, ParameterType, ParameterValue, RunInputs } from './model/records/parameter.js';
-export { inputsOf, parameterVariable, resolveParameters, withInputs } from './features/parameters/run-inputs.js';
+export { carriedInputs, inputsOf, parameterVariable, resolveParameters, withInputs } from './features/parameters/run-inputs.js';
 export { hasUniqueKey } from './model/tables/jobs/unique-keys.js';

@@ -1,6 +1,6 @@
 import { RequestRefusedError } from '@synod/contracts';
 import type { CancelJob, ChangeJob, Command, CommandReply, JobId, JobRecord, JobSpec, RetryJob } from '@synod/jobs';
-import { inputsOf, lacksSecrets, withInputs } from '@synod/jobs';
+import { carriedInputs, lacksSecrets, withInputs } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { findJobFor } from '../../api/access/caller.js';
@@ -63,7 +63,7 @@ export async function changeJob({ propose, findJob }: EndedJobModules, command: 
 /**
  * Returns the spec for a copy of `job`, without its delay, start time and expiry time, so that the copy starts at once.
  */
-export function specToResubmit(job: JobRecord): JobSpec {
+export function specToResubmit(job: JobRecord, featureLevel: number): JobSpec {
   checkSecretsKept(job);
   if (job.part !== undefined)
     throw failedPrecondition(
@@ -71,7 +71,7 @@ export function specToResubmit(job: JobRecord): JobSpec {
       `Job ${job.jobId} is a child job of ${job.part.parent} and would run without its input: retry it, or resubmit its parent.`,
     );
   const { delayMs: _delay, runAtMs: _runAt, expiresAtMs: _expiresAt, ...spec } = job.spec;
-  return withInputs(spec, inputsOf(job));
+  return withInputs(spec, carriedInputs(job, featureLevel));
 }
 
 function checkSecretsKept({ jobId, spec }: JobRecord): void {

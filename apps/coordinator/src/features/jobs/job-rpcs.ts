@@ -178,7 +178,7 @@ export function jobRpcs(modules: JobRpcModules) {
         const jobId = jobIdFromWire(request);
         const submission = resubmitJobFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
-        const specs = [specToResubmit(await knownJob(modules, jobId, call))];
+        const specs = [specToResubmit(await knownJob(modules, jobId, call), modules.view.featureLevel)];
         // Only a job with bundles is marked as a copy, because the first 0.2 release can't read the mark.
         const copy = specs.flatMap(bundlesOf).length > 0 ? ({ isCopy: true } as const) : {};
         const submitted = await submit(modules, { ...submission, specs, ...copy }, call);

@@ -48,14 +48,14 @@ it.each([
 ])('a trigger of %j is for %s', async (timing, date) => {
   await define(timing);
   await run({});
-  expect(jobs().map((job) => inputsOf(job))).toEqual([{ date }]);
+  expect(jobs().map((job) => inputsOf(job)?.date)).toEqual([date]);
 });
 
 it('a trigger at feature level 9 has no date', async () => {
   start(9);
   await define(NIGHTLY);
   await run({});
-  expect(jobs().map((job) => inputsOf(job))).toEqual([undefined]);
+  expect(jobs().map((job) => inputsOf(job)?.date)).toEqual([undefined]);
 });
 
 describe('a trigger that an edit overtakes', () => {
@@ -98,6 +98,6 @@ it('a copy of a run keeps its values and its date, which are no change of its sc
   await define(regions('eu', 'us'));
   await run({ params: { region: 'us' }, date: '2020-01-01' });
   const job = jobs()[0] as JobRecord;
-  expect(specToResubmit(job).inputs).toMatchObject({ date: '2020-01-01', params: [{ value: 'us' }] });
+  expect(specToResubmit(job, 10).inputs).toMatchObject({ date: '2020-01-01', params: [{ value: 'us' }] });
   expect(hasScheduleChanged(state.machine, job)).toBe(false);
 });

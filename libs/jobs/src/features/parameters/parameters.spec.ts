@@ -18,7 +18,8 @@ const VALUES = [
   { name: 'region', type: 'string', value: 'eu' },
   { name: 'id', type: 'integer', value: '1234567890123456789' },
 ] as const;
-const INPUTS = { params: VALUES, date: '2026-12-20' };
+const SCHEDULE = { scheduleId: 's', nominalMs: expect.any(Number) as number };
+const INPUTS = { schedule: SCHEDULE, date: '2026-12-20', params: VALUES };
 const currentWorker = aWorker('w2', { labels: { [CHILD_JOBS_LABEL]: '', ...featureLabels(['params']) } });
 
 /** Returns a driver with the schedule `s`, the older worker w1 and the current worker w2. */
@@ -107,6 +108,7 @@ describe.each<[string, Partial<JobSpec>, number]>([
     const { spec, part } = driver.job(jobId);
     expect(spec.inputs).toBeUndefined();
     expect(driver.machine.partInput(part as ChildPlace).inputs).toEqual(INPUTS);
+    expect(inputsOf(driver.job(jobId), (parentId) => driver.job(parentId))).toEqual(INPUTS);
     expect(workerFits(currentWorker, spec)).toBe(true);
     expect(workerFits(aWorker('w1', { labels: { [CHILD_JOBS_LABEL]: '' } }), spec)).toBe(false);
   });
@@ -124,7 +126,7 @@ it('a scheduled job without parameters has a date, and still the spec of its sch
   const driver = new WorkflowDriver();
   driver.command({ type: 'setSchedule', scheduleId: 's', spec: aScheduleSpec(), paused: false });
   const job = driver.job(trigger(driver, { params: {} }));
-  expect(inputsOf(job)).toEqual({ date: '2026-12-20' });
+  expect(inputsOf(job)).toEqual({ schedule: SCHEDULE, date: '2026-12-20' });
   expect(job.spec).toEqual(aScheduleSpec().job);
 });
 

@@ -1,4 +1,6 @@
-import type { Firing, JobSpec } from '../../model/records/job.js';
+import { CARRIED_INPUTS_LEVEL } from '../../model/records/feature-levels.js';
+import type { Firing, JobId, JobSpec } from '../../model/records/job.js';
+import type { ChildPlace } from '../../model/records/workflow.js';
 import { featureLabels } from '../placement/worker-features.js';
 import type { WorkerFeature } from '../placement/worker-features.js';
 import type { Parameter, ParameterValue, RunInputs } from '../../model/records/parameter.js';
@@ -12,7 +14,7 @@ export function withInputs(spec: JobSpec, inputs: RunInputs | undefined): JobSpe
   return { ...spec, inputs, workerLabels: { ...spec.workerLabels, ...featureLabels(featuresOf(inputs)) } };
 }
 
-/** The date needs no feature, because the coordinator adds it to the task that it sends to the worker. */
+/** The date and the schedule need no feature, because the coordinator adds them to the task that it sends. */
 function featuresOf({ params, webhook }: RunInputs): readonly WorkerFeature[] {
   const features: WorkerFeature[] = [];
   if (params !== undefined) features.push('params');
@@ -20,15 +22,36 @@ function featuresOf({ params, webhook }: RunInputs): readonly WorkerFeature[] {
   return features;
 }
 
-/** Returns all inputs of a job that is not a child job, including the date of its firing. */
-export function inputsOf({
-  spec: { inputs },
-  firing,
-}: {
-  readonly spec: JobSpec;
+/** The fields of a job that say what its run is for. */
+export interface JobWithInputs {
+  readonly spec: Pick<JobSpec, 'inputs'>;
   readonly firing?: Firing | undefined;
-}): RunInputs | undefined {
-  return firing?.date === undefined ? inputs : { date: firing.date, ...inputs };
+  readonly part?: Pick<ChildPlace, 'parent'> | undefined;
+}
+
+/**
+ * Returns what a job's run is for: its schedule, scheduled time, date, parameters and webhook delivery. A child job has
+ * the inputs of its outermost parent, which `findParent` looks up. Without that parent, the result is undefined.
+ */
+export function inputsOf(
+  { spec: { inputs }, firing, part }: JobWithInputs,
+  findParent?: (jobId: JobId) => JobWithInputs | undefined,
+): RunInputs | undefined {
+  if (part !== undefined) {
+    const parent = findParent?.(part.parent);
+    return parent && inputsOf(parent, findParent);
+  }
+  if (firing === undefined) return inputs;
+  const { scheduleId, nominalMs, date } = firing;
+  const schedule = { scheduleId, nominalMs };
+  return date === undefined ? { schedule, ...inputs } : { schedule, date, ...inputs };
+}
+
+/** Returns the inputs that a job's copy or `onFailure` job stores, as far as the feature level allows. */
+export function carriedInputs(job: JobWithInputs, featureLevel: number): RunInputs | undefined {
+  if (featureLevel >= CARRIED_INPUTS_LEVEL) return inputsOf(job);
+  const { spec, firing } = job;
+  return firing?.date === undefined ? spec.inputs : { date: firing.date, ...spec.inputs };
 }
 
 /**

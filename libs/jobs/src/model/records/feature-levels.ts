@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, pools whose largest user loses first, kept runs, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, warnings about unique keys that merge handlers, and recovery before a slot',
+      'work bounded in bytes, pools whose largest user loses first, kept runs, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, warnings about unique keys that merge handlers, and recovery before a slot',
   },
 ];
 
@@ -133,6 +133,12 @@ export const MEMORY_LIMITS_LEVEL = 13;
 
 /** The feature level from which the reply to a submission says if a unique key merged the jobs of two handlers. */
 export const HANDLER_CONFLICTS_LEVEL = 13;
+
+/**
+ * The feature level from which copies and `onFailure` jobs keep the schedule and the scheduled time of their run, and
+ * an `onFailure` command inherits the environment of the command that failed.
+ */
+export const CARRIED_INPUTS_LEVEL = 13;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 13;

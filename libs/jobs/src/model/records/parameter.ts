@@ -1,6 +1,7 @@
-import { added, optional, text, texts, word } from '../../record-declarations/cells.js';
+import { added, integer, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since } from '../../record-declarations/since.js';
 import { webhookDelivery } from './webhook.js';
 
 const parameterType = word('string', 'integer', 'number', 'boolean', 'date');
@@ -35,10 +36,15 @@ export const runInputs = hashedOnce(
     date: added(text),
     /** The request that started the run, if it came through the schedule's webhook. */
     webhook: added(webhookDelivery),
+    /**
+     * The schedule and the scheduled time that the run is for. Like the date, they are in the firing of a job that a
+     * schedule submitted. They don't make a job a run of the schedule: only a firing does.
+     */
+    schedule: added(since(13, record({ scheduleId: text, nominalMs: integer }))),
   }),
 );
 /**
- * The values that one run of a job shares with its child jobs and its `onFailure` job. They are stored once, in the
- * spec of the outermost job. Available since feature level 10.
+ * What a run is for. A run shares these values with its child jobs, its copies and its `onFailure` job. They are stored
+ * once, with the outermost job, and `inputsOf` reads them. Available since feature level 10.
  */
 export type RunInputs = ValueOf<typeof runInputs>;
