@@ -101,6 +101,41 @@ it('a correction is taken over HTTP, and one with another step is refused with i
   expect(await client.wait(id)).toMatchObject({ state: 'succeeded' });
 });
 
+it('a retry with another value asks for the approval that was skipped, and a dry run only says so', async () => {
+  const release = file(
+    'release.yaml',
+    `params: {target: {default: test}}
+jobs:
+  approve: {when: params.target == live, wait: {prompt: Publish?}}
+  publish: {needs: [approve], exec: 'echo $SYNOD_PARAM_TARGET; test $SYNOD_PARAM_TARGET = live'}`,
+  );
+  const id = await submit(release);
+  const { revision } = await client.wait(id);
+  const retry = ['workflow', 'retry', id, '--file', release, '--param', 'target=live'];
+  const told = { status: 0, stderr: expect.stringContaining('step approve is decided again') as string };
+  expect(await cluster.cli([...retry, '--dry-run'])).toMatchObject(told);
+  expect(await client.get(id)).toMatchObject({ state: 'failed', revision });
+
+  expect(await cluster.cli(retry)).toMatchObject(told);
+  expect(await client.get(`${id}.approve`)).toMatchObject({ waitReason: 'signal' });
+  expect(await runToEnd(id, 'job', 'signal', `${id}.approve`)).toMatchObject({ state: 'succeeded' });
+  expect(await logs(`${id}.publish`)).toBe('live');
+});
+
+it('a retry with another list is refused until it names each step whose items would run twice', async () => {
+  const loop = `{forEach: params.names, exec: 'echo $SYNOD_ITEM; test $SYNOD_ITEM != typo'}`;
+  const lists = file('lists.yaml', `params: {names: {default: '["a", "typo"]'}}\njobs: {mail: ${loop}, text: ${loop}}`);
+  const id = await submit(lists);
+  await client.wait(id);
+  const retry = ['workflow', 'retry', id, '--file', lists, '--param', 'names=["b", "a"]'];
+  expect(await cluster.cli(retry)).toMatchObject({
+    status: 2,
+    stderr: expect.stringContaining('--from mail --from text') as string,
+  });
+  expect(await runToEnd(id, ...retry, '--from', 'mail', '--from', 'text')).toMatchObject({ state: 'succeeded' });
+  expect([await logs(`${id}.mail.0`), await logs(`${id}.text.0`)]).toEqual(['b', 'b']);
+});
+
 it('a step with always runs after its workflow has timed out', async () => {
   const text = 'timeout: 1s\njobs: {work: {exec: sleep 600}, tidy: {needs: [work], always: true, exec: echo tidied}}';
   const id = await submit(file('tidy.yaml', text));

@@ -146,6 +146,12 @@ export interface RetryOptions extends CallOptions {
   readonly spec?: JobSpec;
   /** The file that `spec` comes from. */
   readonly file?: string;
+  /** The names of further steps that run again, with all of their items and the steps that depend on them. */
+  readonly alsoFrom?: readonly string[];
+  /** If true, steps and items that succeeded are kept even if they used a parameter that `spec` changes. */
+  readonly keepResults?: boolean;
+  /** If true, the call only returns the `plan` for a finished workflow, and changes nothing. */
+  readonly dryRun?: boolean;
 }
 
 const DEFAULT_DEADLINE_MS = 30_000;
@@ -335,10 +341,19 @@ export class SynodClient {
    */
   async retry(
     jobId: string,
-    { ifRevision = 0, failedItemsOnly = false, spec, file = '', ...options }: RetryOptions = {},
+    {
+      ifRevision = 0,
+      failedItemsOnly = false,
+      spec,
+      file = '',
+      alsoFrom = [],
+      keepResults = false,
+      dryRun = false,
+      ...options
+    }: RetryOptions = {},
   ): Promise<RetryResult> {
     const corrected = spec && { spec: specToWire(spec), submitter: this.submittedBy, file };
-    const request = { jobId, ifRevision, failedItemsOnly, ...corrected };
+    const request = { jobId, ifRevision, failedItemsOnly, alsoFrom, keepResults, dryRun, ...corrected };
     return readRetryJobResponse(
       await this.calls.change(({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
     );

@@ -92,6 +92,8 @@ export type {
   Mount,
   PullPolicy,
   RetryPolicy,
+  OutdatedStep,
+  RetryPlan,
   RetryResult,
   ShowPlacementQuery,
   Signal,

@@ -52,6 +52,7 @@ export type { JobEvent } from './model/commands/events.js';
 export {
   FEATURE_LEVELS,
   ACCESS_LEVEL,
+  CLEAN_RETRIES_LEVEL,
   COMPONENT_ALERTS_LEVEL,
   FIRST_FEATURE_LEVEL,
   LARGE_BACKLOG_LEVEL,
@@ -266,11 +267,12 @@ export type { PartState } from './model/records/child-states.js';
 export { haveSameDependencies, keepsItems } from './features/workflows/correct-workflow.js';
 export { FAILED_JOB_LABEL } from './life-cycle/on-failure.js';
 export { retriedSteps, retriesAllItems } from './life-cycle/retry-children.js';
-export { isParent } from './model/storage/children-entry.js';
+export { decideStep, readUnitsOf } from './features/workflows/decide-step.js';
+export { ChildrenEntry, isParent } from './model/storage/children-entry.js';
 export { MAX_ITEMS, childGroupOf, childName, CHILD_JOBS_LABEL } from './model/records/workflow.js';
 export type { ArraySpec, ChildPlace, ChildrenRecord } from './model/records/workflow.js';
 export { asJson, isJson } from './model/records/result-values.js';
-export { graphOf, queuesOfSpec, stagesOf, stepsOf } from './model/records/step-graph.js';
+export { graphOf, queuesOfSpec, reachable, stagesOf, stepsOf } from './model/records/step-graph.js';
 export type { WorkerChoice } from './model/records/placement.js';
 export {
   freeAmount,
@@ -288,5 +290,11 @@ export { dueAtMs, durationMs, startedAtMs } from './features/jobs/run-times.js';
 export { textSearchCost } from './model/records/text-search.js';
 export { PARAMETERS_ROOT } from './features/workflows/read-parameter.js';
 export type { Parameter, ParameterType, ParameterValue, RunInputs } from './model/records/parameter.js';
-export { carriedInputs, inputsOf, parameterVariable, resolveParameters, withInputs } from './features/parameters/run-inputs.js';
+export {
+  carriedInputs,
+  inputsOf,
+  parameterVariable,
+  resolveParameters,
+  withInputs,
+} from './features/parameters/run-inputs.js';
 export { hasUniqueKey } from './model/tables/jobs/unique-keys.js';

@@ -4,8 +4,8 @@ import { anyDelay } from '@synod/job-file';
 import { checked, withExamples } from '../flags/flags.js';
 import { duplicateText } from '../output/duplicate-text.js';
 import { explanationText } from '../output/explanation-text.js';
+import { retryNotices } from '../output/retry-notices.js';
 import type { CliSession } from '../session/session.js';
-import { retryNotices } from './workflow-retry.js';
 
 const priority = option.integer({ summary: '', min: -1_000, max: 1_000, unit: 'higher is sooner' });
 

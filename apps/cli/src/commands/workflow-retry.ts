@@ -12,16 +12,19 @@ import {
 } from '@synod/job-file';
 import { CliError, EXIT } from '../errors/failure.js';
 import { uploadBundles } from '../files/upload.js';
-import { withExamples } from '../flags/flags.js';
+import { withExamples, words } from '../flags/flags.js';
 import { nameOfFile, sourceText } from '../io/text-file.js';
 import { readJobFiles } from '../job-file/read-job-files.js';
 import { parameterFlag, refuseUnknownValues } from '../job-options/parameter-flag.js';
+import { retryNotices } from '../output/retry-notices.js';
 import type { CliSession } from '../session/session.js';
 import { placed } from './submit-files.js';
 
 interface RetryFlags extends ParameterFlags {
-  readonly from?: string;
+  readonly from?: readonly string[];
   readonly file?: string;
+  readonly keepResults?: boolean;
+  readonly dryRun?: boolean;
 }
 
 export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): void {
@@ -31,18 +34,30 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
     .description(
       'Retries the steps of a workflow that did not succeed, and all steps downstream of them. Of a step with ' +
         'forEach or array, and of an array, it retries only the items that did not succeed. The workflow or array ' +
-        'must have finished. The results of the other steps and all earlier attempts are kept.',
+        'must have finished. The results of the other steps and all earlier attempts are kept. With --file, ' +
+        'the conditions, lists and approvals that the change affects are decided again.',
     )
     .argument('<id>', 'id of the workflow or array')
-    .option('--from <step>', 'instead, rerun this step with all its items, and all steps downstream of it')
+    .option(
+      '--from <step>',
+      'instead, rerun this step with all its items, and all steps downstream of it; repeatable',
+      words,
+    )
     .option('--file <file>', 'take the corrected workflow from this job file; - reads stdin')
-    .addOption(parameterFlag('the file of --file'));
+    .addOption(parameterFlag('the file of --file'))
+    .option('--keep-results', 'keep steps and items that succeeded, even if they used a parameter that changes')
+    .option('--dry-run', 'print which steps would run again, and change nothing');
   withExamples(command, [
     ['synod workflow retry ID --from load', 'rerun from the step load, without repeating the steps before it'],
     ['synod workflow retry ID --file etl.yaml', 'retry after correcting a step in etl.yaml'],
+    ['synod workflow retry ID --file etl.yaml --param target=live --dry-run', 'see what another value would rerun'],
   ]);
   command.action(async (jobId: string, flags: RetryFlags) => {
-    const { from, file } = flags;
+    const { file, keepResults = false, dryRun = false } = flags;
+    const [from, ...alsoFrom] = flags.from ?? [];
+    if (flags.from?.length === 0) {
+      throw new UsageError({ code: 'invalidValue', option: '--from' }, '--from is empty: name a step, or leave it out');
+    }
     if (file === undefined && flags.param !== undefined) {
       const message = '--param needs --file: a retry keeps the values of its run';
       throw new UsageError({ code: 'invalidCombination', option: '--param' }, message);
@@ -55,7 +70,7 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
       );
     }
     const target = from === undefined ? jobId : `${jobId}.${from}`;
-    const options = from === undefined ? { ifRevision: revision } : {};
+    const options = { ...(from === undefined ? { ifRevision: revision } : { alsoFrom }), keepResults, dryRun };
     let result: RetryResult;
     if (file === undefined) result = await session.client.retry(target, options);
     else {
@@ -63,7 +78,7 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
       const { spec: corrected, place } = workflowIn(parsed as JobFile, nameOfFile(file), scheduleId);
       refuseUnknownValues([corrected], flags);
       const spec = withValues(corrected, flags);
-      await uploadBundles(session.client, [spec]);
+      if (!dryRun) await uploadBundles(session.client, [spec]);
       result = await placed(session.client.retry(target, { ...options, spec, file: sourceText(file) }), (field) =>
         String(
           placeInStep(spec, field) ??
@@ -73,25 +88,9 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
       );
     }
     for (const notice of retryNotices(jobId, result)) session.note(notice);
-    await session.show({ jobId, retried: true, ...result }, () => `job ${jobId} runs again\n`);
+    const outcome = dryRun ? 'would run again; nothing was changed' : 'runs again';
+    await session.show({ jobId, retried: !dryRun, ...result }, () => `job ${jobId} ${outcome}\n`);
   });
-}
-
-/** Returns what a user should know about the definition with which a job runs again. */
-export function retryNotices(jobId: string, { scheduleChanged, correction }: RetryResult): readonly string[] {
-  if (scheduleChanged) {
-    return [
-      `the schedule has changed since this run, but ${jobId} runs as it was defined then; ` +
-        'to correct a workflow, use: synod workflow retry ID --file FILE',
-    ];
-  }
-  if (correction === undefined) return [];
-  const { retriedSteps, keptSteps } = correction;
-  const notices = [`corrected steps that run again: ${retriedSteps.join(', ') || 'none'}`];
-  if (keptSteps.length > 0) {
-    notices.push(`corrected steps that don't run again: ${keptSteps.join(', ')}; to rerun one, use --from STEP`);
-  }
-  return notices;
 }
 
 /** Finds the workflow to retry with: that of the run's schedule, or else the only one in the file. */

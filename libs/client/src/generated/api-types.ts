@@ -2066,6 +2066,34 @@ export interface RetryResult {
   readonly scheduleChanged: boolean;
   /** Set if the request had a corrected definition. */
   readonly correction?: WorkflowCorrection | undefined;
+  /** Set if the job is a finished workflow, or one of its steps or items. */
+  readonly plan?: RetryPlan | undefined;
+}
+
+/** What the retry of a workflow runs again and what it keeps. Steps are given by name. */
+export interface RetryPlan {
+  /**
+   * The steps that are decided again, and run unless they are skipped. All other steps keep their outcomes and
+   * results.
+   */
+  readonly steps: readonly string[];
+  /** Those of `steps` that run only some of their items again. */
+  readonly partialSteps: readonly string[];
+  /** Those of `steps` whose outcome doesn't hold for the corrected definition. */
+  readonly outdatedSteps: readonly OutdatedStep[];
+  /** The parameters that the corrected definition adds, removes or gives another value. */
+  readonly changedParams: readonly string[];
+  /** The steps that keep a success, or items that succeeded, from before those parameters changed. */
+  readonly keptWithEarlierValues: readonly string[];
+  /** The `wait` steps whose approval stands. */
+  readonly keptApprovals: readonly string[];
+}
+
+/** A step that is decided again because something that it depends on has changed. */
+export interface OutdatedStep {
+  readonly step: string;
+  /** A human-readable reason, such as `was answered for other parameters`. */
+  readonly reason: string;
 }
 
 /** The names of the steps that a corrected definition changed. */

@@ -7,26 +7,28 @@ import type { TasksRecord } from '../model/records/workflow.js';
 import { graphOf, reachable } from '../model/records/step-graph.js';
 
 /** The fields of a retry command that choose which child jobs run again. */
-export type ChildSelection = Pick<RetryJob, 'part' | 'item' | 'failedItemsOnly'>;
+export type ChildSelection = Pick<RetryJob, 'part' | 'item' | 'failedItemsOnly' | 'extraSteps'>;
 
 /** The indexes of the workflow steps that a retry runs again. */
 export interface RetriedSteps {
   readonly all: ReadonlySet<number>;
-  /** The steps whose input stays the same, because no step upstream of them runs again. */
+  /** The steps that may keep their items: no step upstream of them runs again, and they aren't `extraSteps`. */
   readonly first: ReadonlySet<number>;
 }
 
 /**
  * Returns the steps that a retry runs again: the step `part` if it is given, and otherwise the unsuccessful steps, or
- * all steps if none was unsuccessful. The steps downstream of those run again too.
+ * all steps if none was unsuccessful. The `extraSteps` and the steps downstream of all those run again too.
  */
-export function retriedSteps(steps: readonly Step[], states: ChildStates, part: number | undefined): RetriedSteps {
+export function retriedSteps(steps: readonly Step[], states: ChildStates, selection: ChildSelection): RetriedSteps {
+  const { part, extraSteps = [] } = selection;
   const { behind } = graphOf(steps);
   const retried = retriedStates(states);
-  const chosen = part === undefined ? [...steps.keys()].filter((index) => retried.includes(states.get(index))) : [part];
+  const named = part === undefined ? [...steps.keys()].filter((index) => retried.includes(states.get(index))) : [part];
+  const chosen = [...named, ...extraSteps];
   const all = reachable(behind, chosen);
-  const downstream = new Set([...all].flatMap((index) => behind[index] ?? []));
-  return { all, first: new Set(chosen.filter((index) => !downstream.has(index))) };
+  const afresh = new Set([...extraSteps, ...[...all].flatMap((index) => behind[index] ?? [])]);
+  return { all, first: new Set(named.filter((index) => !afresh.has(index))) };
 }
 
 /** Whether a retry runs all items of a step, even those that succeeded. Naming a step does that by default. */
@@ -49,7 +51,7 @@ function retriedStates({ size, counts }: ChildStates): readonly PartState[] {
 }
 
 function resetSteps(spec: JobSpec, parts: ChildrenEntry, selection: ChildSelection): void {
-  const { all, first } = retriedSteps(parts.steps, parts.states, selection.part);
+  const { all, first } = retriedSteps(parts.steps, parts.states, selection);
   for (const index of all) {
     const { tasks } = parts.noteOf(index);
     parts.resetChild(index);

@@ -73,6 +73,7 @@ import type {
   WireNotKept,
   WireNotification,
   WireNotificationSpec,
+  WireOutdatedStep,
   WireParameter,
   WireParameterInput,
   WireParts,
@@ -98,6 +99,7 @@ import type {
   WireRemoteFileInput,
   WireRemoveMemberResponse,
   WireRetryJobResponse,
+  WireRetryPlan,
   WireRetryPolicy,
   WireRetryPolicyInput,
   WireSchedule,
@@ -564,6 +566,7 @@ export interface ReadRetryJobResponse {
   readonly revision: number;
   readonly scheduleChanged: boolean;
   readonly correction: ReadWorkflowCorrection | undefined;
+  readonly plan: ReadRetryPlan | undefined;
 }
 
 export function readRetryJobResponse(wire: WireRetryJobResponse): ReadRetryJobResponse {
@@ -571,6 +574,7 @@ export function readRetryJobResponse(wire: WireRetryJobResponse): ReadRetryJobRe
     revision: Number(wire.revision),
     scheduleChanged: wire.scheduleChanged,
     correction: wire.correction ? readWorkflowCorrection(wire.correction) : undefined,
+    plan: wire.plan ? readRetryPlan(wire.plan) : undefined,
   };
 }
 
@@ -583,6 +587,38 @@ export function readWorkflowCorrection(wire: WireWorkflowCorrection): ReadWorkfl
   return {
     retriedSteps: wire.retriedSteps,
     keptSteps: wire.keptSteps,
+  };
+}
+
+export interface ReadRetryPlan {
+  readonly steps: readonly (string)[];
+  readonly partialSteps: readonly (string)[];
+  readonly outdatedSteps: readonly (ReadOutdatedStep)[];
+  readonly changedParams: readonly (string)[];
+  readonly keptWithEarlierValues: readonly (string)[];
+  readonly keptApprovals: readonly (string)[];
+}
+
+export function readRetryPlan(wire: WireRetryPlan): ReadRetryPlan {
+  return {
+    steps: wire.steps,
+    partialSteps: wire.partialSteps,
+    outdatedSteps: wire.outdatedSteps.map(readOutdatedStep),
+    changedParams: wire.changedParams,
+    keptWithEarlierValues: wire.keptWithEarlierValues,
+    keptApprovals: wire.keptApprovals,
+  };
+}
+
+export interface ReadOutdatedStep {
+  readonly step: string;
+  readonly reason: string;
+}
+
+export function readOutdatedStep(wire: WireOutdatedStep): ReadOutdatedStep {
+  return {
+    step: wire.step,
+    reason: wire.reason,
   };
 }
 

@@ -5104,6 +5104,19 @@ const schema: unknown = {
                 "file": {
                   "type": "string",
                   "id": 6
+                },
+                "alsoFrom": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 7
+                },
+                "keepResults": {
+                  "type": "bool",
+                  "id": 8
+                },
+                "dryRun": {
+                  "type": "bool",
+                  "id": 9
                 }
               }
             },
@@ -5120,6 +5133,56 @@ const schema: unknown = {
                 "correction": {
                   "type": "WorkflowCorrection",
                   "id": 3
+                },
+                "plan": {
+                  "type": "RetryPlan",
+                  "id": 4
+                }
+              }
+            },
+            "RetryPlan": {
+              "fields": {
+                "steps": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "partialSteps": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                },
+                "outdatedSteps": {
+                  "rule": "repeated",
+                  "type": "OutdatedStep",
+                  "id": 3
+                },
+                "changedParams": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 4
+                },
+                "keptWithEarlierValues": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 5
+                },
+                "keptApprovals": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 6
+                }
+              }
+            },
+            "OutdatedStep": {
+              "fields": {
+                "step": {
+                  "type": "string",
+                  "id": 1
+                },
+                "reason": {
+                  "type": "string",
+                  "id": 2
                 }
               }
             },

@@ -185,6 +185,8 @@ export type { CancelJobRequest as WireCancelJobRequestInput, CancelJobRequest__O
 export type { CancelJobResponse as WireCancelJobResponseInput, CancelJobResponse__Output as WireCancelJobResponse } from './synod/v1/CancelJobResponse.js';
 export type { RetryJobRequest as WireRetryJobRequestInput, RetryJobRequest__Output as WireRetryJobRequest } from './synod/v1/RetryJobRequest.js';
 export type { RetryJobResponse as WireRetryJobResponseInput, RetryJobResponse__Output as WireRetryJobResponse } from './synod/v1/RetryJobResponse.js';
+export type { RetryPlan as WireRetryPlanInput, RetryPlan__Output as WireRetryPlan } from './synod/v1/RetryPlan.js';
+export type { OutdatedStep as WireOutdatedStepInput, OutdatedStep__Output as WireOutdatedStep } from './synod/v1/OutdatedStep.js';
 export type { WorkflowCorrection as WireWorkflowCorrectionInput, WorkflowCorrection__Output as WireWorkflowCorrection } from './synod/v1/WorkflowCorrection.js';
 export type { ResubmitJobRequest as WireResubmitJobRequestInput, ResubmitJobRequest__Output as WireResubmitJobRequest } from './synod/v1/ResubmitJobRequest.js';
 export type { ResubmitJobResponse as WireResubmitJobResponseInput, ResubmitJobResponse__Output as WireResubmitJobResponse } from './synod/v1/ResubmitJobResponse.js';

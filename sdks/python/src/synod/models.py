@@ -909,6 +909,14 @@ class RetryOptions(TypedDict, total=False):
     Needs feature level 10."""
     file: str
     """The file that holds the corrected definition."""
+    also_from: Sequence[str]
+    """The names of further steps that run again, with all of their items and the steps that depend on them.
+    Needs feature level 13."""
+    keep_results: bool
+    """If true, steps and items that succeeded are kept even if they used a parameter that the corrected
+    definition changes. Approvals, conditions and lists are still decided again."""
+    dry_run: bool
+    """If true, the call only returns the plan for a finished workflow, and changes nothing."""
 
 
 class ChangeOptions(TypedDict, total=False):
@@ -1490,6 +1498,8 @@ class RetryResult:
     """True if the job's schedule now has a different definition than the one with which the job runs again."""
     correction: WorkflowCorrection | None = None
     """Set if the request had a corrected definition."""
+    plan: RetryPlan | None = None
+    """Set if the job is a finished workflow, or one of its steps or items."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1500,6 +1510,34 @@ class WorkflowCorrection:
     """The changed steps that run again."""
     kept_steps: Sequence[str] = dataclasses.field(default_factory=list)
     """The changed steps that don't run again. They keep their outcomes and results."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class RetryPlan:
+    """What the retry of a workflow runs again and what it keeps. Steps are given by name."""
+
+    steps: Sequence[str] = dataclasses.field(default_factory=list)
+    """The steps that are decided again, and run unless they are skipped. All other steps keep their
+    outcomes and results."""
+    partial_steps: Sequence[str] = dataclasses.field(default_factory=list)
+    """Those of `steps` that run only some of their items again."""
+    outdated_steps: Sequence[OutdatedStep] = dataclasses.field(default_factory=list)
+    """Those of `steps` whose outcome doesn't hold for the corrected definition."""
+    changed_params: Sequence[str] = dataclasses.field(default_factory=list)
+    """The parameters that the corrected definition adds, removes or gives another value."""
+    kept_with_earlier_values: Sequence[str] = dataclasses.field(default_factory=list)
+    """The steps that keep a success, or items that succeeded, from before those parameters changed."""
+    kept_approvals: Sequence[str] = dataclasses.field(default_factory=list)
+    """The `wait` steps whose approval stands."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class OutdatedStep:
+    """A step that is decided again because something that it depends on has changed."""
+
+    step: str = ""
+    reason: str = ""
+    """A human-readable reason, such as `was answered for other parameters`."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

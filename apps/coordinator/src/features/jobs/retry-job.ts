@@ -1,4 +1,5 @@
 import { correctedSpecFromWire, retryJobFromWire } from '@synod/contracts';
+import type { JobRecord, RetryJob } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
 import { hasDemands } from '@synod/scheduling';
 import type { WireRetryJobRequest, WireRetryJobResponseInput } from '@synod/wire';
@@ -8,7 +9,9 @@ import type { RpcContext } from '../../api/rpc-context.js';
 import {
   checkStepsInSlices,
   correctedRetry,
+  describeCorrection,
   hasScheduleChanged,
+  planRetry,
   retryOfChild,
   withRunValues,
 } from '../workflows/index.js';
@@ -25,17 +28,33 @@ export async function handleRetry(
   const { view, reads } = context;
   const modules = { ...changingFor(context, call), readPoint: () => reads.pass(leaderWaitMs(call.remainingMs)) };
   const asked = retryJobFromWire(request);
-  const command = await retryOfChild(modules, asked, view);
-  const job = await modules.findJob(command.jobId);
-  if (!request.spec) {
-    const scheduleChanged = job !== undefined && hasScheduleChanged(view, job);
-    return { revision: await retryJob(modules, command), scheduleChanged };
+  const target = await retryOfChild(modules, asked, view);
+  const job = await modules.findJob(target.jobId);
+  const wanted = await withCorrection(context, request, call, job, target);
+  const { alsoFrom, keepResults, dryRun } = request;
+  const { featureLevel } = view;
+  const { command, plan } = await planRetry(job, wanted, { alsoFrom, keepResults, dryRun, featureLevel });
+  const revision = dryRun ? (job?.revision ?? 0) : await retryJob(modules, command);
+  if (job === undefined) return { revision };
+  if (command.corrected === undefined || plan === undefined) {
+    return { revision, scheduleChanged: hasScheduleChanged(view, job), ...(plan && { plan }) };
   }
+  return { revision, correction: describeCorrection(job.spec, command.corrected, plan.steps), plan };
+}
+
+/** Checks the request's corrected spec, if it has one, and adds it to the command. */
+async function withCorrection(
+  { view }: RpcContext,
+  request: WireRetryJobRequest,
+  call: CallContext,
+  job: JobRecord | undefined,
+  command: RetryJob,
+): Promise<RetryJob> {
+  if (!request.spec) return command;
   const wire = withRunValues(request.spec, job);
   await checkStepsInSlices(wire, queueDefaults(view));
   const { spec, ...source } = correctedSpecFromWire(wire, request, queueDefaults(view));
   checkSpec(call, spec);
   if (hasDemands(spec)) await checkHoldable(view, [spec], () => 'spec');
-  const { command: corrected, ...correction } = correctedRetry(job, command, spec);
-  return { revision: await retryJob(modules, { ...corrected, ...source }), correction };
+  return { ...correctedRetry(job, command, spec), ...source };
 }

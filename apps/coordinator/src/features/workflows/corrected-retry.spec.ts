@@ -2,7 +2,7 @@ import { jobSpecFromWire } from '@synod/contracts';
 import type { JobRecord, JobSpec, JobsView, RetryJob } from '@synod/jobs';
 import { loadWire } from '@synod/wire';
 import type { WireStepInput } from '@synod/wire';
-import { correctedRetry, hasScheduleChanged } from './corrected-retry.js';
+import { correctedRetry, describeCorrection, hasScheduleChanged } from './corrected-retry.js';
 
 function workflowOf(...steps: WireStepInput[]): JobSpec {
   const { serialize, deserialize } = loadWire().messages.JobSpec;
@@ -29,11 +29,9 @@ describe('a corrected workflow', () => {
   it('may list its steps in any order, and each changed step is reported', () => {
     const list = { ...LIST, ...running('dir') };
     const send = { ...SEND, ...running('sendmail') };
-    expect(correctedRetry(RUN, RETRY, workflowOf(send, list))).toEqual({
-      command: { ...RETRY, ifRevision: 7, corrected: workflowOf(list, send) },
-      retriedSteps: ['send'],
-      keptSteps: ['list'],
-    });
+    const corrected = workflowOf(list, send);
+    expect(correctedRetry(RUN, RETRY, workflowOf(send, list))).toEqual({ ...RETRY, ifRevision: 7, corrected });
+    expect(describeCorrection(SPEC, corrected, ['send'])).toEqual({ retriedSteps: ['send'], keptSteps: ['list'] });
   });
 
   it.each([
@@ -41,14 +39,8 @@ describe('a corrected workflow', () => {
     ['a missing step', workflowOf(LIST), 'spec'],
     ['other dependencies', workflowOf(LIST, { ...SEND, needs: {} }), 'spec.workflow.steps[1]'],
     ['another queue', { ...SPEC, queue: 'other' }, 'spec.queue'],
-    ['other items for a step that partly succeeded', workflowOf(LIST, { ...SEND, items: ['a', 'B'] }), 'spec'],
   ])('is refused with %s', (_, spec, field) => {
     expect(() => correctedRetry(RUN, RETRY, spec)).toThrow(`${field}: `);
-  });
-
-  it.each([0, 1])('may change the items if a retry from step %i runs all of them', (part) => {
-    const spec = workflowOf(LIST, { ...SEND, items: ['x'] });
-    expect(correctedRetry(RUN, { ...RETRY, part }, spec).retriedSteps).toEqual(['send']);
   });
 });
 

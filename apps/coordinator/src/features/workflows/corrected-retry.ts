@@ -1,23 +1,12 @@
 import { ContractError, RequestRefusedError } from '@synod/contracts';
-import {
-  ChildStates,
-  haveSameDependencies,
-  jobSpec,
-  keepsItems,
-  retriedSteps,
-  retriesAllItems,
-  stepsOf,
-  withInputs,
-  workflowStep,
-} from '@synod/jobs';
-import type { ChildrenRecord, JobRecord, JobSpec, JobsView, RetryJob, RunInputs, Step } from '@synod/jobs';
+import { haveSameDependencies, jobSpec, stepsOf, withInputs, workflowStep } from '@synod/jobs';
+import type { JobRecord, JobSpec, JobsView, RetryJob, RunInputs, Step } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { WireJobSpec } from '@synod/wire';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 
-/** A retry that replaces a workflow's spec, and the names of the steps that the new spec changes. */
-export interface CorrectedRetry {
-  readonly command: RetryJob;
+/** The names of the steps that a corrected spec changes, by whether they run again. */
+export interface Correction {
   readonly retriedSteps: string[];
   readonly keptSteps: string[];
 }
@@ -28,7 +17,7 @@ const SAME_GRAPH = 'a retry keeps the steps and their dependencies; to change th
  * Checks that `given` can replace the spec of the workflow that `command` retries, and returns the command that does
  * so. Throws `invalidRequest` if it can't.
  */
-export function correctedRetry(workflow: JobRecord | undefined, command: RetryJob, given: JobSpec): CorrectedRetry {
+export function correctedRetry(workflow: JobRecord | undefined, command: RetryJob, given: JobSpec): RetryJob {
   const { jobId } = command;
   if (workflow === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
   const { spec, parts, state, revision } = workflow;
@@ -45,17 +34,20 @@ export function correctedRetry(workflow: JobRecord | undefined, command: RetryJo
     { ...given, task: { kind: 'workflow', steps: correctedSteps } },
     correctedInputs(spec, given),
   );
-  checkItems(spec, parts, corrected, command);
-  const { all } = retriedSteps(steps, new ChildStates(parts.size, parts.states), command.part);
-  const changedSteps = (isRetried: boolean): string[] =>
-    correctedSteps
-      .filter((step, index) => all.has(index) === isRetried && !workflowStep.equal(step, steps[index] as Step))
-      .map(({ name }) => name);
+  // The checks above, and the plan of the retry, hold only for this revision of the workflow.
+  return { ...command, ifRevision: command.ifRevision ?? revision, corrected };
+}
+
+/** Lists the steps that `corrected` changes. `retried` has the names of all steps that run again. */
+export function describeCorrection(spec: JobSpec, corrected: JobSpec, retried: readonly string[]): Correction {
+  const steps = stepsOf(spec);
+  const retriedNames = new Set(retried);
+  const changed = stepsOf(corrected)
+    .filter((step, index) => !workflowStep.equal(step, steps[index] as Step))
+    .map(({ name }) => name);
   return {
-    // The checks above hold only for this revision of the workflow.
-    command: { ...command, ifRevision: command.ifRevision ?? revision, corrected },
-    retriedSteps: changedSteps(true),
-    keptSteps: changedSteps(false),
+    retriedSteps: changed.filter((name) => retriedNames.has(name)),
+    keptSteps: changed.filter((name) => !retriedNames.has(name)),
   };
 }
 
@@ -104,26 +96,8 @@ function inOrderOf(steps: readonly Step[], given: readonly Step[]): readonly Ste
   });
 }
 
-/** Throws if the correction changes a step's items, so that items which have succeeded would run again unasked. */
-function checkItems(spec: JobSpec, parts: ChildrenRecord, corrected: JobSpec, command: RetryJob): void {
-  const steps = stepsOf(spec);
-  const states = new ChildStates(parts.size, parts.states);
-  const { all, first } = retriedSteps(steps, states, command.part);
-  for (const { index, tasks } of parts.notes) {
-    if (tasks === undefined || keepsItems(spec, corrected, index)) continue;
-    const isItemRetried = index === command.part && command.item !== undefined;
-    const startsAfresh = all.has(index) && (!first.has(index) || retriesAllItems(command));
-    const { succeeded } = new ChildStates(tasks.size, tasks.states).counts;
-    if (!isItemRetried && (startsAfresh || succeeded === 0 || states.get(index) === 'succeeded')) continue;
-    const { name } = steps[index] as Step;
-    throw invalid(
-      'spec',
-      `changes the items of step ${name}, of which ${succeeded} succeeded: to run all of the new items, retry with --from ${name}`,
-    );
-  }
-}
-
-function invalid(field: string, description: string): ContractError {
+/** Returns the error for a field of a retry request. */
+export function invalid(field: string, description: string): ContractError {
   return new ContractError(
     { code: 'invalidRequest', violations: [{ field, description }] },
     `${field}: ${description}.`,

@@ -8,8 +8,9 @@ import { workflowRpcs } from './workflow-rpcs.js';
 export { cancelOfChild, changeOfChild, isChildName } from './change-children.js';
 export { checkStepsInSlices } from './check-steps.js';
 export type { ReadChildren } from './child-reader.js';
-export { correctedRetry, hasScheduleChanged, withRunValues } from './corrected-retry.js';
+export { correctedRetry, describeCorrection, hasScheduleChanged, withRunValues } from './corrected-retry.js';
 export { retryOfChild } from './retry-child.js';
+export { planRetry } from './retry-plan.js';
 export { signalStep } from './signal-step.js';
 export { listChildren } from './list-children.js';
 

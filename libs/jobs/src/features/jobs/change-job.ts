@@ -19,6 +19,7 @@ import { endWait, releaseUniqueKey, reopenJob } from '../../life-cycle/transitio
 import { correctWorkflow, isCorrectionOf } from '../workflows/correct-workflow.js';
 import { keepBundlesOfRun } from '../schedules/keep-runs.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
+import { stepsOf } from '../../model/records/step-graph.js';
 import { waitProperties } from '../../model/records/wait-reasons.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
@@ -186,8 +187,9 @@ function revisionMismatch(revision: number): StoredReply {
  * To retry a child, the command must name the finished parent job, and give the child's index in `command.part`.
  */
 function mayRunAgain({ spec, part, parts, state }: JobRecord, command: RetryJob): boolean {
-  const { item, corrected } = command;
-  if (!FINAL_JOB_STATES.has(state)) return command.part === undefined && corrected === undefined;
+  const { item, corrected, extraSteps } = command;
+  if (!FINAL_JOB_STATES.has(state)) return (command.part ?? corrected ?? extraSteps) === undefined;
+  if (extraSteps?.some((index) => index >= stepsOf(spec).length)) return false;
   if (corrected !== undefined && !isCorrectionOf(spec, corrected)) return false;
   if (item !== undefined && item >= (parts?.notes.find(({ index }) => index === command.part)?.tasks?.size ?? 0)) {
     return false;

@@ -183,6 +183,25 @@ describe('a retry with a corrected workflow', () => {
   });
 });
 
+describe('a retry with extra steps', () => {
+  it('starts those steps afresh, beside the steps that it retries anyway', () => {
+    const id = driver.submitOne(aWorkflow(aStep('a'), aStep('b', {}, { items: ['x', 'y'] }), aStep('c'), aStep('d')));
+    const items = driver.part(id, 1);
+    driver.run(id, 0);
+    driver.run(items, 0);
+    driver.run(items, 1, 'failed');
+    driver.run(id, 2, 'failed');
+    driver.run(id, 3);
+    retry(id, { extraSteps: [0, 1] });
+    expect(driver.states(id)).toBe('running: ready running ready succeeded');
+    expect(driver.states(driver.part(id, 1))).toBe('running: ready ready');
+  });
+
+  it('is refused for a step that the workflow does not have', () => {
+    expect(retry(runMailing([1]), { extraSteps: [3] })).toMatchObject({ refusal: { code: 'jobStateUnfit' } });
+  });
+});
+
 describe('at feature level 9', () => {
   beforeEach(() => (driver = new WorkflowDriver({}, 9)));
 

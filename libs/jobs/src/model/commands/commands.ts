@@ -109,6 +109,11 @@ const retryJob = record({
    * refused if a later deletion, which may have named the job, is already forgotten.
    */
   lastDeletion: optional(since(13, count)),
+  /**
+   * The indexes of further steps that are decided again and start afresh, with the steps that depend on them. The user
+   * named these steps, or the `corrected` spec has outdated them.
+   */
+  extraSteps: optional(since(13, list(count))),
 });
 /**
  * Runs a finished job again under the same job id. Attempt numbers continue from the job's last attempt. If the job is

@@ -125,6 +125,9 @@ export const FAIR_POOLS_LEVEL = 13;
 /** The feature level from which users' idempotency keys and generated keys have a pool each, shared fairly by queues. */
 export const KEY_POOLS_LEVEL = 13;
 
+/** The feature level from which a retry inherits nothing from an earlier stop, and can start at several steps. */
+export const CLEAN_RETRIES_LEVEL = 13;
+
 /** The feature level from which a degraded component of a coordinator raises an alert. */
 export const COMPONENT_ALERTS_LEVEL = 13;
 

@@ -293,6 +293,9 @@ FIELDS: dict[str, dict[str, Field]] = {
         "failed_items_only": Field("failedItemsOnly", "bool"),
         "spec": Field("spec", "JobSpec", has_presence=True),
         "file": Field("file", "string"),
+        "also_from": Field("alsoFrom", "string", is_list=True),
+        "keep_results": Field("keepResults", "bool"),
+        "dry_run": Field("dryRun", "bool"),
     },
     "ChangeOptions": {
         "if_revision": Field("ifRevision", "int64"),
@@ -547,10 +550,23 @@ FIELDS: dict[str, dict[str, Field]] = {
         "revision": Field("revision", "int64"),
         "schedule_changed": Field("scheduleChanged", "bool"),
         "correction": Field("correction", "WorkflowCorrection", has_presence=True),
+        "plan": Field("plan", "RetryPlan", has_presence=True),
     },
     "WorkflowCorrection": {
         "retried_steps": Field("retriedSteps", "string", is_list=True),
         "kept_steps": Field("keptSteps", "string", is_list=True),
+    },
+    "RetryPlan": {
+        "steps": Field("steps", "string", is_list=True),
+        "partial_steps": Field("partialSteps", "string", is_list=True),
+        "outdated_steps": Field("outdatedSteps", "OutdatedStep", is_list=True),
+        "changed_params": Field("changedParams", "string", is_list=True),
+        "kept_with_earlier_values": Field("keptWithEarlierValues", "string", is_list=True),
+        "kept_approvals": Field("keptApprovals", "string", is_list=True),
+    },
+    "OutdatedStep": {
+        "step": Field("step", "string"),
+        "reason": Field("reason", "string"),
     },
     "DeleteResult": {
         "parent": Field("parent", "string", has_presence=True),

@@ -10,6 +10,9 @@ export interface RetryJobRequest {
   'spec'?: (_synod_v1_JobSpec | null) | undefined;
   'submitter'?: (string) | undefined;
   'file'?: (string) | undefined;
+  'alsoFrom'?: readonly (string)[] | undefined;
+  'keepResults'?: (boolean) | undefined;
+  'dryRun'?: (boolean) | undefined;
 }
 
 export interface RetryJobRequest__Output {
@@ -19,4 +22,7 @@ export interface RetryJobRequest__Output {
   'spec': (_synod_v1_JobSpec__Output | null);
   'submitter': (string);
   'file': (string);
+  'alsoFrom': (string)[];
+  'keepResults': (boolean);
+  'dryRun': (boolean);
 }

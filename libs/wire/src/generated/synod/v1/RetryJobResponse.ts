@@ -1,16 +1,19 @@
 // Original file: synod/v1/job_service.proto
 
 import type { WorkflowCorrection as _synod_v1_WorkflowCorrection, WorkflowCorrection__Output as _synod_v1_WorkflowCorrection__Output } from '../../synod/v1/WorkflowCorrection.js';
+import type { RetryPlan as _synod_v1_RetryPlan, RetryPlan__Output as _synod_v1_RetryPlan__Output } from '../../synod/v1/RetryPlan.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface RetryJobResponse {
   'revision'?: (number | string | Long) | undefined;
   'scheduleChanged'?: (boolean) | undefined;
   'correction'?: (_synod_v1_WorkflowCorrection | null) | undefined;
+  'plan'?: (_synod_v1_RetryPlan | null) | undefined;
 }
 
 export interface RetryJobResponse__Output {
   'revision': (string);
   'scheduleChanged': (boolean);
   'correction': (_synod_v1_WorkflowCorrection__Output | null);
+  'plan': (_synod_v1_RetryPlan__Output | null);
 }

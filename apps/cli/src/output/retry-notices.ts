@@ -1,0 +1,48 @@
+import type { RetryPlan, RetryResult, WorkflowCorrection } from '@synod/client';
+
+/** The most steps that one notice names. `--output json` has all of them. */
+const MAX_NAMED = 20;
+
+/** Returns what a user should know about a retry: what runs again, what is kept, and which definition is used. */
+export function retryNotices(jobId: string, { scheduleChanged, correction, plan }: RetryResult): readonly string[] {
+  const notices = [...(plan ? planNotices(plan) : []), ...(correction ? correctionNotices(correction) : [])];
+  if (scheduleChanged) {
+    notices.push(
+      `the schedule has changed since this run, but ${jobId} runs as it was defined then; ` +
+        'to correct a workflow, use: synod workflow retry ID --file FILE',
+    );
+  }
+  return notices;
+}
+
+function planNotices(plan: RetryPlan): readonly string[] {
+  const { steps, partialSteps, outdatedSteps, changedParams, keptWithEarlierValues, keptApprovals } = plan;
+  const notices = [`steps that run again, unless they are skipped: ${named(steps)}`];
+  if (partialSteps.length > 0) notices.push(`only some items run again of: ${named(partialSteps)}`);
+  for (const { step, reason } of outdatedSteps.slice(0, MAX_NAMED)) {
+    notices.push(`step ${step} is decided again, because it ${reason}`);
+  }
+  if (keptWithEarlierValues.length > 0) {
+    notices.push(
+      `steps that keep what they did before ${named(changedParams)} changed: ${named(keptWithEarlierValues)}; ` +
+        'to rerun one, use --from STEP',
+    );
+  }
+  if (keptApprovals.length > 0) {
+    notices.push(`approvals that still stand: ${named(keptApprovals)}; to ask again, use --from STEP`);
+  }
+  return notices;
+}
+
+function correctionNotices({ retriedSteps, keptSteps }: WorkflowCorrection): readonly string[] {
+  const notices = [`corrected steps that run again: ${named(retriedSteps) || 'none'}`];
+  if (keptSteps.length > 0) {
+    notices.push(`corrected steps that don't run again: ${named(keptSteps)}; to rerun one, use --from STEP`);
+  }
+  return notices;
+}
+
+function named(names: readonly string[]): string {
+  const rest = names.length - MAX_NAMED;
+  return names.slice(0, MAX_NAMED).join(', ') + (rest > 0 ? ` and ${rest} more` : '');
+}

@@ -1,0 +1,183 @@
+import {
+  ChildrenEntry,
+  ChildStates,
+  comparisonsOf,
+  decideStep,
+  keepsItems,
+  PARAMETERS_ROOT,
+  parseCondition,
+  parseResultPath,
+  readUnitsOf,
+  stepSpec,
+  visibleLabels,
+} from '@synod/jobs';
+import type { ChildrenRecord, JobSpec, Step } from '@synod/jobs';
+import type { SlicedWork } from '../../kernel/slices.js';
+import { changedParameters, runsUnseenCode, usedParameter } from './changed-parameters.js';
+
+/** Why the outcome of a step doesn't hold for a corrected definition. */
+export interface Outdated {
+  /**
+   * `skipped` means that the step wouldn't run any more, `empty` that it succeeded only because it had no items, and
+   * `values` that it ran with other parameters.
+   */
+  readonly kind: 'decision' | 'skipped' | 'empty' | 'items' | 'approval' | 'values';
+  /** Continues a sentence about the step, such as `has other items`. */
+  readonly reason: string;
+}
+
+/** How many characters of results and parameters count as one unit of sliced work. */
+const CHARACTERS_PER_UNIT = 1_000;
+
+/** Compares how the steps of a finished workflow ended with what a corrected definition would make of them. */
+export class OutdatedSteps {
+  private readonly before: ChildrenEntry;
+  private readonly after: ChildrenEntry;
+  private readonly changedParams: readonly string[];
+
+  constructor(
+    private readonly spec: JobSpec,
+    private readonly corrected: JobSpec,
+    parts: ChildrenRecord,
+    private readonly featureLevel: number,
+  ) {
+    this.before = new ChildrenEntry(spec, parts);
+    this.after = new ChildrenEntry(corrected, parts);
+    this.changedParams = changedParameters(spec, corrected);
+  }
+
+  /** Returns the outdated steps among `indexes`. With `keepResults`, having used a changed parameter doesn't count. */
+  *among(indexes: readonly number[], keepResults: boolean): SlicedWork<Map<number, Outdated>> {
+    const checksValues = this.changedParams.length > 0 && !keepResults;
+    const readers = checksValues ? yield* this.readersOfResults() : undefined;
+    const found = new Map<number, Outdated>();
+    for (const index of indexes) {
+      const outdated = this.byDecision(index) ?? this.byApproval(index) ?? (readers && this.byValues(index, readers));
+      if (outdated !== undefined) found.set(index, outdated);
+      yield 1 + readUnitsOf(this.after, index, this.corrected.inputs) / CHARACTERS_PER_UNIT;
+    }
+    return found;
+  }
+
+  /** Decides the step again from its `needs`, `when` and list, and compares that with how it ended. */
+  private byDecision(index: number): Outdated | undefined {
+    const { before, after, spec, corrected, featureLevel } = this;
+    const hasSameItemSource = keepsItems(spec, corrected, index) && this.reachesSameWorkers(index);
+    if (hasSameItemSource && !mayBeDecidedDifferently(stepAt(before, index), stepAt(after, index))) return undefined;
+    const state = before.states.get(index);
+    const now = decideStep(after, index, featureLevel, corrected.inputs);
+    if (state === 'skipped') {
+      return now.state === 'skipped' ? undefined : { kind: 'decision', reason: 'is no longer skipped' };
+    }
+    const hasOutcome = state === 'succeeded' || before.noteOf(index).tasks !== undefined;
+    if (now.state === 'skipped' && (hasOutcome || state === 'failed')) {
+      return { kind: 'skipped', reason: `is skipped now (${now.reason})` };
+    }
+    if (!hasOutcome) return undefined;
+    if (now.state !== 'ready') return { kind: 'decision', reason: `can't run now (${now.reason})` };
+    const then = decideStep(before, index, featureLevel, spec.inputs);
+    const hasSameItems = hasSameItemSource && then.state === 'ready' && isSame(then.items, now.items);
+    if (hasSameItems || (hasSameItemSource && now.items === undefined)) return undefined;
+    if (then.state === 'ready' && then.items?.length === 0) return { kind: 'empty', reason: 'had no items before' };
+    return { kind: 'items', reason: 'has other items' };
+  }
+
+  /** The items of a broadcast are the workers that meet its requirements. Always true for any other step. */
+  private reachesSameWorkers(index: number): boolean {
+    const { before, after, spec, corrected } = this;
+    if (!stepAt(after, index).job.broadcast) return true;
+    const requirementsOf = ({ workerLabels, constraints, resources }: JobSpec) => [
+      sortedEntries(visibleLabels(workerLabels)),
+      constraints,
+      sortedEntries(resources ?? {}),
+    ];
+    return isSame(
+      requirementsOf(stepSpec(spec, stepAt(before, index))),
+      requirementsOf(stepSpec(corrected, stepAt(after, index))),
+    );
+  }
+
+  private byApproval(index: number): Outdated | undefined {
+    const { before, after } = this;
+    const { task } = stepAt(after, index).job;
+    const { task: earlier } = stepAt(before, index).job;
+    const state = before.states.get(index);
+    const wasRejected = state === 'failed' && before.noteOf(index).signal !== undefined;
+    if (task.kind !== 'wait' || (state !== 'succeeded' && !wasRejected)) return undefined;
+    if (earlier.kind !== 'wait' || earlier.prompt !== task.prompt) {
+      return { kind: 'approval', reason: 'asks another question' };
+    }
+    if (this.changedParams.length === 0) return undefined;
+    return { kind: 'approval', reason: 'was answered for other parameters' };
+  }
+
+  /**
+   * A step's success is outdated if the step is seen to use a changed parameter. It is also outdated if the step may have
+   * used one, and its result has decided what runs. Any step whose result has skipped an approval may have used one.
+   */
+  private byValues(index: number, readers: ReadonlyMap<string, readonly number[]>): Outdated | undefined {
+    const { before, after, changedParams } = this;
+    if (!hasSuccess(before, index)) return undefined;
+    const step = stepAt(before, index);
+    const used = usedParameter(step, changedParams);
+    if (used !== undefined) return { kind: 'values', reason: `ran with another value of ${used}` };
+    const isSkippedApproval = (at: number): boolean =>
+      stepAt(after, at).job.task.kind === 'wait' && after.states.get(at) === 'skipped';
+    const decided = readers.get(step.name)?.find((at) => runsUnseenCode(step) || isSkippedApproval(at));
+    if (decided === undefined) return undefined;
+    return {
+      kind: 'values',
+      reason: `ran with other parameters, and its result decides ${stepAt(after, decided).name}`,
+    };
+  }
+
+  /** Maps the name of a step to the steps whose `when` or `forEach` reads its result. */
+  private *readersOfResults(): SlicedWork<ReadonlyMap<string, readonly number[]>> {
+    const readers = new Map<string, number[]>();
+    for (const [index, step] of this.after.steps.entries()) {
+      for (const name of namesReadBy(step)) {
+        const known = readers.get(name);
+        if (known === undefined) readers.set(name, [index]);
+        else known.push(index);
+      }
+      yield 1;
+    }
+    return readers;
+  }
+}
+
+/** Whether the step has succeeded, or any of its items has. */
+export function hasSuccess(parts: ChildrenEntry, index: number): boolean {
+  const { tasks } = parts.noteOf(index);
+  if (parts.states.get(index) === 'succeeded') return true;
+  return tasks !== undefined && new ChildStates(tasks.size, tasks.states).counts.succeeded > 0;
+}
+
+function stepAt({ steps }: ChildrenEntry, index: number): Step {
+  return steps[index] as Step;
+}
+
+/**
+ * A step that reads parameters is always decided again, even if they are the same. Before feature level 13, an earlier
+ * retry could change them and keep the step's outcome.
+ */
+function mayBeDecidedDifferently(before: Step, after: Step): boolean {
+  if (before.when !== after.when || !isSame(sortedEntries(before.needs), sortedEntries(after.needs))) return true;
+  return namesReadBy(after).includes(PARAMETERS_ROOT);
+}
+
+/** Returns the first word of each path in the step's `when` and `forEach`: the name of a step, or `params`. */
+function namesReadBy({ when, forEach }: Step): readonly string[] {
+  const condition = when === undefined ? undefined : parseCondition(when);
+  const comparisons = condition === undefined || condition.kind === 'invalid' ? [] : comparisonsOf(condition);
+  const list = parseResultPath(forEach ?? '');
+  return [...comparisons, ...(list === undefined ? [] : [list])].map(({ step }) => step);
+}
+
+function sortedEntries(map: Readonly<Record<string, unknown>>): readonly unknown[] {
+  return Object.entries(map).sort(([left], [right]) => (left < right ? -1 : 1));
+}
+
+function isSame(left: unknown, right: unknown): boolean {
+  return JSON.stringify(left) === JSON.stringify(right);
+}

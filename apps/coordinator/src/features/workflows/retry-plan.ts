@@ -1,0 +1,206 @@
+// A retry keeps the outcomes of the steps that it doesn't run again, and a corrected definition can outdate those. Such
+// steps are added to the retry, unless that would repeat work that has succeeded. The user must ask for that, because
+// such work may have sent mail or charged a card (ADR 0054).
+import { CommandRefusedError, RequestRefusedError } from '@synod/contracts';
+import {
+  ChildrenEntry,
+  ChildStates,
+  CLEAN_RETRIES_LEVEL,
+  graphOf,
+  reachable,
+  retriedSteps,
+  retriesAllItems,
+  stepsOf,
+} from '@synod/jobs';
+import type { JobRecord, RetryJob, Step } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
+import { runInSlices } from '../../kernel/slices.js';
+import { isFinal } from '../../kernel/state/job-lookup.js';
+import { changedParameters } from './changed-parameters.js';
+import { invalid } from './corrected-retry.js';
+import { hasSuccess, OutdatedSteps } from './outdated-steps.js';
+import type { Outdated } from './outdated-steps.js';
+
+export interface PlanOptions {
+  readonly alsoFrom: readonly string[];
+  readonly keepResults: boolean;
+  readonly dryRun: boolean;
+  readonly featureLevel: number;
+}
+
+/** What a retry runs again and what it keeps. The message of the same name in the API describes the fields. */
+export interface RetryPlan {
+  readonly steps: string[];
+  readonly partialSteps: string[];
+  readonly outdatedSteps: { readonly step: string; readonly reason: string }[];
+  readonly changedParams: string[];
+  readonly keptWithEarlierValues: string[];
+  readonly keptApprovals: string[];
+}
+
+/**
+ * What a retry does with a step. `afresh` forgets the step's items. `whole` runs all of them again, and `partial` only
+ * some; both need the items to be the same as before.
+ */
+type Extent = 'kept' | 'partial' | 'whole' | 'afresh';
+
+/** The most steps that a refusal names in one list. */
+const MAX_NAMED = 10;
+
+/**
+ * Returns the command that also retries the steps of `alsoFrom` and those that the command's corrected spec outdates.
+ * The plan is absent unless the job is a finished workflow. Throws `invalidRequest` if the user must name more steps.
+ */
+export async function planRetry(
+  job: JobRecord | undefined,
+  wanted: RetryJob,
+  options: PlanOptions,
+): Promise<{ readonly command: RetryJob; readonly plan?: RetryPlan }> {
+  if (job?.parts === undefined || stepsOf(job.spec).length === 0 || !isFinal(job)) {
+    if (options.dryRun || options.alsoFrom.length > 0) throw noFinishedWorkflow(job, wanted);
+    return { command: wanted };
+  }
+  if (wanted.ifRevision !== undefined && wanted.ifRevision !== job.revision && options.dryRun) {
+    throw new CommandRefusedError({ code: 'revisionMismatch', revision: job.revision });
+  }
+  const { spec } = job;
+  const { corrected } = wanted;
+  const parts = new ChildrenEntry(spec, job.parts);
+  const asked = withExtraSteps(wanted, indexesOf(parts.steps, options.alsoFrom));
+  if (corrected === undefined) return { command: asked, plan: planOf(parts, asked, new Map(), []) };
+
+  const extents = extentsOf(parts, asked);
+  const candidates = [...extents.keys()].filter((index) => extents[index] !== 'afresh');
+  const judge = new OutdatedSteps(spec, corrected, job.parts, options.featureLevel);
+  const outdated = await runInSlices(judge.among(candidates, options.keepResults));
+  const canAddSteps = options.featureLevel >= CLEAN_RETRIES_LEVEL;
+  for (const [index, { kind }] of outdated) {
+    // Such a step is decided again anyway. It only has to forget the attempts of items that it no longer has.
+    if (extents[index] === 'whole' && (kind !== 'items' || !canAddSteps)) outdated.delete(index);
+  }
+  const command = withExtraSteps(asked, [...outdated.keys()]);
+  const repeated = repeatedSteps(parts, extents, command, outdated);
+  if (repeated.length > 0) {
+    const problem = `would repeat work that has succeeded (${listed(namesOf(parts, repeated))})`;
+    throw needsFrom(parts, outdated, repeated, problem);
+  }
+  if (outdated.size > 0 && !canAddSteps) {
+    const problem = `outdates steps that only a cluster at feature level ${CLEAN_RETRIES_LEVEL} decides again unasked`;
+    throw needsFrom(parts, outdated, [...outdated.keys()], problem);
+  }
+  return { command, plan: planOf(parts, command, outdated, changedParameters(spec, corrected)) };
+}
+
+function noFinishedWorkflow(job: JobRecord | undefined, { jobId }: RetryJob): Error {
+  if (job === undefined) return new RequestRefusedError({ code: 'jobUnknown', jobId });
+  return failedPrecondition(
+    'JOB_STATE_UNFIT',
+    `${jobId} is not a finished workflow, so its retry has no dry run and no steps to start from.`,
+  );
+}
+
+function indexesOf(steps: readonly Step[], names: readonly string[]): readonly number[] {
+  const { indexOf } = graphOf(steps);
+  return names.map((name) => {
+    const index = indexOf.get(name);
+    if (index !== undefined) return index;
+    const known = listed(steps.map((step) => step.name));
+    throw invalid('also_from', `${JSON.stringify(name.slice(0, 80))} is no step of this run, which has ${known}`);
+  });
+}
+
+function withExtraSteps(command: RetryJob, indexes: readonly number[]): RetryJob {
+  if (indexes.length === 0) return command;
+  return { ...command, extraSteps: [...new Set([...(command.extraSteps ?? []), ...indexes])] };
+}
+
+function extentsOf(parts: ChildrenEntry, command: RetryJob): readonly Extent[] {
+  const { all, first } = retriedSteps(parts.steps, parts.states, command);
+  return parts.steps.map((_, index) => {
+    if (!all.has(index)) return 'kept';
+    const { tasks } = parts.noteOf(index);
+    if (!first.has(index) || tasks === undefined) return 'afresh';
+    if (command.item !== undefined) return 'partial';
+    const { succeeded } = new ChildStates(tasks.size, tasks.states).counts;
+    return retriesAllItems(command) || succeeded === 0 || succeeded === tasks.size ? 'whole' : 'partial';
+  });
+}
+
+/** Returns the steps with successes that the user's request keeps, and that `command` may run again. */
+function repeatedSteps(
+  parts: ChildrenEntry,
+  asked: readonly Extent[],
+  command: RetryJob,
+  outdated: ReadonlyMap<number, Outdated>,
+): readonly number[] {
+  const extents = extentsOf(parts, command);
+  const { before } = graphOf(parts.steps);
+  const willBeSkipped = (index: number): boolean =>
+    outdated.get(index)?.kind === 'skipped' && (before[index] ?? []).every((needed) => extents[needed] === 'kept');
+  return [...extents.keys()].filter((index) => {
+    if (extents[index] !== 'afresh' || asked[index] === 'afresh' || asked[index] === 'whole') return false;
+    const didNoWork = isWaitStep(parts, index) || outdated.get(index)?.kind === 'empty';
+    return hasSuccess(parts, index) && !didNoWork && !willBeSkipped(index);
+  });
+}
+
+/** Returns the refusal that names the first outdated steps from which the steps `affected` are reached. */
+function needsFrom(
+  parts: ChildrenEntry,
+  outdated: ReadonlyMap<number, Outdated>,
+  affected: readonly number[],
+  problem: string,
+): Error {
+  const { before, behind } = graphOf(parts.steps);
+  const upstream = reachable(before, affected);
+  const downstream = reachable(
+    behind,
+    [...outdated.keys()].flatMap((index) => behind[index] ?? []),
+  );
+  const starts = [...outdated.keys()].filter((index) => upstream.has(index) && !downstream.has(index));
+  const reasons = reasonsOf(parts, outdated).map(({ step, reason }) => `step ${step} ${reason}`);
+  const flags = namesOf(parts, starts.slice(0, MAX_NAMED)).map((name) => `--from ${name}`);
+  const canKeep = starts.some((index) => outdated.get(index)?.kind === 'values');
+  const alternative = canKeep ? ', or --keep-results to keep what ran with the earlier values' : '';
+  return invalid(
+    'spec',
+    `${problem}: ${listed(reasons, '; ')}. Add ${flags.join(' ')} to run that again${alternative}`,
+  );
+}
+
+function planOf(
+  parts: ChildrenEntry,
+  command: RetryJob,
+  outdated: ReadonlyMap<number, Outdated>,
+  changedParams: readonly string[],
+): RetryPlan {
+  const extents = extentsOf(parts, command);
+  const stepsWhere = (holds: (index: number) => boolean): string[] => namesOf(parts, [...extents.keys()].filter(holds));
+  const keepsSuccess = (index: number): boolean =>
+    (extents[index] === 'kept' || extents[index] === 'partial') && hasSuccess(parts, index);
+  return {
+    steps: stepsWhere((index) => extents[index] !== 'kept'),
+    partialSteps: stepsWhere((index) => extents[index] === 'partial'),
+    outdatedSteps: reasonsOf(parts, outdated),
+    changedParams: [...changedParams],
+    keptWithEarlierValues: changedParams.length === 0 ? [] : stepsWhere(keepsSuccess),
+    keptApprovals: stepsWhere((index) => isWaitStep(parts, index) && keepsSuccess(index)),
+  };
+}
+
+function reasonsOf({ steps }: ChildrenEntry, outdated: ReadonlyMap<number, Outdated>): RetryPlan['outdatedSteps'] {
+  return [...outdated].map(([index, { reason }]) => ({ step: (steps[index] as Step).name, reason }));
+}
+
+function isWaitStep({ steps }: ChildrenEntry, index: number): boolean {
+  return steps[index]?.job.task.kind === 'wait';
+}
+
+function namesOf({ steps }: ChildrenEntry, indexes: readonly number[]): string[] {
+  return indexes.map((index) => (steps[index] as Step).name);
+}
+
+function listed(texts: readonly string[], separator = ', '): string {
+  const rest = texts.length - MAX_NAMED;
+  return texts.slice(0, MAX_NAMED).join(separator) + (rest > 0 ? ` and ${rest} more` : '');
+}
