@@ -3,7 +3,11 @@ import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { AttemptEnd, AttemptOutcome, JobState } from '../model/records/job.js';
 import type { WaitReason } from '../model/records/wait-reasons.js';
-import { LOSS_BACK_OFF_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../model/records/feature-levels.js';
+import {
+  CLEAN_RETRIES_LEVEL,
+  LOSS_BACK_OFF_LEVEL,
+  WORKFLOW_CORRECTIONS_LEVEL,
+} from '../model/records/feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs } from '../model/records/job-times.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
@@ -117,6 +121,7 @@ export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: Key
 export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
   state.jobs.reopen(job, entry.timeMs);
   state.backlog.add(job);
+  if (state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
   if (job.part === undefined) state.bundles.retain(job.spec);
   if (hasChildren(job)) {
     resetChildren(job.spec, job.parts, children);
@@ -311,6 +316,8 @@ export function requestCancel(
   reason: string,
   withoutGrace = false,
 ): void {
+  // A job that was retried below feature level 13 may still be marked from the stop before that retry.
+  if (!job.cancelRequested && state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
   job.cancelRequested = true;
   job.cancelReason = reason;
   job.terminated ||= withoutGrace;
@@ -386,7 +393,9 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';
   if (onFailure === undefined || !hasFailed || job.cancelRequested) return;
-  const spec = state.specs.share(withInputs(onFailureSpec(onFailure, job.jobId), carriedInputs(job, state.featureLevel)));
+  const spec = state.specs.share(
+    withInputs(onFailureSpec(onFailure, job.jobId), carriedInputs(job, state.featureLevel)),
+  );
   const { principal, source } = job.submittedBy;
   beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
 }
