@@ -20,7 +20,11 @@ from synod.worker.shared_state import SharedState
 def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     process_tree.die_with_parent()
     # A crash in native code then leaves a Python traceback in the attempt's log.
-    faulthandler.enable(all_threads=False)
+    if sys.version_info >= (3, 14):
+        # The C stack would push that traceback out of the end of the log, which the attempt's record keeps.
+        faulthandler.enable(all_threads=False, c_stack=False)
+    else:
+        faulthandler.enable(all_threads=False)
     shared = SharedState(shared_fd)
     os.close(shared_fd)
     signals = StopSignals(shared)
