@@ -37,6 +37,17 @@ describe('a client for tests', () => {
     expect((newest.value as Job).spec.labels).toHaveProperty(['synod.failed-job']);
   });
 
+  it('an on-failure job gets the parameters of the job that failed', async () => {
+    const options = { params: [{ name: 'region' }], paramValues: { region: 'us' } };
+    const onFailure = welcome.job({ to: 'ops@example.org' });
+    await expect(client.run(welcome.job({ to: 'nobody' }, { ...options, onFailure }))).rejects.toThrow();
+    const newest = await client.list({ queue: 'mail' }).next();
+    expect((newest.value as Job).spec).toMatchObject({
+      ...options,
+      labels: { 'synod.failed-job': expect.any(String) as string },
+    });
+  });
+
   it('gives logs and progress of all attempts', async () => {
     const { jobId } = await client.submit(welcome.job({ to: 'ada@example.org' }));
     const progress = [];

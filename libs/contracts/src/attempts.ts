@@ -1,4 +1,4 @@
-import { inputsOf, withFiring } from '@synod/jobs';
+import { inputsOf } from '@synod/jobs';
 import type { AttemptEnd, AttemptRecord, AttemptRef, AttemptReport, Firing, JobSpec, PartInput } from '@synod/jobs';
 import { writeAttempt, writeAttemptEnd, writeAttemptReport } from '@synod/wire';
 import type {
@@ -28,7 +28,7 @@ import {
   RESULT_MAX_BYTES,
 } from '@synod/wire';
 import { JOB_ID_RULE } from './rules.js';
-import { runInputsToWire, withDate } from './run-inputs.js';
+import { runInputsToWire, withScheduledTime } from './run-inputs.js';
 import { Violations } from './violations.js';
 
 const ATTEMPT_RULE = { min: 1, max: 0xffff_ffff };
@@ -171,9 +171,7 @@ export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAtt
     jobId: assigned.jobId,
     attempt: assigned.attempt,
     fencingToken: fencingTokenToWire(assigned.fencingToken),
-    spec: isAlike
-      ? null
-      : jobSpecToWire(forWorker(withDate(withFiring(spec, assigned.firing ?? input?.firing), inputs?.date))),
+    spec: isAlike ? null : jobSpecToWire(forWorker(withScheduledTime(spec, inputs))),
     triesLeft: triesLeft(spec, failedAttempts),
   };
   if (input !== undefined) wire.part = isAlike ? { index: input.index, item: input.item } : input;

@@ -18,7 +18,6 @@ import {
   writeWaitTask,
 } from '@synod/wire';
 import type { WireJobSpec, WireJobSpecInput } from '@synod/wire';
-import { withInheritedFiles } from './bundles.js';
 import { constraints, wantedResources } from './demands.js';
 import { executionModes } from './enums.js';
 import { readExecTask } from './exec-task.js';
@@ -42,6 +41,7 @@ import {
   TIMEOUT_MAX_MS,
 } from '@synod/wire';
 import { SPEC_MAX_BYTES, WORKFLOW_MAX_BYTES } from './limits.js';
+import { withoutInheritedContainer } from './on-failure-image.js';
 import { checkReferences } from './parameter-references.js';
 import { hasParameters, readSubmittedParameters, refuseParameters } from './parameters.js';
 import { isPlacementOpen, readPlacement } from './placement.js';
@@ -52,6 +52,7 @@ import { specParametersToWire } from './run-inputs.js';
 import { unmasked } from './secrets.js';
 import { checkWait, readWaitTask } from './signals.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
+import { onFailureInheritance } from './step-inheritance.js';
 import { checkUniqueness, refuseUniqueKey } from './unique-jobs.js';
 import { pathOf, Violations } from './violations.js';
 import { checkArray, checkWorkflow, readArraySpec, readEachStep, readWorkflowTask } from './workflow-task.js';
@@ -151,7 +152,7 @@ export function readJobSpec(
   // Object.assign is faster than a spread here: on Node 20 a spread takes microseconds for each added property.
   const spec: Writable<JobSpec> = Object.assign(fields, readPlacement(wire, prefix, violations), { task, lostAfterMs });
   const onFailure = wire.onFailure
-    ? readOnFailure(withInheritedFiles(wire.onFailure, wire), prefix, violations, defaults)
+    ? readOnFailure(onFailureInheritance(wire.onFailure, wire), prefix, violations, defaults)
     : undefined;
   if (onFailure !== undefined) spec.onFailure = onFailure;
   if (namesSecrets(task)) spec.workerLabels = { ...spec.workerLabels, ...SECRETS_LABELS };
@@ -304,6 +305,7 @@ export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   }
   if (spec.inputs !== undefined) Object.assign(wire, specParametersToWire(spec.inputs));
   if (isPlacementOpen(spec)) wire.placement = undefined;
-  if (onFailure !== undefined) wire.onFailure = jobSpecToWire(onFailure);
+  if (onFailure !== undefined)
+    wire.onFailure = withoutInheritedContainer(jobSpecToWire(onFailure), onFailure.task, task);
   return wire;
 }

@@ -3,10 +3,11 @@ import { ENUM_NAMES, ENV_MAX, HTTP_HEADERS_MAX } from '@synod/wire';
 import type { WireJobSpecInput, WireRunInputsInput } from '@synod/wire';
 
 /** Converts the inputs of a run for an assignment. */
-export function runInputsToWire({ params, webhook, schedule: _, ...others }: RunInputs): WireRunInputsInput {
+export function runInputsToWire({ params, webhook, schedule, ...others }: RunInputs): WireRunInputsInput {
   return {
     params: params?.map(({ name, type, value }) => ({ name, type: ENUM_NAMES.ParameterType[type], value })),
     webhook: webhook && { ...webhook, body: Buffer.from(webhook.body, 'base64') },
+    ...schedule,
     ...others,
   };
 }
@@ -19,18 +20,30 @@ export function specParametersToWire({ params = [] }: RunInputs): Pick<WireJobSp
   };
 }
 
+const VARIABLES = { scheduleId: 'SYNOD_SCHEDULE_ID', nominalMs: 'SYNOD_NOMINAL_TIME_MS', date: 'SYNOD_DATE' };
+const HEADERS = { scheduleId: 'Synod-Schedule-Id', nominalMs: 'Synod-Nominal-Time-Ms', date: 'Synod-Date' };
+
+type Texts = Readonly<Record<string, string>>;
+
 /**
- * Adds the date of a run to the environment or headers of the task that is sent to a worker, so that workers of all
- * versions pass it on. A task that has no room for another entry is left alone, because the worker would refuse it.
+ * Adds the schedule, the scheduled time and the date of a run to the environment or headers of the task that is sent to
+ * a worker. So workers of all versions pass them on, and the jobs of a schedule still share one stored spec.
  */
-export function withDate(spec: JobSpec, date: string | undefined): JobSpec {
-  if (date === undefined) return spec;
+export function withScheduledTime(spec: JobSpec, inputs: RunInputs | undefined): JobSpec {
+  if (inputs === undefined) return spec;
   const { task } = spec;
-  if (task.kind === 'exec' && Object.keys(task.env).length < ENV_MAX) {
-    return { ...spec, task: { ...task, env: { ...task.env, SYNOD_DATE: date } } };
+  if (task.kind === 'exec') return { ...spec, task: { ...task, env: withFacts(task.env, inputs, VARIABLES, ENV_MAX) } };
+  if (task.kind !== 'http') return spec;
+  return { ...spec, task: { ...task, headers: withFacts(task.headers, inputs, HEADERS, HTTP_HEADERS_MAX) } };
+}
+
+/** Adds only as many entries as `own` has room for, because the worker would refuse a task with more than `max`. */
+function withFacts(own: Texts, { schedule, date }: RunInputs, names: typeof VARIABLES, max: number): Texts {
+  const facts: [string, string][] = [];
+  if (schedule !== undefined) {
+    facts.push([names.scheduleId, schedule.scheduleId], [names.nominalMs, String(schedule.nominalMs)]);
   }
-  if (task.kind === 'http' && Object.keys(task.headers).length < HTTP_HEADERS_MAX) {
-    return { ...spec, task: { ...task, headers: { ...task.headers, 'Synod-Date': date } } };
-  }
-  return spec;
+  if (date !== undefined) facts.push([names.date, date]);
+  const room = Math.max(0, max - Object.keys(own).length);
+  return { ...own, ...Object.fromEntries(facts.slice(0, room)) };
 }

@@ -1,15 +1,17 @@
 import { estimateBytes } from '@synod/jobs';
 import type { BundleRef } from '@synod/jobs';
-import { inheritedEnvironment } from '@synod/wire';
+import { inheritedEnvironment, STEPS_MAX } from '@synod/wire';
 import type { Environment, WireExecTask, WireJobSpec, WireStep } from '@synod/wire';
 import { checkFilesAndCwd, readBundles, withInheritedFiles } from './bundles.js';
 import { readImage } from './containers.js';
 import { readEnvironment } from './exec-task.js';
 import { INHERITED_FILES_MAX_BYTES, WORKFLOW_MAX_BYTES } from './limits.js';
-import type { Violations } from './violations.js';
+import { withInheritedContainer } from './on-failure-image.js';
+import { Violations } from './violations.js';
 
 // A workflow's queue, environment, files and image are copied into its steps at submission. Everything that handles a
-// step, such as the masking of secrets and the choice of a worker, therefore sees them as the step's own.
+// step, such as the masking of secrets and the choice of a worker, therefore sees them as the step's own. Its
+// `onFailure` job gets them too, except for the queue, whose pause or backlog may be the cause of the failure.
 
 /**
  * Returns a function that fills in what a step's job inherits from the workflow `wire`. Problems with the workflow's
@@ -34,6 +36,20 @@ export function stepInheritance(
     if (!job.exec || inherit === undefined) return inQueue;
     return { ...inQueue, exec: { ...job.exec, ...inherit(job.exec) } };
   };
+}
+
+/** Fills in what the `onFailure` job `own` inherits at submission from the job `wire`. */
+export function onFailureInheritance(own: WireJobSpec, wire: WireJobSpec): WireJobSpec {
+  if (!wire.workflow) return withInheritedContainer(own, wire);
+  // The problems of the workflow's own settings are reported with its steps.
+  const ignored = new Violations();
+  const steps = ignored.messages('', 'steps', wire.workflow.steps, STEPS_MAX) as readonly WireStep[];
+  const environment = environmentOf(wire, steps, ignored);
+  const job = withImage(withInheritedFiles(own, wire), readImage(wire.workflow.image, ignored, '', 'image'));
+  if (!job.exec || environment === undefined) return job;
+  const needsOwnDirectory = job.exec.files.length > 0 || job.exec.fetch.length > 0;
+  const outer = needsOwnDirectory ? { ...environment, cwd: '' } : environment;
+  return { ...job, exec: { ...job.exec, ...inheritedEnvironment(job.exec, outer) } };
 }
 
 /**
@@ -84,8 +100,9 @@ function environmentOf(wire: WireJobSpec, steps: readonly WireStep[], violations
     violations.add('', 'env', `takes ${stepBytes} bytes in each of ${tasks.length} steps; ${most}`);
     return undefined;
   }
-  // If one step marks an inherited value as secret, the copies in the other steps must be hidden too.
-  const markedBySteps = tasks.flatMap((task) =>
+  // If one step or the `onFailure` job marks an inherited value as secret, all other copies must be hidden too.
+  const heirs = wire.onFailure?.exec ? [...tasks, wire.onFailure.exec] : tasks;
+  const markedBySteps = heirs.flatMap((task) =>
     task.secretEnv.filter((name) => Object.hasOwn(env, name) && !Object.hasOwn(task.env, name)),
   );
   return { ...environment, secretEnv: [...new Set([...secretEnv, ...markedBySteps])] };

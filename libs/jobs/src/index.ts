@@ -57,6 +57,7 @@ export {
   FIRST_FEATURE_LEVEL,
   LARGE_BACKLOG_LEVEL,
   MAX_FEATURE_LEVEL,
+  CARRIED_INPUTS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
   MEMBERS_CHANGE_LEVEL,
   RECOVERY_HOLD_LEVEL,
@@ -132,7 +133,6 @@ export type { QueueRetention, RetainedJob } from './model/records/retention.js';
 export { isCoveredBy } from './model/records/deletion.js';
 export type { DeletedJob, DeleteJob, Deletion, JobWithParent } from './model/records/deletion.js';
 export type { DeletionsView } from './model/tables/deletion-table.js';
-export { withFiring } from './features/schedules/firing-facts.js';
 export type { KeptRunsView } from './features/schedules/kept-runs-view.js';
 export { DEFAULT_KEEP_RUNS, runRefOf } from './model/records/kept-runs.js';
 export type { RunRef } from './model/records/kept-runs.js';

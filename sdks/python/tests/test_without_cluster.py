@@ -102,6 +102,15 @@ def test_drain_runs_the_on_failure_job_and_then_reports_the_failure(client: Test
     assert [job.state for job in client.list(labels={"synod.failed-job": failed})] == ["succeeded"]
 
 
+def test_an_on_failure_job_gets_the_parameters_of_the_job_that_failed(client: TestClient) -> None:
+    job = divide.job((1, 0), params=[{"name": "region"}], param_values={"region": "us"}, on_failure=echo.job("alarm"))
+    failed = client.submit(job)
+    with pytest.raises(synod.JobFailedError):
+        client.drain()
+    [follow_up] = client.list(labels={"synod.failed-job": failed})
+    assert follow_up.spec["param_values"] == {"region": "us"}
+
+
 def test_an_idempotency_key_behaves_as_with_a_cluster(client: TestClient, synod_client: synod.Client) -> None:
     for each in (client, synod_client):
         first = each.submit(divide.job((1, 2)), idempotency_key="parity")

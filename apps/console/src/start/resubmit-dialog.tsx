@@ -43,7 +43,12 @@ function ResubmitRun({ job, spec }: Props) {
     <Dialog title="Resubmit this run" confirm={isChanged ? 'Submit with changes' : 'Submit a copy'} run={run}>
       <p>A new run{date && ` for ${date}`} starts. This one stays as it is.</p>
       <ParameterFields form={parameters} />
-      {isChanged && <p class="note idle">With other values, the run uses the current definition of {scheduleId}.</p>}
+      {isChanged && (
+        <p class="note idle">
+          With other values, the run uses the current definition of {scheduleId}, and its nominal time is now. To keep
+          the nominal time, backfill it.
+        </p>
+      )}
       {schedule.error && <p class="note warn">The parameters can’t be changed. {schedule.error}</p>}
     </Dialog>
   );
@@ -75,7 +80,9 @@ function ResubmitJob({ job, spec }: Props) {
           {input && <Field label={input.label} type="lines" value={text} set={setText} />}
           {input && isJson(input.text) && !isJson(text) && <p class="note warn">This is no longer valid JSON.</p>}
           {isChanged && job.scheduleId && (
-            <p class="note idle">The changed job is not a run of {job.scheduleId}, so it gets no date.</p>
+            <p class="note idle">
+              The changed job is not a run of {job.scheduleId}, so it gets no date and no nominal time.
+            </p>
           )}
         </div>
       )}

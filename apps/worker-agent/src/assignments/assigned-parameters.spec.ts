@@ -4,6 +4,7 @@ import { assignedSpec } from './assigned-spec.js';
 const VALUE = `é "$(x)"\n`;
 const inputs = {
   date: '',
+  scheduleId: '',
   webhook: null,
   params: [{ name: 'dryRun', type: 'PARAMETER_TYPE_STRING' as const, value: VALUE }],
 };

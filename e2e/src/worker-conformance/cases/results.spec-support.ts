@@ -39,6 +39,8 @@ export const RESULT_CASES = {
         item: null,
         params: {},
         date: null,
+        scheduleId: null,
+        nominalMs: null,
       });
     },
   },
@@ -161,7 +163,7 @@ export const RESULT_CASES = {
   },
 
   parameters: {
-    claim: "parameters arrive in their declared types, with the run's date",
+    claim: "parameters arrive in their declared types, with the run's date, schedule and nominal time",
     async check(fixture) {
       const { schedules } = fixture.client;
       await schedules.set(fixture.workerId, {
@@ -179,7 +181,8 @@ export const RESULT_CASES = {
         date: '2024-02-29',
       };
       const { jobId = '' } = await schedules.trigger(fixture.workerId, inputs);
-      expect(resultOf(await fixture.finished(jobId))).toMatchObject(inputs);
+      const job = await fixture.finished(jobId);
+      expect(resultOf(job)).toMatchObject({ ...inputs, scheduleId: fixture.workerId, nominalMs: job.nominalMs });
     },
   },
 } satisfies Record<string, ConformanceCase>;

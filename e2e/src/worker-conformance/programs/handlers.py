@@ -74,4 +74,6 @@ def describe(_payload: Any, context: synod.Context) -> dict[str, Any]:
         "item": context.item,
         "params": dict(context.params),
         "date": context.date,
+        "scheduleId": context.schedule_id,
+        "nominalMs": context.nominal and round(context.nominal.timestamp() * 1000),
     }

@@ -48,6 +48,8 @@ const describe = defineHandler('describe').handler((context) => ({
   item: context.item ?? null,
   params: context.params,
   date: context.date ?? null,
+  scheduleId: context.scheduleId ?? null,
+  nominalMs: context.nominalMs ?? null,
 }));
 
 const hold = defineHandler<{ port: number; stubborn: boolean }>('hold').handler(async (context) => {

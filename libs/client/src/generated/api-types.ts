@@ -548,7 +548,9 @@ export interface JobOptions {
    * A follow-up job that is submitted when this job fails or expires. The follow-up job must not have an
    * `onFailure` of its own. It receives the failed job's id in the label `synod.failed-job`. A command also
    * receives the id in the environment variable `SYNOD_FAILED_JOB_ID`, and an HTTP task sends it in the header
-   * Synod-Failed-Job-Id.
+   * Synod-Failed-Job-Id. It gets the run's schedule, scheduled time, date and parameters. A command inherits the
+   * variables, secrets, files, working directory and image of the failed command or workflow, unless it sets its
+   * own. The image `none` means the host.
    */
   readonly onFailure?: JobSpec;
   /**

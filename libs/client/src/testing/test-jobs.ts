@@ -282,7 +282,10 @@ export class TestJobs {
       this.stopSweep = undefined;
     }
     const next = state === 'JOB_STATE_FAILED' && spec.onFailure;
-    if (next) this.begin(this.add({ ...next, labels: { ...next.labels, 'synod.failed-job': jobId } }));
+    if (next) {
+      const labels = { ...next.labels, 'synod.failed-job': jobId };
+      this.begin(this.add({ ...next, labels, params: spec.params, paramValues: spec.paramValues }));
+    }
     for (const waiting of this.withKeyOf(spec)) this.startIfFree(waiting.job.jobId);
   }
 }
@@ -322,5 +325,5 @@ function inputsOf({ params, paramValues }: WireJobSpec): WireRunInputs {
     const value = Object.hasOwn(paramValues, name) ? paramValues[name] : fallback;
     return value === undefined ? [] : [{ name, type, value }];
   });
-  return { params: values, date: '', webhook: null };
+  return { params: values, date: '', webhook: null, scheduleId: '' };
 }

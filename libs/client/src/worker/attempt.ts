@@ -75,6 +75,10 @@ export interface HandlerContext {
   readonly paramTexts: Readonly<Record<string, string>>;
   /** The day that a scheduled job runs for, such as `2026-12-20`. Undefined for other jobs. */
   readonly date: string | undefined;
+  /** The schedule that the run belongs to. Undefined for other jobs, or if the coordinator is older than version 0.3. */
+  readonly scheduleId?: string | undefined;
+  /** The scheduled time that the run is for, in Unix milliseconds. Set together with `scheduleId`. */
+  readonly nominalMs?: number | undefined;
   /** The request that started the run, if it came through the schedule's webhook. */
   readonly webhook: WebhookDelivery | undefined;
   /** The zero-based indexes of the worker's GPUs that are reserved for this attempt. */
@@ -225,6 +229,15 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   get date(): string | undefined {
     return this.assignment.inputs?.date || undefined;
+  }
+
+  get scheduleId(): string | undefined {
+    return this.assignment.inputs?.scheduleId || undefined;
+  }
+
+  get nominalMs(): number | undefined {
+    const nominalMs = this.assignment.inputs?.nominalMs;
+    return nominalMs === undefined ? undefined : Number(nominalMs);
   }
 
   get webhook(): WebhookDelivery | undefined {

@@ -37,6 +37,8 @@ export function contextOf<Payload>(source: HandlerContext, payload: Payload): Co
     params: source.params,
     paramTexts: source.paramTexts,
     date: source.date,
+    scheduleId: source.scheduleId,
+    nominalMs: source.nominalMs,
     webhook: source.webhook,
     gpus: source.gpus,
     log: source.log,

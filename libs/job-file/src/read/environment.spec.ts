@@ -24,6 +24,14 @@ describe('env and cwd', () => {
     expect(jobs).toMatchObject([{ exec: PARSED }, { exec: { ...PARSED, env: { A: '2', KEY: 'x' } } }, { handler: {} }]);
   });
 
+  it('beside jobs reach the on-failure command of a job that runs no command itself', () => {
+    const jobs = '[{handler: a, onFailure: {exec: b}}, {http: "http://h/", onFailure: {exec: b, files: [b]}}]';
+    expect(read(`{${ENVIRONMENT}, jobs: ${jobs}}`).jobs).toMatchObject([
+      { onFailure: { exec: PARSED } },
+      { onFailure: { exec: { ...PARSED, cwd: '' } } },
+    ]);
+  });
+
   it.each([
     ['{handler: a, env: {A: 1}}', 'only for commands'],
     [`{env: [A], ${STEPS}}`, 'env'],

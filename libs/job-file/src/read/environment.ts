@@ -1,4 +1,4 @@
-import type { JobSpec, WorkflowTaskSpec } from '@synod/client';
+import type { ExecTaskSpec, JobSpec, WorkflowTaskSpec } from '@synod/client';
 import { inheritedEnvironment } from '@synod/wire';
 import { imageField } from './containers.js';
 import { malformed, scalar, textMap } from './fields.js';
@@ -26,12 +26,25 @@ export function parseEnvironment(fields: Fields, place: FilePlace): Environment 
   };
 }
 
-/** Lets a command, or the commands of a workflow, inherit an environment. Other jobs are returned unchanged. */
+/**
+ * Lets a command, or the commands of a workflow, inherit an environment. The cluster passes it on to their `onFailure`
+ * job. A request or a handler has no environment, so its `onFailure` command inherits directly.
+ */
 export function inEnvironment(job: JobSpec, outer: Environment): JobSpec {
   if (Object.keys(outer).length === 0) return job;
   if (job.exec !== undefined) return { ...job, exec: inheriting(job.exec, outer) };
-  if (job.workflow === undefined) return job;
-  return { ...job, workflow: inheriting(job.workflow, outer) };
+  if (job.workflow !== undefined) return { ...job, workflow: inheriting(job.workflow, outer) };
+  const { onFailure } = job;
+  if (onFailure?.exec === undefined) return job;
+  return { ...job, onFailure: inEnvironment(onFailure, fittingDirectory(onFailure.exec, outer)) };
+}
+
+/** A command works either in its `cwd` or among its files. This leaves out what contradicts its own choice. */
+function fittingDirectory(own: ExecTaskSpec, environment: Environment): Environment {
+  const { cwd: _cwd, ...withoutCwd } = environment;
+  const { files: _files, ...withoutFiles } = environment;
+  if (own.cwd) return withoutFiles;
+  return (own.files ?? own.fetch) === undefined ? environment : withoutCwd;
 }
 
 /** The task's own files come last, so that they replace inherited ones of the same name. */

@@ -1,5 +1,9 @@
 import { unreachable } from '@synod/base';
+import { carriedInputs, withInputs } from '../features/parameters/run-inputs.js';
+import { CARRIED_INPUTS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobId, JobSpec, Task } from '../model/records/job.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { withEnvironmentOf } from './on-failure-environment.js';
 
 /** The label that tells an `onFailure` job the id of the job that failed. */
 export const FAILED_JOB_LABEL = 'synod.failed-job';
@@ -7,12 +11,14 @@ export const FAILED_JOB_ENV = 'SYNOD_FAILED_JOB_ID';
 export const FAILED_JOB_HEADER = 'Synod-Failed-Job-Id';
 
 /**
- * Returns the spec of an `onFailure` job, with the failed job's id in its labels and in its task's environment or
- * headers.
+ * Returns the spec of the job that follows the failure of `failed`, given its definition. The job gets the inputs of
+ * the failed run, and the failed job's id in its labels and in its task's environment or headers.
  */
-export function onFailureSpec(spec: JobSpec, failedJobId: JobId): JobSpec {
-  const labels = { ...spec.labels, [FAILED_JOB_LABEL]: failedJobId };
-  return { ...spec, labels, task: withFailedJob(spec.task, failedJobId) };
+export function onFailureSpec(defined: JobSpec, failed: JobEntry, featureLevel: number): JobSpec {
+  const spec = featureLevel >= CARRIED_INPUTS_LEVEL ? withEnvironmentOf(failed.spec.task, defined) : defined;
+  const labels = { ...spec.labels, [FAILED_JOB_LABEL]: failed.jobId };
+  const task = withFailedJob(spec.task, failed.jobId);
+  return withInputs({ ...spec, labels, task }, carriedInputs(failed, featureLevel));
 }
 
 function withFailedJob(task: Task, failedJobId: JobId): Task {

@@ -25,7 +25,6 @@ import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
-import { carriedInputs, withInputs } from '../features/parameters/run-inputs.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 import { waitProperties } from '../model/records/wait-reasons.js';
 
@@ -393,9 +392,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';
   if (onFailure === undefined || !hasFailed || job.cancelRequested) return;
-  const spec = state.specs.share(
-    withInputs(onFailureSpec(onFailure, job.jobId), carriedInputs(job, state.featureLevel)),
-  );
+  const spec = state.specs.share(onFailureSpec(onFailure, job, state.featureLevel));
   const { principal, source } = job.submittedBy;
   beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
 }

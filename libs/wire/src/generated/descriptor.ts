@@ -4387,6 +4387,13 @@ const schema: unknown = {
               }
             },
             "RunInputs": {
+              "oneofs": {
+                "_nominalMs": {
+                  "oneof": [
+                    "nominalMs"
+                  ]
+                }
+              },
               "fields": {
                 "params": {
                   "rule": "repeated",
@@ -4400,6 +4407,17 @@ const schema: unknown = {
                 "webhook": {
                   "type": "WebhookDelivery",
                   "id": 70
+                },
+                "scheduleId": {
+                  "type": "string",
+                  "id": 130
+                },
+                "nominalMs": {
+                  "type": "int64",
+                  "id": 131,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -71,6 +71,10 @@ class Context:
     """The list item of a `for_each` step's task. A string is passed unchanged, and any other item as JSON."""
     date: str | None = None
     """The day that a scheduled job runs for, such as `2026-12-20`."""
+    schedule_id: str | None = None
+    """The schedule that the run belongs to. None for other jobs, and with a coordinator of 0.2."""
+    nominal: datetime.datetime | None = None
+    """The scheduled time that the run is for, in UTC. Set together with `schedule_id`."""
     webhook: WebhookDelivery | None = None
     gpus: Sequence[int] = ()
     """The zero-based indexes of the worker's GPUs that are reserved for this attempt."""

@@ -291,7 +291,9 @@ class JobSpec(TypedDict, total=False):
     """A follow-up job that is submitted when this job fails or expires. The follow-up job must not have an
     on_failure of its own. It receives the failed job's id in the label `synod.failed-job`. A command
     also receives the id in the environment variable `SYNOD_FAILED_JOB_ID`, and an HTTP task sends it in
-    the header Synod-Failed-Job-Id."""
+    the header Synod-Failed-Job-Id. It gets the run's schedule, scheduled time, date and parameters. A
+    command inherits the variables, secrets, files, working directory and image of the failed command or
+    workflow, unless it sets its own. The image `none` means the host."""
     limit_key: str
     """Groups jobs for a concurrency limit. Among a queue's jobs with the same limit_key, at most
     max_running_per_key (a queue setting) run at once. At most 256 characters."""
@@ -686,7 +688,9 @@ class JobOptions(TypedDict, total=False):
     """A follow-up job that is submitted when this job fails or expires. The follow-up job must not have an
     on_failure of its own. It receives the failed job's id in the label `synod.failed-job`. A command
     also receives the id in the environment variable `SYNOD_FAILED_JOB_ID`, and an HTTP task sends it in
-    the header Synod-Failed-Job-Id."""
+    the header Synod-Failed-Job-Id. It gets the run's schedule, scheduled time, date and parameters. A
+    command inherits the variables, secrets, files, working directory and image of the failed command or
+    workflow, unless it sets its own. The image `none` means the host."""
     limit_key: str
     """Groups jobs for a concurrency limit. Among a queue's jobs with the same limit_key, at most
     max_running_per_key (a queue setting) run at once. At most 256 characters."""
@@ -790,7 +794,9 @@ class WorkflowOptions(TypedDict, total=False):
     """A follow-up job that is submitted when this job fails or expires. The follow-up job must not have an
     on_failure of its own. It receives the failed job's id in the label `synod.failed-job`. A command
     also receives the id in the environment variable `SYNOD_FAILED_JOB_ID`, and an HTTP task sends it in
-    the header Synod-Failed-Job-Id."""
+    the header Synod-Failed-Job-Id. It gets the run's schedule, scheduled time, date and parameters. A
+    command inherits the variables, secrets, files, working directory and image of the failed command or
+    workflow, unless it sets its own. The image `none` means the host."""
     limit_key: str
     """Groups jobs for a concurrency limit. Among a queue's jobs with the same limit_key, at most
     max_running_per_key (a queue setting) run at once. At most 256 characters."""

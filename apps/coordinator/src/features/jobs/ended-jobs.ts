@@ -1,6 +1,16 @@
 import { RequestRefusedError } from '@synod/contracts';
-import type { CancelJob, ChangeJob, Command, CommandReply, JobId, JobRecord, JobSpec, RetryJob } from '@synod/jobs';
-import { carriedInputs, lacksSecrets, withInputs } from '@synod/jobs';
+import type {
+  CancelJob,
+  ChangeJob,
+  Command,
+  CommandReply,
+  JobId,
+  JobRecord,
+  JobSpec,
+  RetryJob,
+  SubmitJobs,
+} from '@synod/jobs';
+import { bundlesOf, CARRIED_INPUTS_LEVEL, carriedInputs, lacksSecrets, withInputs } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { findJobFor } from '../../api/access/caller.js';
@@ -61,9 +71,21 @@ export async function changeJob({ propose, findJob }: EndedJobModules, command: 
 }
 
 /**
- * Returns the spec for a copy of `job`, without its delay, start time and expiry time, so that the copy starts at once.
+ * Returns the fields of a submission that copies `job`. The copy has the job's inputs, and the copy of a schedule's run
+ * is a run of that schedule too.
  */
-export function specToResubmit(job: JobRecord, featureLevel: number): JobSpec {
+export function copyOf(job: JobRecord, featureLevel: number): Pick<SubmitJobs, 'specs' | 'isCopy' | 'isRun'> {
+  const spec = specToResubmit(job, featureLevel);
+  return {
+    specs: [spec],
+    // Only a job with bundles is marked as a copy, because the first 0.2 release can't read the mark.
+    ...(bundlesOf(spec).length > 0 && { isCopy: true }),
+    ...(job.firing !== undefined && featureLevel >= CARRIED_INPUTS_LEVEL && { isRun: true }),
+  };
+}
+
+/** Returns the spec for a copy of `job`, without its delay, start time and expiry time. */
+function specToResubmit(job: JobRecord, featureLevel: number): JobSpec {
   checkSecretsKept(job);
   if (job.part !== undefined)
     throw failedPrecondition(

@@ -10,7 +10,7 @@ import {
   submitJobFromWire,
 } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
-import { bundlesOf, estimateBytes } from '@synod/jobs';
+import { estimateBytes } from '@synod/jobs';
 import type { JobRecord, SubmitJobs } from '@synod/jobs';
 import { callUnary, encodedBidi, encodedUnary, encodeStatus, RpcError, toRpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -49,7 +49,7 @@ import { checkFenceHandler } from './check-fence.js';
 import { countRpcs } from './count-jobs.js';
 import { deleteRpcs } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
-import { specToResubmit } from './ended-jobs.js';
+import { copyOf } from './ended-jobs.js';
 import { explainJobHandler, queueDefaults } from './explain-job.js';
 import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { historyIncomplete } from './matching-jobs.js';
@@ -178,10 +178,8 @@ export function jobRpcs(modules: JobRpcModules) {
         const jobId = jobIdFromWire(request);
         const submission = resubmitJobFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
-        const specs = [specToResubmit(await knownJob(modules, jobId, call), modules.view.featureLevel)];
-        // Only a job with bundles is marked as a copy, because the first 0.2 release can't read the mark.
-        const copy = specs.flatMap(bundlesOf).length > 0 ? ({ isCopy: true } as const) : {};
-        const submitted = await submit(modules, { ...submission, specs, ...copy }, call);
+        const copy = copyOf(await knownJob(modules, jobId, call), modules.view.featureLevel);
+        const submitted = await submit(modules, { ...submission, ...copy }, call);
         return singleAnswer(submitted);
       }),
     },

@@ -3,7 +3,7 @@ import type { Command, CommandReply, JobRecord, ScheduleRecord, TriggerSchedule 
 import { services } from '@synod/wire';
 import type { WireScheduleSpecInput } from '@synod/wire';
 import { TestState } from '../../testing/basics.spec-support.js';
-import { specToResubmit } from '../jobs/ended-jobs.js';
+import { copyOf } from '../jobs/ended-jobs.js';
 import { hasScheduleChanged } from '../workflows/index.js';
 import { backfill } from './backfill.js';
 import { ScheduleTimes } from './schedule-times.js';
@@ -98,6 +98,23 @@ it('a copy of a run keeps its values and its date, which are no change of its sc
   await define(regions('eu', 'us'));
   await run({ params: { region: 'us' }, date: '2020-01-01' });
   const job = jobs()[0] as JobRecord;
-  expect(specToResubmit(job, 10).inputs).toMatchObject({ date: '2020-01-01', params: [{ value: 'us' }] });
+  expect(copyOf(job, 10).specs[0]?.inputs).toMatchObject({ date: '2020-01-01', params: [{ value: 'us' }] });
   expect(hasScheduleChanged(state.machine, job)).toBe(false);
 });
+
+it.each([
+  [12, false],
+  [13, true],
+])(
+  'the copy of a run from before the upgrade is accepted at level %i, and keeps its time: %s',
+  async (level, keeps) => {
+    await define(NIGHTLY);
+    await run({});
+    const job = jobs()[0] as JobRecord;
+    state.apply({ type: 'setFeatureLevel', level });
+    const reply = await propose({ type: 'submitJobs', idempotencyKey: '', ...copyOf(job, level) });
+    const copy = state.machine.job((reply as { jobIds: readonly string[] }).jobIds[0] ?? '') as JobRecord;
+    expect(inputsOf(copy)).toEqual(keeps ? inputsOf(job) : { date: '2026-03-29' });
+    expect(copy.firing?.scheduleId).toBe(keeps ? 's' : undefined);
+  },
+);

@@ -14,6 +14,9 @@ import type { SpecsHash } from '../../model/records/specs-hash.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
+import type { DuplicateJobs } from '../../model/records/unique-job.js';
+import type { JobOrigin } from '../../model/storage/job-origins.js';
+import { createRunCopy, firingOfCopy } from '../schedules/copy-run.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
 
@@ -53,7 +56,7 @@ export function submitJobs(
   const range = { slot, firstIndex: entry.nextJobIndex, count };
   const origin = state.jobs.origins.of(principal, source);
   const handlerConflict = newSpecs.length < own.length ? findHandlerConflict(state, command.specs) : undefined;
-  const duplicates = createOrMergeJobs(state, entry, own, origin);
+  const duplicates = createJobs(state, entry, command, own, origin);
   if (duplicates !== undefined) Object.assign(range, { duplicates });
   for (const slice of slices) {
     const accepted = { slot, firstIndex: entry.nextJobIndex, principal, ...(source && { source }) };
@@ -70,6 +73,21 @@ export function submitJobs(
     });
   }
   return { type: 'submittedRange', ...range, replayed: false, ...(handlerConflict && { handlerConflict }) };
+}
+
+/** Creates the jobs that the command itself holds, and returns those that were duplicates. */
+function createJobs(
+  state: JobsState,
+  entry: EntryContext,
+  { isRun }: SubmitJobs,
+  specs: readonly SharedSpec[],
+  origin: JobOrigin,
+): DuplicateJobs | undefined {
+  const copy = isRun && specs.length === 1 ? specs[0] : undefined;
+  const firing = copy && firingOfCopy(copy.spec);
+  if (copy === undefined || firing === undefined) return createOrMergeJobs(state, entry, specs, origin);
+  createRunCopy(state, entry, copy, origin, firing);
+  return undefined;
 }
 
 /** Returns why the backlog or a queue has no room for these jobs, or undefined if they fit. Changes nothing. */

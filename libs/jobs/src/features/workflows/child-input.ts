@@ -1,4 +1,4 @@
-import type { Firing, Step } from '../../model/records/job.js';
+import type { Step } from '../../model/records/job.js';
 import type { RunInputs } from '../../model/records/parameter.js';
 import { inputsOf } from '../parameters/run-inputs.js';
 import type { Parents } from '../../model/tables/jobs/parents.js';
@@ -20,7 +20,6 @@ export interface PartInput {
   readonly item?: string | undefined;
   /** The results of earlier steps that succeeded, by step name. */
   readonly results?: Readonly<Record<string, string>> | undefined;
-  readonly firing?: Firing | undefined;
   /** The inputs of the outermost parent job. */
   readonly inputs?: RunInputs | undefined;
 }
@@ -38,11 +37,11 @@ const MAX_EARLIER_STEPS = 100;
  */
 export function partInput(parents: Parents, place: ChildPlace): PartInput {
   const job = parents.of(place);
-  const { parts, part: outer, firing } = job;
+  const { parts, part: outer } = job;
   const inputs = inputsOf(job);
   const { parent, index, step } = place;
-  if (step !== undefined) return { parent, step, results: resultsBefore(parts, index), firing, inputs };
-  const own = { parent, index, size: parts.states.size, item: parts.items[index], firing, inputs };
+  if (step !== undefined) return { parent, step, results: resultsBefore(parts, index), inputs };
+  const own = { parent, index, size: parts.states.size, item: parts.items[index], inputs };
   return outer === undefined ? own : { ...own, ...partInput(parents, outer) };
 }
 

@@ -58,6 +58,8 @@ const submitJobs = record({
    * Set if the job is an exact copy of an earlier job that has bundles. The caller then need not have uploaded them.
    */
   isCopy: optional(since(10, only(true))),
+  /** Set if the only job is the copy of a schedule's run. It becomes a run of the schedule that its inputs name. */
+  isRun: added(since(13, only(true))),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;
 

@@ -3,8 +3,9 @@ import type { JobRecord } from '../../model/records/job.js';
 import { SpecsHasher } from '../../model/records/specs-hash.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import type { RetryJob, SubmitJobs } from '../../model/commands/commands.js';
+import { withInputs } from '../../features/parameters/run-inputs.js';
 import { correctionOf, someSpec, submittedSpec } from './job-specs.spec-support.js';
-import { idOf, QUEUES, seenRevision, someJob, someSource, uses } from './situation.spec-support.js';
+import { idOf, QUEUES, SCHEDULES, seenRevision, someJob, someSource, uses } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
 export const JOB_GENERATORS: Generators<
@@ -12,6 +13,7 @@ export const JOB_GENERATORS: Generators<
 > = {
   submitJobs: (situation) => {
     const { dice, uploads } = situation;
+    if (uses(situation, 13, 0.1)) return copyOfRun(situation);
     const command: SubmitJobs = {
       type: 'submitJobs',
       specs: dice.list(0, 3, () => submittedSpec(situation)),
@@ -87,6 +89,14 @@ export const JOB_GENERATORS: Generators<
     };
   },
 };
+
+/** Submits the copy of a run, whose schedule may not exist. */
+function copyOfRun(situation: Situation): SubmitJobs {
+  const { dice } = situation;
+  const schedule = { scheduleId: dice.pick(SCHEDULES), nominalMs: dice.integer(0, 5) * 1_000 };
+  const spec = withInputs(submittedSpec(situation), { schedule, ...(dice.chance(0.8) && { date: '1970-01-01' }) });
+  return { type: 'submitJobs', specs: [spec], idempotencyKey: '', isRun: true };
+}
 
 /** Makes a submission the last command of a large one. No job of a large submission has a unique key. */
 function completeUpload(situation: Situation, command: SubmitJobs, stagingId: string): SubmitJobs {

@@ -207,6 +207,9 @@ class InMemoryJobs:
                 if "on_failure" in job.spec:
                     follow_up = _checked_spec(job.spec["on_failure"])
                     follow_up["labels"] = {**follow_up.get("labels", {}), "synod.failed-job": job.job_id}
+                    if "params" in job.spec:
+                        follow_up["params"] = job.spec["params"]
+                        follow_up["param_values"] = job.spec.get("param_values", {})
                     self._add(follow_up)
 
     def _with_key_of(self, spec: JobSpec) -> list[Job]:

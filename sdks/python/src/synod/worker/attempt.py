@@ -127,6 +127,9 @@ def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
         arguments["params"] = {parameter.name: _typed_value(parameter) for parameter in inputs.params}
         arguments["param_texts"] = {parameter.name: parameter.value for parameter in inputs.params}
         arguments["date"] = inputs.date or None
+        if inputs.schedule_id:
+            arguments["schedule_id"] = inputs.schedule_id
+            arguments["nominal_ms"] = inputs.nominal_ms
         if inputs.HasField("webhook"):
             arguments["webhook"] = {
                 "body": inputs.webhook.body,

@@ -13,6 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import timedelta
+from datetime import datetime, timezone
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
@@ -176,8 +177,10 @@ class Executor:
             # The supervisor was suspended while it sent the attempt, and the watchdog is about to kill this process.
             os._exit(1)
         webhook = run.context.pop("webhook", None)
+        nominal_ms = run.context.pop("nominal_ms", None)
         context = Context(
             **run.context,
+            nominal=None if nominal_ms is None else datetime.fromtimestamp(nominal_ms / 1000, timezone.utc),
             payload_text=run.payload.decode(errors="replace"),
             webhook=webhook and WebhookDelivery(**webhook),
             write_log=partial(self._output.write_line, run.key),

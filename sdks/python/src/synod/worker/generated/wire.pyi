@@ -317,7 +317,9 @@ class RunInputs(Message):
     params: Sequence[ParameterValue]
     date: str
     webhook: WebhookDelivery
-    def __init__(self, *, params: Sequence[ParameterValue] | None = ..., date: str | None = ..., webhook: WebhookDelivery | None = ...) -> None: ...
+    schedule_id: str
+    nominal_ms: int
+    def __init__(self, *, params: Sequence[ParameterValue] | None = ..., date: str | None = ..., webhook: WebhookDelivery | None = ..., schedule_id: str | None = ..., nominal_ms: int | None = ...) -> None: ...
 
 class SessionRequest(Message):
     hello: Hello

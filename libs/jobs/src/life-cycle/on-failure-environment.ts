@@ -1,0 +1,62 @@
+import { featureLabels, neededFeatures } from '../features/placement/worker-features.js';
+import type { ExecTask, JobSpec, Task } from '../model/records/job.js';
+import { namesSecrets, SECRETS_LABELS } from '../model/records/secrets.js';
+
+// An `onFailure` command gets the environment of the failed command only when that command fails. So a stored schedule
+// holds each value once, and an edit of the value reaches both commands (ADR 0056).
+
+// Workers refuse a task beyond these limits. They affect what log commands do, so changing one needs a new feature level.
+/** Leaves room for the failed job's id, and for the run's schedule, scheduled time and date. */
+const MAX_VARIABLES = 996;
+const MAX_SECRETS = 64;
+const MAX_BUNDLES = 16;
+
+type Texts = Readonly<Record<string, string>>;
+
+/**
+ * Gives an `onFailure` command the variables, secrets, files and working directory of the command that failed. Its own
+ * values win. If both together are more than a worker accepts, it keeps only its own, so that it still runs.
+ */
+export function withEnvironmentOf(failed: Task, spec: JobSpec): JobSpec {
+  const { task: own } = spec;
+  if (failed.kind !== 'exec' || own.kind !== 'exec') return spec;
+  const task = { ...own, ...variablesOf(failed, own), ...directoryOf(failed, own) };
+  if (!fitsWorkers(task)) return spec;
+  const needs = { ...(namesSecrets(task) && SECRETS_LABELS), ...featureLabels(neededFeatures(task)) };
+  return { ...spec, task, workerLabels: { ...spec.workerLabels, ...needs } };
+}
+
+/** A variable that the failed command marks as secret stays secret, also with another value. */
+function variablesOf(failed: ExecTask, own: ExecTask): Pick<ExecTask, 'env' | 'secrets' | 'secretEnv'> {
+  const env = { ...without(failed.env, own.secrets), ...own.env };
+  const secrets = { ...without(failed.secrets, own.env), ...own.secrets };
+  const marked = new Set([...(failed.secretEnv ?? []), ...(own.secretEnv ?? [])]);
+  const secretEnv = [...marked].filter((name) => Object.hasOwn(env, name)).sort();
+  return { env, ...(Object.keys(secrets).length > 0 && { secrets }), ...(secretEnv.length > 0 && { secretEnv }) };
+}
+
+function without(values: Texts = {}, taken: Texts = {}): Texts {
+  return Object.fromEntries(Object.entries(values).filter(([name]) => !Object.hasOwn(taken, name)));
+}
+
+/** A command works either in its `cwd` or in a directory of its own with its files, and its own choice wins. */
+function directoryOf(failed: ExecTask, own: ExecTask): Partial<Pick<ExecTask, 'cwd' | 'files'>> {
+  if (own.cwd !== '') return {};
+  if (failed.files !== undefined) {
+    const ownFiles = own.files ?? [];
+    const inherited = failed.files.filter(({ sha256 }) => !ownFiles.some((bundle) => bundle.sha256 === sha256));
+    return { files: [...inherited, ...ownFiles] };
+  }
+  // In another image or for another user, the directory may be missing or closed.
+  const isReachable = own.image === failed.image && own.user === failed.user;
+  return isReachable && own.files === undefined && own.fetch === undefined ? { cwd: failed.cwd } : {};
+}
+
+function fitsWorkers({ env, secrets = {}, secretEnv = [], files = [] }: ExecTask): boolean {
+  return (
+    Object.keys(env).length <= MAX_VARIABLES &&
+    Object.keys(secrets).length <= MAX_SECRETS &&
+    secretEnv.length <= MAX_SECRETS &&
+    files.length <= MAX_BUNDLES
+  );
+}
