@@ -16,7 +16,8 @@ export function retryNotices(jobId: string, { scheduleChanged, correction, plan 
 }
 
 function planNotices(plan: RetryPlan): readonly string[] {
-  const { steps, partialSteps, outdatedSteps, changedParams, keptWithEarlierValues, keptApprovals } = plan;
+  const { steps, partialSteps, outdatedSteps, changedParams, keptWithEarlierValues, keptApprovals, keptFailures } =
+    plan;
   const notices = [`steps that run again, unless they are skipped: ${named(steps)}`];
   if (partialSteps.length > 0) notices.push(`only some items run again of: ${named(partialSteps)}`);
   for (const { step, reason } of outdatedSteps.slice(0, MAX_NAMED)) {
@@ -30,6 +31,9 @@ function planNotices(plan: RetryPlan): readonly string[] {
   }
   if (keptApprovals.length > 0) {
     notices.push(`approvals that still stand: ${named(keptApprovals)}; to ask again, use --from STEP`);
+  }
+  if (keptFailures.length > 0) {
+    notices.push(`steps that stay failed or cancelled: ${named(keptFailures)}; a retry without --from runs them`);
   }
   return notices;
 }

@@ -2089,6 +2089,8 @@ export interface RetryPlan {
   readonly keptWithEarlierValues: readonly string[];
   /** The `wait` steps whose approval stands. */
   readonly keptApprovals: readonly string[];
+  /** The steps that stay failed or cancelled, so that the workflow can't succeed with this retry. */
+  readonly keptFailures: readonly string[];
 }
 
 /** A step that is decided again because something that it depends on has changed. */

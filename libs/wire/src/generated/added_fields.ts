@@ -306,6 +306,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "RetryJobsRequest.cursor",
   "RetryPlan.changedParams",
   "RetryPlan.keptApprovals",
+  "RetryPlan.keptFailures",
   "RetryPlan.keptWithEarlierValues",
   "RetryPlan.outdatedSteps",
   "RetryPlan.partialSteps",

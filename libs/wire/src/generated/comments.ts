@@ -664,6 +664,7 @@ export const comments: Readonly<Record<string, string>> = {
   "RetryPlan.changedParams": "The parameters that the corrected definition adds, removes or gives another value.",
   "RetryPlan.keptWithEarlierValues": "The steps that keep a success, or items that succeeded, from before those parameters changed.",
   "RetryPlan.keptApprovals": "The `wait` steps whose approval stands.",
+  "RetryPlan.keptFailures": "The steps that stay failed or cancelled, so that the workflow can't succeed with this retry.",
   "OutdatedStep": "A step that is decided again because something that it depends on has changed.",
   "OutdatedStep.reason": "A human-readable reason, such as `was answered for other parameters`.",
   "WorkflowCorrection": "The names of the steps that a corrected definition changed.",

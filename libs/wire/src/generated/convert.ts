@@ -597,6 +597,7 @@ export interface ReadRetryPlan {
   readonly changedParams: readonly (string)[];
   readonly keptWithEarlierValues: readonly (string)[];
   readonly keptApprovals: readonly (string)[];
+  readonly keptFailures: readonly (string)[];
 }
 
 export function readRetryPlan(wire: WireRetryPlan): ReadRetryPlan {
@@ -607,6 +608,7 @@ export function readRetryPlan(wire: WireRetryPlan): ReadRetryPlan {
     changedParams: wire.changedParams,
     keptWithEarlierValues: wire.keptWithEarlierValues,
     keptApprovals: wire.keptApprovals,
+    keptFailures: wire.keptFailures,
   };
 }
 

@@ -5189,6 +5189,11 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 6
+                },
+                "keptFailures": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 7
                 }
               }
             },

@@ -1535,6 +1535,8 @@ class RetryPlan:
     """The steps that keep a success, or items that succeeded, from before those parameters changed."""
     kept_approvals: Sequence[str] = dataclasses.field(default_factory=list)
     """The `wait` steps whose approval stands."""
+    kept_failures: Sequence[str] = dataclasses.field(default_factory=list)
+    """The steps that stay failed or cancelled, so that the workflow can't succeed with this retry."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

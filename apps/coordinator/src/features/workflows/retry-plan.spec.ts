@@ -227,7 +227,7 @@ describe('a list', () => {
     await run.run('other', FAILED);
     await expect(run.retry(NAMES)).rejects.toThrow('Add --from mail --from text to');
     await expect(run.retry(NAMES, { part: 0 })).rejects.toThrow('Add --from text to');
-    await run.retry(NAMES, { part: 0, alsoFrom: ['text'] });
+    expect(await run.retry(NAMES, { part: 0, alsoFrom: ['text'] })).toMatchObject({ keptFailures: ['other'] });
     expect(await run.states('mail.0', 'mail.1', 'text.0', 'text.1')).toBe('ready ready ready ready');
   });
 

@@ -36,6 +36,7 @@ export interface RetryPlan {
   readonly changedParams: string[];
   readonly keptWithEarlierValues: string[];
   readonly keptApprovals: string[];
+  readonly keptFailures: string[];
 }
 
 /**
@@ -178,6 +179,8 @@ function planOf(
   const stepsWhere = (holds: (index: number) => boolean): string[] => namesOf(parts, [...extents.keys()].filter(holds));
   const keepsSuccess = (index: number): boolean =>
     (extents[index] === 'kept' || extents[index] === 'partial') && hasSuccess(parts, index);
+  const keepsFailure = (index: number): boolean =>
+    extents[index] === 'kept' && ['failed', 'cancelled'].includes(parts.states.get(index));
   return {
     steps: stepsWhere((index) => extents[index] !== 'kept'),
     partialSteps: stepsWhere((index) => extents[index] === 'partial'),
@@ -185,6 +188,7 @@ function planOf(
     changedParams: [...changedParams],
     keptWithEarlierValues: changedParams.length === 0 ? [] : stepsWhere(keepsSuccess),
     keptApprovals: stepsWhere((index) => isWaitStep(parts, index) && keepsSuccess(index)),
+    keptFailures: stepsWhere(keepsFailure),
   };
 }
 

@@ -563,6 +563,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "changed_params": Field("changedParams", "string", is_list=True),
         "kept_with_earlier_values": Field("keptWithEarlierValues", "string", is_list=True),
         "kept_approvals": Field("keptApprovals", "string", is_list=True),
+        "kept_failures": Field("keptFailures", "string", is_list=True),
     },
     "OutdatedStep": {
         "step": Field("step", "string"),

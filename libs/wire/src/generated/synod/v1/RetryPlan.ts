@@ -9,6 +9,7 @@ export interface RetryPlan {
   'changedParams'?: readonly (string)[] | undefined;
   'keptWithEarlierValues'?: readonly (string)[] | undefined;
   'keptApprovals'?: readonly (string)[] | undefined;
+  'keptFailures'?: readonly (string)[] | undefined;
 }
 
 export interface RetryPlan__Output {
@@ -18,4 +19,5 @@ export interface RetryPlan__Output {
   'changedParams': (string)[];
   'keptWithEarlierValues': (string)[];
   'keptApprovals': (string)[];
+  'keptFailures': (string)[];
 }
