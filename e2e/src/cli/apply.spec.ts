@@ -65,6 +65,15 @@ it('changed secrets and file contents reach the cluster, and an export is no dif
   expect((await synod('diff', exported, '--set', 'other')).stderr).toContain('is etl, but --set is other');
 });
 
+it('diff names the files of a bundle that changed', async () => {
+  const jobs = (...files: string[]) => ({ schedules: { named: hourly('true', { files }) } });
+  const path = folder('named', { 'jobs.json': jobs('same', 'edited', 'gone'), same: '1', edited: '1', gone: '1' });
+  await synod('apply', path);
+  folder('named', { 'jobs.json': jobs('same', 'edited', 'new'), edited: '2', new: '1' });
+  const { stdout } = await synod('diff', path);
+  expect(stdout.match(/. file .*/g)).toEqual(['~ file edited', '- file gone', '+ file new']);
+});
+
 it('nothing changes unless everything can', async () => {
   const queues = { checked: { maxRunning: 1 } };
   const path = folder('checked', { 'a.json': { queues, schedules: { checked: hourly('true') } } });

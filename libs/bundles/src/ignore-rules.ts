@@ -49,7 +49,7 @@ export class IgnoreRules {
   }
 }
 
-function createPatterns(): Ignore {
+export function createPatterns(): Ignore {
   return ignore({ ignorecase: false, allowRelativePaths: true });
 }
 
@@ -80,7 +80,7 @@ async function isRepositoryRoot(directory: string): Promise<boolean> {
   return (await lstat(join(directory, '.git')).catch(() => undefined)) !== undefined;
 }
 
-async function findRepositoryRoot(directory: string): Promise<string | undefined> {
+export async function findRepositoryRoot(directory: string): Promise<string | undefined> {
   if (await isRepositoryRoot(directory)) return directory;
   const parent = dirname(directory);
   return parent === directory ? undefined : findRepositoryRoot(parent);

@@ -1,5 +1,11 @@
 export { BundleError } from './errors.js';
 export type { BundleErrorFacts, FileSize } from './errors.js';
+export { fingerprintsOf } from './fingerprints.js';
+export { GitCheckouts } from './git/git-checkout.js';
+export { describeFindings } from './inspect/findings.js';
+export type { Finding } from './inspect/findings.js';
+export { findingsOfUse, inspectArchive, inspectPacked } from './inspect/inspect-bundle.js';
+export type { Inspection } from './inspect/inspect-bundle.js';
 export { BUNDLE_LIMITS, describeLargestFiles, formatSize } from './limits.js';
 export type { BundleLimits } from './limits.js';
 export type { Manifest, ManifestEntry } from './manifest.js';

@@ -86,7 +86,7 @@ export function sortByPath<Entry extends { readonly path: string }>(entries: rea
 }
 
 /** Stored jobs refer to bundles by the hash of this text, so it must never change. */
-function canonicalForm(entry: ManifestEntry): string {
+export function canonicalForm(entry: ManifestEntry): string {
   switch (entry.kind) {
     case 'directory':
       return `directory\0${entry.path}\0\0`;

@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { createGzip } from 'node:zlib';
 
-import { BundleError, quotePath } from './errors.js';
+import { BundleError, pathRefused, quotePath } from './errors.js';
+import { environmentOf } from './inspect/inspect-contents.js';
 import { BUNDLE_LIMITS, type BundleLimits, tooLarge } from './limits.js';
 import { type Manifest, ManifestBuilder } from './manifest.js';
 import { type SelectedEntry, selectFiles } from './select-files.js';
@@ -20,6 +21,8 @@ export interface PackedBundle extends Manifest {
   readonly archive: Uint8Array;
   /** What a `.gitignore` left out of the named directories. A directory ends with `/`. */
   readonly ignored: readonly string[];
+  /** The directories among the named paths. The bundle's root is `''`. */
+  readonly directories: readonly string[];
 }
 
 /**
@@ -33,7 +36,8 @@ export async function packBundle(
 ): Promise<PackedBundle> {
   const limits = options.limits ?? BUNDLE_LIMITS;
   try {
-    const { entries, ignored } = await selectFiles(baseDirectory, paths, limits);
+    const { entries, ignored, directories } = await selectFiles(baseDirectory, paths, limits);
+    refuseLinkedEnvironment(entries);
     const files = entries.filter((entry) => entry.kind === 'file');
     if (files.reduce((sum, file) => sum + file.sizeBytes, 0) > limits.maxUnpackedBytes) {
       throw tooLarge('maxUnpackedBytes', limits, files);
@@ -41,9 +45,22 @@ export async function packBundle(
     const builder = new ManifestBuilder(limits);
     const archive = await compress(encodeEntries(baseDirectory, entries, builder), limits.maxArchiveBytes);
     if (archive === undefined) throw tooLarge('maxArchiveBytes', limits, files);
-    return { ...builder.finish(), archive, ignored };
+    return { ...builder.finish(), archive, ignored, directories };
   } catch (error) {
     throw describeFileError(error);
+  }
+}
+
+/** A virtual environment links to this machine's Python. The link would be refused, but a copy of it is no remedy. */
+function refuseLinkedEnvironment(entries: readonly SelectedEntry[]): void {
+  const absoluteLinks = entries.filter((entry) => entry.kind === 'link' && entry.target.startsWith('/'));
+  for (const directory of entries.flatMap(({ path }) => environmentOf(path) ?? [])) {
+    if (!absoluteLinks.some(({ path }) => path.startsWith(directory))) continue;
+    throw pathRefused(
+      directory,
+      'is a virtual environment, which works only where it was created. Leave it out with a .gitignore, and install ' +
+        'the packages on the worker or use an image.',
+    );
   }
 }
 

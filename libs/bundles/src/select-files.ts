@@ -23,6 +23,8 @@ export interface Selection {
   readonly entries: readonly SelectedEntry[];
   /** What a `.gitignore` left out. A directory ends with `/`, and its contents aren't listed. */
   readonly ignored: readonly string[];
+  /** The directories that were named. The bundle's root is `''`. */
+  readonly directories: readonly string[];
 }
 
 /** Finds what `paths` stand for in `baseDirectory`, without reading any content. */
@@ -60,6 +62,7 @@ function pathInBundle(baseDirectory: string, named: string): string {
 class Selector {
   private readonly entries = new Map<string, SelectedEntry>();
   private readonly ignored = new Set<string>();
+  private readonly directories: string[] = [];
 
   constructor(
     private readonly root: string,
@@ -81,6 +84,7 @@ class Selector {
     }
     if (!stats.isDirectory()) throw pathRefused(named, 'is not a file or a directory. Leave it out.');
 
+    this.directories.push(path);
     const outcome = await this.addDirectory(path, await rootRules.enter(realPath.split('/')));
     if (outcome === 'allIgnored') {
       throw new BundleError(
@@ -92,7 +96,7 @@ class Selector {
 
   finish(): Selection {
     const ignored = [...this.ignored].filter((path) => !this.entries.has(path.replace(/\/$/, '')));
-    return { entries: sortByPath([...this.entries.values()]), ignored: ignored.sort() };
+    return { entries: sortByPath([...this.entries.values()]), ignored: ignored.sort(), directories: this.directories };
   }
 
   /** A directory that has only ignored contents is left out, because a fresh checkout wouldn't have it. */

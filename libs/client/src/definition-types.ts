@@ -62,6 +62,11 @@ export interface DefinitionChange {
   readonly warnings: readonly string[];
   /** The ids of the bundles that this client has to upload before applying the definition. */
   readonly missingBundles: readonly string[];
+  /**
+   * The files in the bundles that an update takes from a schedule: a short fingerprint for each path. Empty if the plan
+   * is too large.
+   */
+  readonly replacedFiles: Readonly<Record<string, string>>;
 }
 
 export interface AppliedDefinition {

@@ -5,6 +5,7 @@ import { nameOfFile, sourceText } from '../io/text-file.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 import { findJobFiles } from '../validation/find-job-files.js';
+import { noteIgnoredJobFiles } from '../validation/ignored-job-files.js';
 
 /** A definition, and where it stands in its job file. */
 export interface FileDefinition {
@@ -29,6 +30,7 @@ export async function readDefinitions(
   { set, allowEmpty = false }: ReadOptions,
 ): Promise<{ readonly definitions: readonly FileDefinition[]; readonly leftOutJobs: number }> {
   const paths = findJobFiles(given, { allowEmpty });
+  await noteIgnoredJobFiles(session, paths);
   // The validation code is loaded on demand, so that other commands start without it.
   const { checkLocalFiles } = await import('../validation/check-local-files.js');
   const { files, problems, duplicates, notices } = await checkLocalFiles(session.io, paths);

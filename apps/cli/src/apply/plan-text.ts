@@ -1,6 +1,7 @@
 import { toJson } from '../output/json.js';
 import type { Colour, Paint } from '../output/colours.js';
 import { printable } from '../text/printable.js';
+import type { ChangedFile } from './changed-files.js';
 import { changedLines, type ChangedLine } from './changed-lines.js';
 import type { Difference } from './differences.js';
 import type { ShownChange } from './plan.js';
@@ -10,6 +11,9 @@ const COLOURS: Readonly<Record<string, Colour>> = { '+': 'green', '-': 'red', '~
 
 /** From this many items on, only the items that differ are shown of a list. */
 const LONG_LIST_ITEMS = 8;
+
+/** The most changed files that are named for one schedule. JSON has them all. */
+const MAX_NAMED_FILES = 50;
 
 interface TextOptions {
   /** If true, deletions are marked as needing --prune. */
@@ -47,11 +51,17 @@ function changeLines(change: ShownChange, { needsPrune, isForced }: TextOptions)
   const details = [
     ...(conflict === undefined ? [] : [`! ${conflict.message}${isForced ? '' : '; apply needs --force'}`]),
     ...differences.flatMap(differenceLines),
+    ...fileLines(change.changedFiles ?? []),
     ...(secretChanges ? ['~ a secret value changes'] : []),
     ...(isUnexplained ? ["~ settings change that can't be shown here"] : []),
   ];
   const note = file ?? (needsPrune ? 'with --prune' : 'no longer in the files');
   return [`${SIGNS[action]} ${kind} ${name} (${note})`, ...details.map((line) => `    ${line}`)];
+}
+
+function fileLines(files: readonly ChangedFile[]): string[] {
+  const lines = files.slice(0, MAX_NAMED_FILES).map(({ path, action }) => `${SIGNS[action]} file ${path}`);
+  return files.length > lines.length ? [...lines, `~ and ${files.length - lines.length} more files`] : lines;
 }
 
 function differenceLines({ path, before, after }: Difference): string[] {

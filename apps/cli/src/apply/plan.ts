@@ -1,14 +1,16 @@
 import type { DefinitionChange } from '@synod/client';
 import { bundlesOf } from '@synod/job-file';
 import { placed } from '../commands/submit-files.js';
-import { localContentOf } from '../files/packer.js';
+import { localContentOf } from '../files/local-content.js';
 import type { CliSession } from '../session/session.js';
+import { changedFilesOf, type ChangedFile } from './changed-files.js';
 import { differencesOf, type Difference } from './differences.js';
 import { placeOfField, readDefinitions, type FileDefinition, type ReadOptions } from './file-definitions.js';
 
 /** A change that the cluster has planned. `source` is undefined for a deletion. */
 export interface PlannedChange extends DefinitionChange {
   readonly source: FileDefinition | undefined;
+  readonly changedFiles: readonly ChangedFile[];
 }
 
 export interface Plan {
@@ -26,6 +28,8 @@ export interface ShownChange extends Pick<
   /** The file and line of the definition. Undefined for a deletion. */
   readonly file: string | undefined;
   readonly differences: readonly Difference[];
+  /** The files that differ in a schedule's bundles. Absent if there are none, or they aren't known. */
+  readonly changedFiles?: readonly ChangedFile[];
 }
 
 /** Reads job files, and asks the cluster what applying them would do. Prints the warnings on stderr. */
@@ -44,10 +48,12 @@ export async function makePlan(
     (field) => placeOfField(definitions, field),
   );
   const sources = new Map(definitions.map((source) => [`${source.kind} ${source.definition.name}`, source]));
-  const changes = planned.map((change) => {
+  const changes: PlannedChange[] = [];
+  for (const change of planned) {
     const source = sources.get(titleOf(change));
-    return { ...change, source, problem: change.problem ?? missingFilesProblem(change, source) };
-  });
+    const changedFiles = await changedFilesOf(change, source?.definition.schedule?.job);
+    changes.push({ ...change, source, changedFiles, problem: change.problem ?? missingFilesProblem(change, source) });
+  }
   for (const change of changes) for (const warning of change.warnings) session.note(`${titleOf(change)}: ${warning}`);
   return { changes, leftOutJobs };
 }
@@ -66,9 +72,9 @@ export function shownPlan({ changes: planned, leftOutJobs }: Plan) {
     const { kind, name, action, source, secretChanges, conflict, problem, warnings } = change;
     if (action === 'none' || action === 'adopt') return [];
     const file = source?.place.position();
-    return [
-      { kind, name, action, file, differences: differencesOf(change), secretChanges, conflict, problem, warnings },
-    ];
+    const differences = differencesOf(change);
+    const files = change.changedFiles.length === 0 ? {} : { changedFiles: change.changedFiles };
+    return [{ kind, name, action, file, differences, ...files, secretChanges, conflict, problem, warnings }];
   });
   return { changes, unchanged: planned.length - changes.length, leftOutJobs };
 }

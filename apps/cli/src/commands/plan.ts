@@ -1,8 +1,9 @@
-import type { PlannedJob } from '@synod/client';
+import type { JobSpec, PlannedJob } from '@synod/client';
 import { UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
 import { placesOf, type ParameterFlags } from '@synod/job-file';
 import { EXIT } from '../errors/failure.js';
+import { noteSentFiles } from '../files/sent-file-notices.js';
 import { withExamples } from '../flags/flags.js';
 import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
@@ -53,11 +54,16 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
     }
     const planned =
       files === undefined
-        ? await session.client.plan([await specOf(session, words, flags)])
+        ? await planOne(session, await specOf(session, words, flags))
         : await planFiles(session, files, flags);
     await session.showList(planned, COLUMNS, 'no job would be submitted');
     if (planned.some(({ outcome }) => outcome === 'refused')) session.exitStatus = EXIT.failure;
   });
+}
+
+async function planOne(session: CliSession, spec: JobSpec): Promise<readonly PlannedJob[]> {
+  await noteSentFiles(session, spec);
+  return session.client.plan([spec]);
 }
 
 async function planFiles(

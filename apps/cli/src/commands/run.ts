@@ -3,6 +3,7 @@ import type { UsageCommand } from '@synod/config';
 import { OUTPUT_LOST } from '@synod/wire';
 import { EXIT } from '../errors/failure.js';
 import { unsentFileHint } from '../files/unsent-file-hint.js';
+import { noteSentFiles } from '../files/sent-file-notices.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { writeOut } from '../io/io.js';
@@ -67,6 +68,7 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
     const stdin = flags.stdin === true ? await readStdin(session.io) : undefined;
     const spec = request ?? (await execSpec(words, flags, stdin));
     for (const notice of engineRunNotices(spec)) session.note(notice);
+    await noteSentFiles(session, spec);
     await uploadBundles(session.client, [spec]);
     session.exitStatus = await new JobRun(session).run(spec, keyOptions(flags));
   });

@@ -1,6 +1,7 @@
 import { SynodClientError } from '@synod/client';
 import { nearestName, suggestionText, UsageError, type UsageCommand } from '@synod/config';
 import { isKnown } from '@synod/job-file';
+import { noteSentFiles } from '../files/sent-file-notices.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples, words as listed } from '../flags/flags.js';
 import { engineRunNotices } from '../job-options/engine-run-notices.js';
@@ -52,6 +53,7 @@ export function addEdit(schedule: UsageCommand, session: CliSession): void {
           });
           for (const line of doubtfulBounds(spec.timing, given)) session.note(line);
           for (const notice of engineRunNotices(spec.job)) session.note(notice);
+          await noteSentFiles(session, spec.job);
           const isOnRequest = 'onRequest' in spec.timing;
           if (isOnRequest !== 'onRequest' in before.spec.timing && given.overlap === undefined && spec.overlap) {
             const when = isOnRequest ? 'only on request' : 'at its own times';

@@ -1,6 +1,7 @@
 import type { JobSpec } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { FILE_NAME, type ParameterFlags } from '@synod/job-file';
+import { noteSentFiles } from '../files/sent-file-notices.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
@@ -131,6 +132,7 @@ function conflict(option: string, what: string): UsageError {
 
 async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags): Promise<void> {
   for (const notice of engineRunNotices(spec)) session.note(notice);
+  await noteSentFiles(session, spec);
   await uploadBundles(session.client, [spec]);
   const { jobId, duplicate } = await session.client.submit(spec, keyOptions(flags));
   if (duplicate) session.note(duplicateText(jobId, spec.onDuplicate));

@@ -6,6 +6,7 @@ import { nameOfFile } from '../io/text-file.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 import { findJobFiles } from '../validation/find-job-files.js';
+import { noteIgnoredJobFiles } from '../validation/ignored-job-files.js';
 
 export function addValidateCommand(root: UsageCommand, session: CliSession): void {
   const command = root
@@ -23,6 +24,7 @@ export function addValidateCommand(root: UsageCommand, session: CliSession): voi
 
 async function validate(session: CliSession, given: readonly string[]): Promise<void> {
   const paths = findJobFiles(given);
+  await noteIgnoredJobFiles(session, paths);
   // The validation code is loaded on demand, so that other commands start without it.
   const { checkLocalFiles } = await import('../validation/check-local-files.js');
   const checked = await checkLocalFiles(session.io, paths);

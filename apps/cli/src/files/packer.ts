@@ -1,22 +1,12 @@
 import { realpathSync } from 'node:fs';
 import { resolve, sep } from 'node:path';
-import type { Manifest } from '@synod/bundles';
-import type { Bundle } from '@synod/client';
+import type { GitCheckouts } from '@synod/bundles';
+import type { Bundle, JobSpec } from '@synod/client';
 import { readBytes } from '@synod/config';
 import type { FilePacker, Place } from '@synod/job-file';
 import { CliError, EXIT } from '../errors/failure.js';
-
-/** The content of a bundle that was read on this machine. */
-export interface LocalContent extends Manifest {
-  readonly archive: Uint8Array;
-}
-
-const contents = new WeakMap<Bundle, LocalContent>();
-
-/** Returns the content of a bundle that a {@link Packer} returned, or undefined for any other bundle. */
-export function localContentOf(bundle: Bundle): LocalContent | undefined {
-  return contents.get(bundle);
-}
+import { localBundle, type LocalContent } from './local-content.js';
+import { sentFileNotices } from './sent-file-notices.js';
 
 /**
  * Packs local files and computes their ids, without a cluster. The same paths are read only once. The library that does
@@ -24,24 +14,36 @@ export function localContentOf(bundle: Bundle): LocalContent | undefined {
  */
 export class Packer implements FilePacker {
   private readonly byRequest = new Map<string, Promise<LocalContent>>();
+  private checkouts: GitCheckouts | undefined;
 
   /** `origin` says where the user named the paths, for error messages. @throws CliError `filesRefused` */
   async pack(directory: string, paths: readonly string[], origin: Place): Promise<Bundle> {
-    const { packBundle } = await import('@synod/bundles');
-    const content = await this.once([resolve(directory), paths], origin, () => packBundle(directory, paths));
-    return withContent(content, paths);
+    const { GitCheckouts, inspectPacked, packBundle } = await import('@synod/bundles');
+    this.checkouts ??= new GitCheckouts();
+    const content = await this.once([resolve(directory), paths], origin, async () => {
+      const packed = await packBundle(directory, paths);
+      return { ...packed, inspection: await inspectPacked(packed, directory, this.checkouts) };
+    });
+    return localBundle(content, paths, origin);
   }
 
   /** Reads a ready archive for `bundle`, whose id it must have unless that is empty. @throws CliError `filesRefused` */
   async load(directory: string, name: string, bundle: Bundle, origin: Place): Promise<Bundle> {
     const { sha256, paths = [] } = bundle;
-    const { BUNDLE_LIMITS, verifyBundle } = await import('@synod/bundles');
+    const { BUNDLE_LIMITS, inspectArchive, verifyBundle } = await import('@synod/bundles');
     const content = await this.once([resolve(directory), name, sha256], origin, async () => {
       // An archive that is somewhat too large is still read, so that the refusal can name its largest files.
       const archive = readArchive(directory, name, BUNDLE_LIMITS.maxUnpackedBytes, origin);
-      return { ...(await verifyBundle(archive, { sha256: sha256 || undefined })), archive };
+      const manifest = await verifyBundle(archive, { sha256: sha256 || undefined });
+      return { ...manifest, archive, inspection: await inspectArchive(archive, manifest) };
     });
-    return withContent(content, paths);
+    return localBundle(content, paths, origin);
+  }
+
+  async review(jobs: readonly JobSpec[]): Promise<void> {
+    for (const { origin, text } of await sentFileNotices(jobs)) {
+      if (typeof origin !== 'string') origin.notice(text);
+    }
   }
 
   private async once(request: unknown, origin: Place, read: () => Promise<LocalContent>): Promise<LocalContent> {
@@ -55,12 +57,6 @@ export class Packer implements FilePacker {
       throw error instanceof BundleError ? refused(origin, error.message) : error;
     }
   }
-}
-
-function withContent(content: LocalContent, paths: readonly string[]): Bundle {
-  const bundle = { sha256: content.sha256, paths };
-  contents.set(bundle, content);
-  return bundle;
 }
 
 function readArchive(directory: string, name: string, maxBytes: number, origin: Place): Buffer {

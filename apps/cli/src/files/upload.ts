@@ -1,6 +1,6 @@
 import type { JobSpec, SynodClient } from '@synod/client';
 import { bundlesOf } from '@synod/job-file';
-import { localContentOf } from './packer.js';
+import { localContentOf } from './local-content.js';
 
 /** Uploads each distinct bundle of the jobs once, if it was packed here. Call it before the jobs go to the cluster. */
 export async function uploadBundles(client: SynodClient, jobs: readonly JobSpec[]): Promise<void> {

@@ -13,6 +13,33 @@ describe('searching a folder for job files', () => {
     expect(findJobFiles(['etl'])).toEqual(['etl/jobs.yaml']);
   });
 
+  it.each([
+    'source:\n  http:\n    timeout: 30',
+    '{"limits": {"jobs": 4, "queues": ["a"]}}',
+    '# jobs: see the wiki\nretries: 3',
+    'note: "exec: never"',
+    'image: {repository: shop, tag: 3}\nreplicas: 2',
+    '- {name: a, source: {http: b}}',
+    'source:\n  http: {{ url }}: x',
+  ])('skips sent data without a key of a job file at its top level: %j', (text) => {
+    writeFiles({ 'etl/jobs.yaml': '{exec: ls, files: [.]}', 'etl/config.yaml': text });
+    expect(findJobFiles(['etl'])).toEqual(['etl/jobs.yaml']);
+  });
+
+  it.each([
+    'schedules: {a: {job: {exec: ls}}}',
+    '  "queues": {a: {}}',
+    '$schema: a\n---\nworkdays: {de: {}}',
+    '<<: {queues: {a: {}}}',
+    '[{"scheduleId": "a", "spec": {"job": {"exec": {"command": "ls"}}}}]',
+    '- {exec: ls}',
+    '{image: a, onFailure: {exec: ls}}',
+    'schedules: {a: {corn: "@daily"}}',
+  ])('keeps a job file that is sent too: %j', (text) => {
+    writeFiles({ 'etl/jobs.yaml': '{exec: ls, files: [.]}', 'etl/config.yaml': text });
+    expect(findJobFiles(['etl'])).toEqual(['etl/config.yaml', 'etl/jobs.yaml']);
+  });
+
   it('keeps data that no job sends, and a malformed job file that one sends', () => {
     writeFiles({ 'etl/jobs.yaml': '{exec: ls, files: [lib]}', 'etl/lib/more.yaml': 'schedules: [' });
     expect(findJobFiles(['etl'])).toEqual(['etl/config.yaml', 'etl/jobs.yaml', 'etl/lib/more.yaml']);

@@ -1,26 +1,56 @@
 import { dirname, resolve, sep } from 'node:path';
-import { decodeText, MAX_TEXT_BYTES, readBytes } from '@synod/config';
-import { bundlesOf, jobsIn, localSourceOf, Notices, parseJobFile, Recovery } from '@synod/job-file';
+import { decodeText, MAX_TEXT_BYTES, readBytes, readYaml } from '@synod/config';
+import { bundlesOf, isFields, jobsIn, localSourceOf, Notices, parseJobFile, Recovery } from '@synod/job-file';
 
-/** Matches a key that a job file needs in order to define anything. */
-const JOB_FILE_KEY = /\b(queues|schedules|notifications|workdays|jobs|exec|script|handler|http)["']?\s*:(?!\/\/)/;
+/** A document with one of these keys at its top level is a job file, valid or not. */
+const DEFINING_KEYS = 'queues|schedules|notifications|workdays|jobs|exec|script|handler|http|scheduleId';
+const TOP_LEVEL_KEY = new RegExp(`^(${DEFINING_KEYS})$`);
+/** Matches such a key at any depth. A sent file without one is data, and needn't be parsed. */
+const MENTIONS_KEY = new RegExp(String.raw`\b(${DEFINING_KEYS})["']?\s*:(?!//)`);
+/** Matches such a key in a text that isn't valid YAML: at the start of a line, or anywhere in JSON's syntax. */
+const KEY_IN_BROKEN_TEXT = new RegExp(String.raw`(^(- +)?|[{,]\s*)["']?(${DEFINING_KEYS})["']?\s*:(?!//)`, 'm');
 
 /**
  * Leaves out the YAML and JSON files that are data for jobs, such as `config.yaml` in `files: [config.yaml]`. A file
- * with a key of a job file is always kept, even if it is sent too, so that a mistake in it is reported.
+ * with a key of a job file at its top level is kept even if it is sent too, so that a mistake in it is reported, and
+ * `--prune` doesn't delete its definitions.
  */
 export function withoutSentData(paths: readonly string[]): string[] {
-  const jobFiles = new Set(paths.filter((path) => JOB_FILE_KEY.test(textOf(path))));
-  if (jobFiles.size === paths.length) return [...paths];
-  const sent = [...jobFiles].flatMap(pathsSentBy);
+  const sent = paths.flatMap(pathsSentBy);
   const isSent = (path: string) => sent.some((named) => path === named || path.startsWith(named + sep));
-  return paths.filter((path) => jobFiles.has(path) || !isSent(resolve(path)));
+  return paths.filter((path) => !isSent(resolve(path)) || isMeantAsJobFile(path));
+}
+
+function isMeantAsJobFile(path: string): boolean {
+  const text = textOf(path);
+  if (!MENTIONS_KEY.test(text)) return false;
+  let keys: string[];
+  try {
+    // A document may be a list of jobs.
+    const mappings = readYaml(text, path, ['binary']).flatMap(({ value }) => value);
+    keys = mappings.filter(isFields).flatMap((fields) => Object.keys(fields));
+  } catch {
+    return KEY_IN_BROKEN_TEXT.test(text);
+  }
+  // A job may have only an `image`. Settings often have that key too, so it counts only in a valid job file.
+  return keys.some((key) => TOP_LEVEL_KEY.test(key)) || parses(text, path);
+}
+
+function parses(text: string, path: string): boolean {
+  try {
+    parseJobFile(text, path);
+    return true;
+  } catch {
+    return false;
+  }
 }
 
 /** Returns the absolute paths that a job file names in `files`. Its mistakes are reported later, when it is checked. */
 function pathsSentBy(path: string): string[] {
+  const text = textOf(path);
+  if (!text.includes('files') || !(MENTIONS_KEY.test(text) || text.includes('image'))) return [];
   try {
-    const file = parseJobFile(textOf(path), path, new Notices(), new Recovery(() => undefined));
+    const file = parseJobFile(text, path, new Notices(), new Recovery(() => undefined));
     return jobsIn(file)
       .flatMap(bundlesOf)
       .filter((bundle) => localSourceOf(bundle) !== undefined)

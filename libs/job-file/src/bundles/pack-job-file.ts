@@ -13,6 +13,8 @@ export interface FilePacker {
   pack(directory: string, paths: readonly string[], place: FilePlace): Promise<Bundle>;
   /** Reads a ready archive for `bundle`. */
   load(directory: string, archive: string, bundle: Bundle, place: FilePlace): Promise<Bundle>;
+  /** Gets the jobs of a file once their files are packed, to add notices about what they send. */
+  review?(jobs: readonly JobSpec[]): Promise<void>;
 }
 
 /** Stands in for the id of files that were refused, so that the rest of their job can still be checked. */
@@ -48,7 +50,7 @@ export async function packJobFile(
   }
   if (packed.size === 0) return file;
   const withIds = (job: JobSpec) => mapBundles(job, (bundle) => packed.get(bundle) ?? bundle);
-  return {
+  const packedFile = {
     ...file,
     jobs: file.jobs.map(withIds),
     schedules: file.schedules.map((schedule) => ({
@@ -56,6 +58,8 @@ export async function packJobFile(
       spec: { ...schedule.spec, job: withIds(schedule.spec.job) },
     })),
   };
+  await packer.review?.(jobsIn(packedFile));
+  return packedFile;
 }
 
 function packListed(

@@ -76,6 +76,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "DefinitionChange.missingBundles",
   "DefinitionChange.name",
   "DefinitionChange.problem",
+  "DefinitionChange.replacedFiles",
   "DefinitionChange.revision",
   "DefinitionChange.secretChanges",
   "DefinitionChange.warnings",

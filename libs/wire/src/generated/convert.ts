@@ -2225,6 +2225,7 @@ export interface ReadDefinitionChange {
   readonly problem: string;
   readonly warnings: readonly (string)[];
   readonly missingBundles: readonly (string)[];
+  readonly replacedFiles: Readonly<Record<string, string>>;
 }
 
 export function readDefinitionChange(wire: WireDefinitionChange): ReadDefinitionChange {
@@ -2242,6 +2243,7 @@ export function readDefinitionChange(wire: WireDefinitionChange): ReadDefinition
     problem: wire.problem,
     warnings: wire.warnings,
     missingBundles: wire.missingBundles,
+    replacedFiles: wire.replacedFiles,
   };
 }
 

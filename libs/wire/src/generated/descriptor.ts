@@ -7827,6 +7827,11 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 13
+                },
+                "replacedFiles": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 14
                 }
               }
             },

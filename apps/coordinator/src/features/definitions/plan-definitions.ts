@@ -19,6 +19,7 @@ import { checkMaySee, denialOf } from './definition-access.js';
 import { prepareDefinition } from './definition-command.js';
 import { PlanChecks } from './plan-checks.js';
 import type { PlannedCommand } from './plan-checks.js';
+import { ReplacedFiles } from './replaced-files.js';
 import { changesSecret, lookAlike, shownDefinition, storedDefinition } from './shown-definitions.js';
 
 /** How many definitions are handled before other work gets a turn. */
@@ -66,10 +67,13 @@ export async function planDefinitions(
 
   const checks = new PlanChecks(view, planned, notificationWarnings);
   const show = shownWithin(MAX_SHOWN_BYTES);
+  const replacedFiles = new ReplacedFiles(view);
   const changes: WireDefinitionChangeInput[] = [];
   for await (const step of inTurns(planned)) {
     checkMaySee(view, call, step.command);
-    changes.push(changeOf({ view, checks, show }, step, call));
+    const change = changeOf({ view, checks, show }, step, call);
+    const replaced = change.action === 'update' ? replacedBundles(view, step.command) : [];
+    changes.push(replaced.length === 0 ? change : { ...change, replacedFiles: await replacedFiles.of(replaced) });
   }
   return changes;
 }
@@ -115,11 +119,18 @@ function updatesSecret(action: Judgement['action'], before?: SetDefinition, afte
 
 /** A schedule keeps the bundles that it has, and may get only those that the caller has uploaded. */
 function missingBundles(view: JobsView, call: CallContext, before?: SetDefinition, after?: SetDefinition): string[] {
-  const idsIn = (definition?: SetDefinition) =>
-    new Set(definition?.type === 'setSchedule' ? bundlesOf(definition.spec.job).map(({ sha256 }) => sha256) : []);
-  const kept = idsIn(before);
+  const kept = bundleIdsIn(before);
   const tokenId = callerOf(call)?.tokenId ?? '';
-  return [...idsIn(after)].filter((sha256) => !kept.has(sha256) && !view.bundles.isUploadedBy(sha256, tokenId));
+  return [...bundleIdsIn(after)].filter((sha256) => !kept.has(sha256) && !view.bundles.isUploadedBy(sha256, tokenId));
+}
+
+function replacedBundles(view: JobsView, command: DefinitionCommand): string[] {
+  const kept = bundleIdsIn(command);
+  return [...bundleIdsIn(storedDefinition(view, definitionIdOf(command)))].filter((sha256) => !kept.has(sha256));
+}
+
+function bundleIdsIn(definition: DefinitionCommand | undefined): Set<string> {
+  return new Set(definition?.type === 'setSchedule' ? bundlesOf(definition.spec.job).map(({ sha256 }) => sha256) : []);
 }
 
 /** Returns the definitions of a set that are not among the given ones. */

@@ -17,6 +17,7 @@ export interface DefinitionChange {
   'problem'?: (string) | undefined;
   'warnings'?: readonly (string)[] | undefined;
   'missingBundles'?: readonly (string)[] | undefined;
+  'replacedFiles'?: ({[key: string]: string}) | undefined;
 }
 
 export interface DefinitionChange__Output {
@@ -33,4 +34,5 @@ export interface DefinitionChange__Output {
   'problem': (string);
   'warnings': (string)[];
   'missingBundles': (string)[];
+  'replacedFiles': ({[key: string]: string});
 }
