@@ -44,6 +44,8 @@ export type ScheduleDefinition = (ScheduleTiming & Omit<ScheduleSpec, 'timing'>)
 /** A schedule's definition as the cluster returns it. It can be passed back to `schedules.set` unchanged. */
 export interface ScheduleSpec {
   readonly timing: ScheduleTiming | OnRequest;
+  /** In a schedule that runs only on request, the IANA time zone that decides the date of each run. Defaults to UTC. */
+  readonly timeZone?: string;
   /** The job that is submitted each time the schedule fires. */
   readonly job: JobSpec;
   /**

@@ -47,10 +47,18 @@ export function isOnRequest({ timing, cron, everyMs }: Given): boolean {
   return timing === null || (timing.onRequest === true && !timing.cron && !timing.interval);
 }
 
+/**
+ * Reads the time zone of a schedule that runs only on request. The caller checks that the zone exists. UTC is the
+ * default and is left out, so that naming it changes no definition.
+ */
+export function readOnRequestZone(wire: WireScheduleSpec, violations: Violations): { readonly timeZone?: string } {
+  const timeZone = violations.text('spec', 'time_zone', wire.timeZone ?? '', { maxCharacters: MAX_ZONE_CHARACTERS });
+  return timeZone === '' || timeZone === 'UTC' ? {} : { timeZone };
+}
+
 /** Reports each setting that has no meaning in a schedule that runs only on request. */
 export function refuseTimedSettings(wire: WireScheduleSpec, violations: Violations): void {
   const isSet = {
-    time_zone: wire.timeZone !== undefined,
     dst: (wire.dst ?? UNSPECIFIED) !== UNSPECIFIED,
     offset_ms: wire.offsetMs !== undefined,
     // Responses contain the default policy, and must be accepted when they are sent back.

@@ -40,7 +40,7 @@ import { readSource } from './job-source.js';
 import { DATE_FORM, isCalendarDay, readGivenValues } from './parameter-values.js';
 import { readParameters, refuseParameters, requireDefaults } from './parameters.js';
 import { enumValue } from './reader.js';
-import { readWhen, hasTiming, isOnRequest, refuseTimedSettings } from './schedule-timing.js';
+import { readWhen, hasTiming, isOnRequest, readOnRequestZone, refuseTimedSettings } from './schedule-timing.js';
 import type { TimingFields, TimingQuery } from './schedule-timing.js';
 import { fitsReply, withoutSteps } from './reply-sizes.js';
 import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
@@ -135,6 +135,7 @@ function readSpec(
     ...(params.length === 0 ? {} : { params }),
     ...readWebhook(wire.webhook, violations),
     ...readKeepRuns(wire, violations),
+    ...(when === undefined ? readOnRequestZone(wire, violations) : {}),
   };
   return { when, rest };
 }

@@ -1,5 +1,6 @@
 import { SynodClientError, type JobSpec, type Schedule, type ScheduleSpec } from '@synod/client';
 import type { UsageCommand } from '@synod/config';
+import { noteSentFiles } from '../files/sent-file-notices.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
 import { engineRunNotices } from '../job-options/engine-run-notices.js';
@@ -8,7 +9,7 @@ import { httpSpec } from '../job-options/http-options.js';
 import { jobOptions } from '../job-options/job-options.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
 import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
-import { doubtfulBounds, rulesOf, timingOf } from '../schedule-options/schedule-options.js';
+import { doubtfulBounds, rulesOf, timingFieldsOf } from '../schedule-options/schedule-options.js';
 import { editedWebhook, webhookFields, withNewKey } from '../schedule-options/webhook-options.js';
 import type { CliSession } from '../session/session.js';
 import { addDefinitionFlags, refuseKey, reportScheduleChange, type RevisionFlags } from './schedule-definition.js';
@@ -40,7 +41,8 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
   ]);
   command.action(
     async (id: string, words: string[], flags: DefinitionFlags & RevisionFlags & { readonly paused?: boolean }) => {
-      const timing = timingOf(flags) ?? { onRequest: true as const };
+      const timingFields = timingFieldsOf(flags);
+      const { timing } = timingFields;
       refuseKey(flags);
       const job = await jobOf(session, words, flags);
       for (const notice of engineRunNotices(job)) session.note(notice);
@@ -49,12 +51,13 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       const before = await findSchedule(session, id);
       const onFailure = job.onFailure ?? before?.spec.job.onFailure;
       const spec: ScheduleSpec = {
-        timing,
+        ...timingFields,
         job: { ...job, ...(onFailure && { onFailure }) },
         ...rulesOf(flags),
         ...editedWebhook(undefined, webhook),
       };
       const { ifRevision, paused = false } = flags;
+      await noteSentFiles(session, job);
       await uploadBundles(session.client, [job]);
       const set = await session.client.schedules.set(id, spec, {
         paused,

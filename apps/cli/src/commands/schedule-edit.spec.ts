@@ -159,7 +159,7 @@ describe('edit', () => {
     [['--http', 'http://h/', '--', 'true'], 'exclude each other'],
     [['--http', 'http://h/', '--env', 'A=1'], 'env goes with a command'],
     [['--unset', 'timout'], 'there is no flag --timout; did you mean --timeout?'],
-    [['--unset', 'cron', '--time-zone', 'UTC'], '--time-zone belongs to --cron'],
+    [['--every', '5m', '--time-zone', 'UTC'], '--time-zone belongs to --cron'],
     [['--retries', '0', '--backoff', 'linear'], 'give --retries, too'],
   ])('%j is refused, and says why', async (flags, why) => {
     await expect(run('edit', 'x', ...flags)).resolves.toBe(2);
@@ -287,4 +287,13 @@ it('an edit keeps the settings of a container that it does not name', async () =
   expect(specOf()?.job?.exec).toMatchObject({ command: 'ls', image: 'a:2', pull: 'PULL_POLICY_NEVER', mounts: [] });
   expect(await run('edit', 'x', '--keep-entrypoint', '--', '-v')).toBe(0);
   expect(specOf()?.job?.exec).toMatchObject({ command: '', args: ['-v'], image: 'a:2' });
+});
+
+it('the time zone of a schedule without a timing survives an edit, and goes to a new cron expression', async () => {
+  await run('create', 'stored', '--time-zone', 'Asia/Tokyo', '--', 'true');
+  await run('edit', 'stored', '--timeout', '1h');
+  expect(specOf('stored')).toMatchObject({ timing: { onRequest: true }, timeZone: 'Asia/Tokyo' });
+  await expect(run('edit', 'stored', '--cron', '@daily')).resolves.toBe(0);
+  expect(specOf('stored')).toMatchObject({ timing: { cron: { timeZone: 'Asia/Tokyo' } } });
+  expect(io.stderr.text).not.toContain('no longer has');
 });

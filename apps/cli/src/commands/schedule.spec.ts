@@ -215,7 +215,8 @@ describe('a file with schedules', () => {
     ['schedules: { x: { timing: { corn: "@daily" }, job: { exec: a } } }', 'has the key corn'],
     ['schedules: { x: { timing: { cron: { expresion: "@daily" } }, job: { exec: a } } }', 'has the key expresion'],
     ['schedules: { x: { timing: {}, job: { exec: a } } }', 'needs one of the keys cron, every and onRequest'],
-    ['schedules: { x: { timeZone: UTC, job: { exec: a } } }', 'timeZone, which goes with cron'],
+    ['schedules: { x: { timeZone: Mars/Base, job: { exec: a } } }', 'x: timeZone: The time zone "Mars/Base"'],
+    ['schedules: { x: { dst: once, job: { exec: a } } }', 'dst, which goes with cron'],
     ['schedules: { x: { offset: 5m, job: { exec: a } } }', 'offset, which goes with every'],
     [
       'schedules: { x: { cron: "@daily", every: 1m, job: { exec: a } } }',
@@ -225,7 +226,7 @@ describe('a file with schedules', () => {
     ['schedules: { x: { every: soon, job: { exec: a } } }', 'x: every must be'],
     ['schedules: { x: { every: 1m, zone: UTC, job: { exec: a } } }', 'has the key zone; known are cron'],
     ['schedules: { x: { every: 1m, overlap: never, job: { exec: a } } }', 'overlap'],
-    ['schedules: { x: { every: 1m, from: 2026-12-01T00:00, job: { exec: a } } }', 'a time with its zone'],
+    ['schedules: { x: { every: 1m, from: 01/12/2026, job: { exec: a } } }', 'a date or a time'],
     [
       'schedules: { x: { timing: { cron: "@daily" }, timeZone: UTC, job: { exec: a } } }',
       'timing, and timeZone beside it',

@@ -59,7 +59,7 @@ async function showSchedules(session: CliSession): Promise<void> {
   for await (const it of session.client.schedules.list()) schedules.push(it);
   const columns = [
     { title: 'schedule', value: (it: Schedule) => it.scheduleId, shrinks: true },
-    { title: 'when', value: (it: Schedule) => timingText(it.spec.timing), shrinks: true },
+    { title: 'when', value: (it: Schedule) => timingText(it.spec.timing, it.spec.timeZone), shrinks: true },
     { title: 'task', value: (it: Schedule) => taskText(it.spec.job), shrinks: true, dispensable: 4 },
     { title: 'next', value: next(localTime), narrow: next(shortLocalTime) },
     {

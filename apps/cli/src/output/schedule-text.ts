@@ -12,8 +12,8 @@ import { localTime, shortLocalTime } from './times.js';
 import { webhookLines } from './webhook-text.js';
 
 /** Formats a schedule's cron expression or interval in one line. */
-export function timingText(timing: ScheduleSpec['timing']): string {
-  if ('onRequest' in timing) return 'on request';
+export function timingText(timing: ScheduleSpec['timing'], zoneOnRequest?: string): string {
+  if ('onRequest' in timing) return zoneOnRequest === undefined ? 'on request' : `on request (${zoneOnRequest})`;
   if (!('cron' in timing)) {
     const { everyMs, offsetMs = 0 } = timing;
     return `every ${exactly(everyMs)}${offsetMs === 0 ? '' : `, ${exactly(offsetMs)} after`}`;
@@ -34,7 +34,7 @@ export function scheduleText(schedule: Schedule): string {
   const { spec, counts, lastResult } = schedule;
   const lines: [string, string][] = [
     ['schedule', schedule.scheduleId],
-    ['when', timingText(spec.timing)],
+    ['when', timingText(spec.timing, spec.timeZone)],
     ...(spec.workdays === undefined ? [] : [['workdays', spec.workdays] as [string, string]]),
     ...webhookLines(schedule),
     ['task', taskText(spec.job)],

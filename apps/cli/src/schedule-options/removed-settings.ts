@@ -119,7 +119,12 @@ export function removedSettings(before: ScheduleSpec, set: ScheduleSpec, after: 
         `${plainName(`${path}${key}`).replace(/^(?:job\.)?(?:exec\.|http\.)?/, '')}${isMap ? '' : valueText(key, value)}`,
       ];
     });
-  return lost(before as unknown as Fields, set, after, '');
+  return lost(withZoneInTiming(before), withZoneInTiming(set), withZoneInTiming(after), '');
+}
+
+/** A time zone that moves between a schedule without a timing and a cron expression is not lost. */
+function withZoneInTiming({ timeZone, ...spec }: ScheduleSpec): Fields {
+  return timeZone === undefined ? spec : { ...spec, timing: { ...spec.timing, timeZone } };
 }
 
 function valueText(key: string, value: unknown): string {

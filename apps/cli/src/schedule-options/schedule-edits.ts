@@ -7,7 +7,7 @@ import { plainOptions, retryFields, retryPolicy, type JobFlags } from '../job-op
 import { handlerSecrets, secretFiles } from '../job-options/secret-options.js';
 import type { CliSession } from '../session/session.js';
 import { isMapping, SECRET_NAMES } from './removed-settings.js';
-import { rulesOf, timingOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
+import { rulesOf, timingFieldsOf, type RulesFlags, type TimingFlags } from './schedule-options.js';
 import { editedWebhook, webhookFields, type WebhookFlags } from './webhook-options.js';
 
 /** Flags that define a schedule. */
@@ -55,8 +55,10 @@ export async function editsOf(session: CliSession, words: readonly string[], fla
  * Returns the schedule with the edits applied and everything else unchanged.
  * @throws UsageError if a flag conflicts with a setting that isn't being edited
  */
-export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
-  const timing = timingOf(timingFlags(before.timing, edits.flags)) ?? { onRequest: true as const };
+export function edited({ timeZone, ...before }: ScheduleSpec, edits: Edits): ScheduleSpec {
+  // The time zone of a schedule without a timing also suits a cron expression, but not an interval.
+  const keptZone = timeZone === undefined || edits.flags.every !== undefined ? {} : { timeZone };
+  const timingFields = timingFieldsOf({ ...keptZone, ...timingFlags(before.timing, edits.flags) });
   const rules = rulesOf(edits.flags);
   const { catchUpWindowMs: _, ...others } = before;
   const kept = (rules.catchUp ?? 'window') === 'window' ? before : others;
@@ -64,7 +66,7 @@ export function edited(before: ScheduleSpec, edits: Edits): ScheduleSpec {
     ...kept,
     ...rules,
     ...editedWebhook(before.webhook, edits.webhook),
-    timing,
+    ...timingFields,
     job: editedJob(before.job, edits),
   };
 }

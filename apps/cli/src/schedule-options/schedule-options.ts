@@ -51,7 +51,11 @@ export function addTimingFlags(command: Command): void {
     '--cron <expression>',
     'cron expression: five fields, six with leading seconds, or a macro such as @daily',
   );
-  add(command, '--time-zone <name>', 'time zone of --cron, such as Europe/Berlin or +05:30 (default UTC)');
+  add(
+    command,
+    '--time-zone <name>',
+    "time zone of --cron and of the runs' dates, such as Europe/Berlin or +05:30 (default UTC)",
+  );
   const dst =
     "how to treat times that daylight saving skips or repeats: like Debian's cron (default), skip, once or both";
   command.addOption(new Option('--dst <rule>', dst).choices(Object.keys(ENUM_NAMES.DstRule)).helpGroup(GROUP));
@@ -150,6 +154,14 @@ export function timingOf({
   if (dst !== undefined) throw conflict('--dst', 'belongs to --cron');
   if (everyMs === undefined && offsetMs !== undefined) throw conflict('--offset', 'belongs to --every');
   return everyMs === undefined ? undefined : { everyMs, ...(offsetMs === undefined ? {} : { offsetMs }) };
+}
+
+/** Like {@link timingOf}, for a whole schedule. Without a timing it runs on request, and may still have a time zone. */
+export function timingFieldsOf(flags: TimingFlags): Pick<ScheduleSpec, 'timing' | 'timeZone'> {
+  const { timeZone, ...others } = flags;
+  const timing = timingOf(flags.cron === undefined && flags.every === undefined ? others : flags);
+  if (timing !== undefined) return { timing };
+  return { timing: { onRequest: true }, ...(timeZone === undefined ? {} : { timeZone }) };
 }
 
 export function rulesOf(flags: RulesFlags) {

@@ -12,7 +12,7 @@ export function formOf(spec: ScheduleSpec | undefined) {
   return {
     by: onRequest ? 'request' : interval ? 'interval' : 'cron',
     expression: cron?.expression ?? '30 2 * * *',
-    timeZone: cron?.timeZone ?? ownZone(),
+    timeZone: cron?.timeZone ?? spec?.timeZone ?? ownZone(),
     dst: cron?.dst ?? 'cron',
     every: durationField(interval?.everyMs) || '1h',
     offset: durationField(interval?.offsetMs),
@@ -56,11 +56,14 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
   const job = { ...before?.job, ...task, queue, startToCloseTimeoutMs: parseDuration(form.timeout, 'Timeout') };
   const keepRuns = keepRunsOf(form.keepRuns.trim());
   // All other settings of a schedule need a timing.
-  if (form.by === 'request')
-    return { timing: { onRequest: true }, overlap, job, keepRuns, params: before?.params, webhook: before?.webhook };
+  if (form.by === 'request') {
+    const kept = { timeZone: before?.timeZone, params: before?.params, webhook: before?.webhook };
+    return { timing: { onRequest: true }, overlap, job, keepRuns, ...kept };
+  }
   return {
     ...before,
     timing: timingOfForm(form),
+    timeZone: undefined,
     overlap,
     catchUp,
     catchUpWindowMs: catchUp === 'window' ? parseDuration(form.window, 'Window') : undefined,

@@ -45,7 +45,7 @@ export function reasonOf(reason: string, workdays?: string): string {
 
 export function timingOf(spec: ScheduleSpec | undefined): string {
   const { cron, interval, onRequest } = spec?.timing ?? {};
-  if (onRequest) return 'on request';
+  if (onRequest) return spec?.timeZone ? `on request (${spec.timeZone})` : 'on request';
   if (interval === undefined) return cron ? `${cron.expression} (${cron.timeZone || 'UTC'})` : '';
   return `every ${exactly(interval.everyMs)}${interval.offsetMs === '0' ? '' : `, offset ${exactly(interval.offsetMs)}`}`;
 }

@@ -9,7 +9,7 @@ import type {
   WireTimingInput,
 } from '@synod/wire';
 import type { OnRequest, Schedule, ScheduleDefinition, ScheduleSpec, ScheduleTiming } from '../schedule-types.js';
-import { withoutUnset } from '../values/plain.js';
+import { isObject, withoutUnset } from '../values/plain.js';
 import { checked, invalid, required, within } from './checks.js';
 import { givenParameters } from './parameters.js';
 import { givenSpec, withTask } from './spec.js';
@@ -29,10 +29,17 @@ export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): Wir
 /** Moves top-level timing fields, such as `cron`, into `timing`, which coordinators of all versions understand. */
 function withNestedTiming(given: ScheduleDefinition | ScheduleSpec): ScheduleSpec {
   const { cron, timeZone, dst, everyMs, offsetMs, ...spec } = given as ScheduleSpec & GivenScheduleSpec;
-  const timingFields = Object.entries({ cron, timeZone, dst, everyMs, offsetMs }).filter(
-    ([, value]) => value !== undefined,
-  );
-  if (timingFields.length === 0) return spec.timing === undefined ? { ...spec, timing: { onRequest: true } } : spec;
+  const { timing = { onRequest: true } }: Partial<ScheduleSpec> = spec;
+  // A schedule that runs only on request keeps its time zone beside the timing.
+  const isOnRequest = cron === undefined && everyMs === undefined && isObject(timing) && 'onRequest' in timing;
+  const timingFields = Object.entries({
+    cron,
+    timeZone: isOnRequest ? undefined : timeZone,
+    dst,
+    everyMs,
+    offsetMs,
+  }).filter(([, value]) => value !== undefined);
+  if (timingFields.length === 0) return { ...spec, timing, ...(timeZone === undefined ? {} : { timeZone }) };
   if (spec.timing !== undefined)
     throw invalid(timingFields[0]?.[0] ?? '', "can't be combined with `timing`: give only one of them");
   if (cron === undefined && everyMs === undefined)

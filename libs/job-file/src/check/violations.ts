@@ -19,7 +19,7 @@ import {
   submitJobsFromWire,
   type TimingQuery,
 } from '@synod/contracts';
-import { CronError, nominalTimes, timingFieldOf } from '@synod/cron';
+import { CronError, nominalTimes, offsetMsAt, timingFieldOf } from '@synod/cron';
 import { services } from '@synod/wire';
 import type { JobFile } from '../read/job-file.js';
 import type { NotificationOfFile } from '../read/notifications.js';
@@ -63,6 +63,7 @@ export function scheduleViolations({ scheduleId, spec, paused, pauseReason }: Sc
     violations.push(...violationsOf(() => setScheduleFromWire(request)));
     const when = request.spec === null ? undefined : scheduleTimingFromWire(request.spec);
     if (when !== undefined) violations.push(...timingViolations(when));
+    else if (spec.timeZone) violations.push(...zoneViolations(spec.timeZone));
     if (paused === true) pauseScheduleFromWire({ scheduleId, reason: pauseReason ?? '' }, true);
   });
   return [...violations, ...thrown].filter((violation) => !isMaskViolation(violation));
@@ -86,6 +87,16 @@ function timingViolations({ timing, names }: TimingQuery): readonly FieldViolati
   } catch (error) {
     if (!(error instanceof CronError)) throw error;
     return [{ field: names[timingFieldOf(error.facts)], description: error.message }];
+  }
+}
+
+function zoneViolations(timeZone: string): readonly FieldViolation[] {
+  try {
+    offsetMsAt(0, timeZone);
+    return [];
+  } catch (error) {
+    if (!(error instanceof CronError)) throw error;
+    return [{ field: 'spec.time_zone', description: error.message }];
   }
 }
 

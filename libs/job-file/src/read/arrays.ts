@@ -22,6 +22,7 @@ export function parseArray(value: unknown, place: FilePlace): ArraySpec {
 /** Writes a YAML list of indexes as text. A single number becomes a range, so that it isn't read as a size. */
 function listText(list: readonly unknown[], place: FilePlace): string {
   const text = list.map((item) => scalar(item, place)).join(',');
-  if (!/^\d[\d,:%-]*$/.test(text)) throw malformed(place, 'takes a size or indexes; for other items, write forEach');
+  if (!/^\d[\d,:%-]*$/.test(text))
+    throw malformed(place, 'takes a size or indexes; for other items, write forEach in a step under jobs:');
   return /^\d+$/.test(text) ? `${text}-${text}` : text;
 }

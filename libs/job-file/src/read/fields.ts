@@ -6,6 +6,7 @@ import { JobFileError, readAt } from '../job-file-error.js';
 import { plainName } from '../plain-name.js';
 import { problemAt, type Place } from '../problems.js';
 import { InvalidValue } from '../values/invalid-value.js';
+import { plainBoolean, plainNumber, plainTime } from '../values/spellings.js';
 import { anyDelay, parseTime } from '../values/times.js';
 import type { FilePlace } from './file-place.js';
 
@@ -24,10 +25,11 @@ export function isFields(value: unknown): value is Fields {
   return !(value instanceof Literal || value instanceof Uint8Array);
 }
 
-export function refuseUnknown(fields: Fields, known: readonly string[], place: FilePlace): void {
+/** Refuses a key that isn't `known`. The message suggests only `offered` keys, because the others fail a later check. */
+export function refuseUnknown(fields: Fields, known: readonly string[], place: FilePlace, offered = known): void {
   const unknown = Object.keys(fields).find((key) => !known.includes(key));
   if (unknown === undefined) return;
-  const advice = suggestionText(nearestName(unknown, known)) || `; known are ${[...new Set(known)].join(', ')}`;
+  const advice = suggestionText(nearestName(unknown, offered)) || `; known are ${[...new Set(offered)].join(', ')}`;
   throw malformed(place.at(unknown, ''), `has the key ${unknown}${advice}`);
 }
 
@@ -54,7 +56,7 @@ export function textMap(value: unknown, place: FilePlace): Record<string, string
 }
 
 export function flag(value: unknown, place: FilePlace): boolean {
-  const text = scalar(value, place);
+  const text = plainBoolean(scalar(value, place));
   return readAt(place, () => checkedValue(yesOrNo, yesOrNo.decode(text), text, place));
 }
 
@@ -84,12 +86,14 @@ function checkedDuration(definition: OptionDefinition<number | undefined>, value
   return readAt(place, () => checkedValue(definition, text, text, place)) ?? 0;
 }
 
-export function time(value: unknown, place: FilePlace): number {
-  return parsed(value, place, parseTime);
+/** Reads a time. One without an offset is read in the time zone that `zoneOf` returns, and refused without that. */
+export function time(value: unknown, place: FilePlace, zoneOf?: () => string): number {
+  return parsed(value, place, (text) => parseTime(plainTime(text), zoneOf));
 }
 
 export function integer(value: unknown, place: FilePlace): number {
-  const number = typeof value === 'string' && value.trim() !== '' ? Number(value) : isNumber(value) ? value.value : NaN;
+  const isText = typeof value === 'string' && value.trim() !== '';
+  const number = isText ? Number(plainNumber(value)) : isNumber(value) ? value.value : NaN;
   if (typeof number === 'number' && Number.isSafeInteger(number)) return number;
   throw malformed(place, `needs a whole number, not ${shown(value)}`);
 }

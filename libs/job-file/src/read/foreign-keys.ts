@@ -1,35 +1,106 @@
-import { CONTAINER_KEYS } from './containers.js';
-import { malformed, type Fields } from './fields.js';
+import { isFields, malformed, type Fields } from './fields.js';
 import type { FilePlace } from './file-place.js';
+import { JOB_KEYS, ORDER_KEYS, TASK_KEYS, type JobRole } from './job-keys.js';
 
-/** Keys from other workflow systems, each with the equivalent to suggest in the error message. */
-const FOREIGN_KEYS: readonly (readonly [keys: RegExp, here: string])[] = [
-  [/^(after|depends|depends_on|dependsOn|dependencies|requires)$/, 'needs: [extract]'],
-  [/^(withItems|withParam|for_each|matrix)$/, 'forEach: [a, b], or forEach: extract.files'],
-  [/^(finally|onExit|on_exit|ensure)$/, 'a step with always: true'],
-  [/^if$/, 'when: extract.rows > 0'],
-  [/^(steps|tasks|workflow)$/, 'jobs:, with needs between them'],
-  [/^(run|command|commands|cmd)$/, 'exec: for one command, or script: for several lines'],
-  [/^container$/, 'image: python:3.13-slim'],
-  [/^entrypoint$/, "exec:, which replaces the image's entrypoint"],
-  [/^(volumes|volumeMounts)$/, 'mounts: [/srv/data:/data:ro]'],
-  [/^(imagePullPolicy|pull_policy)$/, 'pull: missing, always or never'],
-];
+// Advice for keys that come from another system, or that stand at the wrong level. What works depends on the mapping
+// that has the key, so the advice does too. `hints.spec.ts` follows each piece of advice.
 
-/** Keys of a single job that are often written one level too high, as if they were defaults. */
-const KEYS_OF_JOBS: readonly string[] = ['retries', 'retry', 'fetch', ...CONTAINER_KEYS];
+/** A mapping that contains jobs: a schedule, or the top level of a file. */
+type Container = 'schedule' | 'file';
 
-/** Checks a mapping that contains jobs, such as a schedule or the top level of a file, for keys that belong in a job. */
-export function refuseKeysOfJobs(fields: Fields, place: FilePlace): void {
-  refuseForeignKeys(fields, place);
-  const key = KEYS_OF_JOBS.find((name) => name in fields);
-  if (key !== undefined) throw malformed(place.at(key, ''), `has the key ${key}: write it in each job or step`);
+/** What kind of mapping has the key. A `workflow` is a job with the key `jobs`. */
+type Holder = JobRole | Container | 'workflow';
+
+interface ForeignKey {
+  readonly keys: RegExp;
+  /** The equivalent in a job file. */
+  readonly instead: string;
+  /** The mapping that the equivalent belongs in. */
+  readonly of: 'step' | 'command' | 'workflow';
 }
 
-/** Throws if a mapping has a key from another workflow system, such as `depends_on` or `run`. */
-export function refuseForeignKeys(fields: Fields, place: FilePlace): void {
-  for (const key of Object.keys(fields)) {
-    const [, here] = FOREIGN_KEYS.find(([keys]) => keys.test(key)) ?? [];
-    if (here !== undefined) throw malformed(place.at(key, ''), `has the key ${key}: write ${here}`);
+const DEPENDENCY_KEYS = /^(after|depends|depends_on|dependsOn|dependencies|requires)$/;
+
+/** Keys from other workflow systems. */
+const FOREIGN_KEYS: readonly ForeignKey[] = [
+  { keys: DEPENDENCY_KEYS, instead: 'needs: [extract]', of: 'step' },
+  { keys: /^(withItems|withParam|for_each|matrix)$/, instead: 'forEach: [a, b] or forEach: extract.files', of: 'step' },
+  { keys: /^(finally|onExit|on_exit|ensure)$/, instead: 'always: true', of: 'step' },
+  { keys: /^if$/, instead: 'when: extract.rows > 0', of: 'step' },
+  { keys: /^(steps|tasks|workflow)$/, instead: 'jobs:', of: 'workflow' },
+  { keys: /^(run|command|commands|cmd)$/, instead: 'exec: (one command) or script: (several lines)', of: 'command' },
+  { keys: /^container$/, instead: 'image: python:3.13-slim', of: 'command' },
+  { keys: /^entrypoint$/, instead: "exec: (it replaces the image's entrypoint)", of: 'command' },
+  { keys: /^(volumes|volumeMounts)$/, instead: 'mounts: [/srv/data:/data:ro]', of: 'command' },
+  { keys: /^(imagePullPolicy|pull_policy)$/, instead: 'pull: missing, always or never', of: 'command' },
+];
+
+const NO_WAITING_SCHEDULE =
+  "a schedule can't wait for another one: make both jobs steps of one schedule, under jobs:, or let the first job run synod schedule trigger";
+
+/** Advice for the keys of a job that a schedule's job can't have either. */
+const INSTEAD_IN_SCHEDULE: ReadonlyMap<string, string> = new Map([
+  ['needs', NO_WAITING_SCHEDULE],
+  ['runAt', 'write from: for the time before which nothing runs'],
+  ['uniqueKey', 'write overlap: skip to run one job at a time'],
+  ['onDuplicate', 'write overlap: cancelOther to replace an unfinished job'],
+]);
+
+/** Keys that no step may have, so that moving them there doesn't help. */
+const NOT_IN_STEPS = /^(paramValues|maxDelay|maxDelayMs)$/;
+
+/** Throws if a job has a key from another workflow system, or a key that only the steps of a workflow may have. */
+export function refuseMisplaced(job: Fields, place: FilePlace, role: JobRole): void {
+  const holder = 'jobs' in job && role !== 'step' && role !== 'onFailure' ? 'workflow' : role;
+  for (const key of Object.keys(job)) {
+    const waits = role === 'scheduled' && (key === 'needs' || DEPENDENCY_KEYS.test(key));
+    const advice = waits ? NO_WAITING_SCHEDULE : (foreignAdvice(key, holder) ?? orderAdvice(key, holder));
+    if (advice !== undefined) throw malformed(place.at(key, ''), `has the key ${key}: ${advice}`);
   }
+}
+
+/** Throws if a schedule or the top level of a file has a key that isn't `known` there, but belongs in a job. */
+export function refuseKeysOfJobs(fields: Fields, known: readonly string[], place: FilePlace, holder: Container): void {
+  for (const key of Object.keys(fields).filter((name) => !known.includes(name))) {
+    // A mapping under `queue` is a misspelling of the section `queues`.
+    if (key === 'queue' && isFields(fields[key])) continue;
+    const advice = scheduleAdvice(key, holder) ?? foreignAdvice(key, holder) ?? levelAdvice(key, holder);
+    if (advice !== undefined) throw malformed(place.at(key, ''), `has the key ${key}: ${advice}`);
+  }
+}
+
+function scheduleAdvice(key: string, holder: Container): string | undefined {
+  if (holder !== 'schedule') return undefined;
+  return DEPENDENCY_KEYS.test(key) ? NO_WAITING_SCHEDULE : INSTEAD_IN_SCHEDULE.get(key);
+}
+
+function foreignAdvice(key: string, holder: Holder): string | undefined {
+  const foreign = FOREIGN_KEYS.find(({ keys }) => keys.test(key));
+  if (foreign === undefined) return undefined;
+  const { instead, of } = foreign;
+  if (of === 'step') return `write ${instead}${whereStepsAre(holder)}`;
+  if (of === 'command') return `write ${instead}${whereCommandsAre(holder)}`;
+  // Workflows don't nest, and none can follow a failure.
+  if (holder === 'step' || holder === 'onFailure') return 'write script: with one command on each line';
+  return `write ${instead}, with needs between them`;
+}
+
+function orderAdvice(key: string, holder: Holder): string | undefined {
+  return ORDER_KEYS.includes(key) ? `write it${whereStepsAre(holder)}` : undefined;
+}
+
+function levelAdvice(key: string, holder: Container): string | undefined {
+  if (key === 'wait' || ORDER_KEYS.includes(key)) return `write it${whereStepsAre(holder)}`;
+  if (TASK_KEYS.includes(key)) return `write it${whereCommandsAre(holder)}`;
+  return JOB_KEYS.includes(key) && !NOT_IN_STEPS.test(key) ? 'write it in each job or step' : undefined;
+}
+
+function whereStepsAre(holder: Holder): string {
+  if (holder === 'step') return '';
+  return holder === 'onFailure' ? ' in a step under jobs:, outside onFailure' : ' in a step under jobs:';
+}
+
+function whereCommandsAre(holder: Holder): string {
+  if (holder === 'schedule') return ' inside job: or in a step under jobs:';
+  return holder === 'file' || holder === 'workflow' ? ' in a job under jobs:' : '';
 }

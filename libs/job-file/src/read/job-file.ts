@@ -2,14 +2,13 @@ import type { JobOptions, JobSpec } from '@synod/client';
 import { readYaml } from '@synod/config';
 import { SUBMIT_MAX_JOBS } from '@synod/wire';
 import { readAt } from '../job-file-error.js';
-import { CONTAINER_KEYS, withOwnContainer } from './containers.js';
+import { withOwnContainer } from './containers.js';
 import { ENVIRONMENT_KEYS, inEnvironment, inOwnEnvironment, parseEnvironment } from './environment.js';
 import { withOwnFetch } from './fetch.js';
 import {
   duration,
   flag,
   isFields,
-  keysOf,
   malformed,
   messageOf,
   needsOne,
@@ -19,12 +18,13 @@ import {
 } from './fields.js';
 import type { Fields } from './fields.js';
 import { FilePlace } from './file-place.js';
-import { refuseKeysOfJobs } from './foreign-keys.js';
+import { refuseKeysOfJobs, refuseMisplaced } from './foreign-keys.js';
+import { JOB_KEYS, keysFor, TASK_KEYS, WORKFLOW_KEYS, type JobRole } from './job-keys.js';
 import { bytesOrJson } from './json-text.js';
 import { Notices } from './notices.js';
 import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
-import { parseParameters, withParameters } from './parameters.js';
+import { parseParameters, withParameters, withPlainValues } from './parameters.js';
 import { parseQueues } from './queues.js';
 import type { QueueOfFile } from './queues.js';
 import { Recovery } from './recovery.js';
@@ -32,15 +32,7 @@ import { parseRetries } from './retries.js';
 import { parseSchedules } from './schedules.js';
 import type { ScheduleOfFile } from './schedules.js';
 import { isShownSchedule, parseShownSchedule } from './shown-schedule.js';
-import {
-  DEMAND_READERS,
-  isWorkflow,
-  listedJobs,
-  parseWorkflow,
-  refuseMisplaced,
-  STEP_KEYS,
-  TASK_KEYS,
-} from './steps.js';
+import { DEMAND_READERS, isWorkflow, listedJobs, parseWorkflow } from './steps.js';
 import type { ListedJob } from './steps.js';
 import { parseEntrypoint, parseExec, parseHttp, parseScript, parseWait, PROCESS_KEYS } from './tasks.js';
 import { parseWorkdays } from './workdays.js';
@@ -48,42 +40,6 @@ import type { WorkdaysOfFile } from './workdays.js';
 
 /** A first argument that matches this pattern is treated as a job file, not as a command. */
 export const FILE_NAME = /\.(ya?ml|json)$/i;
-
-const JOB_KEYS: readonly string[] = [
-  'exec',
-  'script',
-  'http',
-  'handler',
-  'payload',
-  'secretPayload',
-  'retries',
-  'fetch',
-  ...CONTAINER_KEYS,
-  ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
-  'jobs',
-  ...ENVIRONMENT_KEYS,
-  ...STEP_KEYS,
-];
-
-/**
- * The top-level keys of a job file that configure a whole workflow. They apply when the file's `jobs` are the steps of
- * a workflow.
- */
-export const WORKFLOW_KEYS: readonly string[] = [
-  'name',
-  'queue',
-  'labels',
-  'workerLabels',
-  'priority',
-  'timeout',
-  'delay',
-  'runAt',
-  'uniqueKey',
-  'onDuplicate',
-  'maxDelay',
-  'onFailure',
-  'waitForWorker',
-];
 
 /** The top-level keys that introduce a section of a job file. A document with none of them is read as a single job. */
 export const WHOLE_KEYS = ['queues', 'schedules', 'notifications', 'workdays', 'jobs'] as const;
@@ -129,23 +85,7 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
     const isWhole = isFields(value) && WHOLE_KEYS.some((field) => field in value);
     const listed = isWhole ? listedJobs(value['jobs'] ?? [], place.at('jobs', '')) : bareJobs(value, place);
     const areSteps = isWorkflow(listed);
-    const hasJobs = listed.length > 0;
-    if (isWhole) refuseKeysOfJobs(value, place);
-    if (isWhole && !hasJobs && 'files' in value)
-      throw malformed(place.at('files', ''), 'has files, but no jobs: write files in each schedule that needs them');
-    if (isWhole && !hasJobs && 'params' in value)
-      throw malformed(place.at('params', ''), 'has params but no jobs: a schedule declares its own, beside its job');
-    if (isWhole)
-      refuseUnknown(
-        value,
-        [
-          ...WHOLE_KEYS,
-          ...KEY_FIELDS,
-          ...(hasJobs ? [...ENVIRONMENT_KEYS, 'params'] : []),
-          ...(areSteps ? WORKFLOW_KEYS : []),
-        ],
-        place,
-      );
+    if (isWhole) checkTopLevel(value, place, listed);
     const environment = isWhole ? parseEnvironment(value, place) : {};
     if (isWhole && KEY_FIELDS.some((field) => value[field] !== undefined)) {
       if (key !== undefined)
@@ -181,7 +121,9 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
       }
       const placeOfJob = at.called(`job ${jobs.length + malformedJobs + 1}`);
       const isParsed = recovery.entry(() =>
-        jobs.push(withParameters(inEnvironment(parseJob(job, placeOfJob), environment), params)),
+        jobs.push(
+          withPlainValues(withParameters(inEnvironment(parseJob(job, placeOfJob, 'submitted'), environment), params)),
+        ),
       );
       if (isParsed) places.push(placeOfJob);
       else malformedJobs += 1;
@@ -204,6 +146,23 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
     idempotencyKeyLifetimeMs: undefined,
     ...key,
   };
+}
+
+/** Checks the keys of a document that has sections. Some are allowed only beside jobs, or only beside steps. */
+function checkTopLevel(document: Fields, place: FilePlace, jobs: readonly ListedJob[]): void {
+  const hasJobs = jobs.length > 0;
+  if (!hasJobs && 'files' in document)
+    throw malformed(place.at('files', ''), 'has files, but no jobs: write files in each schedule that needs them');
+  if (!hasJobs && 'params' in document)
+    throw malformed(place.at('params', ''), 'has params but no jobs: a schedule declares its own, beside its job');
+  const known = [
+    ...WHOLE_KEYS,
+    ...KEY_FIELDS,
+    ...(hasJobs ? [...ENVIRONMENT_KEYS, 'params'] : []),
+    ...(isWorkflow(jobs) ? WORKFLOW_KEYS : []),
+  ];
+  refuseKeysOfJobs(document, known, place, 'file');
+  refuseUnknown(document, known, place);
 }
 
 /** Removes the key `$schema`, with which a document names its JSON Schema for editors. */
@@ -229,20 +188,34 @@ function keyOf({ idempotencyKey, idempotencyKeyLifetime }: Fields, place: FilePl
   };
 }
 
-function parseJob(job: unknown, place: FilePlace): JobSpec {
+function parseJob(job: unknown, place: FilePlace, role: JobRole): JobSpec {
   if (!isFields(job)) throw malformed(place, 'is not a mapping with a key exec, script, http or handler');
-  refuseMisplaced(job, place);
+  refuseMisplaced(job, place, role);
   if ('script' in job) {
-    refuseUnknown(job, [...JOB_KEYS, ...PROCESS_KEYS], place);
+    refuseUnknownInJob(job, [...JOB_KEYS, ...PROCESS_KEYS], place, role);
     return { ...parseOptions(job, place), ...parseTask(job, place) };
   }
   if ('image' in job && !TASK_KEYS.some((key) => key in job)) {
-    refuseUnknown(job, [...JOB_KEYS, ...PROCESS_KEYS], place);
+    refuseUnknownInJob(job, [...JOB_KEYS, ...PROCESS_KEYS], place, role);
     return { ...parseOptions(job, place), exec: parseEntrypoint(job, place) };
   }
-  refuseUnknown(job, JOB_KEYS, place);
+  refuseUnknownInJob(job, JOB_KEYS, place, role);
   const spec = withOwnFetch({ ...parseOptions(job, place), ...parseTask(job, place) }, job, place);
   return inOwnEnvironment(withOwnContainer(spec, job, place), job, place);
+}
+
+function refuseUnknownInJob(job: Fields, known: readonly string[], place: FilePlace, role: JobRole): void {
+  const unknown = Object.keys(job).find((key) => !known.includes(key));
+  if (unknown === undefined) return;
+  if ('exec' in job && PROCESS_KEYS.includes(unknown)) {
+    const advice = `write it inside exec, as in exec: {command: PROGRAM, ${unknown}: …}, or write script: in place of exec:`;
+    throw malformed(place.at(unknown, ''), `has the key ${unknown}: ${advice}`);
+  }
+  refuseUnknown(job, known, place, keysFor(role, known));
+}
+
+function parseOnFailure(job: unknown, place: FilePlace): JobSpec {
+  return parseJob(job, place, 'onFailure');
 }
 
 /**
@@ -251,7 +224,7 @@ function parseJob(job: unknown, place: FilePlace): JobSpec {
  */
 function parseOptions(job: Fields, place: FilePlace): JobOptions {
   const { exec: _exec, http: _http, handler: _handler, wait: _wait, retry: _retry, ...options } = job;
-  const own = { placementOptions, onFailure: parseJob, params: parseParameters, ...DEMAND_READERS };
+  const own = { placementOptions, onFailure: parseOnFailure, params: parseParameters, ...DEMAND_READERS };
   const read = { ...messageOf<JobOptions>('JobSpec', options, place, own), ...parseRetries(job, place) };
   if (job['name'] === undefined) return read;
   return { ...read, labels: { name: scalar(job['name'], place.at('name')), ...read.labels } };

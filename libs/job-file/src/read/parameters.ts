@@ -1,4 +1,5 @@
 import type { JobSpec, Parameter, ParameterType } from '@synod/client';
+import { plainBoolean, plainDate, plainInteger, plainNumber } from '../values/spellings.js';
 import { isFields, keysOf, malformed, refuseUnknown, scalar } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
@@ -11,7 +12,7 @@ const places = new WeakMap<Parameter, FilePlace>();
 
 /**
  * Parses a section such as `params: {region: {enum: [eu, us], default: eu}}`. Values are read as the text that was
- * typed. The list that `schedule show` prints is accepted too.
+ * typed, except that a parameter with a type accepts its other spellings, such as `FALSE`. The list that `schedule show` prints is accepted too.
  */
 export function parseParameters(params: unknown, place: FilePlace): Parameter[] {
   if (Array.isArray(params)) return params.map((listed, index) => parseListed(listed, place.at(index, '')));
@@ -35,18 +36,27 @@ function parseParameter(name: string, fields: unknown, place: FilePlace): Parame
     keysOf('Parameter').filter((key) => key !== 'name'),
     place,
   );
-  const { type, default: fallback, enum: choices, pattern, description } = fields;
+  const { type: givenType, default: fallback, enum: choices, pattern, description } = fields;
+  // The client checks the type's name.
+  const type = givenType === undefined ? undefined : (scalar(givenType, place.at('type')) as ParameterType);
+  const spell = (text: string) => plainValue(type, text);
   const parameter = {
     name,
-    // The client checks the type's name.
-    ...(type === undefined ? {} : { type: scalar(type, place.at('type')) as ParameterType }),
-    ...(fallback === undefined ? {} : { default: parseValue(fallback, place.at('default')) }),
-    ...(choices === undefined ? {} : { enum: parseChoices(choices, place.at('enum')) }),
+    ...(type === undefined ? {} : { type }),
+    ...(fallback === undefined ? {} : { default: spell(parseValue(fallback, place.at('default'))) }),
+    ...(choices === undefined ? {} : { enum: parseChoices(choices, place.at('enum')).map(spell) }),
     ...(pattern === undefined ? {} : { pattern: scalar(pattern, place.at('pattern')) }),
     ...(description === undefined ? {} : { description: scalar(description, place.at('description')) }),
   };
   places.set(parameter, place);
   return parameter;
+}
+
+function plainValue(type: ParameterType | undefined, text: string): string {
+  if (type === 'boolean') return plainBoolean(text);
+  if (type === 'integer') return plainInteger(text);
+  if (type === 'number') return plainNumber(text);
+  return type === 'date' ? plainDate(text) : text;
 }
 
 function parseValue(value: unknown, place: FilePlace): string {
@@ -64,6 +74,16 @@ function parseChoices(choices: unknown, place: FilePlace): string[] {
 /** Gives a job the parameters that are declared beside `jobs`, before any of its own. */
 export function withParameters(job: JobSpec, outer: readonly Parameter[]): JobSpec {
   return outer.length === 0 ? job : { ...job, params: [...outer, ...(job.params ?? [])] };
+}
+
+/** Accepts the other spellings of a parameter's type in the job's `paramValues`. */
+export function withPlainValues(job: JobSpec): JobSpec {
+  if (job.paramValues === undefined) return job;
+  const values = Object.entries(job.paramValues).map(([name, value]) => {
+    const type = job.params?.find((declared) => declared.name === name)?.type;
+    return [name, plainValue(type, String(value))] as const;
+  });
+  return { ...job, paramValues: Object.fromEntries(values) };
 }
 
 /** Gives a job those of the given values for which it declares a parameter. */

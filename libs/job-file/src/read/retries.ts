@@ -46,7 +46,8 @@ function noticeBareRetry(written: number, place: FilePlace): void {
   if (written < 0 || written > RETRY_ATTEMPTS_MAX) return;
   const tries = written === 0 ? DEFAULT_ATTEMPTS : written;
   const meaning = `${counted(tries, 'try', 'tries')} in all, so ${retriesText(tries - 1)}`;
-  const advice = `write retries: ${tries - 1} for the same, or retries: ${written} for ${retriesText(written)}`;
+  const asRetries = written < RETRY_ATTEMPTS_MAX ? `, or retries: ${written} for ${retriesText(written)}` : '';
+  const advice = `write retries: ${tries - 1} for the same${asRetries}`;
   place.notice(`has retry: ${written}, which means ${meaning}; ${advice}`);
 }
 

@@ -1,5 +1,4 @@
 import type { JobSpec, ScheduleDefinition } from '@synod/client';
-import { parseTime } from '../values/times.js';
 import { parseSet, type InSet } from './applied-set.js';
 import { ENVIRONMENT_KEYS, inOwnEnvironment } from './environment.js';
 import {
@@ -9,14 +8,15 @@ import {
   malformed,
   messageOf,
   needsOne,
-  parsed,
   refuseUnknown,
   scalar,
+  time,
   type Fields,
   type Reader,
 } from './fields.js';
 import type { FilePlace } from './file-place.js';
 import { refuseKeysOfJobs } from './foreign-keys.js';
+import { RUN_KEYS, type JobRole } from './job-keys.js';
 import { parseParameters } from './parameters.js';
 import { parseWebhook } from './webhook.js';
 
@@ -31,7 +31,7 @@ export interface ScheduleOfFile extends InSet {
 }
 
 /** Parses a job that is nested in a schedule or workflow. */
-export type JobReader = (job: unknown, place: FilePlace) => JobSpec;
+export type JobReader = (job: unknown, place: FilePlace, role: JobRole) => JobSpec;
 
 export const WHEN = ['cron', 'timeZone', 'dst', 'every', 'offset', 'everyMs', 'offsetMs'] as const;
 const KEYS: readonly string[] = [
@@ -51,6 +51,7 @@ const KEYS: readonly string[] = [
   'job',
   'jobs',
   ...ENVIRONMENT_KEYS,
+  ...RUN_KEYS,
   ...keysOf('ScheduleSpec').filter((key) => key !== ''),
 ];
 
@@ -72,18 +73,32 @@ export function parseSchedules(schedules: unknown, place: FilePlace, parseJob: J
 /** Parses the definition of one schedule. */
 export function parseSchedule(fields: unknown, at: FilePlace, parseJob: JobReader): ScheduleDefinition {
   if (!isFields(fields)) throw malformed(at, 'needs a mapping');
-  refuseKeysOfJobs(fields, at);
+  refuseKeysOfJobs(fields, KEYS, at, 'schedule');
   refuseUnknown(fields, KEYS, at);
   const { job, jobs, timing, ...rules } = fields;
   if (job === undefined && jobs === undefined) throw malformed(at, 'has no job: say what it runs');
   needsOne(fields, ['job', 'jobs'], at);
-  const twice = timing === undefined ? undefined : WHEN.find((key) => rules[key] !== undefined);
+  const spec = rulesOf(timing === undefined ? rules : withTiming(rules, timing, at), at);
+  return { ...spec, job: inOwnEnvironment(jobOf(fields, at, parseJob), fields, at) };
+}
+
+/** Parses a schedule's `job` or `jobs`, with the settings of the job that stand beside that key. */
+function jobOf({ job, jobs, ...others }: Fields, at: FilePlace, parseJob: JobReader): JobSpec {
+  const settings = Object.fromEntries(Object.entries(others).filter(([key]) => RUN_KEYS.includes(key)));
+  if (job === undefined) return parseJob({ jobs, ...settings }, at, 'scheduled');
+  if (!isFields(job)) return parseJob(job, at.at('job'), 'scheduled');
+  const twice = Object.keys(settings).find((key) => key in job);
+  if (twice !== undefined) throw malformed(at.at(twice, ''), `has ${twice} both inside and beside job: keep one`);
+  return parseJob({ ...job, ...settings }, at.at('job'), 'scheduled');
+}
+
+/** Adds the keys inside `timing` to the others. Only a schedule that runs on request has its time zone beside them. */
+function withTiming(rules: Fields, timing: unknown, at: FilePlace): Fields {
+  const inside = timingKeys(timing, at);
+  const isOnRequest = Object.keys(inside).length === 0;
+  const twice = WHEN.find((key) => rules[key] !== undefined && !(isOnRequest && key === 'timeZone'));
   if (twice !== undefined) throw malformed(at.at(twice, ''), `has timing, and ${twice} beside it: give one of them`);
-  const spec = rulesOf({ ...rules, ...(timing === undefined ? {} : timingKeys(timing, at)) }, at);
-  return {
-    ...spec,
-    job: inOwnEnvironment(job === undefined ? parseJob({ jobs }, at) : parseJob(job, at.at('job')), fields, at),
-  };
+  return { ...rules, ...inside };
 }
 
 /** Reads a `timing` key strictly, so that a mistake in it never gives a schedule that runs only on request. */
@@ -113,8 +128,7 @@ function besideJob(timing: unknown, at: FilePlace): Fields {
 /** Parses everything in a schedule except its job. */
 function rulesOf(fields: Fields, at: FilePlace): Omit<ScheduleDefinition, 'job'> {
   const { timeZone } = fields;
-  const bound: Reader = (value, place) =>
-    parsed(value, place, (text) => parseTime(text, timeZone === undefined ? undefined : () => scalar(timeZone, at)));
+  const bound: Reader = (value, place) => time(value, place, () => scalar(timeZone ?? 'UTC', at));
   const rules = messageOf<Partial<Record<string, unknown>>>('ScheduleSpec', fields, at, {
     startAtMs: bound,
     endAtMs: bound,
@@ -123,7 +137,9 @@ function rulesOf(fields: Fields, at: FilePlace): Omit<ScheduleDefinition, 'job'>
   });
   const { cron, everyMs: every, offsetMs: offset, dst, catchUpWindowMs } = rules;
   if (cron !== undefined || every !== undefined) needsOne({ cron, every }, ['cron', 'every'], at);
-  if (cron === undefined) refuseStray({ timeZone, dst }, 'cron', at);
+  if (cron === undefined) refuseStray({ dst }, 'cron', at);
+  if (every !== undefined && timeZone !== undefined)
+    throw malformed(at, 'has the key timeZone, which goes with cron: an interval counts in UTC, so write cron instead');
   if (every === undefined) refuseStray({ offset }, 'every', at);
   return { ...(catchUpWindowMs === undefined ? {} : { catchUp: 'window' }), ...rules };
 }

@@ -8,13 +8,9 @@ import { noticeComparedPaths } from './compared-paths.js';
 import { flag, isFields, malformed, parsed, scalar, textMap } from './fields.js';
 import type { Fields, Reader } from './fields.js';
 import type { FilePlace } from './file-place.js';
-import { refuseForeignKeys } from './foreign-keys.js';
+import { ORDER_KEYS, STEP_KEYS, TASK_KEYS } from './job-keys.js';
 import { jsonText } from './json-text.js';
 import type { JobReader } from './schedules.js';
-
-export const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
-export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
-export const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'wait', 'jobs'];
 
 /** One job from a job file, before its fields are parsed. */
 export interface ListedJob {
@@ -80,7 +76,7 @@ function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJo
   const always = givenAlways !== undefined && flag(givenAlways, place.at('always'));
   const step = {
     name,
-    job: parseJob(job, place),
+    job: parseJob(job, place, 'step'),
     ...(needs === undefined ? {} : { needs: needsOf(needs, always ? 'finished' : 'succeeded', place.at('needs')) }),
     ...(when === undefined ? {} : { when: filled(when, place.at('when')) }),
     ...(forEach === undefined ? {} : loopOf(forEach, place.at('forEach'))),
@@ -123,16 +119,6 @@ function filled(value: unknown, place: FilePlace): string {
   const text = scalar(value, place);
   if (text === '') throw malformed(place, 'is empty: name a result, or leave the key out');
   return text;
-}
-
-/**
- * Throws if a job has a key that doesn't belong there. That is a key from another workflow system, such as
- * `depends_on`, or a key that only workflow steps may have.
- */
-export function refuseMisplaced(job: Fields, place: FilePlace): void {
-  refuseForeignKeys(job, place);
-  const key = Object.keys(job).find((name) => ORDER_KEYS.includes(name));
-  if (key !== undefined) throw malformed(place.at(key, ''), `has the key ${key}, which is for the steps under jobs:`);
 }
 
 /**

@@ -1,6 +1,7 @@
 import type { WorkdaysSpec } from '@synod/client';
+import { plainDate } from '../values/spellings.js';
 import { parseSet, type InSet } from './applied-set.js';
-import { isFields, keysOf, malformed, messageOf, refuseUnknown } from './fields.js';
+import { isFields, keysOf, malformed, messageOf, refuseUnknown, scalar } from './fields.js';
 import type { FilePlace } from './file-place.js';
 
 /** A set of working days defined in a job file. */
@@ -22,6 +23,12 @@ export function parseWorkdays(sets: unknown, place: FilePlace): WorkdaysOfFile[]
     const { weekdays } = fields;
     if (Array.isArray(weekdays) && weekdays.length === 0)
       throw malformed(at.at('weekdays'), 'is empty: name at least one day');
-    return { place: at, ...parseSet(fields, at), name, spec: messageOf('WorkdaysSpec', fields, at) };
+    const spec = messageOf<WorkdaysSpec>('WorkdaysSpec', fields, at, { except: parseDates, also: parseDates });
+    return { place: at, ...parseSet(fields, at), name, spec };
   });
+}
+
+function parseDates(dates: unknown, place: FilePlace): string[] {
+  if (!Array.isArray(dates)) throw malformed(place, 'needs a list');
+  return dates.map((date, index) => plainDate(scalar(date, place.at(index, ''))));
 }

@@ -54,6 +54,8 @@ const FORMS: readonly string[] = [
   'notifications: {ops: {to: "mailto:ops@example.org", on: [failed]}}',
   'workdays: {de: {weekdays: [mon], except: [2026-12-25]}}',
   'schedules: {a: {every: 1h, window: 1d, from: 2026-12-24T00:00Z, job: {exec: ls}}, b: {jobs: [{exec: ls}], cwd: /tmp}}',
+  'schedules: {a: {timeZone: Asia/Tokyo, queue: q, onFailure: {exec: ls}, priority: 1_000, paused: n, jobs: [{exec: ls}]}}',
+  'schedules: {a: {every: 1d, from: 2026-12-24, timeout: 1h, labels: {a: b}, job: {exec: ls}}}',
   'schedules: {a: {timing: {cron: "@daily", timeZone: UTC}, job: {jobs: {a: {exec: ls}}}}}',
 ];
 

@@ -1,5 +1,6 @@
 import { ENVIRONMENT_KEYS } from '../read/environment.js';
-import { WHOLE_KEYS, WORKFLOW_KEYS } from '../read/job-file.js';
+import { WHOLE_KEYS } from '../read/job-file.js';
+import { WORKFLOW_KEYS } from '../read/job-keys.js';
 import { JOB, JOB_PROPERTIES, JOBS, PARAMS, SCHEMA_KEY, STEP } from './jobs.js';
 import { mapping, pick } from './messages.js';
 import { SECTIONS } from './sections.js';

@@ -1,7 +1,7 @@
 import { RETRY_ATTEMPTS_MAX } from '@synod/wire';
 import { CONTAINER_KEYS } from '../read/containers.js';
 import { ENVIRONMENT_KEYS } from '../read/environment.js';
-import { ORDER_KEYS, TASK_KEYS } from '../read/steps.js';
+import { ORDER_KEYS, TASK_KEYS } from '../read/job-keys.js';
 import { PROCESS_KEYS } from '../read/tasks.js';
 import { messageSchema, pick, propertiesOf } from './messages.js';
 import { EXEC_PROPERTIES, hasOneOfOrImage, TASK_PROPERTIES } from './tasks.js';

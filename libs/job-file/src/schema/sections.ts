@@ -1,4 +1,5 @@
 import { ENVIRONMENT_KEYS } from '../read/environment.js';
+import { RUN_KEYS } from '../read/job-keys.js';
 import { WHEN } from '../read/schedules.js';
 import { JOB_PROPERTIES } from './jobs.js';
 import { messageSchema, pick } from './messages.js';
@@ -42,7 +43,7 @@ const SCHEDULE: Schema = {
       type: 'string',
     }),
     job: ref('job'),
-    ...pick(JOB_PROPERTIES, ['jobs', 'params', ...ENVIRONMENT_KEYS]),
+    ...pick(JOB_PROPERTIES, ['jobs', 'params', ...ENVIRONMENT_KEYS, ...RUN_KEYS]),
     webhook: { ...messageSchema('WebhookSpec'), required: ['verify'] },
     paused: PAUSED,
     set: SET,

@@ -13,14 +13,14 @@ export const TEXT_MAP: Schema = mapOf(TEXT);
 
 export const FLAG: Schema = {
   type: ['boolean', 'string', 'integer'],
-  pattern: '^([Tt]rue|TRUE|[Ff]alse|FALSE|[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF|1|0)$',
+  pattern: '^([Tt]rue|TRUE|[Ff]alse|FALSE|[Yy]es|YES|[Nn]o|NO|[Oo]n|ON|[Oo]ff|OFF|[YyNn10])$',
   minimum: 0,
   maximum: 1,
 };
 
-export const INTEGER: Schema = { type: ['integer', 'string'], pattern: '^[-+]?[0-9]+$' };
+export const INTEGER: Schema = { type: ['integer', 'string'], pattern: '^[-+]?[0-9]+(_[0-9]+)*$' };
 
-export const WHOLE_NUMBER: Schema = { type: ['integer', 'string'], pattern: '^[+]?[0-9]+$', minimum: 0 };
+export const WHOLE_NUMBER: Schema = { type: ['integer', 'string'], pattern: '^[+]?[0-9]+(_[0-9]+)*$', minimum: 0 };
 
 /** A number needs a unit, unless it is 0. */
 export const DURATION: Schema = {

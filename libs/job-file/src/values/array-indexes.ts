@@ -81,7 +81,7 @@ function formulaAdvice(
 function listAdvice(indexes: readonly number[], maxRunning: number | undefined): string {
   const items = indexes.length > MAX_LISTED ? [...indexes.slice(0, MAX_LISTED), '…'] : indexes;
   const limit = maxRunning === undefined ? '' : ` and array: {maxRunning: ${maxRunning}}`;
-  return `in a job file, write forEach: [${items.join(', ')}]${limit}, and use $SYNOD_ITEM as the index`;
+  return `in a step of a job file, write forEach: [${items.join(', ')}]${limit}, and use $SYNOD_ITEM as the index`;
 }
 
 function arrayText(size: number, maxRunning: number | undefined, notation: Notation): string {

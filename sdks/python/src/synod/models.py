@@ -1100,7 +1100,8 @@ class ScheduleSpec(TypedDict, total=False):
     """A cron expression with five fields, or six with seconds first, or a macro such as `@daily`. An
     alternative to `timing`."""
     time_zone: str
-    """The IANA time zone name for `cron`. Defaults to UTC."""
+    """The IANA time zone name for `cron`. Defaults to UTC. In a schedule that runs only on request, it
+    decides the date of each run, and responses return it here."""
     dst: DstRule
     """How `cron` handles daylight saving changes."""
     every: dt.timedelta

@@ -5,7 +5,7 @@ import { timingOfRecord, zoneOf } from './schedule-timing.js';
 
 /** Returns the day of each time in the schedule's time zone. The state machine knows no zones, so commands carry them. */
 export function datesOf({ spec }: ScheduleRecord, timesMs: readonly number[]): readonly string[] {
-  const timeZone = zoneOf(timingOfRecord(spec.timing));
+  const timeZone = spec.timeZone ?? zoneOf(timingOfRecord(spec.timing));
   return timesMs.map((timeMs) => dateAt(timeMs, timeZone));
 }
 

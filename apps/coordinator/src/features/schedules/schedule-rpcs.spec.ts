@@ -104,7 +104,7 @@ describe('the schedule service', () => {
     [{ timing: {} }, 'spec.timing'],
     [{ timing: { onRequest: false } }, 'spec.timing'],
     [{ timing: { onRequest: true }, cron: '@daily' }, 'spec.timing'],
-    [{ timeZone: 'UTC' }, 'spec.time_zone'],
+    [{ timeZone: 'Europe/Atlantis' }, 'spec.time_zone'],
     [{ dst: 'DST_RULE_ONCE' as const }, 'spec.dst'],
     [{ offsetMs: SECOND }, 'spec.offset_ms'],
     [{ jitterMs: SECOND }, 'spec.jitter_ms'],

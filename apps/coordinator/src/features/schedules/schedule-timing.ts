@@ -1,6 +1,6 @@
 import { ContractError } from '@synod/contracts';
 import type { TimingFields, TimingQuery } from '@synod/contracts';
-import { CronError, nominalTimes, parseTiming, timingFieldOf } from '@synod/cron';
+import { CronError, nominalTimes, offsetMsAt, parseTiming, timingFieldOf } from '@synod/cron';
 import type { NominalTimes } from '@synod/base';
 import { ON_REQUEST_TIMING } from '@synod/jobs';
 import type { ScheduleRecord } from '@synod/jobs';
@@ -16,6 +16,17 @@ export function timesOfRequest({ timing, names }: TimingQuery): NominalTimes {
   } catch (error) {
     if (!(error instanceof CronError)) throw error;
     const violations = [{ field: names[timingFieldOf(error.facts)], description: error.message }];
+    throw new ContractError({ code: 'invalidRequest', violations }, error.message, { cause: error });
+  }
+}
+
+/** Throws `invalidRequest` unless the time zone of a schedule that runs only on request exists. */
+export function checkTimeZone(timeZone: string): void {
+  try {
+    offsetMsAt(0, timeZone);
+  } catch (error) {
+    if (!(error instanceof CronError)) throw error;
+    const violations = [{ field: 'spec.time_zone', description: error.message }];
     throw new ContractError({ code: 'invalidRequest', violations }, error.message, { cause: error });
   }
 }

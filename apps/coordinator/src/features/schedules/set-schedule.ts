@@ -3,7 +3,7 @@ import { formatTiming } from '@synod/cron';
 import { SECRET_MASK } from '@synod/jobs';
 import type { JobsView, SetSchedule } from '@synod/jobs';
 import type { WireSetScheduleRequest } from '@synod/wire';
-import { timesOfRequest } from './schedule-timing.js';
+import { checkTimeZone, timesOfRequest } from './schedule-timing.js';
 import { readableBy } from '../../api/rpc-context.js';
 import { checkStepsInSlices } from '../workflows/index.js';
 
@@ -41,5 +41,7 @@ async function commandOf(view: JobsView, request: WireSetScheduleRequest): Promi
   if (request.spec?.job?.workflow) await checkStepsInSlices(request.spec.job);
   const query = setScheduleFromWire(request);
   if (query.when !== undefined) timesOfRequest(query.when);
-  return readableBy(view, query.command(query.when && formatTiming(query.when.timing)));
+  const command = query.command(query.when && formatTiming(query.when.timing));
+  if (command.spec.timeZone !== undefined) checkTimeZone(command.spec.timeZone);
+  return readableBy(view, command);
 }

@@ -51,6 +51,13 @@ it.each([
   expect(jobs().map((job) => inputsOf(job)?.date)).toEqual([date]);
 });
 
+it('a trigger of a schedule without a timing is for the day in the schedule’s time zone', async () => {
+  start(13);
+  await define({ timeZone: 'Europe/Berlin' });
+  await run({});
+  expect(jobs().map((job) => inputsOf(job)?.date)).toEqual(['2026-03-29']);
+});
+
 it('a trigger at feature level 9 has no date', async () => {
   start(9);
   await define(NIGHTLY);

@@ -92,7 +92,10 @@ const webhook = added(since(10, webhookSpec));
 /** How many of the schedule's last runs are kept. Absent for the default, `DEFAULT_KEEP_RUNS`. */
 const keepRuns = added(since(13, count), 'keepRuns');
 
-export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params, webhook, keepRuns });
+/** The time zone of the runs' dates, in a schedule that runs only on request. Absent for UTC. */
+const timeZone = added(since(13, text), 'timeZone');
+
+export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params, webhook, keepRuns, timeZone });
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
@@ -105,6 +108,7 @@ export const scheduleSpec = record({
   params,
   webhook,
   keepRuns,
+  timeZone,
 });
 /** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;

@@ -120,6 +120,7 @@ function someScheduleSpec(situation: Situation): ScheduleSpec {
     ...(uses(situation, 10, view.workdaySet(workdays) === undefined ? 0.05 : 0.5) && { workdays }),
     ...(uses(situation, 10, 0.3) && { params: PARAMETERS }),
     ...(uses(situation, 13, 0.5) && { keepRuns: dice.integer(0, 3) }),
+    ...(view.featureLevel >= 13 && catchUp === 'none' && { timeZone: 'Asia/Tokyo' }),
     ...(uses(situation, 10, 0.5) && { webhook: { verify: 'token', key: dice.pick(['old', 'new']), keyGraceMs: 500 } }),
   });
 }

@@ -1,0 +1,60 @@
+import { CONTAINER_KEYS } from './containers.js';
+import { ENVIRONMENT_KEYS } from './environment.js';
+import { keysOf } from './fields.js';
+
+/** Where a job stands in its file, which decides the keys that it may have. */
+export type JobRole = 'submitted' | 'step' | 'scheduled' | 'onFailure';
+
+export const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
+export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
+export const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'wait', 'jobs'];
+
+export const JOB_KEYS: readonly string[] = [
+  'exec',
+  'script',
+  'http',
+  'handler',
+  'payload',
+  'secretPayload',
+  'retries',
+  'fetch',
+  ...CONTAINER_KEYS,
+  ...keysOf('JobSpec').filter((key) => key !== 'workflow'),
+  'jobs',
+  ...ENVIRONMENT_KEYS,
+  ...STEP_KEYS,
+];
+
+/** The settings of a whole workflow that suit every run of a schedule. They may stand beside its `jobs` or `job`. */
+export const RUN_KEYS: readonly string[] = [
+  'name',
+  'queue',
+  'labels',
+  'workerLabels',
+  'priority',
+  'timeout',
+  'delay',
+  'onFailure',
+  'waitForWorker',
+];
+
+/**
+ * The top-level keys of a job file that configure a whole workflow. They apply when the file's `jobs` are the steps of
+ * a workflow.
+ */
+export const WORKFLOW_KEYS: readonly string[] = [...RUN_KEYS, 'runAt', 'uniqueKey', 'onDuplicate', 'maxDelay'];
+
+const SUBMISSION_KEYS = ['uniqueKey', 'onDuplicate', 'maxDelay', 'maxDelayMs', 'params', 'paramValues'];
+
+/** The keys of a job that the cluster refuses in each role. Its messages say why, so the reader lets them pass. */
+const REFUSED_KEYS: Readonly<Record<JobRole, readonly string[]>> = {
+  submitted: [],
+  step: [...SUBMISSION_KEYS, 'onFailure', 'jobs'],
+  scheduled: [...SUBMISSION_KEYS, ...ORDER_KEYS, 'wait', 'runAt', 'runAtMs'],
+  onFailure: [...SUBMISSION_KEYS, ...ORDER_KEYS, 'wait', 'onFailure', 'jobs'],
+};
+
+/** Returns those of `keys` that work in a job with this role. */
+export function keysFor(role: JobRole, keys: readonly string[]): readonly string[] {
+  return keys.filter((key) => !REFUSED_KEYS[role].includes(key));
+}
