@@ -3,19 +3,18 @@
 schedules:
   first-pipeline:
     cron: '0 0 * * *'
-    catchUp: none
     jobs:
       print-date:
         exec: date
       sleep:
-        needs: [print-date]
+        needs: { print-date: ran }
         exec: sleep 0.2
         retries: 3
         retry: { backoff: fixed, initial: 5m }
       templated:
-        needs: [print-date]
-        # Prints the run's nominal date, and the date a week later.
+        needs: { print-date: ran }
+        # Prints the run's date, and the date a week later. That date is {{ ds }} of Airflow 3.
+        # Airflow 2's {{ ds }} is the day before: date -u -d "$SYNOD_DATE -1 day" +%F
         script: |
-          seconds=$((SYNOD_NOMINAL_TIME_MS / 1000))
-          date -u -d @$seconds +%F
-          date -u -d @$((seconds + 7 * 86400)) +%F
+          echo "$SYNOD_DATE"
+          date -u -d "$SYNOD_DATE +7 days" +%F

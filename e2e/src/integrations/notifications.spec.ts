@@ -97,6 +97,38 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     await cluster.client.schedules.delete('backup');
   });
 
+  it('name the day and the values of a run, which lists find by its date, and are not ended by another day', async () => {
+    const { client } = cluster;
+    const stdoutOf = async (line: string) => (await cluster.cli(line.split(' '))).stdout;
+    const jobs = '{approve: {wait: {prompt: Delete}}}';
+    await submit(`schedules: {orders: {params: {shop: {}}, jobs: ${jobs}}}`);
+    const runFor = async (date: string) =>
+      (await client.schedules.trigger('orders', { date, params: { shop: 'bern' } })).jobId ?? '';
+    const [monday, tuesday] = [await runFor('2025-03-03'), await runFor('2025-03-04')];
+
+    const waiting = await stdoutOf('jobs --awaiting-signal --date 2025-03-03');
+    expect(waiting).toMatch(new RegExp(`^JOB.*\\n${monday}.approve .* 2025-03-03 shop=bern .*\\n$`));
+    expect(await stdoutOf(`job show ${monday}.approve`)).toMatch(/^date: +2025-03-03\nparams: +shop=bern$/m);
+    expect(await stdoutOf(`job signal ${monday}.approve --reject`)).toContain('for 2025-03-03 shop=bern');
+    const began = await hook('Schedule orders failed for 2025-03-03');
+    expect(began).toMatchObject({ run: { date: '2025-03-03', params: { shop: 'bern' } } });
+
+    await client.signal(`${tuesday}.approve`);
+    await client.wait(tuesday);
+    const incidents = (await client.notifications.list())[0]?.incidents;
+    expect(incidents?.map(({ incidentKey }) => incidentKey)).toContain(began.incidentKey);
+    const listed = await fetch(`${cluster.httpOf('c1')}/v1/jobs?date=2025-03-04`);
+    expect(await listed.json()).toMatchObject({ jobs: [{ jobId: tuesday, state: 'succeeded' }] });
+    expect(await client.bulk.count({ date: '2025-03-04', childJobs: true })).toMatchObject({ total: 1 });
+    await expect(client.bulk.retry({ filter: { date: '' } })).rejects.toThrow('must be a day of the calendar');
+
+    expect(await stdoutOf('bulk retry --date 2025-03-03')).toBe(`${monday}\n`);
+    await client.signal(`${monday}.approve`);
+    const over = await hook('Over: Schedule orders has succeeded for 2025-03-03');
+    expect(over).toMatchObject({ incidentKey: began.incidentKey, failedRuns: [] });
+    await client.schedules.delete('orders');
+  });
+
   it('report a schedule that is late though nothing fails', async () => {
     await submit('schedules: {report: {every: 1s, late: 1s, paused: true, job: {exec: "true"}}}');
     expect(await hook('Schedule report is late')).toMatchObject({

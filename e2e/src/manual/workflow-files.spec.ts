@@ -70,10 +70,10 @@ describe('examples/workflows', () => {
     expect(await client.wait(ids[name] ?? '')).toMatchObject({ state: 'succeeded' });
   });
 
-  it('airflow-first-pipeline: steps know the time of their schedule, which survives an export', async () => {
+  it('airflow-first-pipeline: steps know the date of their run, which survives an export', async () => {
     const { jobId = '' } = await client.schedules.trigger('first-pipeline');
-    const { state, nominalMs = 0 } = await client.wait(jobId);
-    const days = [0, 7].map((later) => new Date(nominalMs + later * 86_400_000).toISOString().slice(0, 10));
+    const { state, date = '' } = await client.wait(jobId);
+    const days = [0, 7].map((later) => new Date(Date.parse(date) + later * 86_400_000).toISOString().slice(0, 10));
     expect([state, await output(`${jobId}.templated`)]).toEqual(['succeeded', days.join('\n')]);
     const { stdout } = await cluster.cli(['cluster', 'export']);
     expect((await cluster.cli(['submit', '-f', '-'], { stdin: stdout })).stderr).toContain(

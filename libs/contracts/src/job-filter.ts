@@ -1,7 +1,9 @@
 import type { JobFilter, JobState } from '@synod/jobs';
 import type { WireJobFilter } from '@synod/wire';
 import { jobStates } from './enums.js';
+import { DATE_FORM, isCalendarDay } from './parameter-values.js';
 import { readLabels } from './rules.js';
+import { shown } from './violations.js';
 import type { TextRule, Violations } from './violations.js';
 
 /** The rule for filter values. Any name is allowed: an unknown queue, for example, simply matches no jobs. */
@@ -23,6 +25,10 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
   if (wire.awaitingSignal && states.some((state) => state !== 'waiting')) {
     violations.add(prefix, 'states', 'can only be waiting for steps that await a signal: leave it out');
   }
+  const { date } = wire;
+  if (date !== undefined && !isCalendarDay(date)) {
+    violations.add(prefix, 'date', `must be ${DATE_FORM}, not ${shown(date)}`);
+  }
   return {
     // Naming the state keeps the search out of the job history.
     states: wire.awaitingSignal ? ['waiting'] : states,
@@ -33,6 +39,7 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
     ...(worker === '' ? {} : { worker }),
     ...(wire.childJobs ? { childJobs: true } : {}),
     ...(wire.awaitingSignal ? { awaitingSignal: true } : {}),
+    ...(date === undefined ? {} : { date }),
     ...(text === '' ? {} : { text }),
     ...(Object.keys(labels).length === 0 ? {} : { labels }),
   };

@@ -1,6 +1,6 @@
 import { unreachable } from '@synod/base';
 import type { JobRecord, JobSpec, RunInputs, Task } from '@synod/jobs';
-import { childName, durationMs, inputsOf, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
+import { childName, durationMs, inputsOf, scheduleIdOf, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
 import { messageBytes, REPLY_ITEM_MAX_BYTES } from '@synod/wire';
 import type { WireJobInput, WireStepStatusInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
@@ -67,8 +67,12 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   if (startMs !== undefined) wire.startedAtMs = startMs;
   const tookMs = durationMs(record);
   if (tookMs !== undefined) wire.durationMs = tookMs;
-  const date = inputsOf(record)?.date;
-  if (date !== undefined) wire.date = date;
+  // A child job has inputs only if its reader has added those of its run.
+  const inputs = record.part === undefined ? inputsOf(record) : record.spec.inputs;
+  if (inputs?.date !== undefined) wire.date = inputs.date;
+  if (inputs?.schedule !== undefined) wire.nominalMs = inputs.schedule.nominalMs;
+  const scheduleId = scheduleIdOf(record);
+  if (scheduleId !== undefined) wire.scheduleId = scheduleId;
   if (record.attemptsNotKept) wire.attemptsNotKept = true;
   const { part, parts, skipped } = record;
   const { task } = record.spec;

@@ -208,11 +208,13 @@ export type { ReviewIncidents, SetNotification } from './model/commands/notifica
 export { incidentDueMs, isRecovering } from './features/notifications/incidents.js';
 export { ALERTS } from './model/records/notification.js';
 export type {
+  EndedRun,
   FailedJob,
   IncidentRecord,
   NotificationRecord,
   NotificationSpec,
   OutboxMessage,
+  RunFacts,
   Subject,
   Alert,
 } from './model/records/notification.js';

@@ -42,6 +42,20 @@ describe('looking at jobs', () => {
     expect(Number(sinceMs)).toBeGreaterThanOrEqual(now - 5_400_000);
   });
 
+  it('jobs asks for a date, and names the day, the time and the parameters of each run', async () => {
+    await run('submit', '--', 'true');
+    const submitted = cli.cluster.jobs.get('j1') ?? {};
+    const nominalMs = String(new Date(2026, 11, 24, 2).getTime());
+    const spec = { ...submitted.spec, params: [{ name: 'shop' }], paramValues: { shop: 'x'.repeat(500) } };
+    cli.cluster.jobs.set('j2', { ...submitted, jobId: 'j2', nominalMs, date: '2026-12-24' });
+    cli.cluster.jobs.set('j3', { ...submitted, jobId: 'j3', nominalMs, date: '2025-03-03', spec });
+    cli.freshIo();
+    await run('jobs', '--date', '2026-12-24');
+    expect(cli.cluster.listed[0]).toMatchObject({ date: '2026-12-24' });
+    expect(cli.io.stdout.text).toMatch(/^j2 .* 2026-12-24 02:00 /m);
+    expect(cli.io.stdout.text).toMatch(/^j3 .* 2025-03-03 shop=x{40}[^x]/m);
+  });
+
   it('a job says where it comes from, in the table and alone', async () => {
     await run('submit', '--', 'true');
     const submitted = cli.cluster.jobs.get('j1') ?? {};

@@ -1,6 +1,7 @@
-import type { SignalOutcome } from '@synod/client';
+import { SynodClientError, type SignalOutcome } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { withExamples } from '../flags/flags.js';
+import { purposeText } from '../output/parameter-text.js';
 import type { CliSession } from '../session/session.js';
 
 interface SignalFlags {
@@ -32,8 +33,21 @@ export function addSignal(job: UsageCommand, session: CliSession): void {
     // An empty value usually comes from an unset shell variable, and a signal can't be corrected later.
     if (data === '') throw new UsageError({ code: 'missingValue' }, '--data is empty: give JSON, or leave it out');
     const { outcome } = await session.client.signal(jobId, { ...flags, dataText: data });
-    await session.show({ jobId, outcome }, () => outcomeText(jobId, outcome, flags.reject ? 'rejected' : 'approved'));
+    const run = session.structured ? '' : await runText(session, jobId);
+    const decision = flags.reject ? 'rejected' : 'approved';
+    await session.show({ jobId, outcome }, () => outcomeText(jobId, outcome, decision) + run);
   });
+}
+
+/** Says what the step's run is for. The signal has been given, so a failed look-up doesn't fail the command. */
+async function runText(session: CliSession, jobId: string): Promise<string> {
+  try {
+    const purpose = purposeText(await session.client.get(jobId));
+    return purpose === '' ? '' : `its run is for ${purpose}\n`;
+  } catch (error) {
+    if (error instanceof SynodClientError) return '';
+    throw error;
+  }
 }
 
 function outcomeText(jobId: string, outcome: SignalOutcome, decision: string): string {

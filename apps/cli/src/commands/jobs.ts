@@ -6,6 +6,7 @@ import { jobName, stateOf } from '../output/child-jobs-text.js';
 import { paintState } from '../output/colours.js';
 import { originText, taskWithProgress } from '../output/job-text.js';
 import { notKeptText } from '../output/not-kept-text.js';
+import { purposeColumns } from '../output/parameter-text.js';
 import { duration, localTime, shortLocalTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
@@ -30,13 +31,14 @@ export function addJobsCommand(root: UsageCommand, session: CliSession): void {
       'synod jobs --worker w1 --since 2026-12-24T02:00 --until 2026-12-24T03:00',
       "list a worker's jobs that were submitted during one hour",
     ],
+    ['synod jobs --schedule sales --date 2026-12-20', 'list the runs for one day, whenever they ran'],
     ['synod jobs --state failed --since 2h', 'list recent failures'],
     ['synod jobs --queue night --limit 10 --output json', "print a queue's ten newest jobs as JSON"],
   ]);
   addWatchFlag(command).action(async (flags: JobsFlags) =>
     watching(session, flags, async () => {
       const { jobs, notKept } = await list(session, flags);
-      await session.showList(jobs, columns(session), 'no jobs');
+      await session.showList(jobs, columns(session, jobs), 'no jobs');
       if (notKept !== undefined) session.note(notKeptText(notKept));
     }),
   );
@@ -58,13 +60,14 @@ async function list(session: CliSession, flags: JobsFlags): Promise<{ jobs: Job[
   return { jobs, notKept };
 }
 
-function columns(session: CliSession) {
+function columns(session: CliSession, jobs: readonly Job[]) {
   const { paint } = session;
   return [
     { title: 'job', value: (job: Job) => jobName(job) },
     { title: 'state', value: (job: Job) => paintState(paint, stateOf(job)) },
     { title: 'queue', value: (job: Job) => job.spec.queue ?? '', shrinks: true, dispensable: 4 },
     { title: 'task', value: (job: Job) => taskWithProgress(job), shrinks: true },
+    ...purposeColumns(jobs),
     { title: 'from', value: (job: Job) => originText(job) || '-', shrinks: true, dispensable: 0 },
     { title: 'worker', value: (job: Job) => job.attempts.at(-1)?.workerId ?? '-', shrinks: true, dispensable: 1 },
     { title: 'exit', value: exitOf, align: 'right' as const, dispensable: 3 },

@@ -3,6 +3,7 @@ import type { Job, Queue, QueueSettings, RateLimit } from '@synod/client';
 import { formatDuration, option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
 import { duration, localTime, shortLocalTime } from '../output/times.js';
+import { purposeColumns } from '../output/parameter-text.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
 import { addWatchFlag, watching, type WatchFlags } from '../waiting/watch.js';
@@ -179,6 +180,7 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
     const columns = [
       { title: 'job', value: (job: Job) => job.jobId },
       { title: 'state', value: (job: Job) => job.state },
+      ...purposeColumns(jobs),
       {
         title: 'finished',
         value: (job: Job) => localTime(job.finishedAtMs),

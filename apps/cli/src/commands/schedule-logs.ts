@@ -2,6 +2,7 @@ import type { Job, NotKept, Schedule } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
 import { notKeptText } from '../output/not-kept-text.js';
+import { parametersText } from '../output/parameter-text.js';
 import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
@@ -81,11 +82,13 @@ function hasStarted({ attempts, parts, state }: Job): boolean {
   return state !== 'waiting' && state !== 'expired';
 }
 
-function runText({ jobId, nominalMs, date, state, attempts, parts }: Job): string {
+function runText(job: Job): string {
+  const { jobId, nominalMs, date, state, attempts, parts } = job;
   const exitCode = attempts.at(-1)?.exitCode;
   const exit = exitCode === undefined ? '' : `, exit ${exitCode}`;
   const failure = parts?.failure ? `, ${parts.failure}` : '';
   const time = localTime(nominalMs);
   const otherDate = date === undefined || time.startsWith(date) ? '' : `, with the date ${date}`;
-  return `job ${jobId}, for ${time}${otherDate}: ${state}${exit}${failure}`;
+  const values = parametersText(job);
+  return `job ${jobId}, for ${time}${otherDate}${values && `, ${values}`}: ${state}${exit}${failure}`;
 }

@@ -11,6 +11,7 @@ export interface FilterFlags {
   readonly queue?: string;
   readonly label?: Record<string, string>;
   readonly schedule?: string;
+  readonly date?: string;
   readonly worker?: string;
   readonly text?: string;
   readonly childJobs?: boolean;
@@ -26,6 +27,7 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
     .option('--queue <name>', 'only jobs of this queue')
     .option('--label <key=value>', 'only jobs with this label; if repeated, all labels must match', keyValue('--label'))
     .option('--schedule <id>', 'only jobs that this schedule submitted')
+    .option('--date <day>', 'only jobs whose run is for this day, such as 2026-12-20, whenever it ran')
     .option('--worker <id>', 'only jobs that were assigned to this worker, even if they finished elsewhere')
     .option(
       '--text <text>',
@@ -47,6 +49,7 @@ export function filterOf(flags: FilterFlags): JobSetFilter {
     queue,
     label: labels,
     schedule,
+    date,
     worker,
     text,
     childJobs,
@@ -59,6 +62,7 @@ export function filterOf(flags: FilterFlags): JobSetFilter {
     queue,
     labels,
     schedule,
+    date,
     worker,
     text,
     childJobs,

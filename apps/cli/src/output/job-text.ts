@@ -129,7 +129,9 @@ function runLines({ parts, startedAtMs, durationMs }: Job): [string, string][] {
 function originLines(job: Job): [string, string][] {
   const { scheduleId, nominalMs } = job;
   const schedule: [string, string] = ['schedule', `${scheduleId}, for ${localTime(nominalMs)}`];
-  return [...(scheduleId === '' ? [] : [schedule]), ...sourceLines(job)];
+  // An onFailure job is not a run of the schedule, but has the nominal time of the run that failed.
+  const timeAlone: [string, string][] = nominalMs === undefined ? [] : [['for', localTime(nominalMs)]];
+  return [...(scheduleId === '' ? timeAlone : [schedule]), ...sourceLines(job)];
 }
 
 /** Returns the lines that show who submitted a job or defined a schedule, and from which file. */

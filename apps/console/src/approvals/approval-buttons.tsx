@@ -1,8 +1,11 @@
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
+import type { Job } from '../api/types.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
 import { Field, useFields } from '../components/fields.js';
+import { Facts } from '../components/layout.js';
+import { runFacts } from '../job/parameter-values.js';
 
 /** A workflow step that waits for a signal. */
 export interface Approval {
@@ -13,6 +16,8 @@ export interface Approval {
   readonly queue: string | undefined;
   /** The title of the step's workflow. */
   readonly run: string;
+  /** The workflow or the step's own job. Both have the run's date and parameters. */
+  readonly job: Job;
 }
 
 export function questionOf({ prompt, step }: Approval): string {
@@ -47,6 +52,7 @@ function SignalDialog({ approval, reject }: { approval: Approval; reject: boolea
         The step <strong>{approval.step}</strong> of {approval.run}{' '}
         {reject ? 'fails, and the steps that need its success don’t run.' : 'succeeds, and the workflow goes on.'}
       </p>
+      <Facts of={runFacts(approval.job)} />
       <Field label="Comment" hint="Optional. Kept with the step and in the audit log." {...bind('reason')} />
       {!reject && (
         <details>

@@ -6,6 +6,7 @@ import { Ago, Took } from '../components/marks.js';
 import { useParent } from '../job/job-crumbs.js';
 import { counted } from '../text/format.js';
 import { jobTitle } from '../text/job-title.js';
+import { timeOf } from '../text/times.js';
 import { ApprovalButtons, questionOf, type Approval } from './approval-buttons.js';
 
 const MAX_SHOWN_STEPS = 5;
@@ -16,7 +17,9 @@ export function WaitingStep({ job }: { job: Job }) {
   const workflow = useParent(job);
   const run = workflow ? jobTitle(workflow) : parent;
   return (
-    <ApprovalCard approval={{ jobId, step, prompt: spec?.wait?.prompt ?? '', queue: spec?.queue, run }}>
+    <ApprovalCard
+      approval={{ jobId, step, prompt: spec?.wait?.prompt ?? '', queue: spec?.queue, run, job: workflow ?? job }}
+    >
       Step <strong>{step}</strong> of <a href={withBase(path`/jobs/${parent}`)}>{run}</a> has waited for{' '}
       <Took fromMs={submittedAtMs} toMs={undefined} />
       {Number(waitsUntilMs) > 0 && (
@@ -33,7 +36,9 @@ export function WaitingStep({ job }: { job: Job }) {
 export function WaitingSteps({ workflow }: { workflow: Job }) {
   const run = jobTitle(workflow);
   const approvals = (workflow.parts?.steps ?? []).flatMap(({ jobId, name: step, awaitedSignal }) =>
-    awaitedSignal ? [{ jobId, step, prompt: awaitedSignal.prompt, queue: workflow.spec?.queue, run }] : [],
+    awaitedSignal
+      ? [{ jobId, step, prompt: awaitedSignal.prompt, queue: workflow.spec?.queue, run, job: workflow }]
+      : [],
   );
   return (
     <>
@@ -50,11 +55,13 @@ export function WaitingSteps({ workflow }: { workflow: Job }) {
 }
 
 function ApprovalCard({ approval, children }: { approval: Approval; children: Children }) {
+  const { nominalMs } = approval.job;
   return (
     <div class="card row spread approval">
       <div class="approval-text">
         <p class="approval-question">{questionOf(approval)}</p>
         <p class="muted">{children}</p>
+        {nominalMs && <p class="muted">Its run was scheduled for {timeOf(nominalMs)}.</p>}
       </div>
       <ApprovalButtons approval={approval} />
     </div>

@@ -22,7 +22,7 @@ import { Attempts } from './attempts.js';
 import { DataCards } from './data-cards.js';
 import { JobActions } from './job-actions.js';
 import { useJobCrumbs, useParent } from './job-crumbs.js';
-import { ParameterValues } from './parameter-values.js';
+import { runFacts } from './parameter-values.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
   const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], { busyMs: 2_000 });
@@ -140,9 +140,7 @@ function Origin({ job }: { job: Job }) {
             <a href={withBase(path`/jobs/${job.parent}`)}>{parent ? jobTitle(parent) : job.parent}</a>
           ),
           Schedule: job.scheduleId && <LinkTo section="schedules" id={job.scheduleId} />,
-          'Scheduled for': job.nominalMs && timeOf(job.nominalMs),
-          'For the day': job.date,
-          Parameters: spec && spec.params.length > 0 && <ParameterValues spec={spec} />,
+          ...runFacts(job),
           'Failure of': failed && <LinkTo section="jobs" id={failed} />,
           Submitted: timeOf(job.submittedAtMs),
           Started: job.parts && job.startedAtMs && timeOf(job.startedAtMs),

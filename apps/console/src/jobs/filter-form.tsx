@@ -43,6 +43,7 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
         <div class="fields">
           <Field label="Queue" {...bind('queue')} />
           <Field label="Schedule" {...bind('schedule')} />
+          <Field label="For the day" type="date" {...bind('date')} />
           <Field label="Worker" {...bind('worker')} />
           <Field label="Labels" placeholder="team=red, env=prod" {...bind('labels')} />
           <Field label="Submitted since" type="datetime-local" {...bind('since')} />

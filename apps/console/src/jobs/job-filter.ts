@@ -11,6 +11,7 @@ export function filterOf(parameters: URLSearchParams) {
     text: one('text'),
     queue: one('queue'),
     schedule: one('schedule'),
+    date: one('date'),
     worker: one('worker'),
     childJobs: one('childJobs') === 'true' ? 'true' : '',
     since: isoOf(one('since')),
@@ -34,11 +35,12 @@ function parseTime(text: string): number {
 }
 
 /** Converts a filter to the form that the body of a bulk request uses. */
-export function filterBody({ labels, since, until, childJobs, ...others }: JobFilter): object {
+export function filterBody({ labels, since, until, childJobs, date, ...others }: JobFilter): object {
   const timeMs = (text: string) => (text === '' ? undefined : String(Date.parse(text)));
   const pairs = labels.map((label) => label.split('=')).map(([key = '', ...value]) => [key, value.join('=')] as const);
   return {
     ...others,
+    date: date || undefined,
     childJobs: childJobs !== '',
     labels: Object.fromEntries(pairs),
     sinceMs: timeMs(since),

@@ -490,6 +490,8 @@ export interface JobFilter {
   readonly childJobs?: boolean;
   /** If true, selects only the workflow steps that are waiting for a signal. */
   readonly awaitingSignal?: boolean;
+  /** Only jobs whose run is for this day, such as 2026-12-20. See Job.date. */
+  readonly date?: string;
 }
 
 /** Describes how, where and when a job runs. */
@@ -1526,11 +1528,11 @@ export interface Job {
   readonly waitsUntilMs: number | undefined;
   /** When the job was last retried manually, in Unix milliseconds. */
   readonly retriedAtMs: number | undefined;
-  /** The schedule that submitted the job. Empty for other jobs. */
+  /** The schedule that submitted the job, or its workflow or array. Empty for other jobs. */
   readonly scheduleId: string;
   /**
-   * The scheduled time that the job was submitted for, in Unix milliseconds. Set only if a schedule submitted the
-   * job.
+   * The scheduled time that the job's run is for, in Unix milliseconds. Set for a run of a schedule, its child
+   * jobs and its `onFailure` job.
    */
   readonly nominalMs: number | undefined;
   /**
@@ -1566,8 +1568,8 @@ export interface Job {
   readonly durationMs?: number | undefined;
   /**
    * The day that a scheduled job runs for, such as 2026-12-20: the date of `nominalMs` in the schedule's time
-   * zone, unless a trigger gave another. A command gets it as `SYNOD_DATE`. Unset for a child job, which gets its
-   * parent's.
+   * zone, unless a trigger gave another. A command gets it as `SYNOD_DATE`. A child job has its run's date, and
+   * in `spec` its run's parameters.
    */
   readonly date?: string | undefined;
   /** The signal that a `wait` step was given. If the step's turn has not come yet, the signal is kept until then. */

@@ -83,7 +83,7 @@ export class TestJobs {
     return recordOf(this.find(jobId).job);
   }
 
-  *list({ states, queue, labels = {}, awaitingSignal }: JobFilter): Generator<Job, void, undefined> {
+  *list({ states, queue, labels = {}, awaitingSignal, date }: JobFilter): Generator<Job, void, undefined> {
     // Only the steps of a workflow wait for signals, and there are no workflows here.
     if (awaitingSignal) return;
     for (const jobId of [...this.jobs.keys()].reverse()) {
@@ -91,6 +91,7 @@ export class TestJobs {
       const job = this.get(jobId);
       if (states !== undefined && !states.includes(job.state)) continue;
       if (queue !== undefined && job.spec.queue !== queue) continue;
+      if (date !== undefined && job.date !== date) continue;
       if (Object.entries(labels).every(([name, value]) => job.spec.labels?.[name] === value)) yield job;
     }
   }

@@ -2297,6 +2297,7 @@ export interface GivenJobFilter {
   readonly text?: string | undefined;
   readonly childJobs?: boolean | undefined;
   readonly awaitingSignal?: boolean | undefined;
+  readonly date?: string | undefined;
 }
 
 export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
@@ -2311,6 +2312,7 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
     text: given.text,
     childJobs: given.childJobs,
     awaitingSignal: given.awaitingSignal,
+    date: given.date,
   };
 }
 
@@ -2765,6 +2767,7 @@ export interface GivenListJobsRequest {
   readonly parent?: string | undefined;
   readonly childJobs?: boolean | undefined;
   readonly awaitingSignal?: boolean | undefined;
+  readonly date?: string | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -2783,6 +2786,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     parent: given.parent,
     childJobs: given.childJobs,
     awaitingSignal: given.awaitingSignal,
+    date: given.date,
   };
 }
 

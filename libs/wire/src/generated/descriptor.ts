@@ -4980,6 +4980,11 @@ const schema: unknown = {
                   "oneof": [
                     "untilMs"
                   ]
+                },
+                "_date": {
+                  "oneof": [
+                    "date"
+                  ]
                 }
               },
               "fields": {
@@ -5046,6 +5051,13 @@ const schema: unknown = {
                 "awaitingSignal": {
                   "type": "bool",
                   "id": 80
+                },
+                "date": {
+                  "type": "string",
+                  "id": 130,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -6010,6 +6022,11 @@ const schema: unknown = {
                   "oneof": [
                     "untilMs"
                   ]
+                },
+                "_date": {
+                  "oneof": [
+                    "date"
+                  ]
                 }
               },
               "fields": {
@@ -6060,6 +6077,13 @@ const schema: unknown = {
                 "awaitingSignal": {
                   "type": "bool",
                   "id": 80
+                },
+                "date": {
+                  "type": "string",
+                  "id": 130,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

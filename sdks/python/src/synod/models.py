@@ -857,6 +857,8 @@ class JobFilter(TypedDict, total=False):
     """If true, selects the steps and array tasks that workers run, in place of their workflows and arrays."""
     awaiting_signal: bool
     """If true, selects only the workflow steps that are waiting for a signal."""
+    date: str
+    """Only jobs whose run is for this day, such as 2026-12-20. See Job.date."""
 
 
 class ListOptions(TypedDict, total=False):
@@ -891,6 +893,8 @@ class ListOptions(TypedDict, total=False):
     """If true, selects the steps and array tasks that workers run, in place of their workflows and arrays."""
     awaiting_signal: bool
     """If true, selects only the workflow steps that are waiting for a signal."""
+    date: str
+    """Only jobs whose run is for this day, such as 2026-12-20. See Job.date."""
 
 
 class CancelOptions(TypedDict, total=False):
@@ -1262,9 +1266,10 @@ class Job:
     retried_at: dt.datetime | None = None
     """When the job was last retried manually."""
     schedule_id: str = ""
-    """The schedule that submitted the job. Empty for other jobs."""
+    """The schedule that submitted the job, or its workflow or array. Empty for other jobs."""
     nominal: dt.datetime | None = None
-    """The scheduled time that the job was submitted for. Set only if a schedule submitted the job."""
+    """The scheduled time that the job's run is for. Set for a run of a schedule, its child jobs and its
+    on_failure job."""
     submitter: str = ""
     """Who submitted the job, such as `anna@web1`. The client supplies this value, and the cluster doesn't
     verify it. May be empty."""
@@ -1288,8 +1293,8 @@ class Job:
     then."""
     date: str | None = None
     """The day that a scheduled job runs for, such as 2026-12-20: the date of `nominal` in the schedule's
-    time zone, unless a trigger gave another. A command gets it as `SYNOD_DATE`. Unset for a child job,
-    which gets its parent's."""
+    time zone, unless a trigger gave another. A command gets it as `SYNOD_DATE`. A child job has its
+    run's date, and in `spec` its run's parameters."""
     signal: Signal | None = None
     """The signal that a `wait` step was given. If the step's turn has not come yet, the signal is kept
     until then."""

@@ -29,6 +29,7 @@ import type { DeleteModules } from './delete-job.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { matchingJobs } from './matching-jobs.js';
+import { matchingChildDates } from './runs-of-children.js';
 import { jobsOnlyInStore } from './stored-jobs.js';
 import type { StoredJobsModules } from './stored-jobs.js';
 
@@ -238,7 +239,7 @@ async function act(
 ): Promise<{ result: WireBulkResultInput }> {
   await modules.reads.pass(leaderWaitMs(call.remainingMs));
   const byFilter = selection.jobIds.length === 0;
-  const wanted = withStates(selection, action);
+  const wanted = withStates({ ...selection, filter: matchingChildDates(modules, selection.filter) }, action);
   const found: Found = byFilter ? await find(modules, wanted, action, call) : { jobIds: selection.jobIds, skipped: [] };
   const { jobIds: chosen, skipped, nextCursor } = found;
   const rest = nextCursor === undefined ? { more: false } : { more: true, nextCursor };

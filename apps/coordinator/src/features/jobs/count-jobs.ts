@@ -14,8 +14,10 @@ import { defineRpcs } from '../../api/rpc.js';
 import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { matchingJobs } from './matching-jobs.js';
 import type { MatchingModules } from './matching-jobs.js';
+import { matchingChildDates } from './runs-of-children.js';
+import type { RunLookupModules } from './runs-of-children.js';
 
-type CountModules = MatchingModules & Pick<RpcContext, 'reads'> & { readonly ownHistory: Horizons };
+type CountModules = MatchingModules & RunLookupModules & Pick<RpcContext, 'reads'> & { readonly ownHistory: Horizons };
 
 const MAX_GROUPS = 1_000;
 /** Counting stops this long before the caller's deadline and returns a partial result. */
@@ -63,7 +65,7 @@ async function countJobs(
   let total = 0;
   let batches = 0;
   let partial = false;
-  for await (const jobs of matchingJobs(modules, filter, call)) {
+  for await (const jobs of matchingJobs(modules, matchingChildDates(modules, filter), call)) {
     total += jobs.length;
     if (groupBy !== undefined)
       for (const key of jobs.map<string>(GROUP_OF[groupBy])) counts.set(key, (counts.get(key) ?? 0) + 1);

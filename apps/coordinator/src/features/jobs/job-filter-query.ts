@@ -1,7 +1,17 @@
 import { time } from '../../api/http/query-time.js';
 
 /** The fields of a job filter that an HTTP query may have. */
-export const FILTER_FIELDS = ['states', 'queue', 'labels', 'schedule', 'worker', 'text', 'childJobs', 'awaitingSignal'];
+export const FILTER_FIELDS = [
+  'states',
+  'queue',
+  'labels',
+  'schedule',
+  'date',
+  'worker',
+  'text',
+  'childJobs',
+  'awaitingSignal',
+];
 
 export const SUBMITTED_TIMES = {
   since: time('Only jobs that were submitted at this time or later'),

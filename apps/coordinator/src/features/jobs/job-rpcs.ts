@@ -55,6 +55,7 @@ import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { historyIncomplete } from './matching-jobs.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission, readSubmission } from './read-submission.js';
+import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
 import type { StoredJobsModules } from './stored-jobs.js';
 import { roomFor, submissionsIn } from './stream-submissions.js';
 import type { StreamedSubmission } from './stream-submissions.js';
@@ -157,7 +158,8 @@ export function jobRpcs(modules: JobRpcModules) {
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         if (request.waitMs > 0) await untilEnded(modules, jobId, call, request.waitMs);
         const memory = await beginRead(modules, call);
-        const record = await knownJob(modules, jobId, call);
+        const known = await knownJob(modules, jobId, call);
+        const record = await withRunInputs(known, modules.findJob, (spec) => maySeeSpec(call, spec));
         await memory.count(estimateShownJob(record));
         const [job] = await withPendingReasons(modules.view, [jobToWire(record)]);
         return { job: job ?? null };
@@ -285,7 +287,9 @@ async function listHere(
   call: CallContext,
 ): Promise<WireListJobsResponseInput> {
   const memory = await beginRead(modules, call, PAGE_MAX_BYTES);
-  const { jobs, nextPageToken } = await pageOf(modules, query, call, memory.count);
+  const filter = matchingChildDates(modules, query.filter);
+  const page = await pageOf(modules, { ...query, filter }, call, memory.count);
+  const { jobs, nextPageToken } = await pageWithRunInputs(modules, page, query, (spec) => maySeeSpec(call, spec));
   memory.keepOnly(estimateBytes(jobs));
   // A list of child jobs has an entry for each child, whether or not its record is kept.
   const notKept = query.filter.parent === undefined ? notKeptOf(modules.history, query.filter, call) : undefined;

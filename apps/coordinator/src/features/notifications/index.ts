@@ -14,6 +14,7 @@ import { NotificationDispatcher } from './notification-dispatcher.js';
 import { addNotificationMetrics } from './notification-metrics.js';
 import { notificationRpcs } from './notification-rpcs.js';
 import type { NotifySettings } from './notify-options.js';
+import { scheduleDays } from './run-text.js';
 import { sender } from './send.js';
 import { notificationWarnings } from './set-notification.js';
 
@@ -51,9 +52,9 @@ export function notificationsFeature(
   const { clusterId, nodeId: coordinatorId } = kernel.identity;
   const wallMs = () => clock.wallMs();
   const send = sender(smtp, wallMs);
+  const source = { clusterId, consoleUrl, findScheduleDay: scheduleDays(view) };
   const dispatcher = new NotificationDispatcher({
-    clusterId,
-    consoleUrl,
+    ...source,
     view,
     send,
     failedChild: (incident) => failedChildOf({ view, findJob, readChildren }, incident),
@@ -107,7 +108,7 @@ export function notificationsFeature(
   const warnings: NotificationWarnings = (spec) => notificationWarnings({ canMail, makesPlainBackups }, spec);
   return {
     exports: { warnings },
-    rpcs: notificationRpcs({ clusterId, consoleUrl, view, reads, propose, send, canMail, makesPlainBackups, wallMs }),
+    rpcs: notificationRpcs({ ...source, view, reads, propose, send, canMail, makesPlainBackups, wallMs }),
     leaderTasks: [dispatcher, monitor, componentAlerts],
     metrics: (registry) => addNotificationMetrics(registry, view),
   } satisfies Feature;

@@ -3,6 +3,8 @@ import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Alert } from '@
 import { keyWarning, warningText } from '../backlog/index.js';
 import { splitComponentId } from './component-ids.js';
 import type { FailedChild } from './failed-child.js';
+import { messageFailedRuns, messageRun, RunText } from './run-text.js';
+import type { FindScheduleDay, MessageFailedRun, MessageRun } from './run-text.js';
 
 /** The message that a receiver gets. A webhook gets exactly this object as JSON. */
 export interface Message {
@@ -25,6 +27,9 @@ export interface Message {
   readonly workers?: IncidentRecord['facts']['workers'];
   readonly job?: MessageJob | undefined;
   readonly wait?: MessageWait | undefined;
+  /** The run that failed or waits. At the end of an incident about a schedule, the run that has succeeded. */
+  readonly run?: MessageRun | undefined;
+  readonly failedRuns?: readonly MessageFailedRun[] | undefined;
 }
 
 /** A step that waits for a signal, or has stopped waiting. */
@@ -51,6 +56,7 @@ export interface MessageSource {
   readonly clusterId: string;
   /** Returns undefined if there is no console to link to. */
   readonly consoleUrl: () => string | undefined;
+  readonly findScheduleDay?: FindScheduleDay;
 }
 
 const LINES_OF_EACH_STREAM = 10;
@@ -62,13 +68,14 @@ export function incidentKeyOf(clusterId: string, { order }: IncidentRecord): str
 
 export function messageOf(
   { order, phase, incident }: OutboxMessage,
-  { clusterId, consoleUrl }: MessageSource,
+  { clusterId, consoleUrl, findScheduleDay }: MessageSource,
   child?: FailedChild,
 ): Message {
   const { subject, facts, notification, sinceMs, count } = incident;
   const base = consoleUrl();
   const job = phase === 'over' || facts.job === undefined ? undefined : messageJob(facts.job, child);
   const wait = messageWait(incident);
+  const runs = new RunText(incident, findScheduleDay);
   return {
     id: `${clusterId}-m${order}`,
     incidentKey: incidentKeyOf(clusterId, incident),
@@ -77,9 +84,15 @@ export function messageOf(
     notification,
     title:
       phase === 'over'
-        ? titleOfEnd(incident)
-        : `${titleOf(incident)}${phase === 'continues' ? ` (${count} times so far)` : ''}`,
-    details: [...(job ? jobDetails(job) : []), ...(wait ? waitDetails(wait) : []), ...details(incident, phase)],
+        ? titleOfEnd(incident, runs)
+        : `${problemOf(incident, runs)}${phase === 'continues' ? ` (${count} times so far)` : ''}`,
+    details: [
+      ...runs.runDetails(),
+      ...(job ? jobDetails(job) : []),
+      ...(wait ? waitDetails(wait) : []),
+      ...details(incident, phase),
+      ...runs.undoneDetails(job?.jobId),
+    ],
     timeMs: incident.toldAtMs,
     sinceMs,
     count,
@@ -90,6 +103,8 @@ export function messageOf(
     workers: facts.workers,
     job,
     wait,
+    run: messageRun(incident),
+    failedRuns: messageFailedRuns(incident),
   };
 }
 
@@ -111,18 +126,22 @@ export function testMessage(notification: string, timeMs: number, { clusterId, c
 }
 
 /** Describes an incident in one line. */
-export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] } }: IncidentRecord): string {
+export function titleOf(incident: IncidentRecord, { findScheduleDay }: MessageSource): string {
+  return problemOf(incident, new RunText(incident, findScheduleDay));
+}
+
+function problemOf({ subject: { trouble, kind, id }, facts: { workers = [] } }: IncidentRecord, runs: RunText): string {
   switch (kind) {
     case 'schedule':
-      return `Schedule ${id} ${trouble === 'late' ? 'is late' : 'failed'}`;
+      return `Schedule ${id} ${trouble === 'late' ? 'is late' : 'failed'}${runs.ofProblem()}`;
     case 'queue':
-      return `A job of the queue ${id} failed`;
+      return `A job of the queue ${id} failed${runs.ofRun()}`;
     case 'workers':
       return workers.length === 1 ? `Worker ${workers[0]?.workerId} was lost` : 'Workers were lost';
     case 'member':
       return `The cluster is short of the coordinator ${id}`;
     case 'step':
-      return `Step ${id} waits for a signal`;
+      return `Step ${id} waits for a signal${runs.ofRun()}`;
     case 'backlog':
       return 'The cluster is running out of room for jobs';
     case 'component':
@@ -134,14 +153,14 @@ export function titleOf({ subject: { trouble, kind, id }, facts: { workers = [] 
   }
 }
 
-function titleOfEnd(incident: IncidentRecord): string {
+function titleOfEnd(incident: IncidentRecord, runs: RunText): string {
   const {
     subject: { kind, id },
     ends,
   } = incident;
-  if (ends?.ending !== 'recovered') return `Closed: ${titleOf(incident)}`;
-  if (kind === 'schedule') return `Over: Schedule ${id} has succeeded`;
-  if (kind === 'step') return `Over: Step ${id} no longer waits for a signal`;
+  if (ends?.ending !== 'recovered') return `Closed: ${problemOf(incident, runs)}`;
+  if (kind === 'schedule') return `Over: Schedule ${id} has succeeded${runs.ofRun()}`;
+  if (kind === 'step') return `Over: Step ${id} no longer waits for a signal${runs.ofRun()}`;
   if (kind === 'backlog') return 'Over: The cluster has room for jobs again';
   if (kind === 'component') return `Over: ${componentText(id)} works again`;
   if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed again`;

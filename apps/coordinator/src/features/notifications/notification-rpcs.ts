@@ -165,7 +165,7 @@ function list(modules: NotificationRpcModules): WireNotificationInput[] {
       .map((incident) => ({
         incidentKey: incidentKeyOf(modules.clusterId, incident),
         trouble: incident.subject.trouble,
-        subject: titleOf(incident),
+        subject: titleOf(incident, modules),
         sinceMs: incident.sinceMs,
         count: incident.count,
       })),

@@ -1,11 +1,13 @@
-import { FAIR_POOLS_LEVEL, NOTIFICATIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { FAIR_POOLS_LEVEL, NOTIFICATIONS_LEVEL, RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobRecord, JobSpec, JobState } from '../../model/records/job.js';
 import type { KeyKind } from '../../model/records/idempotency-key.js';
 import { signalText } from '../../model/records/signal.js';
 import { successOwedAfterMs } from '../../model/records/schedule.js';
+import type { ScheduleResults } from '../../model/records/schedule.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ReviewIncidents } from '../../model/commands/notification-commands.js';
+import { coveredThroughMs } from './failed-runs.js';
 import {
   end,
   recordOccurrence,
@@ -15,6 +17,9 @@ import {
   recovered,
   settleDueIncidents,
 } from './incidents.js';
+import { factsOfRun } from './run-facts.js';
+import { failedRunsAfter, settleFailures, settleLateness, successOf } from './schedule-runs.js';
+import type { FinishedRun } from './schedule-runs.js';
 import type {
   Facts,
   FailedJob,
@@ -38,6 +43,7 @@ const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
 const BACKLOG: Subject = { trouble: 'cluster', kind: 'backlog', id: '' };
 
 const ofSchedule = (alert: Alert, id: string): Subject => ({ trouble: alert, kind: 'schedule', id });
+const ofQueue = ({ spec }: JobEntry): Subject => ({ trouble: 'failed', kind: 'queue', id: spec.queue });
 const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
 const ofComponent = (id: string): Subject => ({ trouble: 'cluster', kind: 'component', id });
 const ofStep = ({ part }: JobEntry): Subject => ({
@@ -48,25 +54,35 @@ const ofStep = ({ part }: JobEntry): Subject => ({
 
 /** Raises or clears alerts for a job that has reached its final state. */
 export function noteJobEnd(state: JobsState, job: JobEntry): void {
-  const scheduleId = recordScheduleResult(state, job);
-  const hasFailed = (job.state === 'failed' || job.state === 'expired') && !job.cancelRequested;
-  if (!hasFailed && (job.state !== 'succeeded' || state.incidents.size === 0)) return;
-  const subject: Subject =
-    scheduleId === undefined
-      ? { trouble: 'failed', kind: 'queue', id: job.spec.queue }
-      : ofSchedule('failed', scheduleId);
-  if (!hasFailed && scheduleId !== undefined) {
-    for (const incident of [
-      ...openIncidentsFor(state, subject),
-      ...openIncidentsFor(state, ofSchedule('late', scheduleId)),
-    ])
-      recovered(state, incident);
+  const finished = finishedRunOf(state, job);
+  if (finished !== undefined) recordScheduleResult(state, finished);
+  if ((job.state === 'failed' || job.state === 'expired') && !job.cancelRequested) noteFailure(state, job, finished);
+  if (job.state !== 'succeeded' || state.incidents.size === 0) return;
+  if (finished !== undefined) return noteSuccessfulRun(state, finished);
+  for (const name of subscribers(state, 'failed', job.spec, job.firing?.scheduleId)) {
+    recovered(state, openIncident(state, name, ofQueue(job)));
+  }
+}
+
+function noteFailure(state: JobsState, job: JobEntry, finished: FinishedRun | undefined): void {
+  const subject = finished === undefined ? ofQueue(job) : ofSchedule('failed', finished.schedule.scheduleId);
+  for (const name of subscribers(state, 'failed', job.spec, job.firing?.scheduleId)) {
+    const listsRuns = finished !== undefined && state.featureLevel >= RUN_ALERTS_LEVEL;
+    const runs = listsRuns && { failedRuns: failedRunsAfter(state, openIncident(state, name, subject), finished) };
+    recordOccurrence(state, name, subject, { job: describe(state, job), ...factsOfRun(state, job), ...runs });
+  }
+}
+
+function noteSuccessfulRun(state: JobsState, finished: FinishedRun): void {
+  const { scheduleId } = finished.schedule;
+  const failed = openIncidentsFor(state, ofSchedule('failed', scheduleId));
+  const late = openIncidentsFor(state, ofSchedule('late', scheduleId));
+  if (state.featureLevel < RUN_ALERTS_LEVEL) {
+    for (const incident of [...failed, ...late]) recovered(state, incident);
     return;
   }
-  for (const name of subscribers(state, 'failed', job.spec, job.firing?.scheduleId)) {
-    if (hasFailed) recordOccurrence(state, name, subject, { job: describe(state, job) });
-    else recovered(state, openIncident(state, name, subject));
-  }
+  for (const incident of failed) settleFailures(state, incident, finished);
+  for (const incident of late) settleLateness(state, incident, finished);
 }
 
 /**
@@ -117,7 +133,8 @@ export function noteSignalWanted(state: JobsState, workflow: JobEntry, step: Job
   const names = [workflow, step].flatMap(({ spec }) => subscribers(state, 'signal', spec, workflow.firing?.scheduleId));
   const place = state.featureLevel >= FAIR_POOLS_LEVEL ? { queue: workflow.terms.queue } : {};
   const wait = { prompt, untilMs: step.waitsUntilMs, outcome: '', ...place };
-  for (const name of new Set(names)) recordOccurrence(state, name, ofStep(step), { wait });
+  for (const name of new Set(names))
+    recordOccurrence(state, name, ofStep(step), { wait, ...factsOfRun(state, workflow) });
 }
 
 /** Ends the alerts for a step that stops waiting for a signal, and is about to finish in the state `final`. */
@@ -125,7 +142,7 @@ export function noteWaitEnd(state: JobsState, step: JobEntry, final: JobState): 
   const outcome = final === 'cancelled' ? final : step.signal ? signalText(step.signal) : step.cancelReason;
   for (const incident of openIncidentsFor(state, ofStep(step))) {
     const { wait } = incident.facts;
-    end(state, { ...incident, facts: wait ? { wait: { ...wait, outcome } } : {} }, 'recovered');
+    end(state, { ...incident, facts: wait ? { ...incident.facts, wait: { ...wait, outcome } } : {} }, 'recovered');
   }
 }
 
@@ -170,18 +187,27 @@ function recordOngoing(state: JobsState, name: string, subject: Subject, facts: 
   if (known === undefined || isRecovering(known)) recordOccurrence(state, name, subject, facts);
 }
 
-/**
- * If a schedule created this job, stores the job's result in that schedule's record. Returns the schedule's id, or
- * undefined if nothing was stored.
- */
-function recordScheduleResult(state: JobsState, job: JobEntry): string | undefined {
-  const schedule = job.firing && state.schedules.get(job.firing.scheduleId);
-  if (schedule === undefined || state.featureLevel < NOTIFICATIONS_LEVEL) return undefined;
+/** Returns undefined unless the job is a run of a schedule that still exists. */
+function finishedRunOf(state: JobsState, job: JobEntry): FinishedRun | undefined {
+  const { firing } = job;
+  if (firing === undefined || state.featureLevel < NOTIFICATIONS_LEVEL) return undefined;
+  const schedule = state.schedules.get(firing.scheduleId);
+  return schedule && { schedule, job, firing };
+}
+
+/** Stores the result of a run in its schedule's record. */
+function recordScheduleResult(state: JobsState, finished: FinishedRun): void {
+  const { schedule, job } = finished;
   const lastResult = { jobId: job.jobId, state: job.state, finishedAtMs: state.timeMs };
-  const success = job.state === 'succeeded' ? { lastSuccessMs: state.timeMs } : {};
+  const success = job.state === 'succeeded' ? resultsOfSuccess(state, finished) : {};
   schedule.results = { ...schedule.results, lastResult, ...success };
   state.schedules.touch(schedule);
-  return schedule.scheduleId;
+}
+
+function resultsOfSuccess({ featureLevel, timeMs }: JobsState, finished: FinishedRun): ScheduleResults {
+  if (featureLevel < RUN_ALERTS_LEVEL) return { lastSuccessMs: timeMs };
+  const coveredMs = Math.max(successOwedAfterMs(finished.schedule), coveredThroughMs(successOf(finished)));
+  return { lastSuccessMs: timeMs, coveredThroughMs: coveredMs };
 }
 
 function openIncidentsFor(state: JobsState, subject: Subject): readonly IncidentRecord[] {

@@ -89,6 +89,11 @@ export function recovered(state: JobsState, incident: IncidentRecord | undefined
   else state.incidents.set({ ...incident, ends: { atMs, ending: 'recovered' } });
 }
 
+/** Stores an incident whose facts have changed without a new alert, so that the next summary reports them. */
+export function summarizeSoon(state: JobsState, incident: IncidentRecord): void {
+  state.incidents.set({ ...incident, toldCount: Math.min(incident.toldCount, incident.count - 1) });
+}
+
 /** Whether the problem has gone away, but the incident stays open for a while in case it comes back. */
 export function isRecovering({ ends }: IncidentRecord): boolean {
   return ends?.ending === 'recovered';

@@ -23,6 +23,8 @@ export interface WantedFiring {
   readonly overlap: OverlapPolicy;
   /** The day that the run is for. Undefined below feature level 10. */
   readonly date: string | undefined;
+  /** True if a trigger asked for another day than today. */
+  readonly isForOtherDay?: boolean;
   /** The run's inputs, as {@link scheduledInputs} returns them. */
   readonly inputs: RunInputs | undefined;
 }
@@ -53,6 +55,7 @@ export function fire(
   }
   const { scheduleId, principal, source } = schedule;
   const firing = date === undefined ? { scheduleId, nominalMs, origin } : { scheduleId, nominalMs, origin, date };
+  if (wanted.isForOtherDay) Object.assign(firing, { otherDay: true });
   const from = state.jobs.origins.of(principal, source, firing);
   const job = createJob(state, entry, state.specs.share(specOfRun(schedule, inputs)), from);
   keepRun(state, schedule, job);

@@ -13,6 +13,7 @@ import { refuseDefinition } from '../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../bundles/check-bundles.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
+import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
 import { jobSpec } from '../../model/records/job.js';
 import { clearAlert } from '../notifications/alerts.js';
 import { isStoredAlone } from '../workflows/large-workflows.js';
@@ -155,6 +156,7 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
     outcome: 'fired',
     overlap: overlap ?? schedule.rules.overlap,
     date: date ?? today,
+    isForOtherDay: date !== undefined && date !== today && state.featureLevel >= RUN_ALERTS_LEVEL,
     inputs,
   });
   const writer = new DecisionWriter(state, entry, schedule);

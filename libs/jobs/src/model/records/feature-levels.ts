@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, retries that start clean and from several steps, pools whose largest user loses first, kept runs, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, warnings about unique keys that merge handlers, and recovery before a slot',
+      'work bounded in bytes, retries that start clean and from several steps, pools whose largest user loses first, kept runs, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, and recovery before a slot',
   },
 ];
 
@@ -130,6 +130,9 @@ export const CLEAN_RETRIES_LEVEL = 13;
 
 /** The feature level from which a degraded component of a coordinator raises an alert. */
 export const COMPONENT_ALERTS_LEVEL = 13;
+
+/** The feature level from which alerts say what a run is for, and only a success for the same purpose ends them. */
+export const RUN_ALERTS_LEVEL = 13;
 
 /** The feature level from which the leader puts the voters' memory limits into the log. */
 export const MEMORY_LIMITS_LEVEL = 13;

@@ -1,4 +1,4 @@
-import type { JobRecord, JobState } from './job.js';
+import type { JobId, JobRecord, JobState } from './job.js';
 import { containsText } from './text-search.js';
 import { childGroupOf } from './workflow.js';
 
@@ -21,6 +21,13 @@ export interface JobFilter {
   readonly childJobs?: boolean;
   /** Matches the workflow steps that are waiting for a signal. */
   readonly awaitingSignal?: boolean;
+  /** Matches jobs whose run is for this day, such as `2026-12-20`. */
+  readonly date?: string;
+  /**
+   * Returns the date of the run that a workflow or array belongs to. Child jobs store no date, so without this function
+   * they never match `date`.
+   */
+  readonly dateOfParent?: (jobId: JobId) => string | undefined;
   /**
    * Restricts the `parent` filter to one block of 64 consecutive child jobs. The value is the block's index, as
    * returned by `childGroupOf`.
@@ -34,8 +41,8 @@ export interface JobFilter {
 
 /** The fields of a job that filters read. */
 export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
-  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task'>;
-  readonly firing?: { readonly scheduleId: string } | undefined;
+  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task' | 'inputs'>;
+  readonly firing?: { readonly scheduleId: string; readonly date?: string | undefined } | undefined;
   readonly part?: JobRecord['part'] | undefined;
   readonly parts?: object | undefined;
   readonly waitReason?: JobRecord['waitReason'] | undefined;
@@ -57,12 +64,17 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
     const own = job.spec.labels;
     if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;
   }
+  if (filter.date !== undefined && dateOf(job, filter) !== filter.date) return false;
   return filter.text === undefined || containsText(job, filter.text);
 }
 
 /** Returns the id of the schedule that submitted the job, or the workflow or array that the job belongs to. */
 export function scheduleIdOf({ firing, part }: Pick<FilteredJob, 'firing' | 'part'>): string | undefined {
   return firing?.scheduleId ?? part?.scheduleId;
+}
+
+function dateOf({ spec, firing, part }: FilteredJob, { dateOfParent }: JobFilter): string | undefined {
+  return part === undefined ? (spec.inputs?.date ?? firing?.date) : dateOfParent?.(part.parent);
 }
 
 function matchesParent({ part, parts }: FilteredJob, filter: JobFilter): boolean {

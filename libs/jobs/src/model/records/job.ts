@@ -424,6 +424,8 @@ const firing = record({
   origin: firingOrigin,
   /** The day that the run is for, such as `2026-12-20`. Available since feature level 10. */
   date: added(text),
+  /** Set if a trigger asked for another day than today. Available since feature level 13. */
+  otherDay: added(only(true), 'otherDay'),
 });
 /** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
 export type Firing = ValueOf<typeof firing>;

@@ -1,5 +1,5 @@
 import { keyKind } from './idempotency-key.js';
-import { jobState } from './job.js';
+import { firingOrigin, jobState } from './job.js';
 import {
   added,
   count,
@@ -66,6 +66,46 @@ const failedJob = record({
  */
 export type FailedJob = ValueOf<typeof failedJob>;
 
+const runFacts = record({
+  schedule: optional(record({ scheduleId: text, nominalMs: integer })),
+  /** Absent for a job that is not itself a run of the schedule. */
+  origin: optional(firingOrigin),
+  date: optional(text),
+  /** The first parameters, with long values cut. */
+  params: list(record({ name: text, value: text })),
+  /** The number of parameters that `params` leaves out. */
+  moreParams: count,
+});
+/** What a run is for, shortened for use in an alert message. */
+export type RunFacts = ValueOf<typeof runFacts>;
+
+const endedRun = record({
+  jobId: text,
+  nominalMs: integer,
+  origin: firingOrigin,
+  date: optional(text),
+  /** True for a run for the present. False for a backfill, a copy, or a trigger for another day. */
+  isCurrent: flag,
+  /** The start of the parameters that differ from the schedule's defaults, such as `region=us`. */
+  ownValues: text,
+  /** A hash of all those parameters. Empty if there are none. */
+  ownValuesHash: text,
+  endedAtMs: count,
+});
+/** What an alert needs to tell one finished run of a schedule from the others. */
+export type EndedRun = ValueOf<typeof endedRun>;
+
+const failedRuns = record({
+  /** The runs that keep the incident open, in the order of their failures. */
+  open: list(endedRun),
+  /** The runs that were not made up for, but no longer keep the incident open, because later runs have succeeded. */
+  passed: list(endedRun),
+  /** The number of failed runs for which the two lists had no room. */
+  unlisted: count,
+});
+/** The failed runs of a schedule that no success has made up for. */
+export type FailedRuns = ValueOf<typeof failedRuns>;
+
 const subject = record({
   trouble: alert,
   /**
@@ -109,6 +149,12 @@ const facts = record({
   warnings: added(texts),
   /** For an alert about a queue's idempotency keys: the kind of the key that was dropped last. Since feature level 13. */
   keyKind: added(keyKind, 'keyKind'),
+  /**
+   * The run of `job` or of the waiting step. Once a schedule has recovered, the run whose success ended the problem.
+   * Available since feature level 13, like `failedRuns`.
+   */
+  run: added(runFacts, 'run'),
+  failedRuns: added(failedRuns, 'failedRuns'),
 });
 export type Facts = ValueOf<typeof facts>;
 

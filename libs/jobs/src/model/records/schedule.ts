@@ -189,6 +189,11 @@ export const scheduleResults = record({
    * counts as late if a run has no success within `lateMs`. That check ignores runs that were due before this time.
    */
   measuredFromMs: optional(count),
+  /**
+   * The runs that were due up to this time don't make the schedule late. Unlike `lastSuccessMs`, it isn't moved to the
+   * present by a success for another day or with other parameters. Available since feature level 13.
+   */
+  coveredThroughMs: added(integer, 'coveredThroughMs'),
 });
 /** A summary of how a schedule's jobs have ended. Available since feature level 8. */
 export type ScheduleResults = ValueOf<typeof scheduleResults>;
@@ -198,7 +203,7 @@ export type ScheduleResults = ValueOf<typeof scheduleResults>;
  * this time, and no job succeeds within the schedule's `lateMs` deadline.
  */
 export function successOwedAfterMs({ createdAtMs, results }: Pick<ScheduleRecord, 'createdAtMs' | 'results'>): number {
-  return Math.max(createdAtMs, results?.lastSuccessMs ?? 0, results?.measuredFromMs ?? 0);
+  return Math.max(createdAtMs, results?.coveredThroughMs ?? results?.lastSuccessMs ?? 0, results?.measuredFromMs ?? 0);
 }
 
 export interface ScheduleRecord {

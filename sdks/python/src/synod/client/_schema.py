@@ -268,6 +268,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "text": Field("text", "string"),
         "child_jobs": Field("childJobs", "bool"),
         "awaiting_signal": Field("awaitingSignal", "bool"),
+        "date": Field("date", "string", has_presence=True),
     },
     "ListOptions": {
         "page_size": Field("pageSize", "int32"),
@@ -283,6 +284,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "parent": Field("parent", "string"),
         "child_jobs": Field("childJobs", "bool"),
         "awaiting_signal": Field("awaitingSignal", "bool"),
+        "date": Field("date", "string", has_presence=True),
     },
     "CancelOptions": {
         "reason": Field("reason", "string"),

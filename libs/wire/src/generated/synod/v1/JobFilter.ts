@@ -14,8 +14,10 @@ export interface JobFilter {
   'text'?: (string) | undefined;
   'childJobs'?: (boolean) | undefined;
   'awaitingSignal'?: (boolean) | undefined;
+  'date'?: (string) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
+  '_date'?: "date" | undefined;
 }
 
 export interface JobFilter__Output {
@@ -29,6 +31,8 @@ export interface JobFilter__Output {
   'text': (string);
   'childJobs': (boolean);
   'awaitingSignal': (boolean);
+  'date'?: (string);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
+  '_date'?: "date";
 }

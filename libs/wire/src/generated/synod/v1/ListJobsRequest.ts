@@ -19,8 +19,10 @@ export interface ListJobsRequest {
   'text'?: (string) | undefined;
   'childJobs'?: (boolean) | undefined;
   'awaitingSignal'?: (boolean) | undefined;
+  'date'?: (string) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
+  '_date'?: "date" | undefined;
 }
 
 export interface ListJobsRequest__Output {
@@ -38,6 +40,8 @@ export interface ListJobsRequest__Output {
   'text': (string);
   'childJobs': (boolean);
   'awaitingSignal': (boolean);
+  'date'?: (string);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
+  '_date'?: "date";
 }
