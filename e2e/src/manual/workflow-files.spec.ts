@@ -113,6 +113,28 @@ it('the manual can be followed', async () => {
   expect(await run.follow(FOLLOWED['manual/workflow-files.spec.ts'][0])).toBe(2);
 });
 
+it('a step that True skipped in a comparison with true is explained wherever its user looks', async () => {
+  const file = `jobs: {check: {exec: 'echo True > $SYNOD_RESULT'}, load: {when: check == true, exec: ls}}`;
+  const hint = 'check is "True", which differs from true only in upper and lower case';
+  const { stdout, stderr } = await cluster.cli(['submit', '--wait', '-f', '-'], { stdin: file });
+  expect(stderr).toContain(hint);
+  const jobId = stdout.trim();
+  expect((await cluster.cli(['job', 'show', jobId])).stdout).toContain(hint);
+  expect((await client.get(`${jobId}.load`)).cancelReason).toContain(hint);
+  for (const id of [jobId, `${jobId}.load`]) expect((await client.explain(id)).summary).toContain(hint);
+});
+
+it('the check of a job file names the line of a notification whose schedule the cluster lacks', async () => {
+  const warningsFor = async (schedule: string) => {
+    const body = JSON.stringify({ text: `notifications:\n  ops:\n    to: mailto:ops\n    schedule: ${schedule}` });
+    const request = { method: 'POST', headers: { 'content-type': 'application/json' }, body };
+    const answer = await fetch(`${cluster.httpOf('c1')}/v1/jobs:checkFile`, request);
+    return ((await answer.json()) as { warnings: string[] }).warnings;
+  };
+  expect(await warningsFor('first-pipeline')).toEqual([]);
+  expect(await warningsFor('renamed')).toEqual([expect.stringMatching(/^file:4: .*there is no schedule renamed/)]);
+});
+
 it('a retry keeps what succeeded, with its result; --from runs a step again after the workflow has left the state', async () => {
   const mended = join(cluster.directory, 'mended');
   const flow = workflow()

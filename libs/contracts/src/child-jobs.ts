@@ -1,20 +1,32 @@
-import { graphOf, ChildStates, resultWarning, stagesOf } from '@synod/jobs';
-import type { ChildrenRecord, Step } from '@synod/jobs';
+import { conditionWarnings, graphOf, ChildStates, resultWarning, stagesOf } from '@synod/jobs';
+import type { ChildrenRecord, RunInputs, Step } from '@synod/jobs';
 import { ENUM_NAMES, writeWaitTask } from '@synod/wire';
 import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
 
 const MAX_RANGES = 100;
 
 /** Converts the progress of a workflow's steps or an array's tasks. `steps` is undefined for an array. */
-export function childrenToWire(parts: ChildrenRecord, steps: readonly Step[] | undefined): WirePartsInput {
+export function childrenToWire(
+  parts: ChildrenRecord,
+  steps: readonly Step[] | undefined,
+  inputs: RunInputs | undefined,
+): WirePartsInput {
   const { size, failure } = parts;
   const states = new ChildStates(size, parts.states);
   const details =
-    steps === undefined ? { failedIndexes: failedIndexes(states) } : { steps: stepsToWire(parts, states, steps) };
+    steps === undefined
+      ? { failedIndexes: failedIndexes(states) }
+      : { steps: stepsToWire(parts, states, steps, inputs) };
   return { size, ...states.counts, failure, ...details };
 }
 
-function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly Step[]): WireStepStatusInput[] {
+function stepsToWire(
+  parts: ChildrenRecord,
+  states: ChildStates,
+  steps: readonly Step[],
+  inputs: RunInputs | undefined,
+): WireStepStatusInput[] {
+  const ofConditions = conditionWarnings(parts, steps, inputs);
   const stages = stagesOf(graphOf(steps));
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map((step, index) => {
@@ -23,6 +35,7 @@ function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly
     const state = ENUM_NAMES.PartState[states.get(index)];
     const { task } = step.job;
     const isAwaiting = task.kind === 'wait' && states.get(index) === 'ready';
+    const warnings = [ofConditions.get(index), resultWarning(step, result)].filter((text) => text !== undefined);
     return {
       name,
       state,
@@ -31,7 +44,7 @@ function stepsToWire(parts: ChildrenRecord, states: ChildStates, steps: readonly
       stage: stages.get(index),
       jobId,
       reason,
-      warning: resultWarning(step, result),
+      warning: warnings.join('; ') || undefined,
       awaitedSignal: isAwaiting ? writeWaitTask(task) : undefined,
       signal: signal && { ...signal, data: '' },
     };

@@ -15,6 +15,8 @@ export type { AssignedAttempt, Heartbeat, WorkerHeard, WorkerLoad } from './atte
 export { base64FromBytes, bytesFromBase64 } from './base64.js';
 export { compareEventPositions, cursorFromWire, cursorToWire } from './cursor.js';
 export type { EventPosition } from './cursor.js';
+export { conditionDoubts, stepsReadBy } from './condition-doubts.js';
+export type { DeclaredParameter } from './condition-doubts.js';
 export { conflictText } from './definition-conflicts.js';
 export {
   applyDefinitionFromWire,
@@ -197,3 +199,4 @@ export { checkScheduleValues, isMissingValue } from './parameter-values.js';
 export { signalRequestFromWire } from './signals.js';
 export type { SignalRequest } from './signals.js';
 export { memoryLimitText, moreMemoryAdvice } from './describe-backlog-refusal.js';
+export { parameterVariable } from '@synod/jobs';

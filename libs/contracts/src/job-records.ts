@@ -77,7 +77,8 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   const { part, parts, skipped } = record;
   const { task } = record.spec;
   if (part !== undefined) Object.assign(wire, { parent: part.parent, part: childName(part), skipped });
-  if (parts !== undefined) wire.parts = childrenToWire(parts, task.kind === 'workflow' ? task.steps : undefined);
+  if (parts !== undefined)
+    wire.parts = childrenToWire(parts, task.kind === 'workflow' ? task.steps : undefined, record.spec.inputs);
   return Object.assign(wire, originToWire(record));
 }
 

@@ -54,7 +54,7 @@ export async function makePlan(
     const changedFiles = await changedFilesOf(change, source?.definition.schedule?.job);
     changes.push({ ...change, source, changedFiles, problem: change.problem ?? missingFilesProblem(change, source) });
   }
-  for (const change of changes) for (const warning of change.warnings) session.note(`${titleOf(change)}: ${warning}`);
+  for (const change of changes) for (const warning of change.warnings) session.note(lineAbout(change, warning));
   return { changes, leftOutJobs };
 }
 

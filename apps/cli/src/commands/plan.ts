@@ -5,6 +5,7 @@ import { placesOf, type ParameterFlags } from '@synod/job-file';
 import { EXIT } from '../errors/failure.js';
 import { noteSentFiles } from '../files/sent-file-notices.js';
 import { withExamples } from '../flags/flags.js';
+import { jobNotices } from '../job-options/flag-notices.js';
 import { addHttpFlags } from '../job-options/http-options.js';
 import { addJobFlags } from '../job-options/job-options.js';
 import { parameterFlag } from '../job-options/parameter-flag.js';
@@ -62,6 +63,7 @@ export function addPlanCommand(root: UsageCommand, session: CliSession): void {
 }
 
 async function planOne(session: CliSession, spec: JobSpec): Promise<readonly PlannedJob[]> {
+  for (const notice of jobNotices(spec)) session.note(notice);
   await noteSentFiles(session, spec);
   return session.client.plan([spec]);
 }

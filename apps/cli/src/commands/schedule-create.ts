@@ -3,8 +3,8 @@ import type { UsageCommand } from '@synod/config';
 import { noteSentFiles } from '../files/sent-file-notices.js';
 import { uploadBundles } from '../files/upload.js';
 import { withExamples } from '../flags/flags.js';
-import { engineRunNotices } from '../job-options/engine-run-notices.js';
 import { execSpec, refuseExecFlags } from '../job-options/exec-options.js';
+import { scheduleNotices } from '../job-options/flag-notices.js';
 import { httpSpec } from '../job-options/http-options.js';
 import { jobOptions } from '../job-options/job-options.js';
 import { addSecretFlags, handlerSecrets } from '../job-options/secret-options.js';
@@ -45,7 +45,6 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
       const { timing } = timingFields;
       refuseKey(flags);
       const job = await jobOf(session, words, flags);
-      for (const notice of engineRunNotices(job)) session.note(notice);
       const webhook = await webhookFields(session.io, flags);
       for (const line of doubtfulBounds(timing, flags)) session.note(line);
       const before = await findSchedule(session, id);
@@ -63,6 +62,7 @@ export function addCreate(schedule: UsageCommand, session: CliSession): void {
         paused,
         ...(ifRevision === undefined ? {} : { ifRevision }),
       });
+      for (const notice of scheduleNotices(spec, flags)) session.note(notice);
       await reportScheduleChange(
         session,
         id,

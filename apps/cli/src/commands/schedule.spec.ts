@@ -79,11 +79,11 @@ describe('schedule', () => {
       '--from',
       '2026-12-24T00:00+05:30',
       '--until',
-      '1798099200',
+      '4102444800',
       '--',
       'true',
     );
-    expect(cluster.known.get('x')?.spec).toMatchObject({ endAtMs: '1798099200000' });
+    expect(cluster.known.get('x')?.spec).toMatchObject({ endAtMs: '4102444800000' });
     expect(io.stderr.text).toBe('');
   });
 

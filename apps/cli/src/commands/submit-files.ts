@@ -11,7 +11,7 @@ import {
   type ParameterFlags,
   type Place,
 } from '@synod/job-file';
-import { CliError, describeFailure, EXIT } from '../errors/failure.js';
+import { CliError, EXIT } from '../errors/failure.js';
 import { uploadBundles } from '../files/upload.js';
 import { sourceText } from '../io/text-file.js';
 import { keyOptions } from '../job-options/job-options.js';
@@ -107,11 +107,6 @@ async function setUp(
     if (signingKey !== '')
       session.note(`its webhooks are signed with this key, which is shown this once: ${signingKey}`);
     for (const warning of warnings) session.note(`notification ${notificationName}: ${warning}`);
-    const { schedule } = spec;
-    if (schedule !== undefined && !ofFile.some(({ scheduleId }) => scheduleId === schedule))
-      await schedules
-        .get(schedule)
-        .catch((error: unknown) => session.note(`notification ${notificationName}: ${describeFailure(error).line}`));
   }
   for (const { place, scheduleId, spec, paused, pauseReason } of ofFile) {
     const placeOf = (field: string) => placeInSchedule({ place, spec }, field);

@@ -7,8 +7,8 @@ import { withExamples } from '../flags/flags.js';
 import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
 import { refuseFolderAsCommand } from '../job-file/folder.js';
-import { engineRunNotices } from '../job-options/engine-run-notices.js';
 import { execSpec, refuseExecFlags, takesArguments } from '../job-options/exec-options.js';
+import { jobNotices } from '../job-options/flag-notices.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
 import { addJobFlags, jobOptions, keyOptions, readFlagFile, type JobFlags } from '../job-options/job-options.js';
 import { parameterFlag, refuseUnknownValues } from '../job-options/parameter-flag.js';
@@ -131,7 +131,7 @@ function conflict(option: string, what: string): UsageError {
 }
 
 async function submitOne(session: CliSession, spec: JobSpec, flags: SubmitFlags): Promise<void> {
-  for (const notice of engineRunNotices(spec)) session.note(notice);
+  for (const notice of jobNotices(spec)) session.note(notice);
   await noteSentFiles(session, spec);
   await uploadBundles(session.client, [spec]);
   const { jobId, duplicate } = await session.client.submit(spec, keyOptions(flags));

@@ -112,7 +112,7 @@ describe('validate', () => {
     await expect(cli.run('validate', write('a.yaml', 'schedules: {s: {job: {exec: ls}}}'))).resolves.toBe(0);
   });
 
-  it('accepts each example', async () => {
+  it('accepts each example without a notice', async () => {
     const examples = join(__dirname, '../../../../examples');
     const names = readdirSync(examples, { recursive: true, encoding: 'utf8' }).filter((name) =>
       /\.(yaml|json)$/.test(name),
@@ -121,9 +121,40 @@ describe('validate', () => {
     for (const name of names) {
       const text = readFileSync(join(examples, name), 'utf8').replaceAll('$URL', 'http://example.org');
       const io = cli.freshIo();
-      const status = await cli.run('validate', write(name, text));
+      const status = await cli.run('validate', '--strict', write(name, text));
       expect(status === 0 ? '' : io.stderr.text).toBe('');
     }
+  });
+});
+
+describe('a notice', () => {
+  const NEVER_TRUE = [
+    'params: {target: {enum: [staging, production], default: staging}}',
+    'jobs:',
+    '  publish: {when: params.target == prod, exec: ls}',
+  ];
+
+  it.each(['validate', 'submit'])('is printed by %s with its file and line, and stops nothing', async (command) => {
+    await expect(cli.run(command, write('a.yaml', ...NEVER_TRUE))).resolves.toBe(0);
+    expect(stderr()).toMatch(/^synod: a\.yaml:3: step publish .*prod.*staging, production/);
+  });
+
+  it('fails validate --strict, and is listed in its JSON', async () => {
+    await expect(cli.run('validate', '--strict', write('a.yaml', ...NEVER_TRUE), '--output', 'json')).resolves.toBe(2);
+    expect(cli.printed()).toMatchObject({ valid: false, problems: [], notices: [expect.stringContaining('a.yaml:3')] });
+  });
+
+  it('names the schedule that a notification has lost, unless the files define no schedule', async () => {
+    write('a.yaml', 'notifications:', '  ops:', '    to: mailto:ops@example.org', '    schedule: nightly');
+    await expect(cli.run('validate', '--strict', folder)).resolves.toBe(0);
+    write('b.yaml', 'schedules: {nightly2: {every: 1h, job: {exec: ls}}}');
+    await expect(cli.run('validate', '--strict', folder)).resolves.toBe(2);
+    expect(stderr()).toMatch(/a\.yaml:4: .*no schedule nightly .*write nightly2/);
+  });
+
+  it('is printed for a job from flags too', async () => {
+    await expect(cli.run('submit', '--env', 'OUT=/data/${DAY}', '--', 'ls')).resolves.toBe(0);
+    expect(stderr()).toContain('has ${DAY} in env.OUT');
   });
 });
 

@@ -4,6 +4,7 @@ import { CliError, EXIT } from '../errors/failure.js';
 import { refuseFolder } from '../job-file/folder.js';
 import { refuseUnknownValues } from '../job-options/parameter-flag.js';
 import type { CliSession } from '../session/session.js';
+import { targetsMissingInCluster } from './unknown-targets.js';
 
 /**
  * Reads job files that are submitted together, and prints their warnings on stderr. A name that is defined twice is
@@ -29,5 +30,6 @@ export async function readValidJobFiles(
   if (first !== undefined) throw new CliError('fileMalformed', first.message, EXIT.usage);
   for (const notice of notices) session.note(notice);
   for (const { message } of duplicates) session.note(`${message}; the later definition replaces the earlier one`);
+  for (const notice of await targetsMissingInCluster(session.client, files)) session.note(notice);
   return files;
 }

@@ -2123,7 +2123,8 @@ export interface StepStatus {
   readonly reason: string;
   /**
    * Set if later steps receive an altered result from this step, because a secret was masked in it or an HTTP
-   * response was truncated.
+   * response was truncated. Also set if a near miss decided the step's `when`, such as `True` in a comparison
+   * with `true`.
    */
   readonly warning: string;
   /** True if the step also runs after the workflow was cancelled or timed out. */

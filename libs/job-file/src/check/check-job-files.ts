@@ -3,6 +3,7 @@ import type { FieldViolation } from '@synod/client';
 import { isMissingValue } from '@synod/contracts';
 import { packJobFile, type FilePacker } from '../bundles/pack-job-file.js';
 import { JobFileError, problemOf } from '../job-file-error.js';
+import { noticeFiles } from '../notices/notice-files.js';
 import { plainName } from '../plain-name.js';
 import { inOrder, problemAt, type Place, type Problem } from '../problems.js';
 import type { FilePlace } from '../read/file-place.js';
@@ -81,8 +82,11 @@ export async function checkJobFiles(
   }
   const submissions = submission === undefined ? files.map((file) => [file]) : [files];
   const ofJobs = submissions.flatMap((together) => submissionProblems(together, submission));
+  const parsedFiles = files.map(({ file }) => file);
+  // The rules for notices rely on valid definitions, and on seeing all of them.
+  if (problems.length + ofJobs.length === 0) noticeFiles(parsedFiles, Date.now());
   return {
-    files: files.map(({ file }) => file),
+    files: parsedFiles,
     problems: inOrder([...problems, ...ofJobs], paths.map(nameOf)),
     duplicates: duplicatesIn(files),
     notices: notices.lines(),

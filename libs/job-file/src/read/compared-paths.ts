@@ -9,10 +9,11 @@ const QUOTED_OR_DOTTED_OPERAND = /"[^"]*"|'[^']*'|=\s*([\w-]+)\.([\w.-]+)/g;
  */
 export function noticeComparedPaths(when: string, stepNames: ReadonlySet<string>, place: FilePlace): void {
   for (const [, step, fields] of when.matchAll(QUOTED_OR_DOTTED_OPERAND)) {
-    if (step === undefined || !stepNames.has(step)) continue;
+    if (step === undefined || (!stepNames.has(step) && step !== 'params')) continue;
+    const meant = stepNames.has(step) ? `a result of ${step}` : 'a parameter';
     place.notice(
-      `compares with the text "${step}.${fields ?? ''}", not with a result of ${step}: ` +
-        'compare two results in a step, or put the text in quotes',
+      `compares with the text "${step}.${fields ?? ''}", not with ${meant}: ` +
+        'compare two values in a step, or put the text in quotes',
     );
   }
 }

@@ -30,6 +30,32 @@ export class FilePlace {
     return field === '' ? place : place.called(field);
   }
 
+  /** Whether the file has a value at `path` below this location. */
+  has(path: YamlPath): boolean {
+    return this.valueAt([...this.path, ...path]) !== undefined;
+  }
+
+  /** Returns the value at this location, if it is a text. */
+  text(): string | undefined {
+    const value = this.valueAt(this.path);
+    return typeof value === 'string' ? value : undefined;
+  }
+
+  /** Returns the location at `path` below this one, with the same labels. */
+  inner(path: YamlPath): FilePlace {
+    return new FilePlace(this.file, this.document, this.notices, [...this.path, ...path], this.names);
+  }
+
+  /** Returns the location of `path` in the nearest enclosing mapping that has it, with the same labels. */
+  outer(path: YamlPath): FilePlace | undefined {
+    for (let depth = this.path.length - 1; depth >= 0; depth -= 1) {
+      const whole = [...this.path.slice(0, depth), ...path];
+      if (this.valueAt(whole) === undefined) continue;
+      return new FilePlace(this.file, this.document, this.notices, whole, this.names);
+    }
+    return undefined;
+  }
+
   /** Returns the same location with an additional label. */
   called(name: string): FilePlace {
     return new FilePlace(this.file, this.document, this.notices, this.path, [...this.names, name]);
@@ -55,5 +81,14 @@ export class FilePlace {
   /** Formats only the file and the line: `jobs.yaml:7`. */
   position(): string {
     return `${this.file}:${this.line()}`;
+  }
+
+  private valueAt(path: YamlPath): unknown {
+    let { value } = this.document;
+    for (const key of path) {
+      if (typeof value !== 'object' || value === null || !Object.hasOwn(value, key)) return undefined;
+      value = (value as Readonly<Record<string | number, unknown>>)[key];
+    }
+    return value;
   }
 }

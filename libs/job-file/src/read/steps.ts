@@ -86,6 +86,11 @@ function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJo
   return step;
 }
 
+/** Returns where a step stands in its job file. */
+export function placeOfStep(step: StepSpec): FilePlace | undefined {
+  return stepPlaces.get(step);
+}
+
 /** Returns a copy of a step with another job. The copy keeps the step's location in its job file. */
 export function withStepJob(step: StepSpec, job: JobSpec): StepSpec {
   const copy = { ...step, job };

@@ -360,7 +360,7 @@ export const comments: Readonly<Record<string, string>> = {
   "StepStatus.stage": "The length of the longest chain of dependencies before the step. A diagram can use it as the step's column.",
   "StepStatus.jobId": "The id of the step's job. Empty if no job has been created for the step.",
   "StepStatus.reason": "Why the step didn't succeed.",
-  "StepStatus.warning": "Set if later steps receive an altered result from this step, because a secret was masked in it or an HTTP response was truncated.",
+  "StepStatus.warning": "Set if later steps receive an altered result from this step, because a secret was masked in it or an HTTP response was truncated. Also set if a near miss decided the step's `when`, such as `True` in a comparison with `true`.",
   "StepStatus.always": "True if the step also runs after the workflow was cancelled or timed out.",
   "StepStatus.awaitedSignal": "Set while the step waits for a signal.",
   "StepStatus.signal": "The signal that the step was given, without its data.",

@@ -1389,7 +1389,8 @@ class StepStatus:
     """Why the step didn't succeed."""
     warning: str = ""
     """Set if later steps receive an altered result from this step, because a secret was masked in it or an
-    HTTP response was truncated."""
+    HTTP response was truncated. Also set if a near miss decided the step's `when`, such as `True` in a
+    comparison with `true`."""
     always: bool | None = None
     """True if the step also runs after the workflow was cancelled or timed out."""
     awaited_signal: WaitTask | None = None

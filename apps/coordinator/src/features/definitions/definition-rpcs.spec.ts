@@ -81,6 +81,29 @@ it('a plan needs feature level 10', async () => {
 describe('a plan', () => {
   beforeEach(() => start(10));
 
+  it('warns of a notification whose schedule is renamed, whether or not the notification is in the files', async () => {
+    const watcher = (name: string, set: string) => ({ name, set, notification: { to: ['mailto:a'], schedule: 'old' } });
+    const warningsOf = async (...definitions: WireDefinitionInput[]) =>
+      (await plan(definitions, { pruneSet: 'red' })).flatMap(({ name, warnings }) =>
+        warnings.map((it) => `${name}: ${it}`),
+      );
+    await apply(schedule('old'), watcher('ours', 'red'), watcher('theirs', 'blue'));
+    expect(await warningsOf(schedule('old'), watcher('ours', 'red'))).toEqual([]);
+    expect(await warningsOf(schedule('new'), watcher('ours', 'red'))).toEqual([
+      expect.stringMatching(/^ours: its schedule old is no longer in the files/),
+      expect.stringMatching(/^old: the notification theirs watches it/),
+    ]);
+  });
+
+  it('warns of a notification whose queue is neither defined nor used', async () => {
+    const watcher = { name: 'ops', notification: { to: ['mailto:a'], queue: 'mail' } };
+    const warningsOf = async (...others: WireDefinitionInput[]) =>
+      (await plan([watcher, ...others])).flatMap(({ warnings }) => warnings);
+    expect(await warningsOf()).toEqual([expect.stringContaining('there is no queue mail')]);
+    expect(await warningsOf(QUEUE)).toEqual([]);
+    expect(await warningsOf(schedule('s', { job: { ...JOB, queue: 'mail' } }))).toEqual([]);
+  });
+
   it('is refused as soon as its workflows take too much memory with what their steps inherit', async () => {
     const steps = ['a', 'b', 'c'].map((name) => ({ name, job: { exec: { command: 'true', env: { SHARD: name } } } }));
     const job = { workflow: { env: { CONFIG: 'x'.repeat(30_000) }, steps } };

@@ -4,6 +4,8 @@ import type { Feature } from '../feature.js';
 import type { NotificationWarnings } from '../notifications/index.js';
 import { definitionRpcs } from './definition-rpcs.js';
 
+export { FutureTargets } from './future-targets.js';
+
 export interface DefinitionsOptions {
   readonly propose: ProposeFor;
   readonly notificationWarnings: NotificationWarnings;

@@ -9,6 +9,7 @@ import type {
   JobsView,
 } from '@synod/jobs';
 import type { NotificationWarnings } from '../notifications/index.js';
+import { FutureTargets } from './future-targets.js';
 
 /** One command of a plan. */
 export interface PlannedCommand {
@@ -28,14 +29,17 @@ const TOO_MANY = {
 /** Finds what the cluster would refuse halfway through a plan, and what a person should know before carrying it out. */
 export class PlanChecks {
   private readonly commands: ReadonlyMap<string, DefinitionCommand>;
+  private readonly targets: FutureTargets;
   private readonly created: Record<DefinitionKind, number> = { workdays: 0, queue: 0, notification: 0, schedule: 0 };
 
   constructor(
     private readonly view: JobsView,
     planned: readonly PlannedCommand[],
     private readonly notificationWarnings: NotificationWarnings,
+    private readonly maySeeNotifications: boolean,
   ) {
     this.commands = new Map(planned.map(({ command }) => [definitionKey(definitionIdOf(command)), command]));
+    this.targets = new FutureTargets(view, [...this.commands.values()]);
   }
 
   /** Returns why the cluster would refuse a command. Call it once for each change, in the order of the plan. */
@@ -50,17 +54,19 @@ export class PlanChecks {
     if (paused && action !== 'create' && this.isRunning({ kind, name })) {
       return [`is not paused, because paused: true counts only at creation; to pause it: synod ${kind} pause ${name}`];
     }
-    if (command.type === 'resetQueue') return this.warningsOfPrunedQueue(name);
+    const ofWatchers =
+      isDeletion(command) && this.maySeeNotifications ? this.targets.warningsOfDeletion({ kind, name }) : [];
+    if (command.type === 'resetQueue') return [...this.warningsOfPrunedQueue(name), ...ofWatchers];
     if (command.type === 'deleteNotification') {
       const unsent = this.view.notifications.outbox().filter(({ incident }) => incident.notification === name).length;
       return unsent === 0 ? [] : [`its undelivered messages (${unsent}) are deleted with it`];
     }
-    if (command.type !== 'setNotification' || (action !== 'create' && action !== 'update')) return [];
-    const { schedule } = command.notification;
-    const isDangling = schedule !== '' && !this.willHaveSchedule(schedule);
+    if (command.type !== 'setNotification') return ofWatchers;
+    const isChanged = action === 'create' || action === 'update';
     return [
-      ...this.notificationWarnings(command.notification),
-      ...(isDangling ? [`there is no schedule ${schedule}`] : []),
+      ...(isChanged ? this.notificationWarnings(command.notification) : []),
+      // An unchanged notification loses its schedule when that is renamed.
+      ...this.targets.warningsOfNotification(command.notification),
     ];
   }
 
@@ -96,11 +102,6 @@ export class PlanChecks {
     const command = this.commandFor({ kind: 'schedule', name });
     if (command === undefined) return this.view.schedule(name)?.spec.workdays;
     return command.type === 'setSchedule' ? command.spec.workdays : undefined;
-  }
-
-  private willHaveSchedule(name: string): boolean {
-    const command = this.commandFor({ kind: 'schedule', name });
-    return command === undefined ? this.view.schedule(name) !== undefined : !isDeletion(command);
   }
 
   private isRunning({ kind, name }: DefinitionId): boolean {

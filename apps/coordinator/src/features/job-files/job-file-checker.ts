@@ -24,8 +24,11 @@ export class JobFileChecker {
   /** `program` is the path of the bundle of `checker/main.ts`. */
   constructor(private readonly program: string) {}
 
-  /** @throws RpcError INVALID_ARGUMENT if the file exceeds a limit, or RESOURCE_EXHAUSTED if too many checks run */
-  async check(text: string): Promise<WireCheckJobFileResponseInput> {
+  /**
+   * `unknownTargets` names schedules and queues that the cluster lacks, as in `schedule nightly`.
+   * @throws RpcError INVALID_ARGUMENT if the file exceeds a limit, or RESOURCE_EXHAUSTED if too many checks run
+   */
+  async check(text: string, unknownTargets: readonly string[] = []): Promise<WireCheckJobFileResponseInput> {
     if (text.trim() === '') throw invalidText('is empty: give a job file, as YAML or JSON');
     if (Buffer.byteLength(text) > MAX_TEXT_BYTES) throw invalidText(`exceeds ${MAX_TEXT_BYTES / 1024} KiB: ${ADVICE}`);
     if (this.running >= MAX_RUNNING) {
@@ -33,7 +36,7 @@ export class JobFileChecker {
     }
     this.running += 1;
     try {
-      return await runInSlices(decodeMessage('CheckJobFileResponse', await this.run(text)));
+      return await runInSlices(decodeMessage('CheckJobFileResponse', await this.run(text, unknownTargets)));
     } finally {
       this.running -= 1;
     }
@@ -44,11 +47,11 @@ export class JobFileChecker {
     this.stopped.abort();
   }
 
-  private run(text: string): Promise<Buffer> {
+  private run(text: string, args: readonly string[]): Promise<Buffer> {
     return new Promise((resolve, reject) => {
       const child = execFile(
         process.execPath,
-        [`--max-old-space-size=${MAX_HEAP_MIB}`, this.program],
+        [`--max-old-space-size=${MAX_HEAP_MIB}`, this.program, ...args],
         {
           encoding: 'buffer',
           // The coordinator's options for Node, such as a debugger's port, don't apply to the child.

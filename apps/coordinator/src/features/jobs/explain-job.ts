@@ -1,4 +1,5 @@
 import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts';
+import { conditionWarnings, stepsOf } from '@synod/jobs';
 import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
@@ -56,7 +57,7 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
       return {
         state: jobStates.toWire[state],
         ...(jobsBefore === undefined ? {} : { jobsBefore }),
-        summary,
+        summary: summary + warningsText(job),
         hindrances: hindrances.map(pendingReasonToWire),
         ...(state === 'ready' ? { workers: searchWorkers(view.workers(), job.spec) } : {}),
         ...choiceToWire(job),
@@ -70,7 +71,24 @@ function retiredToWire(jobId: string, job: JobRecord | undefined) {
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
   const reason = job.parts?.failure || (job.part === undefined ? '' : job.cancelReason);
   const why = reason === '' ? '' : `: ${reason}`;
-  return { state: jobStates.toWire[job.state], summary: `it has ended${why}`, hindrances: [], ...choiceToWire(job) };
+  return {
+    state: jobStates.toWire[job.state],
+    summary: `it has ended${why}${warningsText(job)}`,
+    hindrances: [],
+    ...choiceToWire(job),
+  };
+}
+
+const MAX_SHOWN_WARNINGS = 3;
+
+/** Continues the summary of a workflow with the steps whose conditions were decided by near misses. */
+function warningsText({ parts, spec }: JobRecord): string {
+  if (parts === undefined) return '';
+  const steps = stepsOf(spec);
+  return [...conditionWarnings(parts, steps, spec.inputs)]
+    .slice(0, MAX_SHOWN_WARNINGS)
+    .map(([index, warning]) => `; step ${steps[index]?.name}: ${warning}`)
+    .join('');
 }
 
 function choiceToWire({ attempts }: JobRecord) {

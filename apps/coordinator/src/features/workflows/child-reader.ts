@@ -1,6 +1,7 @@
 import {
   childGroupOf,
   ChildStates,
+  conditionWarnings,
   FINAL_JOB_STATES,
   graphOf,
   hasEnded,
@@ -78,6 +79,7 @@ export class ChildReader {
   private group: { readonly number: number; readonly ended: ReadonlyMap<number, JobRecord> } | undefined;
   /** The reader for the job that ran the same step before a retry. */
   private previous: Promise<ChildReader | undefined> | undefined;
+  private warnings: ReadonlyMap<number, string> | undefined;
 
   constructor(
     private readonly modules: ChildReaderModules,
@@ -167,6 +169,16 @@ export class ChildReader {
     return horizon === undefined || horizon.completeFromMs <= submittedAtMs;
   }
 
+  /** Returns why a child didn't run or succeed, with the warning about its condition if it has one. */
+  private reasonOf(index: number): string {
+    const { reason = '' } = this.notes.get(index) ?? {};
+    const { parts, spec } = this.parent;
+    if (reason === '' || parts === undefined) return reason;
+    this.warnings ??= conditionWarnings(parts, stepsOf(spec), spec.inputs);
+    const warning = this.warnings.get(index);
+    return warning === undefined ? reason : `${reason}; ${warning}`;
+  }
+
   private placeholder(index: number): JobRecord {
     const { jobId: parent, spec, submittedAtMs, principal, parts } = this.parent;
     const step = stepsOf(spec)[index];
@@ -192,7 +204,7 @@ export class ChildReader {
       submittedAtMs,
       principal,
       spec: step === undefined ? arrayTaskSpec(spec) : stepSpec(spec, step),
-      cancelReason: this.notes.get(index)?.reason || (state === 'cancelled' ? parentReason : ''),
+      cancelReason: this.reasonOf(index) || (state === 'cancelled' ? parentReason : ''),
       revision: 0,
       finishedAtMs: undefined,
       cancelRequested: false,

@@ -11,7 +11,7 @@ import type { NotRun } from './read-result.js';
 import { excerpt, plainText } from '../../model/records/result-values.js';
 
 /** A condition is true, false, unknown because a step has no result (`skipped`), or an error (`failed`). */
-type Truth = boolean | NotRun;
+export type Truth = boolean | NotRun;
 
 /**
  * Evaluates a step's `when`. Returns undefined if the step may run. Without `isExact`, values are compared as they were
@@ -50,7 +50,7 @@ export function evaluateCondition(
  * Evaluates from left to right, and stops at the first error or as soon as the answer is known. An unknown operand
  * behaves like NULL in SQL: `unknown or true` is true, `unknown and false` is false, and anything else stays unknown.
  */
-function truthOf(condition: Condition, compare: (comparison: Comparison) => Truth): Truth {
+export function truthOf(condition: Condition, compare: (comparison: Comparison) => Truth): Truth {
   if (condition.kind === 'comparison') return compare(condition);
   if (condition.kind === 'not') {
     const truth = truthOf(condition.operand, compare);
@@ -72,7 +72,7 @@ function truthOf(condition: Condition, compare: (comparison: Comparison) => Trut
  * Compares two numbers numerically, and anything else as text. For `==` and `!=`, a quoted literal is always text.
  * Returns undefined if `<` or `>` is applied to a value that is not a number.
  */
-function comparisonHolds(
+export function comparisonHolds(
   { sign, literal, isQuoted }: Comparison,
   value: string,
   isExact: boolean,

@@ -7,6 +7,8 @@ import {
 } from '@synod/client/requests';
 import {
   JobFileError,
+  missingTargets,
+  missingTargetText,
   namesSet,
   problemAt,
   SET_IS_IGNORED,
@@ -20,6 +22,7 @@ import type { WireCheckJobFileResponseInput, WireJobFileDefinitionInput } from '
 /** The name of the file in messages. */
 const NAME = 'file';
 const MAX_PROBLEMS = 100;
+const MAX_NOTICES = 100;
 
 /** The text comes from a remote caller, so the paths in it must never be read from this host's disk. */
 const NO_LOCAL_FILES: FilePacker = {
@@ -28,7 +31,10 @@ const NO_LOCAL_FILES: FilePacker = {
 };
 
 /** Checks the text of a job file as `synod validate` does, and converts its contents to the messages of the API. */
-export async function checkResponse(text: string): Promise<WireCheckJobFileResponseInput> {
+export async function checkResponse(
+  text: string,
+  unknownTargets: readonly string[] = [],
+): Promise<WireCheckJobFileResponseInput> {
   const source = { nameOf: () => NAME, read: () => Promise.resolve(text), packer: NO_LOCAL_FILES };
   const checked = await checkJobFiles(source, [NAME]);
   const [file] = checked.files;
@@ -38,8 +44,14 @@ export async function checkResponse(text: string): Promise<WireCheckJobFileRespo
   if (file === undefined || problems.length > 0) {
     return { problems: problems.slice(0, MAX_PROBLEMS).map(({ line, message }) => ({ line, message })) };
   }
+  const ofTargets = missingTargets([file])
+    .filter(({ kind, name }) => unknownTargets.includes(`${kind} ${name}`))
+    .map((target) => missingTargetText(target, 'this file or the cluster'));
   return {
-    warnings: [...checked.notices, ...(namesSet(file) ? [SET_IS_IGNORED] : [])],
+    warnings: [
+      ...[...checked.notices, ...ofTargets].slice(0, MAX_NOTICES),
+      ...(namesSet(file) ? [SET_IS_IGNORED] : []),
+    ],
     jobs: file.jobs.length === 0 ? [] : specsToWire(file.jobs),
     definitions: definitionsIn(file),
     idempotencyKey: file.idempotencyKey,

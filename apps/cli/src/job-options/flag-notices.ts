@@ -1,0 +1,24 @@
+import type { JobSpec, ScheduleSpec } from '@synod/client';
+import { jobFindings, scheduleFindings, type JobOrigin } from '@synod/job-file';
+import type { RulesFlags } from '../schedule-options/schedule-options.js';
+import { engineRunNotices } from './engine-run-notices.js';
+
+/** Returns the notices for a job from the command line, which are those that it would get in a job file. */
+export function jobNotices(job: JobSpec, origin: JobOrigin = { parameterVariables: [] }): string[] {
+  const ofOnFailure = job.onFailure ? jobFindings(job.onFailure, { ...origin, isOnFailure: true }) : [];
+  return [
+    ...engineRunNotices(job),
+    ...jobFindings(job, origin).map(({ text }) => `this job ${text}`),
+    ...ofOnFailure.map(({ text }) => `--on-failure ${text}`),
+  ];
+}
+
+/** Returns the notices for a schedule from the command line, and for its job. */
+export function scheduleNotices({ timing, ...rules }: ScheduleSpec, { until }: RulesFlags): string[] {
+  const definition = 'onRequest' in timing ? rules : { ...timing, ...rules };
+  const findings = scheduleFindings(definition, { nowMs: Date.now(), untilText: until?.text });
+  // Only job files declare parameters, and their uses are checked there.
+  const parameterVariables = rules.params?.length ? undefined : [];
+  const origin = { parameterVariables, isScheduled: true, hasWebhook: rules.webhook !== undefined };
+  return [...findings.map(({ text }) => `this schedule ${text}`), ...jobNotices(rules.job, origin)];
+}

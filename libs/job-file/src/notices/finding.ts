@@ -1,0 +1,18 @@
+/** A doubt about one key of a definition. */
+export interface Finding {
+  /** The key as a job file has it, such as `['env', 'OUT']`. */
+  readonly key: readonly (string | number)[];
+  /** Continues a sentence about the definition, such as `has … in env.OUT, which …`, and says what to write instead. */
+  readonly text: string;
+}
+
+/** How a job is started, which decides the variables that it gets. */
+export interface JobOrigin {
+  /** The variables that hold the run's parameters. Undefined if they are not known. */
+  readonly parameterVariables: readonly string[] | undefined;
+  readonly isScheduled?: boolean;
+  readonly hasWebhook?: boolean;
+  /** True for a step with `forEach`. */
+  readonly isLoop?: boolean;
+  readonly isOnFailure?: boolean;
+}

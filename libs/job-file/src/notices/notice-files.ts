@@ -1,0 +1,119 @@
+import type { JobSpec, Parameter, QueueSettings } from '@synod/client';
+import { parameterVariable } from '@synod/contracts';
+import { DEFAULT_QUEUE } from '@synod/wire';
+import { ENVIRONMENT_KEYS } from '../read/environment.js';
+import type { FilePlace } from '../read/file-place.js';
+import type { JobFile } from '../read/job-file.js';
+import { placeOfParameter } from '../read/parameters.js';
+import type { ScheduleOfFile } from '../read/schedules.js';
+import { placeOfStep } from '../read/steps.js';
+import { plainTime } from '../values/spellings.js';
+import type { Finding, JobOrigin } from './finding.js';
+import { jobFindings } from './job-findings.js';
+import { notificationFindings } from './notification-findings.js';
+import { scheduleFindings } from './schedule-findings.js';
+import { StepFindings } from './step-findings.js';
+import { unexpanded } from './unexpanded-text.js';
+
+type Queues = ReadonlyMap<string, QueueSettings>;
+
+interface Origin extends JobOrigin {
+  readonly params: readonly Parameter[];
+}
+
+/** Records a notice for everything in valid job files that can't do what its author means. */
+export function noticeFiles(files: readonly JobFile[], nowMs: number): void {
+  const queues = new Map(files.flatMap((file) => file.queues).map(({ queue, settings }) => [queue, settings]));
+  const workdays = new Map(files.flatMap((file) => file.workdays).map(({ name, spec }) => [name, spec]));
+  const schedules = new Map(files.flatMap((file) => file.schedules).map(({ scheduleId, spec }) => [scheduleId, spec]));
+  for (const file of files) {
+    for (const { place, settings } of file.queues) record(place, queueFindings(settings));
+    for (const { place, spec } of file.notifications) {
+      record(place, notificationFindings(spec, schedules.get(spec.schedule ?? '')));
+    }
+    for (const schedule of file.schedules) {
+      const { place, spec } = schedule;
+      const untilText = plainTime(place.at('until').text() ?? '');
+      record(place, scheduleFindings(spec, { nowMs, untilText, workdays: workdays.get(spec.workdays ?? '') }));
+      noticeScheduledJob(schedule, queues);
+    }
+    noticeSubmittedJobs(file, queues);
+  }
+}
+
+function noticeScheduledJob({ place, spec }: ScheduleOfFile, queues: Queues): void {
+  const { job, params = [], webhook } = spec;
+  noticeDefaults(params);
+  const origin = { ...originWith(params), isScheduled: true, hasWebhook: webhook !== undefined };
+  noticeJob(job, place.has(['job']) ? place.at('job') : place, origin, queues);
+}
+
+function noticeSubmittedJobs({ jobs, places, idempotencyKey }: JobFile, queues: Queues): void {
+  // The jobs of a file share the parameters that are declared beside them.
+  noticeDefaults([...new Set(jobs.flatMap(({ params = [] }) => params))]);
+  for (const [index, job] of jobs.entries()) {
+    const place = places[index];
+    if (place !== undefined) noticeJob(job, place, originWith(job.params ?? []), queues);
+  }
+  const instead = 'every submission would have this one key, so give the key with --idempotency-key';
+  if (places[0] !== undefined) record(places[0], unexpanded(['idempotencyKey'], idempotencyKey, instead));
+}
+
+function originWith(params: readonly Parameter[]): Origin {
+  return { params, parameterVariables: params.map(({ name }) => parameterVariable(name)) };
+}
+
+function noticeDefaults(params: readonly Parameter[]): void {
+  const instead = "write the value itself; a run's own day is in $SYNOD_DATE";
+  for (const parameter of params) {
+    const place = placeOfParameter([parameter], 'params[0]');
+    if (place !== undefined) record(place, unexpanded(['default'], parameter.default?.toString(), instead));
+  }
+}
+
+function noticeJob(job: JobSpec, place: FilePlace, origin: Origin, queues: Queues, outerQueue?: string): void {
+  const queue = job.queue ?? outerQueue;
+  record(place, [...jobFindings(job, origin), ...limitKeyFindings(job, queue ?? DEFAULT_QUEUE, queues)]);
+  if (job.onFailure !== undefined) {
+    noticeJob(job.onFailure, place.at('onFailure'), { ...origin, isOnFailure: true }, queues);
+  }
+  if (job.workflow === undefined) return;
+  const stepFindings = new StepFindings(job, origin.params);
+  for (const step of job.workflow.steps) {
+    const stepPlace = placeOfStep(step) ?? place.called(`step ${step.name}`);
+    record(stepPlace, stepFindings.of(step));
+    const isLoop = Boolean(step.forEach) || step.items !== undefined;
+    noticeJob(step.job, stepPlace, { ...origin, isLoop }, queues, queue);
+  }
+}
+
+function limitKeyFindings({ limitKey }: JobSpec, queue: string, queues: Queues): Finding[] {
+  const settings = queues.get(queue);
+  if (!limitKey || settings === undefined || settings.maxRunningPerKey || settings.ratePerKey || settings.fair)
+    return [];
+  const text = `has a limitKey, which limits nothing: give the queue ${queue} maxRunningPerKey, ratePerKey or fair`;
+  return [{ key: ['limitKey'], text }];
+}
+
+function queueFindings({ maxRunning = 0, maxRunningPerKey = 0 }: QueueSettings): Finding[] {
+  if (maxRunning === 0 || maxRunningPerKey <= maxRunning) return [];
+  const text = `has maxRunningPerKey ${maxRunningPerKey}, which no key reaches with maxRunning ${maxRunning}: lower it, or raise maxRunning`;
+  return [{ key: ['maxRunningPerKey'], text }];
+}
+
+function record(place: FilePlace, findings: readonly Finding[]): void {
+  for (const { key, text } of findings) placeOfKey(place, key).notice(text);
+}
+
+/** Finds the line of a key, which may stand beside the task, inside it, or beside the `jobs` that inherit it. */
+function placeOfKey(place: FilePlace, key: Finding['key']): FilePlace {
+  const [first, second] = key;
+  const asWord = first === 'args' && typeof second === 'number' ? [['exec', second + 1]] : [];
+  const own = [['exec', ...key], ['http', ...key], key, ...asWord].find((path) => place.has(path));
+  if (own !== undefined) return place.inner(own);
+  const isInherited = first === 'idempotencyKey' || ENVIRONMENT_KEYS.includes(String(first));
+  const outer = isInherited ? place.outer(key) : undefined;
+  // A shorter form, such as a URL in place of a mapping, has the value under fewer keys.
+  const shorter = [key.slice(0, 1), ['exec'], ['http']].find((path) => place.has(path));
+  return outer ?? place.inner(shorter ?? []);
+}

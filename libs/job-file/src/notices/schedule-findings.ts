@@ -1,0 +1,98 @@
+import type { ScheduleDefinition, ScheduleTiming, WorkdaysSpec } from '@synod/client';
+import { formatDuration } from '@synod/config';
+import { CronError, dateAt, isDate, nominalTimes, WorkingDays } from '@synod/cron';
+import type { Finding } from './finding.js';
+import { unexpanded } from './unexpanded-text.js';
+
+const DEFAULT_WEEKDAYS = ['mon', 'tue', 'wed', 'thu', 'fri'];
+/** The days of a month that people write for its first, second, third and fourth week. */
+const WEEKS_OF_MONTH = ['1-7', '8-14', '15-21', '22-28'];
+
+export interface ScheduleContext {
+  readonly nowMs: number;
+  /** The value of `until` as it was written. */
+  readonly untilText?: string | undefined;
+  /** The schedule's set of working days, if it is known. */
+  readonly workdays?: WorkdaysSpec | undefined;
+}
+
+/** Finds what can't work as meant in a schedule's own keys, without those of its job. */
+export function scheduleFindings(spec: ScheduleDefinition, context: ScheduleContext): Finding[] {
+  const instead = 'write the key itself, or leave it out to have one generated';
+  const inKey = unexpanded(['webhook', 'key'], spec.webhook?.key, instead, true);
+  if (!('cron' in spec) && !('everyMs' in spec)) return inKey;
+  return [...inKey, ...timeFindings(spec, context), ...cronFindings(spec), ...lateFindings(spec)];
+}
+
+function timeFindings(spec: ScheduleDefinition & ScheduleTiming, context: ScheduleContext): Finding[] {
+  const { startAtMs, endAtMs } = spec;
+  const { nowMs, untilText = '', workdays } = context;
+  if (endAtMs === undefined && workdays === undefined) return [];
+  const zone = 'cron' in spec ? spec.timeZone : undefined;
+  const timeZone = zone || 'UTC';
+  const allTimes = timesOf(spec, timeZone);
+  if (allTimes === undefined) return [];
+  const times = workdays === undefined ? allTimes : workingDaysOf(workdays).filter(allTimes, timeZone);
+
+  const firstAfter = (afterMs: number) => times.next(Math.max(afterMs, (startAtMs ?? 0) - 1));
+  const nextMs = firstAfter(nowMs);
+  if (nextMs === undefined && workdays !== undefined) {
+    const text = `never fires, because none of its times is a working day of ${spec.workdays}: change the timing or the set`;
+    return [{ key: ['workdays'], text }];
+  }
+  if (endAtMs === undefined) return [];
+  const findings: Finding[] = [];
+  const day = untilText.trim();
+  const leftOutMs = isDate(day) ? firstAfter(endAtMs) : undefined;
+  if (leftOutMs !== undefined && dateAt(leftOutMs, timeZone) <= day) {
+    const endOfDay = `${day}T23:59:59${zone ? '' : 'Z'}`;
+    findings.push({
+      key: ['until'],
+      text: `has until ${day}, which is the start of that day, so it leaves out that day's runs: write ${endOfDay} to include them`,
+    });
+  }
+  if (endAtMs < nowMs) {
+    findings.push({ key: ['until'], text: 'never fires again, because until has passed: move until, or remove it' });
+  } else if (findings.length === 0 && startAtMs !== undefined && (firstAfter(0) ?? Infinity) > endAtMs) {
+    const text = 'never fires, because none of its times lies between from and until: widen that period';
+    findings.push({ key: ['until'], text });
+  }
+  return findings;
+}
+
+/** Returns undefined for an invalid timing, which the cluster reports. */
+function timesOf(timing: ScheduleTiming, timeZone: string): ReturnType<typeof nominalTimes> | undefined {
+  try {
+    return 'cron' in timing
+      ? nominalTimes({ kind: 'cron', expression: timing.cron, timeZone, dst: timing.dst ?? 'cron' })
+      : nominalTimes({ kind: 'every', everyMs: timing.everyMs, offsetMs: timing.offsetMs ?? 0 });
+  } catch (error) {
+    if (error instanceof CronError) return undefined;
+    throw error;
+  }
+}
+
+function workingDaysOf({ weekdays = DEFAULT_WEEKDAYS, except = [], also = [] }: WorkdaysSpec): WorkingDays {
+  return new WorkingDays({ weekdays, except, also });
+}
+
+function cronFindings(timing: ScheduleTiming): Finding[] {
+  if (!('cron' in timing)) return [];
+  const [dayOfMonth = '', , weekday = ''] = timing.cron.trim().split(/\s+/).slice(-3);
+  const week = WEEKS_OF_MONTH.indexOf(dayOfMonth) + 1;
+  if (week === 0 || !/^(?:\d|[a-z]{3})$/i.test(weekday)) return [];
+  const text = `fires on the days ${dayOfMonth} and also on every weekday ${weekday}: for one day a month, write * and ${weekday}#${week}`;
+  return [{ key: ['cron'], text }];
+}
+
+function lateFindings({ lateMs, jitterMs = 0, job }: ScheduleDefinition): Finding[] {
+  const waitMs = jitterMs + (job.delayMs ?? 0);
+  if (lateMs === undefined || waitMs < lateMs) return [];
+  const wait = formatDuration(waitMs);
+  return [
+    {
+      key: ['late'],
+      text: `is late after ${formatDuration(lateMs)}, but jitter and delay hold a run back for up to ${wait}: make late longer than ${wait}`,
+    },
+  ];
+}

@@ -1,0 +1,92 @@
+import type { JobSpec, Parameter, StepSpec } from '@synod/client';
+import { formatDuration } from '@synod/config';
+import { conditionDoubts, stepsReadBy, type DeclaredParameter } from '@synod/contracts';
+import type { Finding } from './finding.js';
+import { INSTEAD, unexpanded } from './unexpanded-text.js';
+
+/** Finds what can't work as meant in the keys that tie the steps of a workflow together. */
+export class StepFindings {
+  private readonly steps: ReadonlyMap<string, StepSpec>;
+  private readonly declared: readonly DeclaredParameter[];
+  private readonly timeoutMs: number;
+
+  constructor({ workflow, startToCloseTimeoutMs = 0 }: JobSpec, params: readonly Parameter[]) {
+    this.steps = new Map(workflow?.steps.map((step) => [step.name, step]));
+    // In a workflow that has a step named `params`, conditions read that step's result.
+    this.declared = this.steps.has('params') ? [] : params.map(declarationOf);
+    this.timeoutMs = startToCloseTimeoutMs;
+  }
+
+  of(step: StepSpec): Finding[] {
+    const { items = [] } = step;
+    return [
+      ...this.ofCondition(step),
+      ...items.flatMap((item, index) => unexpanded(['forEach', index], item, INSTEAD.value)),
+      ...this.ofNeeds(step),
+      ...this.ofTimes(step),
+    ];
+  }
+
+  private ofCondition({ when }: StepSpec): Finding[] {
+    if (when === undefined) return [];
+    const placeholders = unexpanded(['when'], when, 'the right side of a comparison is always a fixed value');
+    if (placeholders.length > 0) return placeholders;
+    return conditionDoubts(when, this.declared).map((doubt) => ({ key: ['when'], text: `has a when that ${doubt}` }));
+  }
+
+  private ofNeeds({ needs = {}, when, forEach }: StepSpec): Finding[] {
+    const failed = Object.keys(needs).filter((name) => needs[name] === 'failed');
+    if (failed.length === 0) return [];
+    const unreadable = stepsReadBy(when, forEach).find((name) => failed.includes(name));
+    if (unreadable !== undefined) {
+      const text = `needs ${unreadable} to fail and reads its result, but a failed step has none: remove one of the two`;
+      return [{ key: ['needs'], text }];
+    }
+    for (const other of Object.keys(needs).filter((name) => mustSucceed(needs[name]))) {
+      const theirs = this.steps.get(other)?.needs ?? {};
+      const cause = failed.find((name) => mustSucceed(theirs[name]));
+      if (cause === undefined) continue;
+      const text = `never runs, because it needs ${cause} to fail, which cancels ${other}: write ${other}: finished`;
+      return [{ key: ['needs'], text }];
+    }
+    return [];
+  }
+
+  /** A step with `always` outlives the workflow's timeout. */
+  private ofTimes({ job, always }: StepSpec): Finding[] {
+    if (this.timeoutMs === 0 || always) return [];
+    const spans = [
+      { key: ['wait', 'timeout'], spanMs: job.wait?.timeoutMs },
+      { key: ['timeout'], spanMs: job.startToCloseTimeoutMs },
+      { key: ['delay'], spanMs: job.delayMs },
+    ];
+    return spans.flatMap(({ key, spanMs = 0 }) => {
+      if (spanMs <= this.timeoutMs) return [];
+      const end = `the whole workflow times out after ${formatDuration(this.timeoutMs)}`;
+      return [
+        { key, text: `has ${key.join('.')} ${formatDuration(spanMs)}, but ${end}: raise the workflow's timeout` },
+      ];
+    });
+  }
+}
+
+function mustSucceed(end: string | undefined): boolean {
+  return end === 'succeeded' || end === 'ran';
+}
+
+function declarationOf({
+  name,
+  type = 'string',
+  default: fallback,
+  enum: choices,
+  pattern,
+}: Parameter): DeclaredParameter {
+  return {
+    name,
+    type,
+    ...(fallback !== undefined && { default: String(fallback) }),
+    // A boolean may be written in any case, and arrives in lower case.
+    ...(choices && { enum: choices.map((it) => (type === 'boolean' ? String(it).toLowerCase() : String(it))) }),
+    ...(pattern !== undefined && { pattern }),
+  };
+}
