@@ -94,14 +94,15 @@ describe(`requests at several limits at once (seed ${SEED})`, () => {
         const { value: job } = await sendLargest(generate(random), define);
         await define({ ...job, priority: 1 });
 
-        // One command finishes all runs of the backfill.
         const toMs = Date.now();
         await client.schedules.backfill(scheduleId, {
           fromMs: toMs - BACKFILL_DAYS * DAY_MS,
           toMs,
           overlap: 'bufferAll',
         });
-        const { jobId = '' } = await client.schedules.trigger(scheduleId, { overlap: 'cancelOther' });
+        // One command cancels all runs of the backfill.
+        await client.schedules.backfill(scheduleId, { fromMs: toMs - DAY_MS + 1, toMs, overlap: 'cancelOther' });
+        const { jobId = '' } = (await client.schedules.get(scheduleId)).ledger.at(-1) ?? {};
         await client.cancel(jobId);
         expect(await client.wait(jobId)).toMatchObject({ state: 'cancelled', scheduleId });
         jobIds.push(jobId);

@@ -58,6 +58,7 @@ export {
   LARGE_BACKLOG_LEVEL,
   MAX_FEATURE_LEVEL,
   CARRIED_INPUTS_LEVEL,
+  RUN_TURNS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
   MEMBERS_CHANGE_LEVEL,
   RECOVERY_HOLD_LEVEL,
@@ -75,6 +76,7 @@ export type { StateChange, StateRecord } from './model/rows/state-record.js';
 export { JOB_ID_LENGTH, MAX_GROUP_ID, mintJobId, parseJobId } from './model/records/job-id.js';
 export type { JobIdComponents } from './model/records/job-id.js';
 export { FINAL_JOB_STATES, jobRecord } from './model/records/job.js';
+export { laneOf, maxRunningOf } from './model/records/run-lanes.js';
 export { firingWeight } from './features/schedules/firing-weight.js';
 export { estimateSpecsBytes } from './model/records/specs-bytes.js';
 export { estimateBytes } from './record-declarations/estimate-bytes.js';
@@ -140,6 +142,7 @@ export { firingTimeMs } from './features/schedules/schedule-times.js';
 export {
   MAX_FIRINGS_PER_COMMAND,
   MAX_KEPT_DECISIONS,
+  MAX_BACKFILL_RUNNING,
   MAX_WAITING_FIRINGS,
   ON_TIME_MS,
   ON_REQUEST_TIMING,

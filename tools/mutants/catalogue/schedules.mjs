@@ -5,7 +5,7 @@ import { tests, testsNamed } from '../places.mjs';
 const jobs = (file) => `libs/jobs/src/${file}`;
 const FIRE = jobs('features/schedules/fire-schedules.ts');
 const IN_JOBS = {
-  dies: [tests('libs/jobs', 'schedules.spec', 'schedules-model.spec')],
+  dies: [tests('libs/jobs', 'schedules.spec', 'schedules-model.spec', 'turns.spec')],
   quiet: [testsNamed('libs/jobs', 'submits a job for a nominal time that is due|is skipped by skip', 'schedules.spec')],
 };
 const IN_CRON = { dies: [tests('libs/cron', 'dst.spec')], quiet: [tests('libs/cron', 'cron.spec')] };
@@ -45,7 +45,7 @@ export const SCHEDULE_MUTANTS = [
     quietBecause: 'no job fails',
     edits: [
       edit(
-        jobs('model/tables/schedules/schedule-table.ts'),
+        jobs('model/tables/schedules/unfinished-runs.ts'),
         "job.waitReason === 'overlap'",
         'job.waitReason !== undefined',
       ),
@@ -56,20 +56,14 @@ export const SCHEDULE_MUTANTS = [
     id: 'p23-next-beside-another',
     title: 'a buffered job starts when any job of its schedule finishes, although another is still running',
     quietBecause: 'only one job runs at a time, unless a second is triggered by hand',
-    edits: [edit(jobs('life-cycle/transitions.ts'), ' || state.schedules.activeCount(firing.scheduleId) > 0', '')],
+    edits: [edit(jobs('life-cycle/turns.ts'), 'schedules.activeCount(scheduleId) > 0 ? undefined : ', '')],
     ...IN_JOBS,
   }),
   mutant({
     id: 'p23-active-ended-first',
-    title: 'a new firing cancels the running job before the buffered job, which therefore starts',
-    quietBecause: 'a policy that cancels older jobs buffers none, unless the policy was changed',
-    edits: [
-      edit(
-        'libs/jobs/src/features/schedules/end-others.ts',
-        'cancelWaiting(state, entry, task, waiting.last, budget);',
-        'const active = rangeOf(state.schedules.active(scheduleId), state.jobs.store.handles); if (active !== undefined) cancelActive(state, entry, task, active, budget); cancelWaiting(state, entry, task, waiting.last, budget);',
-      ),
-    ],
+    title: 'a waiting run takes the turn that a new firing has freed for itself by cancelling the active run',
+    quietBecause: 'a policy that cancels older jobs buffers none, unless a backfill waits',
+    edits: [edit(jobs('life-cycle/transitions.ts'), 'if (entry.isReplacingRuns) return;', '')],
     ...IN_JOBS,
   }),
   mutant({

@@ -47,6 +47,7 @@ export class ScheduleChecker {
   private timeMs = 0;
   private readonly schedules = new Map<string, KnownSchedule>();
   private readonly jobs = new Map<string, FiredJob>();
+  private readonly retried = new Set<string>();
   private readonly active = new Map<string, Set<string>>();
 
   constructor(private readonly event: (name: string) => void) {}
@@ -163,17 +164,18 @@ export class ScheduleChecker {
       case 'jobReady': {
         const job = this.jobs.get(event.jobId);
         if (job === undefined || (event.type === 'jobSubmitted' && job.waits)) return;
-        if (startedByHand.has(event.jobId)) this.activeOf(job).add(event.jobId);
+        if (startedByHand.has(event.jobId) || this.retried.has(event.jobId)) this.activeOf(job).add(event.jobId);
         else this.begins(event.jobId, job);
         return;
       }
       case 'jobReopened': {
-        // The schedule's overlap policy doesn't apply to a job that an operator retried. Count the job as active
-        // without checking the policy.
+        // A retried job follows the schedule's current policy, not that of its firing. `TurnChecker` checks that.
+        this.retried.add(event.jobId);
         const job = this.jobs.get(event.jobId);
         if (job !== undefined) this.activeOf(job).add(event.jobId);
         return;
       }
+      case 'jobWaitsForOthers':
       case 'jobFinished': {
         const job = this.jobs.get(event.jobId);
         if (job !== undefined) this.activeOf(job).delete(event.jobId);

@@ -12,11 +12,13 @@ import { backOffMs, lossBackOffMs, notBeforeMs } from '../model/records/job-time
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
 import { onFailureSpec } from './on-failure.js';
-import { isReplaced } from '../features/sweeps/replaced-jobs.js';
+import { mustAwaitTurn, nextInTurn, restartStartTimeout, suspendStartTimeout } from './turns.js';
+import { WorkBudget } from '../model/tables/backlog/work-budget.js';
 import { timeoutText } from '../model/records/timeout-text.js';
 import { hasChildren } from '../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../model/tables/jobs/parents.js';
 import { rememberRun } from './remember-run.js';
+import { respecifyJob } from './respecify-job.js';
 import { resetChildren } from './retry-children.js';
 import type { ChildSelection } from './retry-children.js';
 import type { WorkerChoice } from '../model/records/placement.js';
@@ -37,6 +39,19 @@ export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): 
   if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
   else if (state.jobs.unique.isBlocked(job)) waitForUniqueKey(state, entry, job);
   else makeReady(state, entry, job);
+}
+
+/** Like {@link beginJob}, for a new copy of a schedule's run. The copy first waits for its turn, as a retry does. */
+export function beginCopiedRun(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (mustAwaitTurn(state, job)) waitForTurn(state, entry, job);
+  else beginJob(state, entry, job);
+}
+
+/** Makes a run wait until the other runs of its schedule let it start. */
+export function waitForTurn(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  state.jobs.waitForOthers(job);
+  suspendStartTimeout(state, job, entry.timeMs);
+  emitJobEvent(entry, job, { type: 'jobWaitsForOthers', jobId: job.jobId });
 }
 
 /**
@@ -91,14 +106,18 @@ export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntr
     const timeout = timeoutText(job.waitsUntilMs - job.submittedAtMs);
     return failJob(state, entry, job, `timed out: no signal came within ${timeout}`);
   }
+  // A make-up run may have started since this run began to wait, or the feature level may have risen.
+  if (job.waitReason === 'overlap') suspendStartTimeout(state, job, entry.timeMs);
   const { expiryMs } = job;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return finishJob(state, entry, job, 'expired');
+  if (job.waitReason === 'overlap') return;
   assert(job.state === 'waiting' && job.waitsUntilMs <= entry.timeMs, 'J10 a timer that fires is due', () => job.jobId);
   endWait(state, entry, job);
 }
 
 /** Makes a waiting job ready, whatever it was waiting for, unless another job with its unique key has started. */
 export function endWait(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (job.waitReason === 'overlap') restartStartTimeout(job, entry.timeMs);
   if (state.jobs.unique.isBlocked(job)) return waitForUniqueKey(state, entry, job);
   makeReady(state, entry, job);
   emitJobEvent(entry, job, { type: 'jobReady', jobId: job.jobId });
@@ -116,17 +135,31 @@ export function releaseUniqueKey(state: JobsState, entry: EntryContext, key: Key
   if (!state.jobs.unique.isBlocked(next)) endWait(state, entry, next);
 }
 
-/** Makes a finished job ready again. Attempt numbers continue, and the failure counts are reset. */
+/**
+ * Makes a finished job ready again, or wait for its turn if it is a run of a schedule. Attempt numbers continue, and the
+ * failure counts are reset.
+ */
 export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, children: ChildSelection = {}): void {
+  const awaitsTurn = mustAwaitTurn(state, job);
   state.jobs.reopen(job, entry.timeMs);
   state.backlog.add(job);
   if (state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
   if (job.part === undefined) state.bundles.retain(job.spec);
   if (hasChildren(job)) {
     resetChildren(job.spec, job.parts, children);
-    makeReady(state, entry, job);
+    if (!awaitsTurn) makeReady(state, entry, job);
   }
   emitJobEvent(entry, job, { type: 'jobReopened', jobId: job.jobId });
+  if (!awaitsTurn) return;
+  waitForTurn(state, entry, job);
+  dropDelay(state, entry, job);
+}
+
+/** A retry doesn't wait for what is left of the job's first delay, which a run would otherwise do at its turn. */
+function dropDelay(state: JobsState, { timeMs }: EntryContext, job: JobEntry): void {
+  if (notBeforeMs(job.terms, job.submittedAtMs) <= timeMs) return;
+  const { delayMs: _, ...spec } = job.spec;
+  respecifyJob(state, job, state.specs.share({ ...spec, runAtMs: timeMs }));
 }
 
 export function assignJob(
@@ -356,16 +389,27 @@ export function failJob(state: JobsState, entry: EntryContext, job: JobEntry, re
 }
 
 /**
- * Called when a job finishes, to start the next job of the same schedule. A schedule's new jobs can wait for its
- * earlier jobs to finish. Once the schedule has no active job left, the oldest waiting job starts.
+ * Starts the waiting runs of a schedule whose turn has come. The first always starts. Further runs of a backfill start
+ * only within the log entry's budget, and the others follow when the next run finishes.
  */
-function beginNextFiring(state: JobsState, entry: EntryContext, { firing }: JobEntry): void {
-  if (firing === undefined || state.schedules.activeCount(firing.scheduleId) > 0) return;
-  const next = state.schedules.firstWaiting(firing.scheduleId);
-  if (next === undefined || isReplaced(state, firing.scheduleId, next)) return;
-  const startMs = notBeforeMs(next.spec, next.submittedAtMs);
-  if (startMs > entry.timeMs) waitUntil(state, entry, next, 'delay', startMs);
-  else endWait(state, entry, next);
+export function beginNextRuns(state: JobsState, entry: EntryContext, scheduleId: string): void {
+  if (entry.isReplacingRuns) return;
+  let next = nextInTurn(state, scheduleId);
+  while (next !== undefined) {
+    beginTurn(state, entry, next);
+    next = nextInTurn(state, scheduleId);
+    if (next === undefined) return;
+    entry.turnBudget ??= new WorkBudget(state);
+    if (entry.turnBudget.isSpent) return;
+    entry.turnBudget.spendOn(next);
+  }
+}
+
+function beginTurn(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const startMs = notBeforeMs(job.spec, job.submittedAtMs);
+  if (startMs <= entry.timeMs) return endWait(state, entry, job);
+  restartStartTimeout(job, entry.timeMs);
+  waitUntil(state, entry, job, 'delay', startMs);
 }
 
 export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, wanted: JobState): void {
@@ -387,7 +431,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
   // Notifications treat a workflow or an array as one job, so child jobs raise no alerts.
   if (job.part === undefined) noteJobEnd(state, job);
-  beginNextFiring(state, entry, job);
+  if (job.firing !== undefined) beginNextRuns(state, entry, job.firing.scheduleId);
   releaseUniqueKey(state, entry, job.terms);
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';

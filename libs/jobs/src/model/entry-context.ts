@@ -21,6 +21,10 @@ export interface EntryContext {
   createdSteps?: number;
   /** Bounds the child jobs that this log entry creates and cancels. Absent until the first of them. */
   childBudget?: WorkBudget;
+  /** Bounds the runs that this log entry starts beside other runs of their backfill. Absent until the first of them. */
+  turnBudget?: WorkBudget;
+  /** True while a firing cancels the runs that it replaces. The turn that they give up is kept for that firing. */
+  isReplacingRuns?: boolean;
   /** True once a command of this log entry has deleted a job. */
   hasDeleted?: boolean;
   /**

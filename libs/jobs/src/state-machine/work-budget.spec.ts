@@ -30,15 +30,11 @@ class BudgetDriver extends WorkflowDriver {
     return entries;
   }
 
-  /** Defines a schedule of large jobs and backfills it. Returns the runs, of which only the first is active. */
-  backfill(runs: number): readonly JobId[] {
+  /** Defines a schedule of large jobs and triggers it. Returns the runs, of which only the first is active. */
+  buffer(runs: number): readonly JobId[] {
     const spec = aScheduleSpec({ job: aSpec(LARGE) });
     this.command({ type: 'setSchedule', scheduleId: 'nightly', spec, paused: false });
-    const revision = this.machine.schedule('nightly')?.revision ?? 0;
-    const nominalMs = Array.from({ length: runs }, (_, at) => 1_000 * (at + 1));
-    this.command({ type: 'backfillSchedule', scheduleId: 'nightly', revision, nominalMs, overlap: 'bufferAll' });
-    const { active, waiting } = this.machine.scheduleJobs('nightly');
-    return [...active, ...waiting];
+    return Array.from({ length: runs }, () => this.trigger('bufferAll'));
   }
 
   trigger(overlap: OverlapPolicy): JobId {
@@ -61,7 +57,7 @@ describe('a firing that replaces large runs', () => {
     'cancels them in slices by size, and then starts (%s)',
     (overlap) => {
       const driver = new BudgetDriver();
-      const runs = driver.backfill(12);
+      const runs = driver.buffer(12);
       const replacement = driver.trigger(overlap);
       expect(driver.countIn('cancelled', runs)).toBe(3);
       expect(driver.job(replacement).waitReason).toBe('overlap');
@@ -77,7 +73,7 @@ describe('a firing that replaces large runs', () => {
 
   it('starts none of the replaced runs when the active run ends before the sweep reaches them', () => {
     const driver = new BudgetDriver();
-    const [active, ...waiting] = driver.backfill(12) as [JobId, ...JobId[]];
+    const [active, ...waiting] = driver.buffer(12) as [JobId, ...JobId[]];
     const attempt = driver.assign(active, 'w1');
     const replacement = driver.trigger('cancelOther');
     driver.finish('w1', attempt);
@@ -90,7 +86,7 @@ describe('a firing that replaces large runs', () => {
 
   it('is itself replaced by a firing that comes during the sweep, but not by a buffered one', () => {
     const driver = new BudgetDriver();
-    driver.backfill(12);
+    driver.buffer(12);
     const first = driver.trigger('cancelOther');
     const second = driver.trigger('cancelOther');
     const buffered = driver.trigger('bufferAll');
@@ -104,7 +100,7 @@ describe('a firing that replaces large runs', () => {
 
   it('cancels them all at once below feature level 13', () => {
     const driver = new BudgetDriver(LARGE_BACKLOG_LEVEL);
-    const runs = driver.backfill(12);
+    const runs = driver.buffer(12);
     const replacement = driver.trigger('cancelOther');
     expect(driver.countIn('cancelled', runs)).toBe(12);
     expect(driver.job(replacement).state).toBe('ready');

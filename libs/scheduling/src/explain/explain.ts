@@ -4,6 +4,7 @@ import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
 import { signalReason } from './signal-reason.js';
+import { turnReason } from './turn-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
 import type { PendingReason } from './pending-reason.js';
@@ -109,8 +110,8 @@ function pendingReasonsOf(
 }
 
 function waiting(view: JobsView, job: JobRecord): PendingReason {
-  const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts, firing } = job;
-  if (waitReason === 'overlap') return overlapping(view, jobId, firing?.scheduleId ?? '');
+  const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts } = job;
+  if (waitReason === 'overlap') return turnReason(view, job);
   if (waitReason === 'snooze') return snoozing(job);
   const code = waitReason === 'backOff' ? waitReason : 'delay';
   const message =
@@ -129,18 +130,6 @@ function snoozing({ jobId, spec, waitsUntilMs }: JobRecord): PendingReason {
     message: `it is snoozed: ${why}`,
     remedy: `synod job retry ${jobId}`,
     untilMs: waitsUntilMs,
-  };
-}
-
-function overlapping(view: JobsView, jobId: string, scheduleId: string): PendingReason {
-  const { active, moreActive = 0 } = view.scheduleJobs(scheduleId);
-  const [first = ''] = active;
-  const others = active.length > 1 ? ` and ${active.length + moreActive - 1} more` : '';
-  return {
-    code: 'overlap',
-    message: `its schedule ${scheduleId} runs one job at a time: ${first}${others} has to finish first`,
-    remedy: `wait for it, or start this one beside it: synod job retry ${jobId}`,
-    untilMs: undefined,
   };
 }
 

@@ -11,14 +11,14 @@ import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
 const MIN_RETRY_AFTER_MS = 1_000;
 const MAX_RETRY_AFTER_MS = 60_000;
 
-/** Returns a refusal if `adding` more jobs would take the queue over its cap. */
-export function refuseOverCap(state: JobsState, queue: string, adding: number): StoredReply | undefined {
+/** Returns a refusal if `adding` more jobs would take the queue over its cap, leaving out `uncounted` of its jobs. */
+export function refuseOverCap(state: JobsState, queue: string, adding: number, uncounted = 0): StoredReply | undefined {
   const known = state.queues.find(queue);
   const limit = known?.setup?.settings.maxUnfinished;
   if (known === undefined || limit === undefined) return undefined;
   if (adding > limit) return { type: 'refused', refusal: { code: 'queueCapTooSmall', queue, limit, adding } };
   const unfinished = known.unfinished + state.staged.acceptedJobCountOf(queue);
-  const excess = unfinished + adding - limit;
+  const excess = unfinished - uncounted + adding - limit;
   if (excess <= 0) return undefined;
   const retryAfterMs = estimateWaitMs(known, excess, state.timeMs);
   return {
@@ -31,7 +31,7 @@ export function refuseOverCap(state: JobsState, queue: string, adding: number): 
  * Returns a refusal if these new jobs, taken together, would take any queue over its cap. A workflow needs room for one
  * job in each queue that it or its steps use.
  */
-export function refuseOverCaps(state: JobsState, specs: Iterable<JobSpec>): StoredReply | undefined {
+export function refuseOverCaps(state: JobsState, specs: Iterable<JobSpec>, uncounted = 0): StoredReply | undefined {
   if (!state.queues.hasCaps) return undefined;
   const adding = new Map<string, number>();
   const add = (queue: string) => adding.set(queue, (adding.get(queue) ?? 0) + 1);
@@ -40,7 +40,7 @@ export function refuseOverCaps(state: JobsState, specs: Iterable<JobSpec>): Stor
     else add(spec.queue);
   }
   for (const [queue, count] of adding) {
-    const refusal = refuseOverCap(state, queue, count);
+    const refusal = refuseOverCap(state, queue, count, uncounted);
     if (refusal !== undefined) return refusal;
   }
   return undefined;

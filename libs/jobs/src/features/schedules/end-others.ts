@@ -9,26 +9,44 @@ import { cancelUnfinished } from '../../life-cycle/transitions.js';
 import { joinRanges, rangeOf, visitSlice } from '../../model/storage/job-range.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
 import { sweepKey } from '../../model/records/sweep.js';
+import type { RunLane } from '../../model/records/run-lanes.js';
 import type { JobRange, SweepTask } from '../../model/records/sweep.js';
 
 const REASON = 'a newer firing of its schedule takes its place';
 
 /**
- * Cancels a schedule's unfinished jobs. It cancels the waiting jobs first. In the opposite order, the end of an active
- * job would start the next waiting job. The jobs that don't fit into one slice are left to a sweep.
+ * Cancels a schedule's unfinished runs in one lane. Below feature level 13, pass no lane to cancel all of them. The
+ * caller then creates the run that replaces them, and calls `beginNextRuns`.
  */
-export function endOthers(state: JobsState, entry: EntryContext, scheduleId: string, withoutGrace: boolean): void {
-  const task: SweepTask = { action: withoutGrace ? 'terminate' : 'cancel', name: scheduleId };
+export function endOthers(
+  state: JobsState,
+  entry: EntryContext,
+  scheduleId: string,
+  lane: RunLane | undefined,
+  withoutGrace: boolean,
+): void {
+  const action = withoutGrace ? 'terminate' : 'cancel';
+  entry.isReplacingRuns = lane !== undefined;
+  endFirstSlice(state, entry, { action, name: scheduleId, ...(lane && { lane }) });
+  entry.isReplacingRuns = false;
+}
+
+/**
+ * Cancels the waiting jobs first. In the opposite order, the end of an active job could start the next waiting job. The
+ * jobs that don't fit into one slice are left to a sweep.
+ */
+function endFirstSlice(state: JobsState, entry: EntryContext, task: SweepTask): void {
+  const { name: scheduleId, lane } = task;
   const budget = new WorkBudget(state);
   // One command may fire a schedule many times, so further firings only extend the range of jobs left to cancel.
   const isSweeping = state.sweeps.get(sweepKey(task)) !== undefined;
-  const waiting = rangeOf(state.schedules.waiting(scheduleId), state.jobs.store.handles);
+  const waiting = rangeOf(state.schedules.waiting(scheduleId, lane), state.jobs.store.handles);
   if (waiting !== undefined && (!isSweeping || state.featureLevel < SIZE_BOUNDS_LEVEL)) {
     cancelWaiting(state, entry, task, waiting.last, budget);
   }
-  const range = rangeOfUnfinished(state, scheduleId);
+  const range = rangeOfUnfinished(state, task);
   if (range === undefined) return;
-  if (isSweeping || state.schedules.waitingCount(scheduleId) > 0) saveProgress(state, task, range);
+  if (isSweeping || state.schedules.waitingCount(scheduleId, lane) > 0) saveProgress(state, task, range);
   else saveProgress(state, task, cancelActive(state, entry, task, range, budget));
 }
 
@@ -38,19 +56,19 @@ export function endOthersSlice(state: JobsState, entry: EntryContext, task: Swee
   const { last } = range;
   cancelWaiting(state, entry, task, last, budget);
   const remaining = cancelActive(state, entry, task, range, budget);
-  const hasWaiting = firstWaitingThrough(state, task.name, last) !== undefined;
+  const hasWaiting = firstWaitingThrough(state, task, last) !== undefined;
   saveProgress(state, task, remaining ?? (hasWaiting ? { first: last, last } : undefined));
 }
 
-function rangeOfUnfinished({ schedules, jobs }: JobsState, scheduleId: string): JobRange | undefined {
+function rangeOfUnfinished({ schedules, jobs }: JobsState, { name, lane }: SweepTask): JobRange | undefined {
   const { handles } = jobs.store;
-  return joinRanges(rangeOf(schedules.active(scheduleId), handles), rangeOf(schedules.waiting(scheduleId), handles));
+  return joinRanges(rangeOf(schedules.active(name, lane), handles), rangeOf(schedules.waiting(name, lane), handles));
 }
 
 /** Cancels the waiting jobs up to `last`, oldest first, until the budget is spent. */
 function cancelWaiting(state: JobsState, entry: EntryContext, task: SweepTask, last: JobOrder, budget: WorkBudget) {
   while (!budget.isSpent) {
-    const job = firstWaitingThrough(state, task.name, last);
+    const job = firstWaitingThrough(state, task, last);
     if (job === undefined) return;
     cancel(state, entry, task, job, budget);
   }
@@ -65,7 +83,7 @@ function cancelActive(
   budget: WorkBudget,
 ): JobRange | undefined {
   const { store } = state.jobs;
-  return visitSlice(state.schedules.active(task.name), store.handles, range, sliceSize(state), (handle) => {
+  return visitSlice(state.schedules.active(task.name, task.lane), store.handles, range, sliceSize(state), (handle) => {
     cancel(state, entry, task, store.load(handle), budget);
     return !budget.isSpent;
   });
@@ -76,7 +94,7 @@ function cancel(state: JobsState, entry: EntryContext, task: SweepTask, job: Job
   cancelUnfinished(state, entry, job, REASON, task.action === 'terminate');
 }
 
-function firstWaitingThrough(state: JobsState, scheduleId: string, last: JobOrder): JobEntry | undefined {
-  const job = state.schedules.firstWaiting(scheduleId);
+function firstWaitingThrough(state: JobsState, { name, lane }: SweepTask, last: JobOrder): JobEntry | undefined {
+  const job = state.schedules.firstWaiting(name, lane);
   return job === undefined || isOlder(last, job) ? undefined : job;
 }

@@ -1,13 +1,16 @@
 import { unreachable } from '@synod/base';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
-import { emitJobEvent } from '../../model/entry-context.js';
+import { RUN_TURNS_LEVEL } from '../../model/records/feature-levels.js';
+import { laneOfOrigin } from '../../model/records/run-lanes.js';
+import type { RunLane } from '../../model/records/run-lanes.js';
 import type { FiringDecision, FiringReason, OverlapPolicy } from '../../model/records/schedule.js';
 import type { FiringOrigin, JobSpec } from '../../model/records/job.js';
 import { MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
-import { beginJob } from '../../life-cycle/transitions.js';
+import { beginJob, beginNextRuns, waitForTurn } from '../../life-cycle/transitions.js';
+import { isTurnFree } from '../../life-cycle/turns.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import type { RunInputs } from '../../model/records/parameter.js';
 import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
@@ -21,6 +24,8 @@ export interface WantedFiring {
   readonly nominalMs: number;
   readonly outcome: 'fired' | 'caughtUp';
   readonly overlap: OverlapPolicy;
+  /** How many runs of a backfill may be active at once. Defaults to 1. */
+  readonly maxRunning?: number | undefined;
   /** The day that the run is for. Undefined below feature level 10. */
   readonly date: string | undefined;
   /** True if a trigger asked for another day than today. */
@@ -47,23 +52,29 @@ export function fire(
   schedule: ScheduleEntry,
   wanted: WantedFiring,
 ): FiringDecision {
-  const { origin, nominalMs, outcome, date, inputs } = wanted;
-  const reason = applyOverlapPolicy(state, entry, schedule, wanted);
+  const { origin, nominalMs, outcome, date, inputs, maxRunning } = wanted;
+  const lane = state.featureLevel >= RUN_TURNS_LEVEL ? laneOfOrigin(origin) : undefined;
+  const reason = applyOverlapPolicy(state, entry, schedule, lane, wanted);
   const base = { origin, reason, fromMs: nominalMs, throughMs: nominalMs, count: 1, decidedAtMs: entry.timeMs };
   if (reason !== 'due' && reason !== 'waitsForOthers' && reason !== 'endsOthers') {
     return { ...base, outcome: 'skipped', jobId: undefined };
   }
   const { scheduleId, principal, source } = schedule;
-  const firing = date === undefined ? { scheduleId, nominalMs, origin } : { scheduleId, nominalMs, origin, date };
-  if (wanted.isForOtherDay) Object.assign(firing, { otherDay: true });
+  const firing = {
+    scheduleId,
+    nominalMs,
+    origin,
+    ...(date !== undefined && { date }),
+    ...(wanted.isForOtherDay && { otherDay: true as const }),
+    ...(maxRunning !== undefined && { maxRunning }),
+  };
   const from = state.jobs.origins.of(principal, source, firing);
   const job = createJob(state, entry, state.specs.share(specOfRun(schedule, inputs)), from);
   keepRun(state, schedule, job);
   if (reason === 'due') beginJob(state, entry, job);
-  else {
-    state.jobs.waitForOthers(job);
-    emitJobEvent(entry, job, { type: 'jobWaitsForOthers', jobId: job.jobId });
-  }
+  else waitForTurn(state, entry, job);
+  // The runs that this one has replaced may have been in the way of a run in the other lane.
+  if (lane !== undefined && replaces(wanted.overlap)) beginNextRuns(state, entry, scheduleId);
   return { ...base, outcome, jobId: job.jobId };
 }
 
@@ -102,38 +113,56 @@ export function dayOff(
 
 /**
  * Decides whether a schedule's new run starts, waits or is skipped. With the policies `cancelOther` and
- * `terminateOther`, also cancels the schedule's unfinished jobs.
+ * `terminateOther`, also cancels unfinished runs. The policy looks only at the runs in `lane`, and the runs in the other
+ * lane can only make the new run wait. Below feature level 13, `lane` is undefined, and the policy looks at all runs.
  */
 function applyOverlapPolicy(
   state: JobsState,
   entry: EntryContext,
   schedule: ScheduleEntry,
-  { overlap, inputs }: WantedFiring,
+  lane: RunLane | undefined,
+  { overlap, inputs, maxRunning }: WantedFiring,
 ): FiringReason {
   const { schedules } = state;
   const { scheduleId, job } = schedule;
   if (refuseNewJob(state, specOfRun(schedule, inputs)) !== undefined) return 'tooManyJobs';
-  const isAlone = schedules.unfinishedCount(scheduleId) === 0;
+  const isAlone = schedules.unfinishedCount(scheduleId, lane) === 0;
   // A run that replaces the schedule's other jobs makes its own room in a queue that is at its cap.
-  const replacesOthers = !isAlone && (overlap === 'cancelOther' || overlap === 'terminateOther');
-  if (!replacesOthers && refuseOverCaps(state, [job]) !== undefined) return 'tooManyJobs';
-  if (isAlone) return 'due';
+  const replacesOthers = !isAlone && replaces(overlap);
+  // A backfill that has filled the queue up to its cap must not cost a regular run.
+  const uncounted = lane === 'regular' ? schedules.unfinishedCount(scheduleId, 'makeUp') : 0;
+  if (!replacesOthers && refuseOverCaps(state, [job], uncounted) !== undefined) return 'tooManyJobs';
   switch (overlap) {
     case 'allowAll':
       return 'due';
     case 'skip':
-      return 'overlap';
+      if (!isAlone) return 'overlap';
+      break;
     case 'bufferOne':
-      return schedules.waitingCount(scheduleId) > 0 ? 'bufferFull' : 'waitsForOthers';
+      if (bufferedCount(state, scheduleId, lane) > 0) return 'bufferFull';
+      break;
     case 'bufferAll':
-      return schedules.waitingCount(scheduleId) >= MAX_WAITING_FIRINGS ? 'bufferFull' : 'waitsForOthers';
+      if (schedules.waitingCount(scheduleId, lane) >= MAX_WAITING_FIRINGS) return 'bufferFull';
+      break;
     case 'cancelOther':
     case 'terminateOther':
-      endOthers(state, entry, scheduleId, overlap === 'terminateOther');
-      return schedules.unfinishedCount(scheduleId) > 0 ? 'endsOthers' : 'due';
+      if (replacesOthers) endOthers(state, entry, scheduleId, lane, overlap === 'terminateOther');
+      if (schedules.unfinishedCount(scheduleId, lane) > 0) return 'endsOthers';
+      break;
     default:
       return unreachable(overlap);
   }
+  return isTurnFree(state, scheduleId, lane, maxRunning) ? 'due' : 'waitsForOthers';
+}
+
+function replaces(overlap: OverlapPolicy): boolean {
+  return overlap === 'cancelOther' || overlap === 'terminateOther';
+}
+
+/** Counts the runs that wait behind another run of their lane. The first run of a lane may wait only for the other lane. */
+function bufferedCount({ schedules }: JobsState, scheduleId: string, lane: RunLane | undefined): number {
+  const waiting = schedules.waitingCount(scheduleId, lane);
+  return lane !== undefined && schedules.activeCount(scheduleId, lane) === 0 ? Math.max(0, waiting - 1) : waiting;
 }
 
 /**

@@ -173,7 +173,7 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
 export function backfillSchedule(
   state: JobsState,
   entry: EntryContext,
-  { scheduleId, revision, nominalMs, overlap, dayOffMs, dates, params }: BackfillSchedule,
+  { scheduleId, revision, nominalMs, overlap, dayOffMs, dates, params, maxRunning }: BackfillSchedule,
 ): StoredReply {
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
@@ -193,6 +193,7 @@ export function backfillSchedule(
       nominalMs: time,
       outcome: 'fired',
       overlap,
+      maxRunning,
       date,
       inputs,
     });

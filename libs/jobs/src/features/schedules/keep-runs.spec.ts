@@ -104,6 +104,29 @@ describe('the kept runs', () => {
     expect(runs.filter(isKept)).toEqual([]);
   });
 
+  it.each([
+    ['a regular run', () => [run()]],
+    ['the first backfilled run', () => []],
+  ])('include the rest of a backfill and its files after %s before it is deleted', (_, runFirst) => {
+    define({ keepRuns: 2 });
+    const regular = runFirst();
+    upload('v1');
+    define({ keepRuns: 2, job: withFiles('v1') });
+    backfill(3);
+    const backfilled = driver.machine.scheduleJobs('nightly').active;
+    for (const jobId of backfilled) cancel(jobId);
+    define({ keepRuns: 2 });
+    run();
+    const [jobId = '', ...others] = [...regular, ...backfilled];
+    const facts = { revision: driver.job(jobId).revision, queues: [], childCount: 0, ancestorIds: [], related: [] };
+    const reply = driver.command({ type: 'deleteJob', jobId, scheduleId: 'nightly', ...facts });
+    expect(reply).toEqual({ type: 'jobDeleted' });
+    passRetention();
+    expect([others.filter(isKept), stored('v1')]).toEqual([others, ['v1']]);
+    run();
+    expect(others.filter(isKept)).toEqual([]);
+  });
+
   it('follow a lowered keepRuns at once, and a raised one brings no run back', () => {
     define({ keepRuns: 3 });
     const runs = [run(), run(), run(), run()];

@@ -9,10 +9,12 @@ import {
   countRuns,
   DEFAULT_KEEP_RUNS,
   hasRunBetween,
+  includesRun,
   indexOfRun,
   newestRuns,
   placeOfRun,
   runIdAt,
+  runsFrom,
   withoutRunAt,
 } from '../../model/records/kept-runs.js';
 import type { BundleOfRuns, KeptRuns, RunRef } from '../../model/records/kept-runs.js';
@@ -49,27 +51,32 @@ export function keepRun(state: JobsState, schedule: ScheduleEntry, { jobId, firi
   const sharedPlace = firing?.origin === 'backfill' ? placeOfRun(kept.runIds, jobId) : undefined;
   const place = sharedPlace ?? jobId;
   const runIds = sharedPlace === undefined ? kept.runIds + jobId : kept.runIds;
-  setKeptRuns(state, schedule, { runIds, bundles: withBundlesOf(spec, place, place, kept.bundles) });
+  let { sharedIds = '' } = kept;
+  if (sharedPlace !== undefined && !includesRun(sharedIds, sharedPlace)) sharedIds += sharedPlace;
+  setKeptRuns(state, schedule, { runIds, bundles: withBundlesOf(spec, place, place, kept.bundles), sharedIds });
 }
 
 /** Keeps the bundles of a run that is retried, if the run is kept. A corrected retry may have brought new ones. */
 export function keepBundlesOfRun(state: JobsState, { jobId, firing, spec }: JobEntry): void {
   const schedule = firing && state.schedules.get(firing.scheduleId);
   if (state.featureLevel < KEPT_RUNS_LEVEL || schedule === undefined) return;
-  const { runIds, bundles } = keptRunsOf(schedule);
-  const place = placeOfRun(runIds, jobId);
+  const kept = keptRunsOf(schedule);
+  const place = placeOfRun(kept.runIds, jobId);
   if (place === undefined) return;
-  setKeptRuns(state, schedule, { runIds, bundles: withBundlesOf(spec, place, place, bundles) });
+  setKeptRuns(state, schedule, { ...kept, bundles: withBundlesOf(spec, place, place, kept.bundles) });
 }
 
-/** Stops keeping a run that was deleted, and the bundles that only this run needed. Other ids change nothing. */
+/**
+ * Stops keeping a run that was deleted, and the bundles that only this run needed. Other ids change nothing. If backfilled
+ * runs share the run's place, that place stays for them.
+ */
 export function forgetRun(state: JobsState, { scheduleId, runId }: RunRef): void {
   const schedule = state.schedules.get(scheduleId);
   if (state.featureLevel < KEPT_RUNS_LEVEL || schedule === undefined) return;
-  const { runIds, bundles } = keptRunsOf(schedule);
-  const index = indexOfRun(runIds, runId);
-  if (runIdAt(runIds, index) !== runId) return;
-  setKeptRuns(state, schedule, { runIds: withoutRunAt(runIds, index), bundles });
+  const kept = keptRunsOf(schedule);
+  const { runIds, sharedIds = '' } = kept;
+  if (!includesRun(runIds, runId) || includesRun(sharedIds, runId)) return;
+  setKeptRuns(state, schedule, { ...kept, runIds: withoutRunAt(runIds, indexOfRun(runIds, runId)) });
 }
 
 /** Applies a changed `keepRuns`. Call it before the schedule's job is replaced. */
@@ -124,6 +131,8 @@ function setKeptRuns(state: JobsState, schedule: ScheduleEntry, wanted: KeptRuns
   const dropped = new Set(kept?.bundles.map(({ sha256 }) => sha256));
   for (const { sha256 } of bundles) if (!dropped.delete(sha256)) state.bundles.keep(sha256, scheduleId);
   for (const sha256 of dropped) state.bundles.stopKeeping(sha256, scheduleId);
-  schedule.kept = { runIds, bundles };
+  const oldestId = runIdAt(runIds, 0);
+  const sharedIds = oldestId === undefined ? '' : runsFrom(wanted.sharedIds ?? '', oldestId);
+  schedule.kept = { runIds, bundles, ...(sharedIds !== '' && { sharedIds }) };
   state.schedules.touch(schedule);
 }

@@ -1,6 +1,8 @@
 import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { countRuns, DEFAULT_KEEP_RUNS, hasRunBetween, runIdAt } from '../../model/records/kept-runs.js';
+import { laneOf, maxRunningOf } from '../../model/records/run-lanes.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isReplaced } from '../sweeps/replaced-jobs.js';
 import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -8,7 +10,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 /**
  * Checks the invariants of schedules:
  *
- * - S1: Each unfinished job of a schedule is listed under that schedule, as waiting or active.
+ * - S1: Each unfinished job of a schedule is listed under that schedule, in its lane, as waiting or active.
  * - S2: If a job waits for the other jobs of its schedule, at least one of them is active or awaits a sweep.
  * - S3: No schedule has handled a time that is later than the state machine's clock.
  * - S4: Each schedule's history of runs (its ledger) is bounded, and ordered by when each run was decided.
@@ -57,26 +59,36 @@ function checkKeptRuns({ schedules, bundles }: JobsState): void {
 }
 
 function checkFiledJobs(state: JobsState): void {
-  const { schedules } = state;
-  const counts = new Map<string, { active: number; waiting: number }>();
+  const runsBySchedule = new Map<string, JobEntry[]>();
   for (const job of state.jobs.values()) {
     const { firing, waitReason, jobId } = job;
     assert(waitReason !== 'overlap' || firing !== undefined, 'S1 only a schedule has others', () => jobId);
     if (firing === undefined || FINAL_JOB_STATES.has(job.state)) continue;
-    const count = counts.get(firing.scheduleId) ?? { active: 0, waiting: 0 };
-    counts.set(firing.scheduleId, count);
-    if (waitReason === 'overlap') count.waiting += 1;
-    else count.active += 1;
+    const runs = runsBySchedule.get(firing.scheduleId) ?? [];
+    runsBySchedule.set(firing.scheduleId, runs);
+    runs.push(job);
   }
-  for (const [scheduleId, { active, waiting }] of counts) {
-    assert(schedules.activeCount(scheduleId) === active, 'S1 active jobs are filed', () => scheduleId);
-    assert(schedules.waitingCount(scheduleId) === waiting, 'S1 waiting jobs are filed', () => scheduleId);
-    const oldest = schedules.waiting(scheduleId).first();
-    if (oldest !== undefined && isReplaced(state, scheduleId, state.jobs.store.peek(oldest))) continue;
-    assert(active > 0, 'S2 what waits for others has some', () => scheduleId);
-    assert(waiting <= MAX_WAITING_FIRINGS, 'J8 waiting firings are bounded', () => scheduleId);
+  for (const [scheduleId, runs] of runsBySchedule) checkUnfinishedRuns(state, scheduleId, runs);
+  for (const scheduleId of state.schedules.scheduleIdsWithJobs()) {
+    assert(runsBySchedule.has(scheduleId), 'S1 no finished job is filed', () => scheduleId);
   }
-  for (const scheduleId of schedules.scheduleIdsWithJobs()) {
-    assert(counts.has(scheduleId), 'S1 no finished job is filed', () => scheduleId);
+}
+
+function checkUnfinishedRuns(state: JobsState, scheduleId: string, runs: readonly JobEntry[]): void {
+  const { schedules } = state;
+  const check = (holds: boolean, invariant: string) => assert(holds, invariant, () => scheduleId);
+  const active = runs.filter(({ waitReason }) => waitReason !== 'overlap');
+  const waiting = runs.filter(({ waitReason }) => waitReason === 'overlap');
+  for (const lane of [undefined, 'regular', 'makeUp'] as const) {
+    const isInLane = (job: JobEntry) => lane === undefined || laneOf(job) === lane;
+    check(schedules.activeCount(scheduleId, lane) === active.filter(isInLane).length, 'S1 active jobs are filed');
+    check(schedules.waitingCount(scheduleId, lane) === waiting.filter(isInLane).length, 'S1 waiting jobs are filed');
   }
+  const lowestMaxRunning = active
+    .filter((job) => laneOf(job) === 'makeUp')
+    .reduce((lowest, job) => Math.min(lowest, maxRunningOf(job)), Infinity);
+  check(schedules.lowestMaxRunning(scheduleId) === lowestMaxRunning, 'S1 the limits of active jobs are filed');
+  if (waiting.some((job) => isReplaced(state, scheduleId, job))) return;
+  check(active.length > 0, 'S2 what waits for others has some');
+  check(schedules.waitingCount(scheduleId, 'regular') <= MAX_WAITING_FIRINGS, 'J8 waiting firings are bounded');
 }

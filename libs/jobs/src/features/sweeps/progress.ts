@@ -13,5 +13,6 @@ export function saveProgress(state: JobsState, task: SweepTask, remaining: JobRa
   const known = state.sweeps.get(sweepKey(task));
   if (known !== undefined) state.sweeps.delete(known);
   if (remaining === undefined) return;
-  state.sweeps.set({ order: state.nextOrder(), action: task.action, name: task.name, remaining });
+  const { action, name, lane } = task;
+  state.sweeps.set({ order: state.nextOrder(), action, name, remaining, ...(lane && { lane }) });
 }

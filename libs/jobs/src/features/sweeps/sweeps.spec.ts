@@ -163,11 +163,10 @@ describe('a restore', () => {
 });
 
 describe('a schedule with many jobs', () => {
-  function backfilled(driver: Driver, count: number): void {
+  function triggerMany(driver: Driver, count: number): void {
     driver.command({ type: 'setSchedule', scheduleId: 's', spec: aScheduleSpec(), paused: false });
-    const revision = driver.machine.schedule('s')?.revision ?? 0;
-    const nominalMs = Array.from({ length: count }, (_, at) => at + 1);
-    driver.command({ type: 'backfillSchedule', scheduleId: 's', revision, nominalMs, overlap: 'allowAll' });
+    const command = { type: 'triggerSchedule', scheduleId: 's', overlap: 'allowAll' } as const;
+    driver.apply(...Array.from({ length: count }, () => driver.envelope(command)));
   }
 
   function trigger(driver: Driver, overlap: OverlapPolicy): JobId | undefined {
@@ -177,7 +176,7 @@ describe('a schedule with many jobs', () => {
 
   it('replaces them in slices, and then starts only its newest run', () => {
     const driver = new RestartingDriver();
-    backfilled(driver, 10);
+    triggerMany(driver, 10);
     trigger(driver, 'cancelOther');
     expect(driver.machine.counts()).toMatchObject({ cancelled: SLICE, waiting: 1 });
     trigger(driver, 'allowAll');
@@ -189,7 +188,7 @@ describe('a schedule with many jobs', () => {
   it('gives a grace period to a job that only a later `cancelOther` replaces', () => {
     const driver = new RestartingDriver();
     driver.open(aWorker('w1'));
-    backfilled(driver, 10);
+    triggerMany(driver, 10);
     trigger(driver, 'terminateOther');
     const later = trigger(driver, 'allowAll') as JobId;
     driver.assign(later, 'w1');
@@ -202,7 +201,7 @@ describe('a schedule with many jobs', () => {
   it('lists the oldest thousand, and counts the others', () => {
     const driver = new Driver();
     driver.raiseLevel();
-    backfilled(driver, 1_002);
+    triggerMany(driver, 1_002);
     const { active, moreActive } = driver.machine.scheduleJobs('s');
     expect([active.length, moreActive]).toEqual([1_000, 2]);
   });

@@ -2,13 +2,14 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { DecisionWriter, fire, scheduledInputs } from '../schedules/firing.js';
+import { RUN_TURNS_LEVEL } from '../../model/records/feature-levels.js';
 import type { DeliverWebhook } from '../../model/records/webhook.js';
 import { DELIVERY_LIFETIME_MS } from '../../model/tables/delivery-table.js';
 import type { AcceptedDelivery } from '../../model/tables/delivery-table.js';
 import { noteDroppedKey } from '../idempotency-keys/dropped-keys.js';
 
 /**
- * While a schedule has this many unfinished jobs, its webhook refuses deliveries. Each job holds a request's body in
+ * While a schedule has this many unfinished regular runs, its webhook refuses deliveries. Each job holds a request's body in
  * memory. All replicas must use the same limit, so changing it needs a new feature level.
  */
 export const MAX_UNFINISHED_WEBHOOK_JOBS = 1_000;
@@ -33,7 +34,8 @@ export function deliverWebhook(
     return { type: 'scheduleTriggered', outcome: 'fired', reason: 'due', jobId: earlierJobId, replayed: true };
   }
   if (schedule.paused) return { type: 'scheduleTriggered', outcome: 'skipped', reason: 'paused', jobId: undefined };
-  if (schedules.activeCount(scheduleId) + schedules.waitingCount(scheduleId) >= MAX_UNFINISHED_WEBHOOK_JOBS) {
+  const lane = state.featureLevel >= RUN_TURNS_LEVEL ? 'regular' : undefined;
+  if (schedules.unfinishedCount(scheduleId, lane) >= MAX_UNFINISHED_WEBHOOK_JOBS) {
     return { type: 'scheduleTriggered', outcome: 'skipped', reason: 'tooManyJobs', jobId: undefined };
   }
   const decision = fire(state, entry, schedule, {

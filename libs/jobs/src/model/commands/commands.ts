@@ -391,6 +391,8 @@ const backfillSchedule = record({
   dates: added(since(10, texts)),
   /** The values that the caller gave for the schedule's parameters. */
   params: added(since(10, labels)),
+  /** How many of the runs may be active at once, if more than one. Only for the policy `bufferAll`. */
+  maxRunning: added(since(13, count)),
 });
 /** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;

@@ -17,11 +17,14 @@ export function notBeforeMs({ delayMs, runAtMs }: StartTimes, submittedAtMs: num
   return submittedAtMs + (delayMs ?? 0);
 }
 
-/** Returns when the job expires if no worker has started it, or undefined if it never expires. */
-export function expiryMs(spec: StartTimes, submittedAtMs: number): number | undefined {
+/**
+ * Returns when the job expires if no worker has started it, or undefined if it never expires. The job's timeout for
+ * starting counts from `deadlineFromMs` at the earliest.
+ */
+export function expiryMs(spec: StartTimes, submittedAtMs: number, deadlineFromMs = 0): number | undefined {
   const { expiresAtMs, scheduleToStartTimeoutMs } = spec;
   if (scheduleToStartTimeoutMs === undefined) return expiresAtMs;
-  const timeoutAtMs = notBeforeMs(spec, submittedAtMs) + scheduleToStartTimeoutMs;
+  const timeoutAtMs = Math.max(notBeforeMs(spec, submittedAtMs), deadlineFromMs) + scheduleToStartTimeoutMs;
   return expiresAtMs === undefined ? timeoutAtMs : Math.min(expiresAtMs, timeoutAtMs);
 }
 

@@ -426,6 +426,13 @@ const firing = record({
   date: added(text),
   /** Set if a trigger asked for another day than today. Available since feature level 13. */
   otherDay: added(only(true), 'otherDay'),
+  /** How many runs of its backfill may be active at once, if more than one. Available since feature level 13. */
+  maxRunning: added(count, 'maxRunning'),
+  /**
+   * Set if the run's `scheduleToStartTimeoutMs` counts from its turn, and then the time of that turn. While the run still
+   * waits for its turn, that timeout doesn't run. Available since feature level 13.
+   */
+  deadlineFromMs: added(count, 'deadlineFromMs'),
 });
 /** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
 export type Firing = ValueOf<typeof firing>;

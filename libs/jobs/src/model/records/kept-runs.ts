@@ -1,4 +1,4 @@
-import { text } from '../../record-declarations/cells.js';
+import { added, text } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { scheduleIdOf } from './job-filter.js';
@@ -28,6 +28,8 @@ export const keptRuns = record({
   runIds: text,
   /** Ordered by `lastRunId`. */
   bundles: list(bundleOfRuns),
+  /** Those of `runIds` that backfilled runs follow, in the same form. Absent if there are none. */
+  sharedIds: added(text),
 });
 /** The runs that a schedule keeps, and the bundles that they need. */
 export type KeptRuns = ValueOf<typeof keptRuns>;
@@ -79,6 +81,15 @@ export function placeOfRun(runIds: string, jobId: JobId): JobId | undefined {
 export function hasRunBetween(runIds: string, firstId: JobId, lastId: JobId): boolean {
   const found = runIdAt(runIds, indexOfRun(runIds, firstId));
   return found !== undefined && found <= lastId;
+}
+
+export function includesRun(runIds: string, jobId: JobId): boolean {
+  return hasRunBetween(runIds, jobId, jobId);
+}
+
+/** Returns the runs from `firstId` on. */
+export function runsFrom(runIds: string, firstId: JobId): string {
+  return runIds.slice(indexOfRun(runIds, firstId) * JOB_ID_LENGTH);
 }
 
 export function newestRuns(runIds: string, limit: number): string {

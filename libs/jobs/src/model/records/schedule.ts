@@ -242,16 +242,19 @@ export interface ScheduleJobs {
   readonly active: readonly JobId[];
   /** `active` lists only the oldest 1,000 jobs. This is the number of the others, if there are any. */
   readonly moreActive?: number;
-  /** The schedule's jobs that can't start until its earlier jobs, listed in `active`, have finished. */
+  /** The oldest 2,000 of the schedule's jobs that wait for their turn, behind those in `active`. */
   readonly waiting: readonly JobId[];
 }
+
+/** The highest `maxRunning` of a backfill. */
+export const MAX_BACKFILL_RUNNING = 1_000;
 
 /** The most entries kept in a schedule's history of runs. */
 export const MAX_KEPT_DECISIONS = 50;
 
 /**
- * The most jobs of one schedule that may be queued behind that schedule's earlier jobs. At the limit, further runs are
- * skipped. All replicas must use the same limit, so changing it needs a new feature level.
+ * The most runs in one lane of a schedule that may wait for their turn. At the limit, further firings are skipped, but
+ * retries and copies still join. All replicas must use the same limit, so changing it needs a new feature level.
  */
 export const MAX_WAITING_FIRINGS = 1_000;
 

@@ -1,6 +1,7 @@
-import { count, text, word } from '../../record-declarations/cells.js';
+import { added, count, text, word } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { runLane } from './run-lanes.js';
 
 export const jobOrder = record({ slot: count, index: count });
 
@@ -16,13 +17,15 @@ export const sweepRecord = record({
   /** The name of the queue or schedule. */
   name: text,
   remaining: jobRange,
+  /** The lane whose runs the sweep ends. A sweep that started below feature level 13 has none, and ends all runs. */
+  lane: added(runLane),
 });
 /** Work on more jobs than one command may visit. Each `advanceTime` command does one slice of one sweep. */
 export type Sweep = ValueOf<typeof sweepRecord>;
 
-export type SweepTask = Pick<Sweep, 'action' | 'name'>;
+export type SweepTask = Pick<Sweep, 'action' | 'name' | 'lane'>;
 
-/** Each queue and each schedule has at most one sweep for each action. */
-export function sweepKey({ action, name }: SweepTask): string {
-  return `${action} ${name}`;
+/** Each queue and each schedule has at most one sweep for each action and lane. */
+export function sweepKey({ action, name, lane }: SweepTask): string {
+  return lane === undefined ? `${action} ${name}` : `${action}/${lane} ${name}`;
 }

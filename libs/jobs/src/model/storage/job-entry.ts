@@ -162,6 +162,12 @@ export class JobEntry implements Summed {
     this.origin = origin;
   }
 
+  /** Sets `deadlineFromMs` in the firing of a run. The caller then records the change in the job table. */
+  countDeadlineFrom(deadlineFromMs: number): void {
+    const { firing } = this;
+    this.origin = { ...this.origin, firing: firing && { ...firing, deadlineFromMs } };
+  }
+
   /** Records that this object was made from a packed job, whose spec lacks `payload`. */
   markPacked(payload: ByteRange | undefined): void {
     this.isPacked = true;
@@ -234,7 +240,9 @@ export class JobEntry implements Summed {
     if (terms.expiresAtMs === undefined && terms.scheduleToStartTimeoutMs === undefined) return undefined;
     if (this.retriedAtMs > 0) return undefined;
     for (const attempt of this.attempts) if (attempt.startedAtMs !== undefined) return undefined;
-    return expiryMs(terms, this.submittedAtMs);
+    const deadlineFromMs = this.firing?.deadlineFromMs;
+    if (deadlineFromMs !== undefined && this.waitReason === 'overlap') return terms.expiresAtMs;
+    return expiryMs(terms, this.submittedAtMs, deadlineFromMs);
   }
 
   /**

@@ -72,6 +72,7 @@ export const SCHEDULE_GENERATORS: Generators<
       overlap: someOverlap(situation),
       ...daysOf(situation, known, nominalMs),
       ...someParams(situation, known),
+      ...(uses(situation, 13, 0.4) && { overlap: 'bufferAll', maxRunning: dice.integer(2, 3) }),
     };
   },
 

@@ -1,4 +1,6 @@
 import { assert } from '@synod/base';
+import type { RunLane } from '../../records/run-lanes.js';
+import { MAX_WAITING_FIRINGS } from '../../records/schedule.js';
 import type { ScheduleJobs, ScheduleRecord } from '../../records/schedule.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { JobList } from '../../storage/job-list.js';
@@ -7,20 +9,21 @@ import { compareText } from '../../../collections/compare.js';
 import type { RowTable } from '../../rows/rows.js';
 import { ScheduleEntry } from './schedule-entry.js';
 import type { ScheduleRow } from './schedule-entry.js';
-
-/** The unfinished jobs that one schedule has submitted. These jobs are tracked even after the schedule is deleted. */
-interface UnfinishedJobs {
-  readonly active: JobList;
-  readonly waiting: JobList;
-}
+import { UnfinishedRuns } from './unfinished-runs.js';
 
 const MAX_LISTED_ACTIVE_JOBS = 1_000;
+/** Only retries and copies can make more runs wait than this. */
+const MAX_LISTED_WAITING_JOBS = 2 * MAX_WAITING_FIRINGS;
 const NO_JOBS: ScheduleJobs = { active: [], waiting: [] };
 
-/** All schedules, and an index of each schedule's unfinished jobs. */
+/**
+ * All schedules, and an index of each schedule's unfinished jobs. A method with the parameter `lane` covers both lanes
+ * if it is left out.
+ */
 export class ScheduleTable {
   private readonly byId = new Map<string, ScheduleEntry>();
-  private readonly unfinished = new Map<string, UnfinishedJobs>();
+  /** A schedule's unfinished jobs are tracked even after the schedule is deleted. */
+  private readonly unfinished = new Map<string, UnfinishedRuns>();
   /** Cache of the sorted ids, cleared when a schedule is added or removed. */
   private sortedIds: readonly string[] | undefined = undefined;
 
@@ -73,58 +76,52 @@ export class ScheduleTable {
   file(job: JobEntry): void {
     if (job.firing === undefined) return;
     const { scheduleId } = job.firing;
-    const jobs = this.unfinished.get(scheduleId);
-    if (job.finishedOrder > 0) {
-      if (jobs === undefined) return;
-      jobs.active.remove(job.handle);
-      jobs.waiting.remove(job.handle);
-      if (jobs.active.size + jobs.waiting.size === 0) this.unfinished.delete(scheduleId);
-      return;
-    }
-    const { handles } = this.store;
-    const filed = jobs ?? { active: new JobList(handles), waiting: new JobList(handles) };
-    if (jobs === undefined) this.unfinished.set(scheduleId, filed);
-    const waits = job.waitReason === 'overlap';
-    (waits ? filed.active : filed.waiting).remove(job.handle);
-    (waits ? filed.waiting : filed.active).insert(job.handle);
+    const known = this.unfinished.get(scheduleId);
+    if (known === undefined && job.finishedOrder > 0) return;
+    const runs = known ?? new UnfinishedRuns(this.store.handles);
+    runs.file(job);
+    if (runs.isEmpty) this.unfinished.delete(scheduleId);
+    else if (known === undefined) this.unfinished.set(scheduleId, runs);
   }
 
-  activeCount(scheduleId: string): number {
-    return this.unfinished.get(scheduleId)?.active.size ?? 0;
+  activeCount(scheduleId: string, lane?: RunLane): number {
+    return this.unfinished.get(scheduleId)?.of(lane)?.active.size ?? 0;
   }
 
-  waitingCount(scheduleId: string): number {
-    return this.unfinished.get(scheduleId)?.waiting.size ?? 0;
+  waitingCount(scheduleId: string, lane?: RunLane): number {
+    return this.unfinished.get(scheduleId)?.of(lane)?.waiting.size ?? 0;
   }
 
-  unfinishedCount(scheduleId: string): number {
-    return this.activeCount(scheduleId) + this.waitingCount(scheduleId);
+  unfinishedCount(scheduleId: string, lane?: RunLane): number {
+    return this.activeCount(scheduleId, lane) + this.waitingCount(scheduleId, lane);
   }
 
-  active(scheduleId: string): JobList {
-    return this.unfinished.get(scheduleId)?.active ?? new JobList(this.store.handles);
+  /** Returns the lowest `maxRunning` among the schedule's active make-up runs, or infinity if it has none. */
+  lowestMaxRunning(scheduleId: string): number {
+    return this.unfinished.get(scheduleId)?.lowestMaxRunning ?? Infinity;
   }
 
-  /** Returns the jobs that wait for the schedule's active jobs. */
-  waiting(scheduleId: string): JobList {
-    return this.unfinished.get(scheduleId)?.waiting ?? new JobList(this.store.handles);
+  active(scheduleId: string, lane?: RunLane): JobList {
+    return this.unfinished.get(scheduleId)?.of(lane)?.active ?? new JobList(this.store.handles);
   }
 
-  /**
-   * Returns the schedule's oldest job that is held back until the schedule's earlier jobs finish, if there is such a
-   * job.
-   */
-  firstWaiting(scheduleId: string): JobEntry | undefined {
-    const first = this.unfinished.get(scheduleId)?.waiting.first();
+  /** Returns the jobs that wait for their turn. */
+  waiting(scheduleId: string, lane?: RunLane): JobList {
+    return this.unfinished.get(scheduleId)?.of(lane)?.waiting ?? new JobList(this.store.handles);
+  }
+
+  /** Returns the oldest job that waits for its turn, if there is one. */
+  firstWaiting(scheduleId: string, lane?: RunLane): JobEntry | undefined {
+    const first = this.unfinished.get(scheduleId)?.of(lane)?.waiting.first();
     return first === undefined ? undefined : this.store.load(first);
   }
 
   jobsOf(scheduleId: string): ScheduleJobs {
-    const jobs = this.unfinished.get(scheduleId);
-    if (jobs === undefined) return NO_JOBS;
-    const active = this.oldestIds(jobs.active, MAX_LISTED_ACTIVE_JOBS);
-    const moreActive = jobs.active.size - active.length;
-    return { active, waiting: this.oldestIds(jobs.waiting, Infinity), ...(moreActive > 0 && { moreActive }) };
+    if (!this.unfinished.has(scheduleId)) return NO_JOBS;
+    const active = this.oldestIds(this.active(scheduleId), MAX_LISTED_ACTIVE_JOBS);
+    const waiting = this.oldestIds(this.waiting(scheduleId), MAX_LISTED_WAITING_JOBS);
+    const moreActive = this.activeCount(scheduleId) - active.length;
+    return { active, waiting, ...(moreActive > 0 && { moreActive }) };
   }
 
   /** Lists schedules sorted by id, starting after `afterId`. An empty id starts at the first schedule. */

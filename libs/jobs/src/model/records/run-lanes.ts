@@ -1,0 +1,31 @@
+import { word } from '../../record-declarations/cells.js';
+import type { ValueOf } from '../../record-declarations/shape.js';
+import type { Firing, FiringOrigin } from './job.js';
+
+export const runLane = word(
+  /** The runs that the timer, a trigger or a webhook has started. */
+  'regular',
+  /** The runs that make up for the past: backfilled runs, copies, and all runs that a user has retried. */
+  'makeUp',
+);
+/** From feature level 13, an overlap policy skips or cancels runs only within their own lane (ADR 0055). */
+export type RunLane = ValueOf<typeof runLane>;
+
+/** The fields of a run that decide how it takes its turn. They don't change while the run is unfinished. */
+interface Run {
+  readonly firing?: Firing | undefined;
+  readonly retriedAtMs?: number | undefined;
+}
+
+export function laneOfOrigin(origin: FiringOrigin): RunLane {
+  return origin === 'backfill' ? 'makeUp' : 'regular';
+}
+
+export function laneOf({ firing, retriedAtMs = 0 }: Run): RunLane {
+  return firing === undefined || retriedAtMs > 0 ? 'makeUp' : laneOfOrigin(firing.origin);
+}
+
+/** Returns how many make-up runs may be active while this one is. A retry doesn't inherit the limit of a backfill. */
+export function maxRunningOf({ firing, retriedAtMs = 0 }: Run): number {
+  return retriedAtMs > 0 ? 1 : (firing?.maxRunning ?? 1);
+}

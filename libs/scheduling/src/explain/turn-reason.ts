@@ -1,0 +1,32 @@
+import { laneOf, maxRunningOf, RUN_TURNS_LEVEL } from '@synod/jobs';
+import type { JobRecord, JobsView } from '@synod/jobs';
+import type { PendingReason } from './pending-reason.js';
+
+/** Explains why a run of a schedule waits for its turn. */
+export function turnReason(view: JobsView, job: JobRecord): PendingReason {
+  const scheduleId = job.firing?.scheduleId ?? '';
+  const { active, moreActive = 0 } = view.scheduleJobs(scheduleId);
+  const [first = 'an earlier run'] = active;
+  const ahead = active.length > 1 ? `${first} and ${active.length + moreActive - 1} more are` : `${first} is`;
+  return {
+    code: 'overlap',
+    message: `it waits for its turn: ${ruleOf(view, job, scheduleId)}, and ${ahead} ahead of it${orderOf(view, job, active)}`,
+    remedy: `wait for it, or start this one beside it: synod job retry ${job.jobId}`,
+    untilMs: undefined,
+  };
+}
+
+function ruleOf(view: JobsView, job: JobRecord, scheduleId: string): string {
+  const maxRunning = maxRunningOf(job);
+  const allowsOverlap = view.schedule(scheduleId)?.spec.overlap === 'allowAll';
+  if (maxRunning > 1) return `its backfill of ${scheduleId} runs up to ${maxRunning} jobs at a time`;
+  if (allowsOverlap && laneOf(job) === 'makeUp') return `its backfill of ${scheduleId} runs one job at a time`;
+  return `its schedule ${scheduleId} runs one job at a time`;
+}
+
+function orderOf(view: JobsView, job: JobRecord, [firstId]: readonly string[]): string {
+  const first = firstId === undefined ? undefined : view.job(firstId);
+  if (view.featureLevel < RUN_TURNS_LEVEL || first === undefined) return '';
+  if (laneOf(job) === 'makeUp') return '; regular runs go first';
+  return laneOf(first) === 'makeUp' ? '; it goes before the backfilled and retried runs that still wait' : '';
+}
