@@ -9,6 +9,7 @@ import { fairShareWorld } from './scheduler/sharing/fair-share-world.js';
 import { keyLimitsWorld } from './scheduler/sharing/key-limits-world.js';
 import { largeJobsWorld } from './scheduler/sharing/large-jobs-world.js';
 import { signalsWorld } from './scheduler/signals-world.js';
+import { turnsWorld } from './scheduler/turns/turns-world.js';
 import { workflowsWorld } from './scheduler/workflows-world.js';
 import { schedulerWorld } from './scheduler/world.js';
 
@@ -30,6 +31,7 @@ export const WORLDS: readonly World[] = [
   fairShareWorld(),
   largeJobsWorld(),
   keyLimitsWorld(),
+  turnsWorld(),
   allFeaturesWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },

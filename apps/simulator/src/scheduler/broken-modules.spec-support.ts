@@ -7,7 +7,7 @@ import type { SchedulerModules } from './run.js';
  * Injects a bug into the simulated coordinators: `alter` changes each command after it is read from the log and before
  * the state machine applies it.
  */
-function altered(
+export function altered(
   alter: (envelope: CommandEnvelope, parts: CoordinatorComponents) => CommandEnvelope,
 ): SchedulerModules {
   return {
