@@ -182,9 +182,16 @@ export interface BackfillSpan {
   readonly overlap?: OverlapPolicy;
   /** Values for the schedule's parameters in all of these runs. The other parameters get their defaults. */
   readonly params?: ParameterValues;
+  /** How many of these runs may be active at once, from 1 to 1,000. */
+  readonly maxRunning?: number;
+  /**
+   * Leaves out the times that have a successful or an unfinished run with the same parameters. If the cluster no longer
+   * knows that for the whole period, nothing fires, and the call rejects with the reason `RUNS_NOT_KEPT`.
+   */
+  readonly missing?: boolean;
 }
 
-/** The outcome of a backfill. If both counts are 0, the period holds no time of the schedule. */
+/** The outcome of a backfill. If all counts are 0, the period holds no time of the schedule. */
 export interface BackfillResult {
   readonly fired: number;
   readonly skipped: number;
@@ -192,4 +199,8 @@ export interface BackfillResult {
   readonly firstFiredMs?: number;
   /** The latest scheduled time that fired, in Unix milliseconds. Absent if none fired. */
   readonly lastFiredMs?: number;
+  /** How many times `missing` has left out because they have a successful run. Absent without `missing`. */
+  readonly succeeded?: number;
+  /** How many times `missing` has left out because they have a run that has not finished. Absent without `missing`. */
+  readonly unfinished?: number;
 }

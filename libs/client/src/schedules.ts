@@ -177,13 +177,14 @@ export class Schedules {
         params: givenValues(span.params ?? {}, 'params'),
       }),
     );
-    const { fired, skipped, firstFiredMs, lastFiredMs } = await this.once(scheduleId, options, (schedules, once) =>
+    const { fired, skipped, firstFiredMs, lastFiredMs, succeeded, unfinished } = await this.once(scheduleId, options, (schedules, once) =>
       callUnary(schedules, 'backfillSchedule', request, once),
     );
     return {
       fired: Number(fired),
       skipped: Number(skipped),
       ...(firstFiredMs === undefined ? {} : { firstFiredMs: Number(firstFiredMs), lastFiredMs: Number(lastFiredMs) }),
+      ...(succeeded === undefined ? {} : { succeeded: Number(succeeded), unfinished: Number(unfinished) }),
     };
   }
 

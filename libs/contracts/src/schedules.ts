@@ -9,7 +9,7 @@ import type {
   SetSchedule,
   TriggerSchedule,
 } from '@synod/jobs';
-import { DEFAULT_KEEP_RUNS, ON_REQUEST_TIMING, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
+import { DEFAULT_KEEP_RUNS, MAX_BACKFILL_RUNNING, ON_REQUEST_TIMING, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
 import {
   ENUM_NAMES,
   writeSchedule,
@@ -225,7 +225,9 @@ function readParamsField(value: unknown, violations: Violations): Pick<TriggerSc
 
 const MAX_TIME_CHARACTERS = 64;
 
-export interface BackfillQuery extends Pick<BackfillSchedule, 'scheduleId' | 'overlap' | 'params'> {
+export interface BackfillQuery extends Pick<BackfillSchedule, 'scheduleId' | 'overlap' | 'params' | 'maxRunning'> {
+  /** If set, the times that have a successful or an unfinished run are left out. */
+  readonly missing?: true;
   /** The start of the period: Unix milliseconds, or a date or time to read in the schedule's time zone. */
   readonly from: number | string;
   /** The end of the period, inclusive, in the same forms as `from`. */
@@ -243,10 +245,25 @@ export function backfillScheduleFromWire(request: WireBackfillScheduleRequest): 
   };
   const from = readBound('from', request.from, 'from_ms', request.fromMs);
   const through = readBound('through', request.through, 'to_ms', request.toMs);
-  const overlap = readOverlap(request.overlap, violations, '', 'overlap') ?? 'bufferAll';
+  const turns = readBackfillTurns(request, violations);
   const values = readParamsField(request.params, violations);
   violations.throwIfAny();
-  return { scheduleId, overlap, from, through, ...values };
+  return { scheduleId, from, through, ...turns, ...values, ...(request.missing && { missing: true }) };
+}
+
+/** With `maxRunning`, the runs beyond that number wait. A limit of 1 is left out, so that it needs no feature level. */
+function readBackfillTurns(
+  request: WireBackfillScheduleRequest,
+  violations: Violations,
+): Pick<BackfillQuery, 'overlap' | 'maxRunning'> {
+  const overlap = readOverlap(request.overlap, violations, '', 'overlap') ?? 'bufferAll';
+  if (!request.maxRunning) return { overlap };
+  const rule = { min: 1, max: MAX_BACKFILL_RUNNING, fallback: 1 };
+  const maxRunning = violations.integer('', 'max_running', request.maxRunning, rule);
+  if (overlap !== 'bufferAll' && overlap !== 'allowAll') {
+    violations.add('', 'max_running', `makes runs wait, which the overlap policy ${overlap} doesn't: leave out one of them`);
+  }
+  return { overlap: 'bufferAll', ...(maxRunning > 1 && { maxRunning }) };
 }
 
 export interface PreviewQuery {

@@ -1,9 +1,9 @@
 import type { BackfillResult, OverlapPolicy } from '@synod/client';
-import { UsageError, type UsageCommand } from '@synod/config';
+import { integerOption, UsageError, type UsageCommand } from '@synod/config';
 import { isDate, readPeriod } from '@synod/cron';
 import type { ParameterFlags } from '@synod/job-file';
 import { Option } from 'commander';
-import { withExamples } from '../flags/flags.js';
+import { checked, withExamples } from '../flags/flags.js';
 import { timeTextFlag, zonedTimeFlag } from '../flags/time-flags.js';
 import { parameterFlag } from '../job-options/parameter-flag.js';
 import { timeInZone } from '../output/schedule-text.js';
@@ -15,6 +15,8 @@ interface BackfillFlags extends ParameterFlags {
   readonly to?: string;
   readonly through?: string;
   readonly overlap?: OverlapPolicy;
+  readonly maxRunning?: number;
+  readonly missing?: boolean;
 }
 
 export function addBackfill(schedule: UsageCommand, session: CliSession): void {
@@ -23,6 +25,7 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
     .summary('fire a schedule for past times, even if they already ran')
     .description(
       'Fires a schedule for each of its times in a past range, and prints the first and last time that fired. ' +
+        'A regular run that falls due meanwhile takes the next turn. ' +
         "Dates and times without an offset are read in the schedule's time zone, which is UTC for an interval.",
     )
     .argument('<id>', 'id of the schedule')
@@ -36,17 +39,27 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
       new Option('--to <time>', 'end of the range as an instant, inclusive; a date means 00:00 on that day')
         .argParser(timeTextFlag('--to'))
         .conflicts('through'),
+    )
+    .option('--missing', 'fire only the times that have no successful or unfinished run')
+    .option(
+      '--max-running <n>',
+      'how many of these runs may be active at once, up to 1000; default 1',
+      checked('--max-running', integerOption({ default: 1, min: 1, max: 1_000, help: '' })),
     );
   command.addOption(parameterFlag('the schedule'));
   addOverlapFlag(command, 'default bufferAll: run one after another');
   withExamples(command, [
     ['synod schedule backfill report --from 2026-11-01 --through 2026-11-05', 'rerun five days, one after another'],
+    [
+      'synod schedule backfill report --from 2026-11-01 --through 2026-11-30 --missing --max-running 3',
+      'run the days of November that have not succeeded, three at a time',
+    ],
   ]);
   command.action((id: string, flags: BackfillFlags) => backfill(session, id, flags));
 }
 
 async function backfill(session: CliSession, id: string, flags: BackfillFlags): Promise<void> {
-  const { from, to, through, overlap, param: params = {} } = flags;
+  const { from, to, through, overlap, maxRunning, missing, param: params = {} } = flags;
   const endText = through ?? to;
   if (endText === undefined) {
     const example = isDate(from) ? `--through ${from} for that one day` : '--through 2026-11-05';
@@ -57,11 +70,12 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
   const fromMs = zonedTimeFlag('--from', zone)(from);
   // The coordinator reads `through`, because only its own clock tells how much of today has passed.
   const end = through === undefined ? { toMs: zonedTimeFlag('--to', zone)(endText) } : { through };
-  const result = await schedules.backfill(id, { fromMs, params, ...end, ...(overlap && { overlap }) });
+  const result = await schedules.backfill(id, { fromMs, params, ...end, ...(overlap && { overlap }), ...(maxRunning !== undefined && { maxRunning }), ...(missing && { missing }) });
   await session.show({ scheduleId: id, ...result }, () => resultText(id, result, zone));
 
   const dayLeftOut = to !== undefined && (await isDayLeftOut(session, id, to, zone));
-  if (result.fired + result.skipped === 0) {
+  const { fired, skipped, succeeded = 0, unfinished = 0 } = result;
+  if (fired + skipped + succeeded + unfinished === 0) {
     const range = `${timeInZone(fromMs, zone)} ${through === undefined ? 'to' : 'through'} ${endText}`;
     const advice = dayLeftOut
       ? ''
@@ -80,8 +94,10 @@ async function isDayLeftOut(session: CliSession, id: string, to: string, zone: s
   return nextMs !== undefined && nextMs <= lastMs;
 }
 
-function resultText(id: string, { fired, skipped, firstFiredMs, lastFiredMs }: BackfillResult, zone: string): string {
-  const counts = `${fired} fired, ${skipped} skipped; see synod schedule ledger ${id}\n`;
+function resultText(id: string, result: BackfillResult, zone: string): string {
+  const { fired, skipped, succeeded, unfinished = 0, firstFiredMs, lastFiredMs } = result;
+  const leftOut = succeeded === undefined ? '' : `, ${succeeded} already succeeded, ${unfinished} still unfinished`;
+  const counts = `${fired} fired, ${skipped} skipped${leftOut}; see synod schedule ledger ${id}\n`;
   if (firstFiredMs === undefined || lastFiredMs === undefined) return counts;
   return `${counts}first: ${timeInZone(firstFiredMs, zone)}\nlast:  ${timeInZone(lastFiredMs, zone)}\n`;
 }

@@ -40,6 +40,17 @@ describe('schedule backfill', () => {
     expect(io.stderr.text).toBe('');
   });
 
+  it('passes on --missing and --max-running, and counts the times that needed no run', async () => {
+    await create('UTC');
+    cluster.backfilled = { fired: 0, skipped: 0, succeeded: 6, unfinished: 1 };
+    const line = 'backfill s --from 2026-12-19 --through 2026-12-25 --missing --max-running';
+    await expect(schedule(`${line} 3`)).resolves.toBe(0);
+    expect(cluster.asked).toMatchObject([['backfill', { missing: true, maxRunning: 3 }]]);
+    expect(io.stdout.text).toContain('0 fired, 0 skipped, 6 already succeeded, 1 still unfinished');
+    expect(io.stderr.text).toBe('');
+    await expect(schedule(`${line} 0`)).resolves.toBe(2);
+  });
+
   it('says that a range is empty, and offers --through if --to left out a time of its day', async () => {
     await create('Europe/Berlin');
     cluster.backfilled = { fired: 0, skipped: 0 };

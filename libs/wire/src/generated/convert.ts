@@ -3007,6 +3007,8 @@ export interface GivenBackfillScheduleRequest {
   readonly from?: string | undefined;
   readonly through?: string | undefined;
   readonly params?: Readonly<Record<string, string>> | undefined;
+  readonly maxRunning?: number | undefined;
+  readonly missing?: boolean | undefined;
 }
 
 export function writeBackfillScheduleRequest(given: GivenBackfillScheduleRequest): WireBackfillScheduleRequestInput {
@@ -3018,6 +3020,8 @@ export function writeBackfillScheduleRequest(given: GivenBackfillScheduleRequest
     from: given.from,
     through: given.through,
     params: given.params,
+    maxRunning: given.maxRunning,
+    missing: given.missing,
   };
 }
 

@@ -3450,6 +3450,14 @@ const schema: unknown = {
                   "keyType": "string",
                   "type": "string",
                   "id": 60
+                },
+                "maxRunning": {
+                  "type": "uint32",
+                  "id": 7
+                },
+                "missing": {
+                  "type": "bool",
+                  "id": 8
                 }
               }
             },
@@ -3463,6 +3471,16 @@ const schema: unknown = {
                 "_lastFiredMs": {
                   "oneof": [
                     "lastFiredMs"
+                  ]
+                },
+                "_succeeded": {
+                  "oneof": [
+                    "succeeded"
+                  ]
+                },
+                "_unfinished": {
+                  "oneof": [
+                    "unfinished"
                   ]
                 }
               },
@@ -3485,6 +3503,20 @@ const schema: unknown = {
                 "lastFiredMs": {
                   "type": "int64",
                   "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "succeeded": {
+                  "type": "uint64",
+                  "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "unfinished": {
+                  "type": "uint64",
+                  "id": 6,
                   "options": {
                     "proto3_optional": true
                   }

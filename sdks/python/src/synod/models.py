@@ -1200,8 +1200,8 @@ class BackfillOptions(TypedDict, total=False):
     to_time: dt.datetime
     """The end of the period, inclusive. It must not be in the future."""
     overlap: OverlapPolicy
-    """What to do if a job for the past period is due while another job of the schedule is unfinished.
-    Defaults to BUFFER_ALL, which runs the jobs one after another."""
+    """What to do if a job for the past period is due while another backfilled or retried run of the
+    schedule is unfinished. Defaults to BUFFER_ALL, which runs the jobs one after another."""
     from_: str
     """The start of the period as a date or time, in place of `from_time`: 2026-12-19 or 2026-12-19T06:00.
     Without an offset, it is read in the schedule's time zone, which is UTC for an interval."""
@@ -1211,6 +1211,14 @@ class BackfillOptions(TypedDict, total=False):
     params: Mapping[str, ParameterValue]
     """Values for the schedule's parameters in all of these runs, by name. The other parameters get their
     defaults."""
+    max_running: int
+    """How many of these runs may be active at once, from 1 to 1,000. The default (0) is one, or all with
+    the policy ALLOW_ALL. No policy but BUFFER_ALL and ALLOW_ALL may be given with it. More than 1 needs
+    feature level 13."""
+    missing: bool
+    """If true, leaves out the times that have a successful or an unfinished run with the same parameters.
+    The call fails with RUNS_NOT_KEPT, and fires nothing, if the cluster no longer knows that for all
+    times in the period."""
 
 
 class PreviewOptions(TypedDict, total=False):
@@ -1895,7 +1903,7 @@ class Schedule:
     active_job_ids: Sequence[str] = dataclasses.field(default_factory=list)
     """The schedule's unfinished jobs, except those in waiting_job_ids. ListSchedules omits this field."""
     waiting_job_ids: Sequence[str] = dataclasses.field(default_factory=list)
-    """The jobs that wait for the schedule's earlier jobs to finish. ListSchedules omits this field."""
+    """The oldest 2,000 of the jobs that wait for their turn. ListSchedules omits this field."""
     submitter: str = ""
     """Who defined the schedule, as supplied by the client."""
     file: str = ""
@@ -1974,12 +1982,18 @@ class BackfillResult:
     """The fields of the message BackfillScheduleResponse."""
 
     fired: int = 0
-    """How many times fired. If both `fired` and `skipped` are 0, the period holds no time of the schedule."""
+    """How many times fired. If all counts are 0, the period holds no time of the schedule."""
     skipped: int = 0
     first_fired: dt.datetime | None = None
     """The earliest scheduled time that fired. Unset if none fired."""
     last_fired: dt.datetime | None = None
     """The latest scheduled time that fired. Unset if none fired."""
+    succeeded: int | None = None
+    """How many times were left out because they have a successful run. Set only for a request with
+    `missing`."""
+    unfinished: int | None = None
+    """How many times were left out because they have a run that has not finished. Set only for a request
+    with `missing`."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -45,6 +45,8 @@ interface Action {
   readonly states: readonly JobState[];
   /** The job states to act on when the request's filter specifies no state. Defaults to `states`. */
   readonly defaultStates?: readonly JobState[];
+  /** Whether the jobs that a filter finds are acted on oldest first. The result still lists them newest first. */
+  readonly startsWithOldest?: boolean;
   /** Whether a filter also finds the jobs that only the task store has. */
   readonly searchesStore?: boolean;
   /**
@@ -139,6 +141,8 @@ export function bulkRpcs(modules: BulkModules) {
         return act(modules, retryJobsFromWire(request), call, {
           states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
           defaultStates: ['failed', 'expired'],
+          // The first run of a schedule that is retried takes the turn, and that should be the earliest day.
+          startsWithOldest: true,
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
           refusal({ jobId, spec, waitReason }) {
             const refusal =
@@ -241,9 +245,11 @@ async function act(
   const byFilter = selection.jobIds.length === 0;
   const wanted = withStates({ ...selection, filter: matchingChildDates(modules, selection.filter) }, action);
   const found: Found = byFilter ? await find(modules, wanted, action, call) : { jobIds: selection.jobIds, skipped: [] };
-  const { jobIds: chosen, skipped, nextCursor } = found;
+  const { skipped, nextCursor } = found;
   const rest = nextCursor === undefined ? { more: false } : { more: true, nextCursor };
-  if (byFilter && selection.dryRun) return { result: { jobIds: [...chosen], skipped, ...rest } };
+  if (byFilter && selection.dryRun) return { result: { jobIds: [...found.jobIds], skipped, ...rest } };
+  const isReversed = byFilter && action.startsWithOldest === true;
+  const chosen = isReversed ? found.jobIds.toReversed() : found.jobIds;
   const jobIds: string[] = [];
   for (let at = 0; at < chosen.length;) {
     throwIfAborted(call);
@@ -262,7 +268,7 @@ async function act(
     await new Promise((resolve) => setImmediate(resolve));
     await modules.workingMemory.waitForCheckpoint();
   }
-  return { result: { jobIds, skipped, ...rest } };
+  return { result: { jobIds: isReversed ? jobIds.toReversed() : jobIds, skipped, ...rest } };
 }
 
 /**

@@ -5,6 +5,8 @@ import type { Period } from '@synod/cron';
 import { firingWeight, MAX_FIRINGS_PER_COMMAND } from '@synod/jobs';
 import type { Command, CommandReply, JobsView, ScheduleRecord } from '@synod/jobs';
 import { expectReply } from '../../api/rpc-context.js';
+import { coveredTimes } from './missing-times.js';
+import type { Coverage, RunArchive } from './missing-times.js';
 import { datesField } from './run-dates.js';
 import type { ScheduleTimes } from './schedule-times.js';
 import { timingOfRecord, zoneOf } from './schedule-timing.js';
@@ -12,11 +14,12 @@ import { timingOfRecord, zoneOf } from './schedule-timing.js';
 export interface BackfillModules {
   readonly view: Pick<JobsView, 'featureLevel'>;
   readonly times: ScheduleTimes;
+  readonly archive: RunArchive;
   readonly nowMs: number;
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
 
-interface BackfillResult {
+interface BackfillResult extends Partial<Record<Coverage, number>> {
   fired: number;
   skipped: number;
   firstFiredMs?: number | undefined;
@@ -24,29 +27,33 @@ interface BackfillResult {
 }
 
 /**
- * Starts a job for each time in the query's period at which the schedule was due, except on days off. The overlap
- * policy decides whether these jobs may run at the same time. A long period is split into several log commands, each of
- * which is applied atomically.
+ * Starts a job for each time in the query's period at which the schedule was due, except on days off. With
+ * `missing`, it leaves out the times that need no run. A long period is split into several log commands, each of which
+ * is applied atomically.
  */
 export async function backfill(
-  { view, times, nowMs, propose }: BackfillModules,
+  { view, times, archive, nowMs, propose }: BackfillModules,
   record: ScheduleRecord,
   query: BackfillQuery,
 ): Promise<BackfillResult> {
   const { scheduleId, revision, spec } = record;
-  const { overlap, params } = query;
+  const { overlap, params, maxRunning, missing } = query;
   checkScheduleValues(spec.params, params);
   const dueTimes = times.withDaysOff(record);
-  const { firstMs, lastMs } = periodOf(query, zoneOf(timingOfRecord(spec.timing)), nowMs);
-  const result: BackfillResult = { fired: 0, skipped: 0 };
+  const period = periodOf(query, zoneOf(timingOfRecord(spec.timing)), nowMs);
+  const { firstMs, lastMs } = period;
+  const covered =
+    missing && (await coveredTimes(archive, { schedule: record, times: times.of(record), period, params: params ?? {} }));
+  const result: BackfillResult = { fired: 0, skipped: 0, ...(covered && countCoverage(covered.values())) };
   const perCommand = Math.ceil(MAX_FIRINGS_PER_COMMAND / firingWeight(spec.job));
   let next = dueTimes.next(firstMs - 1);
   while (next !== undefined && next <= lastMs) {
     const nominalMs: number[] = [];
     while (next !== undefined && next <= lastMs && nominalMs.length < perCommand) {
-      nominalMs.push(next);
+      if (!covered?.has(next)) nominalMs.push(next);
       next = dueTimes.next(next);
     }
+    if (nominalMs.length === 0) break;
     const command = {
       type: 'backfillSchedule',
       scheduleId,
@@ -55,6 +62,7 @@ export async function backfill(
       overlap,
       ...datesField(view, record, nominalMs),
       ...(params && { params }),
+      ...(maxRunning !== undefined && { maxRunning }),
     } as const;
     const dayOffMs = times.daysOffAmong(record, nominalMs);
     const reply = await propose(dayOffMs.length === 0 ? command : { ...command, dayOffMs });
@@ -70,6 +78,12 @@ export async function backfill(
     }
   }
   return result;
+}
+
+function countCoverage(coverages: Iterable<Coverage>): Record<Coverage, number> {
+  const counts = { succeeded: 0, unfinished: 0 };
+  for (const coverage of coverages) counts[coverage] += 1;
+  return counts;
 }
 
 /** Resolves the ends of the query in the schedule's time zone. If the last day is today, the period ends now. */

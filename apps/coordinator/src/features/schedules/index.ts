@@ -44,6 +44,8 @@ export function schedulesFeature(kernel: Kernel, { propose, findJob, finishedJob
         reads,
         propose,
         findJob,
+        history: finishedJobs,
+        lastLossMs: () => kernel.history.losses?.lastAtMs,
         workingMemory: kernel.workingMemory,
         wallMs: () => clock.wallMs(),
       }),

@@ -1,6 +1,6 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { estimateBytes, MAX_KEPT_DECISIONS, stepsOf } from '@synod/jobs';
-import type { JobId, JobRecord, JobsView, ScheduleRecord } from '@synod/jobs';
+import type { JobFilter, JobId, JobRecord, JobsView, ScheduleRecord } from '@synod/jobs';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
 import { MAX_HELD_BYTES, pacedFindJob } from '../../kernel/history/read-sizes.js';
@@ -16,6 +16,7 @@ export interface RunSources {
 const MAX_SCANNED_JOBS = 10_000;
 /** How many specs of jobs and steps are read before yielding to the event loop. */
 const SPECS_PER_TURN = 100;
+const RUNS_PER_SEARCH = 200;
 
 /**
  * Reads the runs of schedules for one request, newest first. The indexes by schedule also hold every step and array
@@ -48,8 +49,21 @@ export class RunReader {
     const isLedgerComplete = schedule.ledger.length < MAX_KEPT_DECISIONS;
     if (isLedgerComplete && named.length <= limit) return { records, nextBeforeJobId: undefined };
     if (named.length >= limit) return { records, nextBeforeJobId: named[limit - 1] };
-    const older = await this.search(schedule, named.at(-1) ?? beforeJobId, limit - records.length);
+    // Runs from before the schedule's creation belong to a deleted schedule of the same name.
+    const selection = { schedule: schedule.scheduleId, sinceMs: schedule.createdAtMs };
+    const older = await this.search(selection, named.at(-1) ?? beforeJobId, limit - records.length);
     return { records: [...records, ...older.records], nextBeforeJobId: older.nextBeforeJobId };
+  }
+
+  /** Yields every known run that was submitted under the schedule's name since `sinceMs`, a page at a time. */
+  async *since(scheduleId: string, sinceMs: number): AsyncGenerator<readonly JobRecord[]> {
+    let beforeJobId: JobId | undefined;
+    do {
+      const page = await this.search({ schedule: scheduleId, sinceMs }, beforeJobId, RUNS_PER_SEARCH);
+      yield page.records;
+      beforeJobId = page.nextBeforeJobId;
+      await yieldToEventLoop();
+    } while (beforeJobId !== undefined);
   }
 
   /** Returns the ids of the kept runs and of the runs in the ledger, newest first. */
@@ -69,10 +83,9 @@ export class RunReader {
     }
   }
 
-  private async search(schedule: ScheduleRecord, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
+  private async search(selection: Pick<JobFilter, 'schedule' | 'sinceMs'>, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
     const { view, history } = this.sources;
-    // Runs from before the schedule's creation belong to a deleted schedule of the same name.
-    const filter = { states: [], queue: '', schedule: schedule.scheduleId, sinceMs: schedule.createdAtMs };
+    const filter = { states: [], queue: '', ...selection };
     // The state is read first, so that a job that moves to the history meanwhile is found at least once. The extra run
     // shows whether another page follows.
     const active = view.findJobs(filter, beforeJobId, limit + 1, MAX_SCANNED_JOBS);

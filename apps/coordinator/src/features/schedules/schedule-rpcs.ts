@@ -29,6 +29,8 @@ import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
 import { refuseDroppedFields } from './older-edits.js';
+import { runArchive } from './run-archive.js';
+import type { RunArchiveSources } from './run-archive.js';
 import { ScheduleTimes } from './schedule-times.js';
 import { requireTiming, timesOfRequest, timingOfRecord, zoneOf } from './schedule-timing.js';
 import { setScheduleCommand } from './set-schedule.js';
@@ -40,7 +42,7 @@ interface Modules extends ScheduleRpcModules {
   readonly times: ScheduleTimes;
 }
 
-export interface ScheduleRpcModules extends RpcContext {
+export interface ScheduleRpcModules extends RpcContext, Pick<RunArchiveSources, 'history' | 'lastLossMs'> {
   readonly wallMs: () => number;
   readonly workingMemory: Pick<WorkingMemory, 'beginRead'>;
 }
@@ -48,16 +50,9 @@ export interface ScheduleRpcModules extends RpcContext {
 const SCHEDULES_PER_TURN = 20;
 
 /** The RPCs of ScheduleService. */
-export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs, workingMemory }: ScheduleRpcModules) {
-  const modules: Modules = {
-    view,
-    reads,
-    propose: proposeFor,
-    findJob,
-    wallMs,
-    workingMemory,
-    times: new ScheduleTimes(view),
-  };
+export function scheduleRpcs(given: ScheduleRpcModules) {
+  const { view, reads, wallMs, workingMemory } = given;
+  const modules: Modules = { ...given, times: new ScheduleTimes(view) };
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
     modules.propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   const change = async (command: Command, call: CallContext) =>
@@ -230,7 +225,8 @@ export function scheduleRpcs({ view, reads, propose: proposeFor, findJob, wallMs
         checkSpec(call, record.spec.job);
         requireTiming(record, 'backfill');
         const { times } = modules;
-        return backfill({ view, times, nowMs: wallMs(), propose: (command) => propose(command, call) }, record, query);
+        const archive = runArchive(modules, record, call);
+        return backfill({ view, times, archive, nowMs: wallMs(), propose: (command) => propose(command, call) }, record, query);
       }),
     },
 

@@ -413,6 +413,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "from_": Field("from", "string"),
         "through": Field("through", "string"),
         "params": Field("params", "parameter", is_map=True),
+        "max_running": Field("maxRunning", "int32"),
+        "missing": Field("missing", "bool"),
     },
     "PreviewOptions": {
         "schedule_id": Field("scheduleId", "string"),
@@ -759,6 +761,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "skipped": Field("skipped", "int64"),
         "first_fired": Field("firstFiredMs", "time", has_presence=True),
         "last_fired": Field("lastFiredMs", "time", has_presence=True),
+        "succeeded": Field("succeeded", "int64", has_presence=True),
+        "unfinished": Field("unfinished", "int64", has_presence=True),
     },
     "SchedulePreview": {
         "nominal": Field("nominalMs", "time", is_list=True),

@@ -10,6 +10,8 @@ export interface BackfillScheduleRequest {
   'overlap'?: (_synod_v1_OverlapPolicy) | undefined;
   'from'?: (string) | undefined;
   'through'?: (string) | undefined;
+  'maxRunning'?: (number) | undefined;
+  'missing'?: (boolean) | undefined;
   'params'?: ({[key: string]: string}) | undefined;
 }
 
@@ -20,5 +22,7 @@ export interface BackfillScheduleRequest__Output {
   'overlap': (_synod_v1_OverlapPolicy__Output);
   'from': (string);
   'through': (string);
+  'maxRunning': (number);
+  'missing': (boolean);
   'params': ({[key: string]: string});
 }

@@ -89,6 +89,7 @@ class Schedules:
         """Fire a schedule for each of its times in a past period, including both ends.
 
         Give `from_time` and `to_time` as datetimes, or `from_` and `through` as text, such as `2026-05-31`.
+        `missing=True` leaves out the times that have a successful run, and `max_running` lets several run at once.
         """
         request = Request("POST", path_of("schedules", schedule_id, ":backfill"), encode("BackfillOptions", options))
         return decode(models.BackfillResult, self._calls.send_once(request))

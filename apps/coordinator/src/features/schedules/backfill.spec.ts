@@ -1,0 +1,175 @@
+import { backfillScheduleFromWire } from '@synod/contracts';
+import { featureLabels, MAX_FEATURE_LEVEL } from '@synod/jobs';
+import type { Command, CommandReply, JobId, JobRecord, ScheduleRecord } from '@synod/jobs';
+import type { CallContext } from '@synod/rpc';
+import { MemoryHistoryStore } from '@synod/storage';
+import { VirtualClock } from '@synod/testkit';
+import { services } from '@synod/wire';
+import type { WireBackfillScheduleRequestInput, WireScheduleSpecInput } from '@synod/wire';
+import type { HistoryHorizon } from '../../kernel/history/history-horizons.js';
+import { DEFAULT_HISTORY_LIMITS, History } from '../../kernel/history/history.js';
+import { quiet, TestState } from '../../testing/basics.spec-support.js';
+import { backfill } from './backfill.js';
+import { runArchive } from './run-archive.js';
+import { ScheduleTimes } from './schedule-times.js';
+import { setScheduleCommand } from './set-schedule.js';
+
+const { SetSchedule, BackfillSchedule } = services.ScheduleService.service;
+const CALL = { signal: new AbortController().signal } as CallContext;
+const dayMs = (day: number) => Date.UTC(2026, 2, day);
+
+let state: TestState;
+let history: History;
+let horizon: HistoryHorizon | undefined;
+let lastLossMs: number | undefined;
+let commands: Command[];
+
+function apply(command: Command): CommandReply {
+  const { retired, replies } = state.apply(command);
+  history.retired(state.machine.appliedSlot, retired);
+  commands.push(command);
+  return replies[0] as CommandReply;
+}
+
+async function define(changes: WireScheduleSpecInput = {}): Promise<void> {
+  const params = [{ name: 'target', type: 'PARAMETER_TYPE_STRING', default: 'live' } as const];
+  const spec = { cron: '0 3 * * *', params, job: { exec: { command: 'true' } }, ...changes };
+  const request = SetSchedule.requestDeserialize(SetSchedule.requestSerialize({ scheduleId: 's', spec }));
+  apply((await setScheduleCommand({ view: state.machine, readPoint: () => Promise.resolve() }, request)).command);
+}
+
+/** Backfills the days of March from `first` through `last`. */
+async function fill(first: number, last: number, changes: WireBackfillScheduleRequestInput = {}) {
+  const view = state.machine;
+  const request = { scheduleId: 's', fromMs: dayMs(first), toMs: dayMs(last + 1) - 1, ...changes };
+  const query = backfillScheduleFromWire(BackfillSchedule.requestDeserialize(BackfillSchedule.requestSerialize(request)));
+  const record = view.schedule('s') as ScheduleRecord;
+  const sources = {
+    view,
+    history: { list: history.list.bind(history), horizon: () => horizon },
+    findJob: (jobId: JobId) => Promise.resolve(view.job(jobId) ?? history.find(jobId)),
+    lastLossMs: () => lastLossMs,
+  };
+  const propose = (command: Command) => Promise.resolve(apply(command));
+  const archive = runArchive(sources, record, CALL);
+  return backfill({ view, times: new ScheduleTimes(view), archive, nowMs: state.nowMs, propose }, record, query);
+}
+
+/** Ends the next runs with these outcomes, and returns their ids. */
+function end(...outcomes: readonly ('succeeded' | 'failed')[]): JobId[] {
+  return outcomes.map((outcome) => {
+    const [jobId = ''] = state.machine.scheduleJobs('s').active;
+    const job = () => state.machine.job(jobId) as JobRecord;
+    const assignment = { jobId, jobRevision: job().revision, workerId: 'w1', workerIncarnation: 1 };
+    apply({ type: 'assignJobs', assignments: [assignment] });
+    const { attempt, fencingToken } = job().attempts.at(-1) as JobRecord['attempts'][number];
+    const result = { outcome, exitCode: 0, signal: '', message: '', result: '', stdoutTail: '', stderrTail: '' };
+    const report = { jobId, attempt, fencingToken, startedAtMs: state.nowMs, finishedAtMs: state.nowMs, end: result };
+    apply({ type: 'reportAttempts', workerId: 'w1', incarnation: 1, reports: [report] });
+    return jobId;
+  });
+}
+
+function retry(jobId: JobId = ''): void {
+  const ended = history.find(jobId);
+  apply({ type: 'retryJob', jobId, ifRevision: undefined, ...(ended && { ended }) });
+}
+
+/** Backfills what is missing, and returns the days that fired. */
+async function missingDays(first: number, last: number, changes: WireBackfillScheduleRequestInput = {}) {
+  commands = [];
+  await fill(first, last, { missing: true, ...changes });
+  return commands.flatMap((it) => (it.type === 'backfillSchedule' ? it.nominalMs : [])).map((ms) => new Date(ms).getUTCDate());
+}
+
+beforeEach(async () => {
+  state = new TestState();
+  const clock = new VirtualClock();
+  const modules = { clock, timers: clock, logger: quiet, groupId: 0, limits: DEFAULT_HISTORY_LIMITS };
+  history = new History(new MemoryHistoryStore(), modules);
+  horizon = undefined;
+  lastLossMs = undefined;
+  commands = [];
+  state.nowMs = dayMs(1);
+  apply({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
+  await define();
+  const labels = { ...state.machine.schedule('s')?.spec.job.workerLabels, ...featureLabels(['params']) };
+  const worker = { workerId: 'w1', incarnation: 1, labels, capacity: 4, runsExec: true, handlers: [], version: '', host: '' };
+  apply({ type: 'openAgentSession', worker, held: [] });
+  state.nowMs = dayMs(20);
+});
+
+describe('a backfill with missing', () => {
+  it('fires the times without a successful or unfinished run, and counts the others', async () => {
+    await fill(1, 3);
+    end('succeeded', 'failed');
+    expect(await fill(1, 4, { missing: true })).toMatchObject({ fired: 2, skipped: 0, succeeded: 1, unfinished: 1 });
+    expect(await missingDays(1, 5)).toEqual([5]);
+  });
+
+  it('judges a retried run by its last outcome', async () => {
+    await fill(1, 2);
+    const [first, second] = end('succeeded', 'failed');
+    retry(first);
+    retry(second);
+    end('failed', 'succeeded');
+    expect(await missingDays(1, 2)).toEqual([1]);
+  });
+
+  it('finds more runs than one search returns', async () => {
+    await define({ cron: '0 * * * *' });
+    await fill(1, 10);
+    end(...Array.from({ length: 230 }, () => 'succeeded' as const));
+    expect(await fill(1, 10, { missing: true })).toMatchObject({ fired: 0, succeeded: 230, unfinished: 10 });
+  });
+
+  it('counts only the runs with the same parameters', async () => {
+    await fill(1, 1, { params: { target: 'test' } });
+    await fill(2, 2);
+    end('succeeded', 'succeeded');
+    expect(await missingDays(1, 2)).toEqual([1]);
+    expect(await missingDays(1, 2, { params: { target: 'test' } })).toEqual([2]);
+  });
+
+  it('counts a trigger for the day and a run at a former hour, unless the day has several times', async () => {
+    await fill(1, 1);
+    apply({ type: 'triggerSchedule', scheduleId: 's', date: '2026-03-02' });
+    end('succeeded', 'succeeded');
+    await define({ cron: '0 4 * * *' });
+    expect(await missingDays(1, 2)).toEqual([]);
+    await define({ cron: '0 4,5 * * *' });
+    expect(await missingDays(1, 2)).toEqual([1, 1, 2, 2]);
+  });
+
+  it.each([
+    ['dropped', () => (horizon = { completeFromMs: dayMs(3), setting: 'keepRuns' })],
+    ['lost', () => (lastLossMs = dayMs(3))],
+  ])('fires nothing if the run of a time may have been %s, and names a start that works', async (_, forget) => {
+    forget();
+    await expect(missingDays(1, 4)).rejects.toMatchObject({
+      reason: 'RUNS_NOT_KEPT',
+      message: expect.stringContaining('from 2026-03-03T00:00:00Z'),
+    });
+    expect(commands).toEqual([]);
+    expect(await missingDays(3, 4)).toEqual([3, 4]);
+  });
+
+  it('knows the times before the record if they were backfilled since', async () => {
+    horizon = { completeFromMs: dayMs(10), setting: 'keepRuns' };
+    await fill(1, 2);
+    end('succeeded', 'failed');
+    expect(await missingDays(1, 2)).toEqual([2]);
+  });
+});
+
+describe('a backfill with maxRunning', () => {
+  it.each(['OVERLAP_POLICY_UNSPECIFIED', 'OVERLAP_POLICY_ALLOW_ALL'] as const)('starts that many runs under %s', async (overlap) => {
+    await fill(1, 5, { maxRunning: 2, overlap });
+    const { active, waiting } = state.machine.scheduleJobs('s');
+    expect([active.length, waiting.length]).toEqual([2, 3]);
+  });
+
+  it.each([{ maxRunning: 1_001 }, { maxRunning: 2, overlap: 'OVERLAP_POLICY_SKIP' }] as const)('is refused with %j', async (changes) => {
+    await expect(fill(1, 5, changes)).rejects.toMatchObject({ facts: { violations: [{ field: 'max_running' }] } });
+  });
+});

@@ -1,0 +1,113 @@
+// Finds out which times of a schedule still need a run, for a backfill with `missing`.
+import type { NominalTimes } from '@synod/base';
+import { readPeriod } from '@synod/cron';
+import type { Period } from '@synod/cron';
+import { FINAL_JOB_STATES } from '@synod/jobs';
+import type { Firing, JobRecord, ScheduleRecord } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
+import type { NotKept } from '../../api/not-kept.js';
+import { timingOfRecord, zoneOf } from './schedule-timing.js';
+
+/** Why a time needs no run. */
+export type Coverage = 'succeeded' | 'unfinished';
+
+/** What the cluster remembers of one schedule's runs. */
+export interface RunArchive {
+  /** Yields the latest record of each run that was submitted since `sinceMs`. */
+  readonly since: (sinceMs: number) => AsyncIterable<readonly JobRecord[]>;
+  /** Says before which time runs may have been dropped, and why. Returns undefined if none was. */
+  readonly notKept: () => Pick<NotKept, 'beforeMs' | 'reason'> | undefined;
+}
+
+export interface MissingQuery {
+  readonly schedule: ScheduleRecord;
+  /** The times at which the schedule fires, without its days off. */
+  readonly times: NominalTimes;
+  readonly period: Period;
+  /** The values that the caller gave for the schedule's parameters. */
+  readonly params: Readonly<Record<string, string>>;
+}
+
+/** A run is submitted after the time that it is for, unless clocks differ or it ran earlier on the same day. */
+const EARLY_RUN_MS = 2 * 86_400_000;
+
+/**
+ * Returns the times in the period that have a successful or an unfinished run. Rejects with `RUNS_NOT_KEPT` if another
+ * time may have had a successful run whose record is gone.
+ */
+export async function coveredTimes(archive: RunArchive, query: MissingQuery): Promise<ReadonlyMap<number, Coverage>> {
+  const { firstMs, lastMs } = query.period;
+  const covered = new Map<number, Coverage>();
+  /** For each time with an unsuccessful run, when the last such run was submitted. */
+  const failedAtMs = new Map<number, number>();
+  for await (const runs of archive.since(Math.max(0, firstMs - EARLY_RUN_MS))) {
+    for (const run of runs) {
+      const timeMs = run.firing && hasSameInputs(run, query) ? timeOf(run.firing, query) : undefined;
+      if (timeMs === undefined || timeMs < firstMs || timeMs > lastMs) continue;
+      const coverage = coverageOf(run);
+      if (coverage === undefined) failedAtMs.set(timeMs, Math.max(run.submittedAtMs, failedAtMs.get(timeMs) ?? 0));
+      else if (covered.get(timeMs) !== 'succeeded') covered.set(timeMs, coverage);
+    }
+  }
+  // Ask only now, because the history may have been pruned during the search.
+  const notKept = archive.notKept();
+  if (notKept === undefined) return covered;
+  // If a time has failed since the record is complete, no later run can have been dropped.
+  const isKnown = (timeMs: number) => covered.has(timeMs) || (failedAtMs.get(timeMs) ?? 0) >= notKept.beforeMs;
+  let timeMs = query.times.next(firstMs - 1);
+  while (timeMs !== undefined && timeMs <= lastMs && timeMs < notKept.beforeMs) {
+    if (!isKnown(timeMs)) throw runsNotKept(query.schedule, timeMs, notKept);
+    timeMs = query.times.next(timeMs);
+  }
+  return covered;
+}
+
+function coverageOf({ state, cancelRequested }: JobRecord): Coverage | undefined {
+  if (state === 'succeeded') return 'succeeded';
+  return FINAL_JOB_STATES.has(state) || cancelRequested ? undefined : 'unfinished';
+}
+
+/**
+ * Whether the run did the work that the backfill would do. A run of the timer had the defaults of its day, so it is
+ * compared only with the values that the caller gave. A webhook's run worked on its delivery.
+ */
+function hasSameInputs({ spec: { inputs }, firing }: JobRecord, { schedule, params }: MissingQuery): boolean {
+  if (inputs?.webhook !== undefined) return false;
+  return (schedule.spec.params ?? []).every(({ name, default: fallback }) => {
+    const value = inputs?.params?.find((parameter) => parameter.name === name)?.value ?? fallback;
+    if (Object.hasOwn(params, name)) return value === params[name];
+    return firing?.origin === 'timer' || value === fallback;
+  });
+}
+
+/**
+ * Returns the time that a run stands for. If its date has only one time, the run stands for that time whatever its hour.
+ * That covers a trigger for a missed day, and the runs from before the schedule's hour was changed.
+ */
+function timeOf({ origin, nominalMs, date }: Firing, { schedule, times }: MissingQuery): number | undefined {
+  if (origin !== 'trigger' && times.next(nominalMs - 1) === nominalMs) return nominalMs;
+  if (date === undefined) return undefined;
+  const day = readPeriod(date, () => zoneOf(timingOfRecord(schedule.spec.timing)));
+  const timeMs = times.next(day.firstMs - 1);
+  if (timeMs === undefined || timeMs > day.lastMs || (times.next(timeMs) ?? Infinity) <= day.lastMs) return undefined;
+  // A trigger before the day's time doesn't stand for the run that was still to come.
+  return origin === 'trigger' && nominalMs < timeMs ? undefined : timeMs;
+}
+
+function runsNotKept(
+  { scheduleId }: ScheduleRecord,
+  unknownMs: number,
+  { beforeMs, reason }: Pick<NotKept, 'beforeMs' | 'reason'>,
+): Error {
+  const start = isoTime(Math.ceil(beforeMs / 1_000) * 1_000);
+  return failedPrecondition(
+    'RUNS_NOT_KEPT',
+    `The record of ${scheduleId} no longer reaches back to ${isoTime(unknownMs)}, so it is unknown whether that time ` +
+      `has succeeded, and nothing was fired. Runs before ${start} may no longer be kept, because ${reason}. ` +
+      `Backfill from ${start}, or leave out "missing" to run all times again.`,
+  );
+}
+
+function isoTime(timeMs: number): string {
+  return new Date(timeMs).toISOString().replace('.000Z', 'Z');
+}
