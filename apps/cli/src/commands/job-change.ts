@@ -4,6 +4,7 @@ import { anyDelay } from '@synod/job-file';
 import { checked, withExamples } from '../flags/flags.js';
 import { duplicateText } from '../output/duplicate-text.js';
 import { explanationText } from '../output/explanation-text.js';
+import { turnNotice } from './turn-notice.js';
 import { retryNotices } from '../output/retry-notices.js';
 import type { CliSession } from '../session/session.js';
 
@@ -30,14 +31,16 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     .summary('retry a finished job, or start a waiting job now')
     .description(
       'Runs a job again under the same id; attempt numbers continue. A job that is waiting for its start time or ' +
-        'its next retry becomes ready at once. Of a workflow, an array or a step with items, only what did not ' +
+        'its next retry becomes ready at once. A finished run of a schedule waits for its turn, and a run that is ' +
+        'waiting for its turn starts beside the others. Of a workflow, an array or a step with items, only what did not ' +
         'succeed runs again, unless everything succeeded.',
     )
     .argument('<id>', 'id of the job')
     .option(...IF_REVISION);
   withExamples(command, [['synod job retry ID && synod job logs ID --follow', 'retry a job and follow its output']]);
   command.action(async (jobId: string, flags: { readonly ifRevision?: number }) => {
-    const { parent, spec } = await session.client.get(jobId);
+    const before = await session.client.get(jobId);
+    const { parent, spec } = before;
     // The first 0.2 release refuses `failedItemsOnly`, so set it only for a step that has items.
     const failedItemsOnly = parent !== undefined && (spec.array !== undefined || spec.broadcast === true);
     const result = await session.client.retry(jobId, { ...flags, failedItemsOnly }).catch(async (error: unknown) => {
@@ -47,7 +50,9 @@ function addRetry(job: UsageCommand, session: CliSession): void {
       return ofAllItems;
     });
     for (const notice of retryNotices(jobId, result)) session.note(notice);
-    await session.show({ jobId }, () => `job ${jobId} is ready to run\n`);
+    if (before.waitReason === 'overlap') session.note(`job ${jobId} starts beside the other runs of its schedule`);
+    const waits = await turnNotice(session, before);
+    await session.show({ jobId }, () => waits ?? `job ${jobId} is ready to run\n`);
   });
 }
 

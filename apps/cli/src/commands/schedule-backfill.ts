@@ -1,5 +1,5 @@
 import type { BackfillResult, OverlapPolicy } from '@synod/client';
-import { integerOption, UsageError, type UsageCommand } from '@synod/config';
+import { option, UsageError, type UsageCommand } from '@synod/config';
 import { isDate, readPeriod } from '@synod/cron';
 import type { ParameterFlags } from '@synod/job-file';
 import { Option } from 'commander';
@@ -44,7 +44,7 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
     .option(
       '--max-running <n>',
       'how many of these runs may be active at once, up to 1000; default 1',
-      checked('--max-running', integerOption({ default: 1, min: 1, max: 1_000, help: '' })),
+      checked('--max-running', option.integer({ summary: '', min: 1, max: 1_000 })),
     );
   command.addOption(parameterFlag('the schedule'));
   addOverlapFlag(command, 'default bufferAll: run one after another');

@@ -18,6 +18,7 @@ import { readJobFiles } from '../job-file/read-job-files.js';
 import { parameterFlag, refuseUnknownValues } from '../job-options/parameter-flag.js';
 import { retryNotices } from '../output/retry-notices.js';
 import type { CliSession } from '../session/session.js';
+import { turnNotice } from './turn-notice.js';
 import { placed } from './submit-files.js';
 
 interface RetryFlags extends ParameterFlags {
@@ -62,7 +63,8 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
       const message = '--param needs --file: a retry keeps the values of its run';
       throw new UsageError({ code: 'invalidCombination', option: '--param' }, message);
     }
-    const { state, revision, scheduleId } = await session.client.get(jobId);
+    const before = await session.client.get(jobId);
+    const { state, revision, scheduleId } = before;
     if (from === undefined && state === 'succeeded') {
       return session.show(
         { jobId, retried: false },
@@ -89,7 +91,8 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
     }
     for (const notice of retryNotices(jobId, result)) session.note(notice);
     const outcome = dryRun ? 'would run again; nothing was changed' : 'runs again';
-    await session.show({ jobId, retried: !dryRun, ...result }, () => `job ${jobId} ${outcome}\n`);
+    const waits = dryRun ? undefined : await turnNotice(session, before);
+    await session.show({ jobId, retried: !dryRun, ...result }, () => waits ?? `job ${jobId} ${outcome}\n`);
   });
 }
 

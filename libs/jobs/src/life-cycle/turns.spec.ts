@@ -151,7 +151,7 @@ describe('a regular run during a backfill', () => {
 
   it('is not skipped because the backfill has filled the queue', () => {
     const runs = new Runs({ overlap: 'bufferAll' });
-    runs.command({ type: 'setQueue', queue: 'default', settings: { ...NO_QUEUE_SETTINGS, maxUnfinished: 2 } });
+    runs.command({ type: 'setQueue', queue: 'default', ifRevision: undefined, settings: { ...NO_QUEUE_SETTINGS, maxUnfinished: 2 } });
     expect(runs.backfill(3)).toHaveLength(2);
     expect([runs.fire(), runs.fire(), runs.fire()]).toEqual([
       expect.stringMatching(/^j/),
