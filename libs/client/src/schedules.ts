@@ -177,8 +177,10 @@ export class Schedules {
         params: givenValues(span.params ?? {}, 'params'),
       }),
     );
-    const { fired, skipped, firstFiredMs, lastFiredMs, succeeded, unfinished } = await this.once(scheduleId, options, (schedules, once) =>
-      callUnary(schedules, 'backfillSchedule', request, once),
+    const { fired, skipped, firstFiredMs, lastFiredMs, succeeded, unfinished } = await this.once(
+      scheduleId,
+      options,
+      (schedules, once) => callUnary(schedules, 'backfillSchedule', request, once),
     );
     return {
       fired: Number(fired),

@@ -9,7 +9,13 @@ import type {
   SetSchedule,
   TriggerSchedule,
 } from '@synod/jobs';
-import { DEFAULT_KEEP_RUNS, MAX_BACKFILL_RUNNING, ON_REQUEST_TIMING, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
+import {
+  DEFAULT_KEEP_RUNS,
+  MAX_BACKFILL_RUNNING,
+  ON_REQUEST_TIMING,
+  withoutSecrets,
+  withoutWebhookKey,
+} from '@synod/jobs';
 import {
   ENUM_NAMES,
   writeSchedule,
@@ -261,7 +267,11 @@ function readBackfillTurns(
   const rule = { min: 1, max: MAX_BACKFILL_RUNNING, fallback: 1 };
   const maxRunning = violations.integer('', 'max_running', request.maxRunning, rule);
   if (overlap !== 'bufferAll' && overlap !== 'allowAll') {
-    violations.add('', 'max_running', `makes runs wait, which the overlap policy ${overlap} doesn't: leave out one of them`);
+    violations.add(
+      '',
+      'max_running',
+      `makes runs wait, which the overlap policy ${overlap} doesn't: leave out one of them`,
+    );
   }
   return { overlap: 'bufferAll', ...(maxRunning > 1 && { maxRunning }) };
 }

@@ -70,7 +70,14 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
   const fromMs = zonedTimeFlag('--from', zone)(from);
   // The coordinator reads `through`, because only its own clock tells how much of today has passed.
   const end = through === undefined ? { toMs: zonedTimeFlag('--to', zone)(endText) } : { through };
-  const result = await schedules.backfill(id, { fromMs, params, ...end, ...(overlap && { overlap }), ...(maxRunning !== undefined && { maxRunning }), ...(missing && { missing }) });
+  const result = await schedules.backfill(id, {
+    fromMs,
+    params,
+    ...end,
+    ...(overlap && { overlap }),
+    ...(maxRunning !== undefined && { maxRunning }),
+    ...(missing && { missing }),
+  });
   await session.show({ scheduleId: id, ...result }, () => resultText(id, result, zone));
 
   const dayLeftOut = to !== undefined && (await isDayLeftOut(session, id, to, zone));

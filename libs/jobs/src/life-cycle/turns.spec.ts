@@ -50,7 +50,14 @@ class Runs extends Driver {
       this.command({ type: 'triggerSchedule', scheduleId: ID });
     } else if (by === 'webhook') {
       const delivery = { body: '', deliveryId: '', event: '', contentType: '' };
-      this.command({ type: 'deliverWebhook', scheduleId: ID, revision, fingerprints: [], delivery, date: '2023-11-14' });
+      this.command({
+        type: 'deliverWebhook',
+        scheduleId: ID,
+        revision,
+        fingerprints: [],
+        delivery,
+        date: '2023-11-14',
+      });
     } else {
       this.command({ type: 'fireSchedules', due: [{ scheduleId: ID, revision, afterMs, nominalMs, more: false }] });
     }
@@ -151,7 +158,12 @@ describe('a regular run during a backfill', () => {
 
   it('is not skipped because the backfill has filled the queue', () => {
     const runs = new Runs({ overlap: 'bufferAll' });
-    runs.command({ type: 'setQueue', queue: 'default', ifRevision: undefined, settings: { ...NO_QUEUE_SETTINGS, maxUnfinished: 2 } });
+    runs.command({
+      type: 'setQueue',
+      queue: 'default',
+      ifRevision: undefined,
+      settings: { ...NO_QUEUE_SETTINGS, maxUnfinished: 2 },
+    });
     expect(runs.backfill(3)).toHaveLength(2);
     expect([runs.fire(), runs.fire(), runs.fire()]).toEqual([
       expect.stringMatching(/^j/),
@@ -300,6 +312,27 @@ describe('retried runs', () => {
     retry();
     runs.cancel(regular);
     expect([runs.job(jobId).state, runs.machine.readyCount()]).toEqual(['running', readyBefore]);
+  });
+});
+
+describe('the copy of a run', () => {
+  function copy(runs: Runs): JobId {
+    const spec = aSpec({ inputs: { schedule: { scheduleId: ID, nominalMs: 1 } } });
+    const reply = runs.command({ type: 'submitJobs', specs: [spec], idempotencyKey: '', isRun: true });
+    return reply.type === 'jobsSubmitted' ? (reply.jobIds[0] ?? '') : '';
+  }
+
+  it.each(ONE_AT_A_TIME)('waits for its turn under %s, and lets a regular run go first', (overlap) => {
+    const runs = new Runs({ overlap });
+    const [first, second] = [copy(runs), copy(runs)];
+    const regular = runs.fire();
+    expect(runs.turns()).toEqual(oneByOne(first, regular, second));
+  });
+
+  it('starts at once if the schedule allows overlap', () => {
+    const runs = new Runs({ overlap: 'allowAll' });
+    const started = [runs.fire(), copy(runs), copy(runs)];
+    expect(runs.active).toEqual(started);
   });
 });
 

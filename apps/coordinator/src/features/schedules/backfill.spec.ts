@@ -42,7 +42,9 @@ async function define(changes: WireScheduleSpecInput = {}): Promise<void> {
 async function fill(first: number, last: number, changes: WireBackfillScheduleRequestInput = {}) {
   const view = state.machine;
   const request = { scheduleId: 's', fromMs: dayMs(first), toMs: dayMs(last + 1) - 1, ...changes };
-  const query = backfillScheduleFromWire(BackfillSchedule.requestDeserialize(BackfillSchedule.requestSerialize(request)));
+  const query = backfillScheduleFromWire(
+    BackfillSchedule.requestDeserialize(BackfillSchedule.requestSerialize(request)),
+  );
   const record = view.schedule('s') as ScheduleRecord;
   const sources = {
     view,
@@ -79,7 +81,9 @@ function retry(jobId: JobId = ''): void {
 async function missingDays(first: number, last: number, changes: WireBackfillScheduleRequestInput = {}) {
   commands = [];
   await fill(first, last, { missing: true, ...changes });
-  return commands.flatMap((it) => (it.type === 'backfillSchedule' ? it.nominalMs : [])).map((ms) => new Date(ms).getUTCDate());
+  return commands
+    .flatMap((it) => (it.type === 'backfillSchedule' ? it.nominalMs : []))
+    .map((ms) => new Date(ms).getUTCDate());
 }
 
 beforeEach(async () => {
@@ -94,7 +98,16 @@ beforeEach(async () => {
   apply({ type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL });
   await define();
   const labels = { ...state.machine.schedule('s')?.spec.job.workerLabels, ...featureLabels(['params']) };
-  const worker = { workerId: 'w1', incarnation: 1, labels, capacity: 4, runsExec: true, handlers: [], version: '', host: '' };
+  const worker = {
+    workerId: 'w1',
+    incarnation: 1,
+    labels,
+    capacity: 4,
+    runsExec: true,
+    handlers: [],
+    version: '',
+    host: '',
+  };
   apply({ type: 'openAgentSession', worker, held: [] });
   state.nowMs = dayMs(20);
 });
@@ -163,13 +176,19 @@ describe('a backfill with missing', () => {
 });
 
 describe('a backfill with maxRunning', () => {
-  it.each(['OVERLAP_POLICY_UNSPECIFIED', 'OVERLAP_POLICY_ALLOW_ALL'] as const)('starts that many runs under %s', async (overlap) => {
-    await fill(1, 5, { maxRunning: 2, overlap });
-    const { active, waiting } = state.machine.scheduleJobs('s');
-    expect([active.length, waiting.length]).toEqual([2, 3]);
-  });
+  it.each(['OVERLAP_POLICY_UNSPECIFIED', 'OVERLAP_POLICY_ALLOW_ALL'] as const)(
+    'starts that many runs under %s',
+    async (overlap) => {
+      await fill(1, 5, { maxRunning: 2, overlap });
+      const { active, waiting } = state.machine.scheduleJobs('s');
+      expect([active.length, waiting.length]).toEqual([2, 3]);
+    },
+  );
 
-  it.each([{ maxRunning: 1_001 }, { maxRunning: 2, overlap: 'OVERLAP_POLICY_SKIP' }] as const)('is refused with %j', async (changes) => {
-    await expect(fill(1, 5, changes)).rejects.toMatchObject({ facts: { violations: [{ field: 'max_running' }] } });
-  });
+  it.each([{ maxRunning: 1_001 }, { maxRunning: 2, overlap: 'OVERLAP_POLICY_SKIP' }] as const)(
+    'is refused with %j',
+    async (changes) => {
+      await expect(fill(1, 5, changes)).rejects.toMatchObject({ facts: { violations: [{ field: 'max_running' }] } });
+    },
+  );
 });

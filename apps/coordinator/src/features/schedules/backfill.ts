@@ -43,7 +43,8 @@ export async function backfill(
   const period = periodOf(query, zoneOf(timingOfRecord(spec.timing)), nowMs);
   const { firstMs, lastMs } = period;
   const covered =
-    missing && (await coveredTimes(archive, { schedule: record, times: times.of(record), period, params: params ?? {} }));
+    missing &&
+    (await coveredTimes(archive, { schedule: record, times: times.of(record), period, params: params ?? {} }));
   const result: BackfillResult = { fired: 0, skipped: 0, ...(covered && countCoverage(covered.values())) };
   const perCommand = Math.ceil(MAX_FIRINGS_PER_COMMAND / firingWeight(spec.job));
   let next = dueTimes.next(firstMs - 1);

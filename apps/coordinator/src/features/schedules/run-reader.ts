@@ -83,7 +83,11 @@ export class RunReader {
     }
   }
 
-  private async search(selection: Pick<JobFilter, 'schedule' | 'sinceMs'>, beforeJobId: JobId | undefined, limit: number): Promise<HistoryPage> {
+  private async search(
+    selection: Pick<JobFilter, 'schedule' | 'sinceMs'>,
+    beforeJobId: JobId | undefined,
+    limit: number,
+  ): Promise<HistoryPage> {
     const { view, history } = this.sources;
     const filter = { states: [], queue: '', ...selection };
     // The state is read first, so that a job that moves to the history meanwhile is found at least once. The extra run

@@ -226,7 +226,11 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         requireTiming(record, 'backfill');
         const { times } = modules;
         const archive = runArchive(modules, record, call);
-        return backfill({ view, times, archive, nowMs: wallMs(), propose: (command) => propose(command, call) }, record, query);
+        return backfill(
+          { view, times, archive, nowMs: wallMs(), propose: (command) => propose(command, call) },
+          record,
+          query,
+        );
       }),
     },
 

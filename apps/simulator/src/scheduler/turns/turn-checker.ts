@@ -72,7 +72,11 @@ export class TurnChecker {
     return requests;
   }
 
-  private add({ jobId, firing }: Extract<JobEvent, { type: 'jobSubmitted' }>, wasFired: boolean, requests: Requests): void {
+  private add(
+    { jobId, firing }: Extract<JobEvent, { type: 'jobSubmitted' }>,
+    wasFired: boolean,
+    requests: Requests,
+  ): void {
     if (firing === undefined) return;
     const { scheduleId, origin, nominalMs } = firing;
     const run: Run = { scheduleId, kind: 'regular', limit: 1, isFinished: false, waits: false, hasStarted: false };

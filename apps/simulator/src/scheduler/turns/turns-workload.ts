@@ -70,8 +70,20 @@ const define: Action = ({ api, random, scheduleId }) =>
 
 const backfill: Action = ({ api, random, scheduleId, nextNumber }) => {
   const fromMs = nextNumber() * 10 * EVERY_MS;
-  const asked = random.pick([{}, {}, { maxRunning: 2 }, { maxRunning: 3 }, { overlap: overlapPolicies.toWire.allowAll }]);
-  return api.call('BackfillSchedule', { scheduleId, fromMs, toMs: fromMs + 3 * EVERY_MS, missing: random.chance(0.3), ...asked });
+  const asked = random.pick([
+    {},
+    {},
+    { maxRunning: 2 },
+    { maxRunning: 3 },
+    { overlap: overlapPolicies.toWire.allowAll },
+  ]);
+  return api.call('BackfillSchedule', {
+    scheduleId,
+    fromMs,
+    toMs: fromMs + 3 * EVERY_MS,
+    missing: random.chance(0.3),
+    ...asked,
+  });
 };
 
 const ACTIONS: readonly Action[] = [
@@ -79,13 +91,17 @@ const ACTIONS: readonly Action[] = [
   backfill,
   backfill,
   ({ api, random, scheduleId }) =>
-    api.call('TriggerSchedule', { scheduleId, ...(random.chance(0.2) && { overlap: overlapPolicies.toWire.allowAll }) }),
+    api.call('TriggerSchedule', {
+      scheduleId,
+      ...(random.chance(0.2) && { overlap: overlapPolicies.toWire.allowAll }),
+    }),
   ({ api, scheduleId }) => api.post({ scheduleId, headers: { authorization: `Bearer ${WEBHOOK_KEY}` }, body: '{}' }),
   ({ api, recentRun }) => api.call('RetryJob', { jobId: recentRun() }),
   ({ api, recentRun }) => api.attempt('RetryJob', { jobId: `${recentRun()}.second` }),
   ({ api, recentRun }) => api.call('RetryJobs', { jobIds: [...new Set([recentRun(), recentRun(), recentRun()])] }),
   ({ api }) => api.call('RedriveQueue', { queue: 'default', limit: 2 }),
-  ({ api, recentRun, nextNumber }) => api.call('ResubmitJob', { jobId: recentRun(), idempotencyKey: `key-${nextNumber()}` }),
+  ({ api, recentRun, nextNumber }) =>
+    api.call('ResubmitJob', { jobId: recentRun(), idempotencyKey: `key-${nextNumber()}` }),
   ({ api, recentRun }) => api.call('CancelJob', { jobId: recentRun(), reason: 'simulated' }),
   ({ api, recentRun }) => api.attempt('ChangeJob', { jobId: recentRun(), queue: 'other' }),
   async (scene) => {

@@ -9,11 +9,15 @@ const NAME = 'turns';
 
 const MUST_REACH = {
   ...Object.fromEntries(
-    POLICIES.map((policy) => [`regularRunDuringBackfill ${policy}`, `a regular run fell due during a backfill under ${policy}`]),
+    POLICIES.map((policy) => [
+      `regularRunDuringBackfill ${policy}`,
+      `a regular run fell due during a backfill under ${policy}`,
+    ]),
   ),
   'waitedForTurn regular': 'a regular run waited for its turn',
   'waitedForTurn backfill': 'a backfilled run waited for its turn',
   'waitedForTurn retry': 'a retried run waited for its turn',
+  'waitedForTurn copy': 'a resubmitted run waited for its turn',
   backfillRanSideBySide: 'runs of a backfill with maxRunning ran side by side',
   regularRunSkippedByPolicy: 'a regular run was skipped because of another regular run',
   regularRunCancelledByPolicy: 'a regular run cancelled another regular run',

@@ -1,5 +1,5 @@
 import { createJob } from '../../life-cycle/create-job.js';
-import { beginJob } from '../../life-cycle/transitions.js';
+import { beginCopiedRun } from '../../life-cycle/transitions.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { Firing, JobSpec } from '../../model/records/job.js';
@@ -28,5 +28,5 @@ export function createRunCopy(
   const job = createJob(state, entry, shared, state.jobs.origins.of(principal, source, firing));
   const schedule = state.schedules.get(firing.scheduleId);
   if (schedule !== undefined) keepRun(state, schedule, job);
-  beginJob(state, entry, job);
+  beginCopiedRun(state, entry, job);
 }
