@@ -6,6 +6,7 @@ import { TestState } from '../../testing/basics.spec-support.js';
 import { copyOf } from '../jobs/ended-jobs.js';
 import { hasScheduleChanged } from '../workflows/index.js';
 import { backfill } from './backfill.js';
+import type { RunArchive } from './missing-times.js';
 import { ScheduleTimes } from './schedule-times.js';
 import { setScheduleCommand } from './set-schedule.js';
 import { trigger } from './trigger.js';
@@ -91,7 +92,13 @@ describe('a trigger that an edit overtakes', () => {
 
 it('a backfill gives each run its own day in the zone of the schedule, and the same values', async () => {
   await define({ ...NIGHTLY, ...regions('eu', 'us') });
-  const modules = { view: state.machine, times: new ScheduleTimes(state.machine), nowMs: Date.UTC(2026, 3), propose };
+  const modules = {
+    view: state.machine,
+    archive: {} as RunArchive,
+    times: new ScheduleTimes(state.machine),
+    nowMs: Date.UTC(2026, 3),
+    propose,
+  };
   const record = state.machine.schedule('s') as ScheduleRecord;
   const query = { scheduleId: 's', overlap: 'allowAll', from: '2026-03-28', through: '2026-03-30' } as const;
   await expect(backfill(modules, record, { ...query, params: { region: 'ap' } })).rejects.toThrow(/must be one of/);
