@@ -44,7 +44,7 @@ export function addBackfill(schedule: UsageCommand, session: CliSession): void {
     .option(
       '--max-running <n>',
       'how many of these runs may be active at once, up to 1000; default 1',
-      checked('--max-running', option.integer({ summary: '', unit: '', min: 1, max: 1_000 })),
+      checked('--max-running', option.integer({ summary: '', unit: 'runs', min: 1, max: 1_000 })),
     );
   command.addOption(parameterFlag('the schedule'));
   addOverlapFlag(command, 'default bufferAll: run one after another');

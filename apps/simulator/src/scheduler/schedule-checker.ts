@@ -47,7 +47,8 @@ export class ScheduleChecker {
   private timeMs = 0;
   private readonly schedules = new Map<string, KnownSchedule>();
   private readonly jobs = new Map<string, FiredJob>();
-  private readonly retried = new Set<string>();
+  /** These runs follow the schedule's current policy, not that of their firing. `TurnChecker` checks them. */
+  private readonly makeUpRuns = new Set<string>();
   private readonly active = new Map<string, Set<string>>();
 
   constructor(private readonly event: (name: string) => void) {}
@@ -162,15 +163,15 @@ export class ScheduleChecker {
     switch (event.type) {
       case 'jobSubmitted':
       case 'jobReady': {
+        if (event.type === 'jobSubmitted' && event.firing?.otherDay) this.makeUpRuns.add(event.jobId);
         const job = this.jobs.get(event.jobId);
         if (job === undefined || (event.type === 'jobSubmitted' && job.waits)) return;
-        if (startedByHand.has(event.jobId) || this.retried.has(event.jobId)) this.activeOf(job).add(event.jobId);
+        if (startedByHand.has(event.jobId) || this.makeUpRuns.has(event.jobId)) this.activeOf(job).add(event.jobId);
         else this.begins(event.jobId, job);
         return;
       }
       case 'jobReopened': {
-        // A retried job follows the schedule's current policy, not that of its firing. `TurnChecker` checks that.
-        this.retried.add(event.jobId);
+        this.makeUpRuns.add(event.jobId);
         const job = this.jobs.get(event.jobId);
         if (job !== undefined) this.activeOf(job).add(event.jobId);
         return;

@@ -122,6 +122,16 @@ describe('a regular run during a backfill', () => {
     expect(backfilled.map((jobId) => runs.job(jobId).state)).toEqual(['ready', 'waiting']);
   });
 
+  it.each(ONE_AT_A_TIME)('takes turns with the triggers for other days under %s', (overlap) => {
+    const runs = new Runs({ overlap });
+    const [first, second] = ['2023-01-01', '2023-01-02'].map((date) => {
+      runs.command({ type: 'triggerSchedule', scheduleId: ID, date, today: '2023-11-14' });
+      return runs.record.ledger.at(-1)?.jobId;
+    });
+    const regular = runs.fire();
+    expect(runs.turns()).toEqual(oneByOne(first, regular, second));
+  });
+
   it('keeps the turn of the run that it replaces', () => {
     const runs = new Runs({ overlap: 'cancelOther' });
     runs.fire();

@@ -12,7 +12,7 @@ export const TURN_RULES = {
 
 interface Run {
   readonly scheduleId: string;
-  kind: 'regular' | 'backfill' | 'retry' | 'copy';
+  kind: 'regular' | 'backfill' | 'otherDay' | 'retry' | 'copy';
   /** With how many runs, including itself, a user has allowed this run to overlap. */
   limit: number;
   isFinished: boolean;
@@ -26,6 +26,7 @@ interface Requests {
   readonly cancelled: Set<string>;
   readonly retried: Set<string>;
   readonly triggeredBeside: Set<string>;
+  readonly triggeredForDate: Set<string>;
 }
 
 /**
@@ -55,14 +56,20 @@ export class TurnChecker {
   }
 
   private readCommands({ envelopes, isNew, replies }: Pick<LearnedEntry, 'envelopes' | 'isNew' | 'replies'>): Requests {
-    const requests: Requests = { cancelled: new Set(), retried: new Set(), triggeredBeside: new Set() };
+    const requests: Requests = {
+      cancelled: new Set(),
+      retried: new Set(),
+      triggeredBeside: new Set(),
+      triggeredForDate: new Set(),
+    };
     for (const [index, { body }] of envelopes.entries()) {
       const reply = replies[index];
       if (isNew[index] !== true || reply?.type === 'refused') continue;
       if (body.type === 'cancelJob') requests.cancelled.add(body.jobId);
       if (body.type === 'retryJob') requests.retried.add(body.jobId);
-      if (body.type === 'triggerSchedule' && body.overlap === 'allowAll' && reply?.type === 'scheduleTriggered') {
-        requests.triggeredBeside.add(reply.jobId ?? '');
+      if (body.type === 'triggerSchedule' && reply?.type === 'scheduleTriggered') {
+        if (body.overlap === 'allowAll') requests.triggeredBeside.add(reply.jobId ?? '');
+        if (body.date !== undefined) requests.triggeredForDate.add(reply.jobId ?? '');
       }
       if (body.type === 'backfillSchedule') {
         const limit = body.overlap === 'allowAll' ? Infinity : (body.maxRunning ?? 1);
@@ -85,9 +92,10 @@ export class TurnChecker {
     } else if (origin === 'backfill') {
       run.kind = 'backfill';
       run.limit = this.backfillLimits.get(nominalMs) ?? 1;
-    } else if (requests.triggeredBeside.has(jobId)) {
-      run.limit = Infinity;
+    } else if (requests.triggeredForDate.has(jobId)) {
+      run.kind = 'otherDay';
     }
+    if (requests.triggeredBeside.has(jobId)) run.limit = Infinity;
     if (run.kind === 'regular' && this.unfinished(scheduleId).some(({ kind }) => kind === 'backfill')) {
       this.count(`regularRunDuringBackfill ${this.policyOf(scheduleId)}`);
     }

@@ -95,6 +95,7 @@ const ACTIONS: readonly Action[] = [
       scheduleId,
       ...(random.chance(0.2) && { overlap: overlapPolicies.toWire.allowAll }),
     }),
+  ({ api, scheduleId }) => api.call('TriggerSchedule', { scheduleId, date: '2020-02-29' }),
   ({ api, scheduleId }) => api.post({ scheduleId, headers: { authorization: `Bearer ${WEBHOOK_KEY}` }, body: '{}' }),
   ({ api, recentRun }) => api.call('RetryJob', { jobId: recentRun() }),
   ({ api, recentRun }) => api.attempt('RetryJob', { jobId: `${recentRun()}.second` }),

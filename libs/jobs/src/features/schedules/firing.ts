@@ -2,7 +2,7 @@ import { unreachable } from '@synod/base';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { RUN_TURNS_LEVEL } from '../../model/records/feature-levels.js';
-import { laneOfOrigin } from '../../model/records/run-lanes.js';
+import { laneOfFiring } from '../../model/records/run-lanes.js';
 import type { RunLane } from '../../model/records/run-lanes.js';
 import type { FiringDecision, FiringReason, OverlapPolicy } from '../../model/records/schedule.js';
 import type { FiringOrigin, JobSpec } from '../../model/records/job.js';
@@ -53,12 +53,6 @@ export function fire(
   wanted: WantedFiring,
 ): FiringDecision {
   const { origin, nominalMs, outcome, date, inputs, maxRunning } = wanted;
-  const lane = state.featureLevel >= RUN_TURNS_LEVEL ? laneOfOrigin(origin) : undefined;
-  const reason = applyOverlapPolicy(state, entry, schedule, lane, wanted);
-  const base = { origin, reason, fromMs: nominalMs, throughMs: nominalMs, count: 1, decidedAtMs: entry.timeMs };
-  if (reason !== 'due' && reason !== 'waitsForOthers' && reason !== 'endsOthers') {
-    return { ...base, outcome: 'skipped', jobId: undefined };
-  }
   const { scheduleId, principal, source } = schedule;
   const firing = {
     scheduleId,
@@ -68,6 +62,12 @@ export function fire(
     ...(wanted.isForOtherDay && { otherDay: true as const }),
     ...(maxRunning !== undefined && { maxRunning }),
   };
+  const lane = state.featureLevel >= RUN_TURNS_LEVEL ? laneOfFiring(firing) : undefined;
+  const reason = applyOverlapPolicy(state, entry, schedule, lane, wanted);
+  const base = { origin, reason, fromMs: nominalMs, throughMs: nominalMs, count: 1, decidedAtMs: entry.timeMs };
+  if (reason !== 'due' && reason !== 'waitsForOthers' && reason !== 'endsOthers') {
+    return { ...base, outcome: 'skipped', jobId: undefined };
+  }
   const from = state.jobs.origins.of(principal, source, firing);
   const job = createJob(state, entry, state.specs.share(specOfRun(schedule, inputs)), from);
   keepRun(state, schedule, job);

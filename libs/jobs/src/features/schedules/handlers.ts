@@ -150,13 +150,16 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
   const inputs = scheduledInputs(schedule, params);
   // A command without a revision may be older than a required parameter.
   if (inputs?.params?.length !== schedule.rules.params?.length) return revisionMismatch(schedule.revision);
+  const isForOtherDay = date !== undefined && date !== today && state.featureLevel >= RUN_ALERTS_LEVEL;
+  // A run for another day is a backfill of that day: it waits for its turn, and neither skips nor cancels anything.
+  const usualOverlap = isForOtherDay && schedule.rules.overlap !== 'allowAll' ? 'bufferAll' : schedule.rules.overlap;
   const decision = fire(state, entry, schedule, {
     origin: 'trigger',
     nominalMs: entry.timeMs,
     outcome: 'fired',
-    overlap: overlap ?? schedule.rules.overlap,
+    overlap: overlap ?? usualOverlap,
     date: date ?? today,
-    isForOtherDay: date !== undefined && date !== today && state.featureLevel >= RUN_ALERTS_LEVEL,
+    isForOtherDay,
     inputs,
   });
   const writer = new DecisionWriter(state, entry, schedule);

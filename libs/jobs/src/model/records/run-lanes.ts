@@ -1,11 +1,11 @@
 import { word } from '../../record-declarations/cells.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
-import type { Firing, FiringOrigin } from './job.js';
+import type { Firing } from './job.js';
 
 export const runLane = word(
   /** The runs that the timer, a trigger or a webhook has started. */
   'regular',
-  /** The runs that make up for the past: backfilled runs, copies, and all runs that a user has retried. */
+  /** The runs that make up for the past: backfilled runs, triggers for another day, copies, and retried runs. */
   'makeUp',
 );
 /** From feature level 13, an overlap policy skips or cancels runs only within their own lane (ADR 0055). */
@@ -17,12 +17,12 @@ interface Run {
   readonly retriedAtMs?: number | undefined;
 }
 
-export function laneOfOrigin(origin: FiringOrigin): RunLane {
-  return origin === 'backfill' ? 'makeUp' : 'regular';
+export function laneOfFiring({ origin, otherDay }: Firing): RunLane {
+  return origin === 'backfill' || otherDay ? 'makeUp' : 'regular';
 }
 
 export function laneOf({ firing, retriedAtMs = 0 }: Run): RunLane {
-  return firing === undefined || retriedAtMs > 0 ? 'makeUp' : laneOfOrigin(firing.origin);
+  return firing === undefined || retriedAtMs > 0 ? 'makeUp' : laneOfFiring(firing);
 }
 
 /** Returns how many make-up runs may be active while this one is. A retry doesn't inherit the limit of a backfill. */
