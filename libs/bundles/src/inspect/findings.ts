@@ -5,12 +5,12 @@ export type Finding = { readonly path: string } & (
   | { readonly kind: 'hidden'; readonly excludeFile: string }
 );
 
-const KEEP_OUT = 'leave that out with a .gitignore, and pass passwords as secrets';
+const KEEP_OUT = 'leave that out (inside a folder, with a .gitignore), and pass passwords as secrets';
 
 /** For each kind of finding, the rest of a sentence whose subject is the list of files. */
 const SENTENCES = {
   trackedButIgnored: (paths) =>
-    `leaves out ${paths}, which git tracks but a .gitignore matches: name what the job needs, or add an exception with !`,
+    `leaves out ${paths}, which git tracks but a .gitignore matches: name what the job needs, or untrack it with git rm --cached`,
   notCheckedOut: (paths) => `leaves out ${paths}, which git tracks but this sparse checkout lacks: check that out`,
   emptySubmodule: (paths) => `sends the submodule ${paths} without its files: run git submodule update --init`,
   lfsPointer: (paths) => `sends a Git LFS pointer in place of ${paths}: run git lfs pull, or use fetch`,

@@ -56,7 +56,8 @@ describe('the use of bundles', () => {
 
   it('names a link without a target, unless another bundle has the target', async () => {
     const directory = folder({ ...tree, 'lib/loop': { link: 'loop' } });
-    const [lib, target] = [await inspect(directory, ['lib']), await inspect(directory, ['plain.sh'])];
+    const lib = await inspect(directory, ['lib']);
+    const target = await inspect(directory, ['plain.sh']);
     const use = { programs: [], isComplete: true };
     expect(short(findingsOfUse([lib], use).flat())).toEqual(['danglingLink lib/loop', 'danglingLink lib/start']);
     expect(short(findingsOfUse([lib, target], use).flat())).toEqual(['danglingLink lib/loop']);

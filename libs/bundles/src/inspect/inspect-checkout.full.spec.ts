@@ -55,7 +55,8 @@ describe('a tracked file that a .gitignore leaves out', () => {
   });
 
   it('is named in a linked working tree, and in a repository inside the bundle', async () => {
-    const [main, outer] = [repository(tree), folder()];
+    const main = repository(tree);
+    const outer = folder();
     git(main, 'commit', '--message', 'first');
     git(main, 'worktree', 'add', join(outer, 'linked'));
     expect(await findingsIn(join(outer, 'linked'), ['etl'])).toEqual(expected);
