@@ -50,10 +50,8 @@ function someJob(random: SeededRandom): WireJobSpecInput {
     { name: 'first', job: command(0) },
     { name: 'second', needs: { first: 'succeeded' }, job: command(exitCode) },
   ];
-  return {
-    ...(random.chance(0.3) ? { workflow: { steps } } : command(exitCode)),
-    ...(random.chance(0.4) && { scheduleToStartTimeoutMs: 1_000 }),
-  };
+  if (random.chance(0.3)) return { workflow: { steps } };
+  return { ...command(exitCode), ...(random.chance(0.5) && { scheduleToStartTimeoutMs: 1_000 }) };
 }
 
 const define: Action = ({ api, random, scheduleId }) =>
