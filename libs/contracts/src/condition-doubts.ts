@@ -32,7 +32,7 @@ export function stepsReadBy(when = '', forEach = ''): string[] {
   return [...compared, ...(list === undefined ? [] : [list])].map(({ step }) => step);
 }
 
-/** Says why a valid `when` can't do what its author means. Each text continues a sentence about the condition. */
+/** Says why a valid `when` can't do what its author means. Each text continues a sentence about the step. */
 export function conditionDoubts(when: string, declared: readonly DeclaredParameter[]): string[] {
   const condition = parseCondition(when);
   if (condition.kind === 'invalid') return [];
@@ -42,8 +42,12 @@ export function conditionDoubts(when: string, declared: readonly DeclaredParamet
   const outcome = fixedOutcome(condition, subjects);
   if (outcome === undefined) return [];
   return outcome
-    ? ['is true for every value, so it never skips the step: write "and" in place of "or", or remove it']
-    : ['is true for no value, so the step is always skipped: write "or" in place of "and", or correct the values'];
+    ? [
+        'has a when that is true for every value, so it never skips the step: write "and" in place of "or", or remove it',
+      ]
+    : [
+        'has a when that is true for no value, so the step is always skipped: write "or" in place of "and", or correct the values',
+      ];
 }
 
 function subjectsOf(condition: Condition, declared: readonly DeclaredParameter[]): Subject[] {
@@ -119,7 +123,7 @@ class Subject {
     if (parameter === undefined) return undefined;
     const outcome = onlyOutcome(this.samples()?.map((value) => this.holds(comparison, value)) ?? []);
     if (outcome === undefined) return defaultDoubt(parameter, comparison);
-    return `has ${comparison.text.trim()}, which is ${outcome ? 'always' : 'never'} true: ${limitOf(parameter)}`;
+    return `has ${comparison.text.trim()} in when, which is ${outcome ? 'always' : 'never'} true: ${limitOf(parameter)}`;
   }
 }
 

@@ -10,6 +10,8 @@ export interface Finding {
 export interface JobOrigin {
   /** The variables that hold the run's parameters. Undefined if they are not known. */
   readonly parameterVariables: readonly string[] | undefined;
+  /** The variables that a step or an on-failure job inherits. */
+  readonly inheritedEnv?: Readonly<Record<string, string>> | undefined;
   readonly isScheduled?: boolean;
   readonly hasWebhook?: boolean;
   /** True for a step with `forEach`. */

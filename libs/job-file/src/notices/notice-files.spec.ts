@@ -32,7 +32,10 @@ const DAILY = 'cron: 0 6 * * *, timeZone: Europe/Berlin';
 
 it.each([
   [when('enum: [staging, production]', 'params.p == prod'), 'never true: p can only be staging, production'],
-  [when('enum: [staging, production]', 'a == 1 and params.p != prod'), 'params.p != prod, which is always true'],
+  [
+    when('enum: [staging, production]', 'a == 1 and params.p != prod'),
+    'params.p != prod in when, which is always true',
+  ],
   [when('type: integer, enum: [1, 2]', 'params.p > 2'), 'never true'],
   [when('type: integer', 'params.p == 1.5'), 'p is an integer'],
   [when('type: integer', 'params.p > 1 and params.p < 2'), 'true for no value'],
@@ -125,6 +128,7 @@ it.each([
   '{exec: a, env: {PW: x-$ABC-1}, secretEnv: [PW]}',
   'http: {url: "http://a?$filter=b", method: POST, body: {$set: {a: {b: 1}}, template: "Hi {{name}}"}}',
   'exec: echo ${SYNOD_DATE:-today}',
+  '{env: {SYNOD_DATE: 2027-03-05}, jobs: {a: {exec: echo $SYNOD_DATE}, b: {exec: b}}}',
   schedule(DAILY, 'exec: a, onFailure: {exec: echo $SYNOD_DATE $SYNOD_FAILED_JOB_ID}'),
   schedule('cron: 0 0 * * *, timeZone: Europe/Berlin, until: 2027-03-05'),
   schedule(`${DAILY}, until: 2027-03-05T23:59:59`),

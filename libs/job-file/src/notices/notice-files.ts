@@ -74,8 +74,9 @@ function noticeDefaults(params: readonly Parameter[]): void {
 function noticeJob(job: JobSpec, place: FilePlace, origin: Origin, queues: Queues, outerQueue?: string): void {
   const queue = job.queue ?? outerQueue;
   record(place, [...jobFindings(job, origin), ...limitKeyFindings(job, queue ?? DEFAULT_QUEUE, queues)]);
+  const inner = { ...origin, inheritedEnv: (job.workflow ?? job.exec)?.env };
   if (job.onFailure !== undefined) {
-    noticeJob(job.onFailure, place.at('onFailure'), { ...origin, isOnFailure: true }, queues);
+    noticeJob(job.onFailure, place.at('onFailure'), { ...inner, isOnFailure: true }, queues);
   }
   if (job.workflow === undefined) return;
   const stepFindings = new StepFindings(job, origin.params);
@@ -83,7 +84,7 @@ function noticeJob(job: JobSpec, place: FilePlace, origin: Origin, queues: Queue
     const stepPlace = placeOfStep(step) ?? place.called(`step ${step.name}`);
     record(stepPlace, stepFindings.of(step));
     const isLoop = Boolean(step.forEach) || step.items !== undefined;
-    noticeJob(step.job, stepPlace, { ...origin, isLoop }, queues, queue);
+    noticeJob(step.job, stepPlace, { ...inner, isLoop }, queues, queue);
   }
 }
 

@@ -31,7 +31,7 @@ export class StepFindings {
     if (when === undefined) return [];
     const placeholders = unexpanded(['when'], when, 'the right side of a comparison is always a fixed value');
     if (placeholders.length > 0) return placeholders;
-    return conditionDoubts(when, this.declared).map((doubt) => ({ key: ['when'], text: `has a when that ${doubt}` }));
+    return conditionDoubts(when, this.declared).map((text) => ({ key: ['when'], text }));
   }
 
   private ofNeeds({ needs = {}, when, forEach }: StepSpec): Finding[] {

@@ -17,7 +17,7 @@ export function unsetVariables(job: JobSpec, origin: JobOrigin): Finding[] {
   const names = new Set(Array.from(code.matchAll(USE), ([, bare, braced]) => bare ?? braced ?? ''));
   return [...names].flatMap((name) => {
     const why = whyUnset(name, job, origin);
-    if (why === undefined || isProvidedFor(name, code, exec)) return [];
+    if (why === undefined || name in (origin.inheritedEnv ?? {}) || isProvidedFor(name, code, exec)) return [];
     return [{ key: [exec.script === undefined ? 'exec' : 'script'], text: `reads $${name}, which ${why}` }];
   });
 }
