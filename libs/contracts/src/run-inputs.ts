@@ -7,7 +7,7 @@ export function runInputsToWire({ params, webhook, schedule, ...others }: RunInp
   return {
     params: params?.map(({ name, type, value }) => ({ name, type: ENUM_NAMES.ParameterType[type], value })),
     webhook: webhook && { ...webhook, body: Buffer.from(webhook.body, 'base64') },
-    ...schedule,
+    ...(schedule && { scheduleId: schedule.scheduleId, nominalMs: schedule.nominalMs }),
     ...others,
   };
 }

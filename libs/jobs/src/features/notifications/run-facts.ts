@@ -23,7 +23,7 @@ export function factsOfRun({ featureLevel }: JobsState, job: JobEntry): Pick<Fac
   if (featureLevel < RUN_ALERTS_LEVEL || (schedule === undefined && date === undefined && all.length === 0)) return {};
   const params = firstParams(all);
   const run = {
-    ...(schedule && { schedule }),
+    ...(schedule && { schedule: { scheduleId: schedule.scheduleId, nominalMs: schedule.nominalMs } }),
     ...(job.firing && { origin: job.firing.origin }),
     ...(date !== undefined && { date }),
     params,

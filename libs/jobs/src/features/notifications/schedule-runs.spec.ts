@@ -6,6 +6,7 @@ import type { ScheduleRecord, ScheduleSpec } from '../../model/records/schedule.
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { checkpointOf, recordsOf } from '../../testing/checkpoint-replicas.spec-support.js';
 import { anEnd, aScheduleSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
+import { inputsOf, withInputs } from '../parameters/run-inputs.js';
 import { featureLabels } from '../placement/worker-features.js';
 import { GIVEN_UP_AFTER_MS, MAX_LISTED_RUNS } from './failed-runs.js';
 
@@ -57,6 +58,14 @@ function byTrigger(changes: Partial<TriggerSchedule> = {}): JobId {
   return newestJobId();
 }
 
+function byCopy(jobId: JobId): JobId {
+  const run = driver.job(jobId);
+  driver.command({ type: 'cancelJob', jobId, reason: '' });
+  const specs = [withInputs(run.spec, inputsOf(run))];
+  const { jobIds } = driver.command({ type: 'submitJobs', specs, isRun: true }) as { jobIds: readonly JobId[] };
+  return jobIds[0] as JobId;
+}
+
 function byRetry(jobId: JobId): JobId {
   driver.retry(jobId);
   return jobId;
@@ -79,6 +88,7 @@ const OTHER_RUNS: readonly (readonly [string, () => JobId])[] = [
   ['a backfill of another day', () => byBackfill('2026-12-01', 1_000)],
   ['a backfill of another hour', () => byBackfill(TODAY, 1_000)],
   ['a trigger for another day', () => byTrigger({ date: '2026-12-01' })],
+  ['a copy of such a trigger', () => byCopy(byTrigger({ date: '2026-12-01' }))],
   ['a trigger with other parameters', () => byTrigger({ params: { region: 'test' } })],
 ];
 

@@ -1,4 +1,4 @@
-import { added, integer, optional, text, texts, word } from '../../record-declarations/cells.js';
+import { added, integer, only, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since } from '../../record-declarations/since.js';
@@ -38,9 +38,10 @@ export const runInputs = hashedOnce(
     webhook: added(webhookDelivery),
     /**
      * The schedule and the scheduled time that the run is for. Like the date, they are in the firing of a job that a
-     * schedule submitted. They don't make a job a run of the schedule: only a firing does.
+     * schedule submitted. They don't make a job a run of the schedule: only a firing does. `otherDay` is
+     * that of the firing, and reaches the firing of a copy this way.
      */
-    schedule: added(since(13, record({ scheduleId: text, nominalMs: integer }))),
+    schedule: added(since(13, record({ scheduleId: text, nominalMs: integer, otherDay: optional(only(true)) }))),
   }),
 );
 /**
