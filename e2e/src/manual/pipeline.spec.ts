@@ -93,7 +93,9 @@ const runAwaitsApproval: Arrange = async () => {
 const changeIsApplied: Arrange = async () => {
   const jobId = (await synod('schedule', 'trigger', 'sales', '--date', '2026-10-17', '--wait')).trim();
   expect(await synod('job', 'logs', `${jobId}.load`)).toBe('stored 2026-10-17 eu: 200\n');
-  expect((await cluster.cli(['schedule', 'logs', 'sales'])).stderr).toContain('with the date 2026-10-17: succeeded');
+  expect((await cluster.cli(['schedule', 'logs', 'sales'])).stderr).toContain(
+    'with the date 2026-10-17, region=eu: succeeded',
+  );
   return {};
 };
 
