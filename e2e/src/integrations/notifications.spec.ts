@@ -104,7 +104,8 @@ describe('notifications (3 coordinators, 1 agent)', () => {
     await submit(`schedules: {orders: {params: {shop: {}}, jobs: ${jobs}}}`);
     const runFor = async (date: string) =>
       (await client.schedules.trigger('orders', { date, params: { shop: 'bern' } })).jobId ?? '';
-    const [monday, tuesday] = [await runFor('2025-03-03'), await runFor('2025-03-04')];
+    const monday = await runFor('2025-03-03');
+    const tuesday = await runFor('2025-03-04');
 
     const waiting = await stdoutOf('jobs --awaiting-signal --date 2025-03-03');
     expect(waiting).toMatch(new RegExp(`^JOB.*\\n${monday}.approve .* 2025-03-03 shop=bern .*\\n$`));

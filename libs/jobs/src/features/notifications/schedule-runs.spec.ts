@@ -62,7 +62,9 @@ function byCopy(jobId: JobId): JobId {
   const run = driver.job(jobId);
   driver.command({ type: 'cancelJob', jobId, reason: '' });
   const specs = [withInputs(run.spec, inputsOf(run))];
-  const { jobIds } = driver.command({ type: 'submitJobs', specs, isRun: true }) as { jobIds: readonly JobId[] };
+  const { jobIds } = driver.command({ type: 'submitJobs', specs, idempotencyKey: '', isRun: true }) as {
+    jobIds: readonly JobId[];
+  };
   return jobIds[0] as JobId;
 }
 
