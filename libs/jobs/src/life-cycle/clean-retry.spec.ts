@@ -63,6 +63,14 @@ it('the steps of a retried run have their kill grace when the workflow times out
   expect(driver.job(step).terminated).toBeUndefined();
 });
 
+it('a retried workflow that waits for its turn no longer has the start time of its earlier run', () => {
+  const driver = new WorkflowDriver();
+  const jobId = terminatedRun(driver, aWorkflow(aStep('a')));
+  driver.command({ type: 'triggerSchedule', scheduleId: 's' });
+  driver.retry(jobId);
+  expect(driver.job(jobId)).toMatchObject({ waitReason: 'overlap', parts: { startedAtMs: 0 } });
+});
+
 it('a retry of a workflow that timed out during its clean-up has neither its failure nor its deadline', () => {
   const driver = new WorkflowDriver();
   const workflow = aWorkflow(aStep('a'), aStep('tidy', { a: 'finished' }, { always: true }));

@@ -147,7 +147,8 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (job.part === undefined) state.bundles.retain(job.spec);
   if (hasChildren(job)) {
     resetChildren(job.spec, job.parts, children);
-    if (!awaitsTurn) makeReady(state, entry, job);
+    if (awaitsTurn) job.parts.startedAtMs = 0;
+    else makeReady(state, entry, job);
   }
   emitJobEvent(entry, job, { type: 'jobReopened', jobId: job.jobId });
   if (!awaitsTurn) return;
