@@ -334,7 +334,8 @@ describe('the copy of a run', () => {
 
   it.each(ONE_AT_A_TIME)('waits for its turn under %s, and lets a regular run go first', (overlap) => {
     const runs = new Runs({ overlap });
-    const [first, second] = [copy(runs), copy(runs)];
+    const first = copy(runs);
+    const second = copy(runs);
     const regular = runs.fire();
     expect(runs.turns()).toEqual(oneByOne(first, regular, second));
   });

@@ -159,10 +159,9 @@ describe('a backfill with missing', () => {
     ['lost', () => (lastLossMs = dayMs(3))],
   ])('fires nothing if the run of a time may have been %s, and names a start that works', async (_, forget) => {
     forget();
-    await expect(missingDays(1, 4)).rejects.toMatchObject({
-      reason: 'RUNS_NOT_KEPT',
-      message: expect.stringContaining('from 2026-03-03T00:00:00Z'),
-    });
+    const refused = missingDays(1, 4);
+    await expect(refused).rejects.toMatchObject({ reason: 'RUNS_NOT_KEPT' });
+    await expect(refused).rejects.toThrow('from 2026-03-03T00:00:00Z');
     expect(commands).toEqual([]);
     expect(await missingDays(3, 4)).toEqual([3, 4]);
   });
