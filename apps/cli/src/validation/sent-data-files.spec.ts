@@ -16,6 +16,7 @@ describe('searching a folder for job files', () => {
   it.each([
     'source:\n  http:\n    timeout: 30',
     '{"limits": {"jobs": 4, "queues": ["a"]}}',
+    '{"scheduleId": "a", "rows": 3}',
     '# jobs: see the wiki\nretries: 3',
     'note: "exec: never"',
     'image: {repository: shop, tag: 3}\nreplicas: 2',

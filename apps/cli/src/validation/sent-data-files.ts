@@ -3,10 +3,10 @@ import { decodeText, MAX_TEXT_BYTES, readBytes, readYaml } from '@synod/config';
 import { bundlesOf, isFields, jobsIn, localSourceOf, Notices, parseJobFile, Recovery } from '@synod/job-file';
 
 /** A document with one of these keys at its top level is a job file, valid or not. */
-const DEFINING_KEYS = 'queues|schedules|notifications|workdays|jobs|exec|script|handler|http|scheduleId';
+const DEFINING_KEYS = 'queues|schedules|notifications|workdays|jobs|exec|script|handler|http';
 const TOP_LEVEL_KEY = new RegExp(`^(${DEFINING_KEYS})$`);
 /** Matches such a key at any depth. A sent file without one is data, and needn't be parsed. */
-const MENTIONS_KEY = new RegExp(String.raw`\b(${DEFINING_KEYS})["']?\s*:(?!//)`);
+const MENTIONS_KEY = new RegExp(String.raw`\b(${DEFINING_KEYS}|scheduleId)["']?\s*:(?!//)`);
 /** Matches such a key in a text that isn't valid YAML: at the start of a line, or anywhere in JSON's syntax. */
 const KEY_IN_BROKEN_TEXT = new RegExp(String.raw`(^(- +)?|[{,]\s*)["']?(${DEFINING_KEYS})["']?\s*:(?!//)`, 'm');
 
@@ -32,8 +32,9 @@ function isMeantAsJobFile(path: string): boolean {
   } catch {
     return KEY_IN_BROKEN_TEXT.test(text);
   }
+  const isShownSchedule = keys.includes('scheduleId') && keys.includes('spec');
   // A job may have only an `image`. Settings often have that key too, so it counts only in a valid job file.
-  return keys.some((key) => TOP_LEVEL_KEY.test(key)) || parses(text, path);
+  return keys.some((key) => TOP_LEVEL_KEY.test(key)) || isShownSchedule || parses(text, path);
 }
 
 function parses(text: string, path: string): boolean {
