@@ -33,7 +33,7 @@ export async function readDefinitions(
   await noteIgnoredJobFiles(session, paths);
   // The validation code is loaded on demand, so that other commands start without it.
   const { checkLocalFiles } = await import('../validation/check-local-files.js');
-  const { files, problems, duplicates, notices } = await checkLocalFiles(session.io, paths);
+  const { files, problems, duplicates, notices, reminders } = await checkLocalFiles(session.io, paths);
   refuseProblems(
     session,
     inOrder([...problems, ...duplicates], paths.map(nameOfFile)).map(({ message }) => message),
@@ -44,7 +44,7 @@ export async function readDefinitions(
     session,
     definitions.flatMap((it) => otherSetProblems(it, set)),
   );
-  for (const notice of notices) session.note(notice);
+  for (const notice of [...notices, ...reminders]) session.note(notice);
   for (const [index, { jobs }] of files.entries()) {
     if (jobs.length === 0) continue;
     const what = counted(jobs.length, 'one-off job', 'one-off jobs');

@@ -10,8 +10,8 @@ import { writeOut } from '../io/io.js';
 import { readStdin } from '../io/stdin.js';
 import { refuseDataFile } from '../job-file/data-file.js';
 import { refuseFolderAsCommand } from '../job-file/folder.js';
-import { engineRunNotices } from '../job-options/engine-run-notices.js';
 import { execSpec, takesArguments } from '../job-options/exec-options.js';
+import { jobNotices } from '../job-options/flag-notices.js';
 import { addHttpFlags, httpSpec, type HttpFlags } from '../job-options/http-options.js';
 import { addJobFlags, type JobFlags, keyOptions } from '../job-options/job-options.js';
 import { addSecretFlags } from '../job-options/secret-options.js';
@@ -67,7 +67,7 @@ export function addRunCommand(root: UsageCommand, session: CliSession): void {
     const request = await httpSpec(session, words, flags);
     const stdin = flags.stdin === true ? await readStdin(session.io) : undefined;
     const spec = request ?? (await execSpec(words, flags, stdin));
-    for (const notice of engineRunNotices(spec)) session.note(notice);
+    for (const notice of jobNotices(spec)) session.note(notice);
     await noteSentFiles(session, spec);
     await uploadBundles(session.client, [spec]);
     session.exitStatus = await new JobRun(session).run(spec, keyOptions(flags));

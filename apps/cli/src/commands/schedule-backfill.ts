@@ -1,7 +1,7 @@
 import type { BackfillResult, OverlapPolicy } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { isDate, readPeriod } from '@synod/cron';
-import type { ParameterFlags } from '@synod/job-file';
+import { plainValues, type ParameterFlags } from '@synod/job-file';
 import { Option } from 'commander';
 import { checked, withExamples } from '../flags/flags.js';
 import { timeTextFlag, zonedTimeFlag } from '../flags/time-flags.js';
@@ -66,13 +66,14 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
     throw new UsageError({ code: 'missingValue', option: '--through' }, `say where the range ends, such as ${example}`);
   }
   const { schedules } = session.client;
-  const zone = zoneOf((await schedules.get(id)).spec.timing);
+  const { spec } = await schedules.get(id);
+  const zone = zoneOf(spec.timing);
   const fromMs = zonedTimeFlag('--from', zone)(from);
   // The coordinator reads `through`, because only its own clock tells how much of today has passed.
   const end = through === undefined ? { toMs: zonedTimeFlag('--to', zone)(endText) } : { through };
   const result = await schedules.backfill(id, {
     fromMs,
-    params,
+    params: plainValues(spec.params ?? [], params),
     ...end,
     ...(overlap && { overlap }),
     ...(maxRunning !== undefined && { maxRunning }),

@@ -1,6 +1,6 @@
-import type { OverlapPolicy } from '@synod/client';
+import { SynodClientError, type OverlapPolicy, type Parameter } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
-import type { ParameterFlags } from '@synod/job-file';
+import { plainDate, plainValues, type ParameterFlags } from '@synod/job-file';
 import { checked, withExamples } from '../flags/flags.js';
 import { parameterFlag } from '../job-options/parameter-flag.js';
 import { addOverlapFlag } from '../schedule-options/schedule-options.js';
@@ -52,8 +52,8 @@ async function trigger(session: CliSession, scheduleId: string, flags: TriggerFl
   if (date === '')
     throw new UsageError({ code: 'invalidValue', option: '--date' }, '--date needs a day, such as 2026-12-20');
   const fired = await session.client.schedules.trigger(scheduleId, {
-    params,
-    ...(date === undefined ? {} : { date }),
+    params: Object.keys(params).length === 0 ? {} : plainValues(await parametersOf(session, scheduleId), params),
+    ...(date === undefined ? {} : { date: plainDate(date) }),
     ...(overlap === undefined ? {} : { overlap }),
     ...(idempotencyKey === undefined ? {} : { idempotencyKey }),
   });
@@ -66,6 +66,17 @@ async function trigger(session: CliSession, scheduleId: string, flags: TriggerFl
     session.exitStatus = 1;
   } else if (wait) {
     session.exitStatus = await reportOutcomeAndTail(session, await waitForJob(session, jobId, timeout));
+  }
+}
+
+/** Returns none for a schedule that the caller can't read, so that the trigger itself reports what is wrong. */
+async function parametersOf(session: CliSession, scheduleId: string): Promise<readonly Parameter[]> {
+  try {
+    return (await session.client.schedules.get(scheduleId)).spec.params ?? [];
+  } catch (error) {
+    if (error instanceof SynodClientError && (error.code === 'notFound' || error.code === 'permissionDenied'))
+      return [];
+    throw error;
   }
 }
 

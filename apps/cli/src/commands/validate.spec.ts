@@ -152,6 +152,17 @@ describe('a notice', () => {
     expect(stderr()).toMatch(/a\.yaml:4: .*no schedule nightly .*write nightly2/);
   });
 
+  it('about an until that has passed does not fail validate --strict', async () => {
+    const file = write('a.yaml', schedule('every: 1h, until: 2020-01-01T12:00Z'));
+    await expect(cli.run('validate', '--strict', file)).resolves.toBe(0);
+    expect(stderr()).toContain('until has passed');
+  });
+
+  it('about a schedule in another file can be turned off', async () => {
+    const lines = ['notifications:', '  ops:', '    to: mailto:ops@example.org', '    schedule: other # synod-ignore'];
+    await expect(cli.run('validate', '--strict', write('a.yaml', schedule('every: 1h'), ...lines))).resolves.toBe(0);
+  });
+
   it('is printed for a job from flags too', async () => {
     await expect(cli.run('submit', '--env', 'OUT=/data/${DAY}', '--', 'ls')).resolves.toBe(0);
     expect(stderr()).toContain('has ${DAY} in env.OUT');

@@ -42,7 +42,7 @@ async function validate(session: CliSession, given: readonly string[], { strict 
     problems.length > 0
       ? counted(problems.length, 'problem', 'problems')
       : counted(notices.length, 'notice', 'notices');
-  for (const notice of notices) session.note(notice);
+  for (const notice of [...notices, ...checked.reminders]) session.note(notice);
   for (const { message } of problems) session.note(message);
   await session.show({ valid, files, problems, notices }, () =>
     valid

@@ -17,6 +17,9 @@ export async function readJobFiles(session: CliSession, names: readonly string[]
     const file = parseJobFile(await readText(session.io, name), nameOfFile(name), notices);
     files.push(await packJobFile(file, name, packer));
   }
+  // The validation code is loaded on demand, so that other commands start without it.
+  const { noticeIfValid } = await import('../validation/check-local-files.js');
+  for (const file of files) noticeIfValid(file);
   for (const notice of notices.lines()) session.note(notice);
   return files;
 }

@@ -1,5 +1,5 @@
 import type { JobSpec, ScheduleSpec } from '@synod/client';
-import { jobFindings, scheduleFindings, type JobOrigin } from '@synod/job-file';
+import { endedText, jobFindings, scheduleFindings, type JobOrigin } from '@synod/job-file';
 import type { RulesFlags } from '../schedule-options/schedule-options.js';
 import { engineRunNotices } from './engine-run-notices.js';
 
@@ -16,9 +16,12 @@ export function jobNotices(job: JobSpec, origin: JobOrigin = { parameterVariable
 /** Returns the notices for a schedule from the command line, and for its job. */
 export function scheduleNotices({ timing, ...rules }: ScheduleSpec, { until }: RulesFlags): string[] {
   const definition = 'onRequest' in timing ? rules : { ...timing, ...rules };
-  const findings = scheduleFindings(definition, { nowMs: Date.now(), untilText: until?.text });
+  const nowMs = Date.now();
+  const texts = scheduleFindings(definition, { nowMs, untilText: until?.text }).map(({ text }) => text);
+  const ended = endedText(rules, nowMs);
+  if (ended !== undefined) texts.push(ended);
   // Only job files declare parameters, and their uses are checked there.
   const parameterVariables = rules.params?.length ? undefined : [];
   const origin = { parameterVariables, isScheduled: true, hasWebhook: rules.webhook !== undefined };
-  return [...findings.map(({ text }) => `this schedule ${text}`), ...jobNotices(rules.job, origin)];
+  return [...texts.map((text) => `this schedule ${text}`), ...jobNotices(rules.job, origin)];
 }

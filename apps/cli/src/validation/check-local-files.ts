@@ -3,6 +3,8 @@ import { Packer } from '../files/packer.js';
 import type { CliIo } from '../io/io.js';
 import { nameOfFile, readText } from '../io/text-file.js';
 
+export { noticeIfValid } from '@synod/job-file/check';
+
 /** Checks job files on this host's disk, and packs the files that they name. The path `-` means standard input. */
 export function checkLocalFiles(
   io: CliIo,

@@ -18,7 +18,7 @@ export async function readValidJobFiles(
   for (const path of paths) if (path !== '-') refuseFolder(path);
   // The validation code is loaded on demand, so that other commands start without it.
   const { checkLocalFiles } = await import('./check-local-files.js');
-  const { files, problems, duplicates, notices } = await checkLocalFiles(session.io, paths, flags);
+  const { files, problems, duplicates, notices, reminders } = await checkLocalFiles(session.io, paths, flags);
   // A misspelled name is reported first, because it explains a missing value. A malformed job has no known names.
   const jobs = files.flatMap((file) => file.jobs);
   if (problems.length === 0 || jobs.some(({ params }) => params !== undefined)) refuseUnknownValues(jobs, flags);
@@ -28,7 +28,7 @@ export async function readValidJobFiles(
     throw new CliError('fileMalformed', `found ${problems.length} problems; nothing was changed`, EXIT.usage);
   }
   if (first !== undefined) throw new CliError('fileMalformed', first.message, EXIT.usage);
-  for (const notice of notices) session.note(notice);
+  for (const notice of [...notices, ...reminders]) session.note(notice);
   for (const { message } of duplicates) session.note(`${message}; the later definition replaces the earlier one`);
   for (const notice of await targetsMissingInCluster(session.client, files)) session.note(notice);
   return files;

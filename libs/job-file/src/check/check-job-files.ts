@@ -3,7 +3,7 @@ import type { FieldViolation } from '@synod/client';
 import { isMissingValue } from '@synod/contracts';
 import { packJobFile, type FilePacker } from '../bundles/pack-job-file.js';
 import { JobFileError, problemOf } from '../job-file-error.js';
-import { noticeFiles } from '../notices/notice-files.js';
+import { endedSchedules, noticeFiles } from '../notices/notice-files.js';
 import { plainName } from '../plain-name.js';
 import { inOrder, problemAt, type Place, type Problem } from '../problems.js';
 import type { FilePlace } from '../read/file-place.js';
@@ -32,6 +32,8 @@ export interface CheckedJobFiles {
   readonly duplicates: readonly Problem[];
   /** Warnings about settings that are valid, but probably don't do what the file's author expects. */
   readonly notices: readonly string[];
+  /** Lines that depend on today's date. They are kept apart, so that an unchanged file never starts to fail a check. */
+  readonly reminders: readonly string[];
 }
 
 /** The flags of a command that submits the jobs of all files in one request. */
@@ -90,7 +92,14 @@ export async function checkJobFiles(
     problems: inOrder([...problems, ...ofJobs], paths.map(nameOf)),
     duplicates: duplicatesIn(files),
     notices: notices.lines(),
+    reminders: endedSchedules(parsedFiles, Date.now()),
   };
+}
+
+/** Records the notices about a packed file whose problems are left to the cluster. An invalid file gets none. */
+export function noticeIfValid(file: JobFile): void {
+  const problems = [...definitionProblems(file), ...submissionProblems([{ name: '', file }], undefined)];
+  if (problems.length === 0) noticeFiles([file], Date.now());
 }
 
 function definitionProblems({ queues, notifications, workdays, schedules }: JobFile): Problem[] {

@@ -31,7 +31,7 @@ export function missingTargets(files: readonly JobFile[]): MissingTarget[] {
   return notifications.flatMap(({ spec, place }) =>
     (['schedule', 'queue'] as const).flatMap((kind) => {
       const name = spec[kind];
-      if (!name || known[kind].has(name)) return [];
+      if (!name || known[kind].has(name) || place.at(kind).ignoresNotices()) return [];
       const nearest = nearestName(name, known[kind]);
       return [{ kind, name, place: place.at(kind, ''), nearest, hasSiblings: defined[kind].length > 0 }];
     }),

@@ -4,6 +4,7 @@ import { DEFAULT_QUEUE } from '@synod/wire';
 import { ENVIRONMENT_KEYS } from '../read/environment.js';
 import type { FilePlace } from '../read/file-place.js';
 import type { JobFile } from '../read/job-file.js';
+import { RUN_KEYS } from '../read/job-keys.js';
 import { placeOfParameter } from '../read/parameters.js';
 import type { ScheduleOfFile } from '../read/schedules.js';
 import { placeOfStep } from '../read/steps.js';
@@ -11,7 +12,7 @@ import { plainTime } from '../values/spellings.js';
 import type { Finding, JobOrigin } from './finding.js';
 import { jobFindings } from './job-findings.js';
 import { notificationFindings } from './notification-findings.js';
-import { scheduleFindings } from './schedule-findings.js';
+import { endedText, scheduleFindings } from './schedule-findings.js';
 import { StepFindings } from './step-findings.js';
 import { unexpanded } from './unexpanded-text.js';
 
@@ -39,6 +40,17 @@ export function noticeFiles(files: readonly JobFile[], nowMs: number): void {
     }
     noticeSubmittedJobs(file, queues);
   }
+}
+
+/** Returns a line for each schedule whose `until` has passed. */
+export function endedSchedules(files: readonly JobFile[], nowMs: number): string[] {
+  return files
+    .flatMap((file) => file.schedules)
+    .flatMap(({ place, spec }) => {
+      const text = endedText(spec, nowMs);
+      const until = place.inner(['until']);
+      return text === undefined || until.ignoresNotices() ? [] : [`${String(until)} ${text}`];
+    });
 }
 
 function noticeScheduledJob({ place, spec }: ScheduleOfFile, queues: Queues): void {
@@ -76,7 +88,9 @@ function noticeJob(job: JobSpec, place: FilePlace, origin: Origin, queues: Queue
   record(place, [...jobFindings(job, origin), ...limitKeyFindings(job, queue ?? DEFAULT_QUEUE, queues)]);
   const inner = { ...origin, inheritedEnv: (job.workflow ?? job.exec)?.env };
   if (job.onFailure !== undefined) {
-    noticeJob(job.onFailure, place.at('onFailure'), { ...inner, isOnFailure: true }, queues);
+    // A schedule may have the key beside its `job`.
+    const written = place.has(['onFailure']) ? undefined : place.outer(['onFailure'])?.called('onFailure');
+    noticeJob(job.onFailure, written ?? place.at('onFailure'), { ...inner, isOnFailure: true }, queues);
   }
   if (job.workflow === undefined) return;
   const stepFindings = new StepFindings(job, origin.params);
@@ -112,7 +126,7 @@ function placeOfKey(place: FilePlace, key: Finding['key']): FilePlace {
   const asWord = first === 'args' && typeof second === 'number' ? [['exec', second + 1]] : [];
   const own = [['exec', ...key], ['http', ...key], key, ...asWord].find((path) => place.has(path));
   if (own !== undefined) return place.inner(own);
-  const isInherited = first === 'idempotencyKey' || ENVIRONMENT_KEYS.includes(String(first));
+  const isInherited = ['idempotencyKey', ...ENVIRONMENT_KEYS, ...RUN_KEYS].includes(String(first));
   const outer = isInherited ? place.outer(key) : undefined;
   // A shorter form, such as a URL in place of a mapping, has the value under fewer keys.
   const shorter = [key.slice(0, 1), ['exec'], ['http']].find((path) => place.has(path));

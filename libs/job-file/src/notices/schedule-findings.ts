@@ -24,6 +24,11 @@ export function scheduleFindings(spec: ScheduleDefinition, context: ScheduleCont
   return [...inKey, ...timeFindings(spec, context), ...cronFindings(spec), ...lateFindings(spec)];
 }
 
+/** Says that a schedule is over. That happens to correct definitions too, so it is no finding. */
+export function endedText({ endAtMs }: Pick<ScheduleDefinition, 'endAtMs'>, nowMs: number): string | undefined {
+  return endAtMs !== undefined && endAtMs < nowMs ? 'never fires again, because its until has passed' : undefined;
+}
+
 function timeFindings(spec: ScheduleDefinition & ScheduleTiming, context: ScheduleContext): Finding[] {
   const { startAtMs, endAtMs } = spec;
   const { nowMs, untilText = '', workdays } = context;
@@ -51,9 +56,7 @@ function timeFindings(spec: ScheduleDefinition & ScheduleTiming, context: Schedu
       text: `has until ${day}, which is the start of that day, so it leaves out that day's runs: write ${endOfDay} to include them`,
     });
   }
-  if (endAtMs < nowMs) {
-    findings.push({ key: ['until'], text: 'never fires again, because until has passed: move until, or remove it' });
-  } else if (findings.length === 0 && startAtMs !== undefined && (firstAfter(0) ?? Infinity) > endAtMs) {
+  if (findings.length === 0 && startAtMs !== undefined && (firstAfter(0) ?? Infinity) > endAtMs) {
     const text = 'never fires, because none of its times lies between from and until: widen that period';
     findings.push({ key: ['until'], text });
   }

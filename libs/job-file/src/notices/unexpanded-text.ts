@@ -1,6 +1,7 @@
 import type { ExecTaskSpec, HttpTaskSpec, JobSpec } from '@synod/client';
 import { baseName, commandWords, withoutComments } from './command-words.js';
 import type { Finding } from './finding.js';
+import { variableInOtherCode, variableInSingleQuotes } from './inert-variables.js';
 import { templateIn, templateInCode, variableIn } from './placeholders.js';
 
 /** What to write in place of a placeholder, by the kind of text that has it. */
@@ -14,13 +15,16 @@ export const INSTEAD = {
   payload: 'a handler reads context.date, context.params, context.item and context.results',
   key: 'all jobs would share this one text, so write the value itself',
   code: 'read a variable, such as $SYNOD_DATE, $SYNOD_PARAM_NAME or $SYNOD_ITEM',
+  quoted: 'put it in double quotes, because a shell keeps what is in single quotes as it is',
+  otherCode: 'read the environment, as with os.environ in Python, or write the command as a shell line',
 } as const;
 
 /** Code that expands the variables in other texts. */
 const EXPANDS_TEXT = /\b(?:eval|envsubst|expandvars)\b|sh +-[a-z]*c +"?\$/;
-/** Variables whose values a shell or their reader expands. */
-const HOLDS_TEMPLATE =
-  /^(?:PS\d|PROMPT_COMMAND|BASH_ENV|ENV|LD_\w+_PATH|GIT_SSH_COMMAND)$|FORMAT|TEMPLATE|PATTERN|REGEX/;
+/** Variables whose values a shell or the loader expands. */
+const IS_EXPANDED = /^(?:PS\d|PROMPT_COMMAND|BASH_ENV|ENV|LD_\w+_PATH|GIT_SSH_COMMAND)$/;
+/** Variables whose reader may have placeholders of its own. Synod's variables are not among those. */
+const HOLDS_TEMPLATE = /FORMAT|TEMPLATE|PATTERN|REGEX/;
 const SHELL_OPERATORS: readonly string[] = ['|', '||', '&&', '>', '>>', '2>&1'];
 const TAKES_OPERATORS = /^(?:expr|test|\[|tr|printf)$/;
 
@@ -71,6 +75,8 @@ function inCommand(exec: ExecTaskSpec): Finding[] {
     ...shellOperators(exec, plainArgs),
     ...shellTexts.flatMap((code) => foundAt(codeKey, templateInCode(withoutComments(code), true), INSTEAD.code)),
     ...otherCode.flatMap((code) => foundAt(codeKey, templateInCode(withoutComments(code), false), INSTEAD.code)),
+    ...foundAt(codeKey, variableInSingleQuotes(exec), INSTEAD.quoted),
+    ...foundAt(codeKey, variableInOtherCode(exec), INSTEAD.otherCode),
     ...inEnvironment(exec, expands),
     ...fetch.flatMap(({ url, to }, index) => [
       ...unexpanded(['fetch', index, 'url'], url, INSTEAD.value),
@@ -97,7 +103,7 @@ function inEnvironment(
   expands: () => boolean,
 ): Finding[] {
   const inValues = Object.entries(env)
-    .filter(([name]) => !HOLDS_TEMPLATE.test(name))
+    .filter(([name, value]) => !IS_EXPANDED.test(name) && (!HOLDS_TEMPLATE.test(name) || value.includes('SYNOD_')))
     .flatMap(([name, value]) => unexpanded(['env', name], value, INSTEAD.variable, secretEnv.includes(name)));
   return [
     ...(inValues.length > 0 && expands() ? [] : inValues),

@@ -1,4 +1,4 @@
-import type { YamlDocument, YamlPath } from '@synod/config';
+import { Literal, type YamlDocument, type YamlPath } from '@synod/config';
 import type { Notices } from './notices.js';
 
 /** A location in a job file, for error messages: `jobs.yaml:7: job 2: exec: env: PORT`. */
@@ -35,9 +35,10 @@ export class FilePlace {
     return this.valueAt([...this.path, ...path]) !== undefined;
   }
 
-  /** Returns the value at this location, if it is a text. */
+  /** Returns the value at this location as it was typed, if it is a scalar. */
   text(): string | undefined {
     const value = this.valueAt(this.path);
+    if (value instanceof Literal) return value.text;
     return typeof value === 'string' ? value : undefined;
   }
 
@@ -67,6 +68,11 @@ export class FilePlace {
    */
   notice(text: string): void {
     this.notices.add(this, text);
+  }
+
+  /** Whether the author has turned off the notices about this line. */
+  ignoresNotices(): boolean {
+    return this.notices.ignores(this);
   }
 
   /** Returns the line number, from 1. It is looked up only on demand, because most locations are never printed. */

@@ -25,6 +25,7 @@ import { Notices } from './notices.js';
 import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
 import { parseParameters, withParameters, withPlainValues } from './parameters.js';
+import { withPlainConditions } from './plain-conditions.js';
 import { parseQueues } from './queues.js';
 import type { QueueOfFile } from './queues.js';
 import { Recovery } from './recovery.js';
@@ -78,6 +79,7 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
   let malformedJobs = 0;
   let key: Pick<JobFile, (typeof KEY_FIELDS)[0] | 'idempotencyKeyLifetimeMs'> | undefined;
   refuseTooMany(jobsInJson(text), name);
+  notices.readComments(name, text);
   for (const document of readAt(name, () => readYaml(text, name, ['binary']))) {
     const value = withoutSchemaKey(document.value);
     if (value === null) continue;
@@ -107,7 +109,7 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
     if (areSteps) {
       recovery.entry(() => {
         const workflow = { ...environment, ...parseWorkflow(listed, place, parseJob) };
-        jobs.push({ ...parseOptions(isWhole ? value : {}, place), workflow });
+        jobs.push(withPlainConditions({ ...parseOptions(isWhole ? value : {}, place), workflow }));
         places.push(place);
       });
       continue;
@@ -120,11 +122,10 @@ export function parseJobFile(text: string, name: string, notices = new Notices()
         continue;
       }
       const placeOfJob = at.called(`job ${jobs.length + malformedJobs + 1}`);
-      const isParsed = recovery.entry(() =>
-        jobs.push(
-          withPlainValues(withParameters(inEnvironment(parseJob(job, placeOfJob, 'submitted'), environment), params)),
-        ),
-      );
+      const isParsed = recovery.entry(() => {
+        const spec = withParameters(inEnvironment(parseJob(job, placeOfJob, 'submitted'), environment), params);
+        jobs.push(withPlainConditions(withPlainValues(spec)));
+      });
       if (isParsed) places.push(placeOfJob);
       else malformedJobs += 1;
     }

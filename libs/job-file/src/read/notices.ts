@@ -6,11 +6,27 @@ interface Occurrences {
   count: number;
 }
 
+/** The comment with which an author says that a line is meant as it stands. */
+const IGNORE_COMMENT = /\s# *synod-ignore\b/;
+
 /** Collects notices about parts of a job file that are valid, but probably don't do what the author expects. */
 export class Notices {
   private readonly byText = new Map<string, Occurrences>();
+  private readonly ignoredLines = new Map<string, ReadonlySet<number>>();
+
+  /** Finds the lines of a file that have the comment `# synod-ignore`, and so get no notices. */
+  readComments(file: string, text: string): void {
+    if (!IGNORE_COMMENT.test(text)) return;
+    const lines = text.split('\n').flatMap((line, index) => (IGNORE_COMMENT.test(line) ? [index + 1] : []));
+    this.ignoredLines.set(file, new Set(lines));
+  }
+
+  ignores(place: FilePlace): boolean {
+    return this.ignoredLines.get(place.file)?.has(place.line()) ?? false;
+  }
 
   add(place: FilePlace, text: string): void {
+    if (this.ignores(place)) return;
     const known = this.byText.get(text);
     if (known === undefined) this.byText.set(text, { first: place, count: 1 });
     else known.count += 1;

@@ -2,6 +2,7 @@ import { TypedError } from '@synod/base';
 import { checkJobFiles } from '../check/check-job-files.js';
 import { exportedFile } from '../write/exported-file.js';
 import { parseJobFile } from './job-file.js';
+import { withValues } from './parameters.js';
 
 function refuse(): never {
   throw new TypedError({ code: 'refused' }, 'refused');
@@ -114,4 +115,21 @@ describe('a schedule', () => {
       expect([problems, file?.schedules[0]?.spec.timeZone]).toEqual([[], 'Asia/Tokyo']);
     }
   });
+});
+
+it('a condition accepts the other spellings of a boolean parameter, and keeps all other words', async () => {
+  const fields = (word: string) => `params: {a: {type: boolean, default: no}, b: {default: x}},
+    jobs: {s: {exec: ls, when: 'params.a == ${word} and params.b != True and params.b != "params.a == No"'}}`;
+  expect(await scheduleOf(fields('False'))).toEqual(await scheduleOf(fields('false')));
+  const { file, problems } = await check(`{${fields('YES')}}`);
+  expect([problems, file?.jobs[0]?.workflow?.steps[0]?.when]).toEqual([
+    [],
+    'params.a == true and params.b != True and params.b != "params.a == No"',
+  ]);
+});
+
+it('--param accepts the other spellings of a type', () => {
+  const params = [{ name: 'a', type: 'boolean' }, { name: 'b' }] as const;
+  const job = withValues({ exec: { command: 'ls' }, params }, { param: { a: 'TRUE', b: 'TRUE' } });
+  expect(job.paramValues).toEqual({ a: 'true', b: 'TRUE' });
 });

@@ -12,7 +12,8 @@ const places = new WeakMap<Parameter, FilePlace>();
 
 /**
  * Parses a section such as `params: {region: {enum: [eu, us], default: eu}}`. Values are read as the text that was
- * typed, except that a parameter with a type accepts its other spellings, such as `FALSE`. The list that `schedule show` prints is accepted too.
+ * typed, except that a parameter with a type accepts its other spellings, such as `FALSE`. The list
+ * that `schedule show` prints is accepted too.
  */
 export function parseParameters(params: unknown, place: FilePlace): Parameter[] {
   if (Array.isArray(params)) return params.map((listed, index) => parseListed(listed, place.at(index, '')));
@@ -79,17 +80,26 @@ export function withParameters(job: JobSpec, outer: readonly Parameter[]): JobSp
 /** Accepts the other spellings of a parameter's type in the job's `paramValues`. */
 export function withPlainValues(job: JobSpec): JobSpec {
   if (job.paramValues === undefined) return job;
-  const values = Object.entries(job.paramValues).map(([name, value]) => {
-    const type = job.params?.find((declared) => declared.name === name)?.type;
-    return [name, plainValue(type, String(value))] as const;
-  });
-  return { ...job, paramValues: Object.fromEntries(values) };
+  return { ...job, paramValues: plainValues(job.params ?? [], job.paramValues) };
+}
+
+/** Rewrites each value in the spelling that the cluster accepts for its parameter's type. */
+export function plainValues(
+  declared: readonly Parameter[],
+  values: NonNullable<JobSpec['paramValues']>,
+): Record<string, string> {
+  const typeOf = (name: string) => declared.find((parameter) => parameter.name === name)?.type;
+  return Object.fromEntries(
+    Object.entries(values).map(([name, value]) => [name, plainValue(typeOf(name), String(value))]),
+  );
 }
 
 /** Gives a job those of the given values for which it declares a parameter. */
 export function withValues(job: JobSpec, { param = {} }: ParameterFlags): JobSpec {
   const values = Object.entries(param).filter(([name]) => job.params?.some((declared) => declared.name === name));
-  return values.length === 0 ? job : { ...job, paramValues: { ...job.paramValues, ...Object.fromEntries(values) } };
+  return values.length === 0
+    ? job
+    : withPlainValues({ ...job, paramValues: { ...job.paramValues, ...Object.fromEntries(values) } });
 }
 
 /**

@@ -18,6 +18,7 @@ import type { FilePlace } from './file-place.js';
 import { refuseKeysOfJobs } from './foreign-keys.js';
 import { RUN_KEYS, type JobRole } from './job-keys.js';
 import { parseParameters } from './parameters.js';
+import { withPlainConditions } from './plain-conditions.js';
 import { parseWebhook } from './webhook.js';
 
 /** A schedule defined in a job file. */
@@ -79,7 +80,7 @@ export function parseSchedule(fields: unknown, at: FilePlace, parseJob: JobReade
   if (job === undefined && jobs === undefined) throw malformed(at, 'has no job: say what it runs');
   needsOne(fields, ['job', 'jobs'], at);
   const spec = rulesOf(timing === undefined ? rules : withTiming(rules, timing, at), at);
-  return { ...spec, job: inOwnEnvironment(jobOf(fields, at, parseJob), fields, at) };
+  return { ...spec, job: inOwnEnvironment(withPlainConditions(jobOf(fields, at, parseJob), spec.params), fields, at) };
 }
 
 /** Parses a schedule's `job` or `jobs`, with the settings of the job that stand beside that key. */

@@ -93,7 +93,16 @@ export function placeOfStep(step: StepSpec): FilePlace | undefined {
 
 /** Returns a copy of a step with another job. The copy keeps the step's location in its job file. */
 export function withStepJob(step: StepSpec, job: JobSpec): StepSpec {
-  const copy = { ...step, job };
+  return changedStep(step, { job });
+}
+
+/** Like {@link withStepJob}, for another `when`. */
+export function withStepCondition(step: StepSpec, when: string): StepSpec {
+  return changedStep(step, { when });
+}
+
+function changedStep(step: StepSpec, changes: Partial<StepSpec>): StepSpec {
+  const copy = { ...step, ...changes };
   const place = stepPlaces.get(step);
   if (place !== undefined) stepPlaces.set(copy, place);
   return copy;

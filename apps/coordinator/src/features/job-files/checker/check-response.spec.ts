@@ -39,3 +39,9 @@ describe('checking the text of a job file', () => {
     ]);
   });
 });
+
+it('a check says how many notices it leaves out', async () => {
+  const jobs = Array.from({ length: 101 }, (_, index) => ({ exec: 'ls', env: { A: `$NAME${index}` } }));
+  const { warnings } = await checkResponse(JSON.stringify(jobs));
+  expect(warnings?.at(-1)).toContain('100 of 101 notices');
+});

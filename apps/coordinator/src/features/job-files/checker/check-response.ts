@@ -49,7 +49,7 @@ export async function checkResponse(
     .map((target) => missingTargetText(target, 'this file or the cluster'));
   return {
     warnings: [
-      ...[...checked.notices, ...ofTargets].slice(0, MAX_NOTICES),
+      ...firstNotices([...checked.notices, ...checked.reminders, ...ofTargets]),
       ...(namesSet(file) ? [SET_IS_IGNORED] : []),
     ],
     jobs: file.jobs.length === 0 ? [] : specsToWire(file.jobs),
@@ -80,4 +80,10 @@ function definitionsIn({ workdays, queues, notifications, schedules }: JobFile):
 function refuseLocalFiles(place: FilePlace): never {
   const message = `${String(place)}: names local files, which only synod submit can send`;
   throw new JobFileError('filesRefused', problemAt(place, message));
+}
+
+function firstNotices(notices: readonly string[]): readonly string[] {
+  if (notices.length <= MAX_NOTICES) return notices;
+  const rest = `these are ${MAX_NOTICES} of ${notices.length} notices: synod validate prints them all`;
+  return [...notices.slice(0, MAX_NOTICES), rest];
 }
