@@ -50,6 +50,9 @@ function addRetry(job: UsageCommand, session: CliSession): void {
       return ofAllItems;
     });
     for (const notice of retryNotices(jobId, result)) session.note(notice);
+    if (spec.broadcast === true && parent === undefined && before.finishedAtMs !== undefined) {
+      session.note(`a retry goes to the same workers; to reach those that match now, use: synod job resubmit ${jobId}`);
+    }
     if (before.waitReason === 'overlap') session.note(`job ${jobId} starts beside the other runs of its schedule`);
     const waits = await turnNotice(session, before);
     await session.show({ jobId }, () => waits ?? `job ${jobId} is ready to run\n`);

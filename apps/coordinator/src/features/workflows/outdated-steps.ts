@@ -3,6 +3,7 @@ import {
   ChildStates,
   comparisonsOf,
   decideStep,
+  graphOf,
   keepsItems,
   PARAMETERS_ROOT,
   parseCondition,
@@ -19,7 +20,7 @@ import { changedParameters, runsUnseenCode, usedParameter } from './changed-para
 export interface Outdated {
   /**
    * `skipped` means that the step wouldn't run any more, `empty` that it succeeded only because it had no items, and
-   * `values` that it ran with other parameters.
+   * `values` that it ran with other parameters and that the user may keep its result.
    */
   readonly kind: 'decision' | 'skipped' | 'empty' | 'items' | 'approval' | 'values';
   /** Continues a sentence about the step, such as `has other items`. */
@@ -34,6 +35,8 @@ export class OutdatedSteps {
   private readonly before: ChildrenEntry;
   private readonly after: ChildrenEntry;
   private readonly changedParams: readonly string[];
+  /** The changed parameters that had a value before. No step can have read the others. */
+  private readonly replacedParams: readonly string[];
 
   constructor(
     private readonly spec: JobSpec,
@@ -44,15 +47,19 @@ export class OutdatedSteps {
     this.before = new ChildrenEntry(spec, parts);
     this.after = new ChildrenEntry(corrected, parts);
     this.changedParams = changedParameters(spec, corrected);
+    this.replacedParams = this.changedParams.filter((name) => spec.inputs?.params?.some((it) => it.name === name));
   }
 
   /** Returns the outdated steps among `indexes`. With `keepResults`, having used a changed parameter doesn't count. */
   *among(indexes: readonly number[], keepResults: boolean): SlicedWork<Map<number, Outdated>> {
-    const checksValues = this.changedParams.length > 0 && !keepResults;
-    const readers = checksValues ? yield* this.readersOfResults() : undefined;
+    const gates = this.changedParams.length > 0 ? yield* this.gatesOfSkippedApprovals() : new Map<string, string>();
     const found = new Map<number, Outdated>();
     for (const index of indexes) {
-      const outdated = this.byDecision(index) ?? this.byApproval(index) ?? (readers && this.byValues(index, readers));
+      const outdated =
+        this.byDecision(index) ??
+        this.byApproval(index) ??
+        this.byGate(index, gates) ??
+        (keepResults ? undefined : this.byValues(index));
       if (outdated !== undefined) found.set(index, outdated);
       yield 1 + readUnitsOf(this.after, index, this.corrected.inputs) / CHARACTERS_PER_UNIT;
     }
@@ -111,38 +118,50 @@ export class OutdatedSteps {
     return { kind: 'approval', reason: 'was answered for other parameters' };
   }
 
-  /**
-   * A step's success is outdated if the step is seen to use a changed parameter. It is also outdated if the step may have
-   * used one, and its result has decided what runs. Any step whose result has skipped an approval may have used one.
-   */
-  private byValues(index: number, readers: ReadonlyMap<string, readonly number[]>): Outdated | undefined {
-    const { before, after, changedParams } = this;
-    if (!hasSuccess(before, index)) return undefined;
+  /** A success that made the workflow skip an approval is never kept for other parameters. */
+  private byGate(index: number, gates: ReadonlyMap<string, string>): Outdated | undefined {
+    const approval = gates.get(stepAt(this.before, index).name);
+    if (approval === undefined || !hasSuccess(this.before, index)) return undefined;
+    return { kind: 'approval', reason: `ran with other parameters, and decides whether ${approval} is asked for` };
+  }
+
+  /** A step's success is outdated if the step is seen to use a changed parameter, or runs code that may have. */
+  private byValues(index: number): Outdated | undefined {
+    const { before, changedParams, replacedParams } = this;
+    if (changedParams.length === 0 || !hasSuccess(before, index)) return undefined;
     const step = stepAt(before, index);
     const used = usedParameter(step, changedParams);
     if (used !== undefined) return { kind: 'values', reason: `ran with another value of ${used}` };
-    const isSkippedApproval = (at: number): boolean =>
-      stepAt(after, at).job.task.kind === 'wait' && after.states.get(at) === 'skipped';
-    const decided = readers.get(step.name)?.find((at) => runsUnseenCode(step) || isSkippedApproval(at));
-    if (decided === undefined) return undefined;
-    return {
-      kind: 'values',
-      reason: `ran with other parameters, and its result decides ${stepAt(after, decided).name}`,
-    };
+    const [replaced] = replacedParams;
+    if (replaced === undefined || !runsUnseenCode(step)) return undefined;
+    return { kind: 'values', reason: `may have read the earlier value of ${replaced}` };
   }
 
-  /** Maps the name of a step to the steps whose `when` or `forEach` reads its result. */
-  private *readersOfResults(): SlicedWork<ReadonlyMap<string, readonly number[]>> {
-    const readers = new Map<string, number[]>();
-    for (const [index, step] of this.after.steps.entries()) {
-      for (const name of namesReadBy(step)) {
-        const known = readers.get(name);
-        if (known === undefined) readers.set(name, [index]);
-        else known.push(index);
-      }
-      yield 1;
+  /**
+   * Finds the steps whose result or success made the workflow skip an approval, directly or by skipping a step that the
+   * approval needs to have run. Maps the name of each such step to the name of the approval.
+   */
+  private *gatesOfSkippedApprovals(): SlicedWork<ReadonlyMap<string, string>> {
+    const { steps, states } = this.after;
+    const { indexOf } = graphOf(steps);
+    const gates = new Map<string, string>();
+    // Maps a skipped step to the approval that was skipped with it. The loop below also visits the entries that it adds.
+    const skipped = new Map<Step, string>();
+    for (const [index, step] of steps.entries()) {
+      if (step.job.task.kind === 'wait' && states.get(index) === 'skipped') skipped.set(step, step.name);
     }
-    return readers;
+    for (const [step, approval] of skipped) {
+      const needed = Object.keys(step.needs).filter((name) => ['ran', 'failed'].includes(step.needs[name] ?? ''));
+      const read = namesReadBy(step);
+      for (const name of [...read, ...needed]) {
+        const index = indexOf.get(name);
+        if (index === undefined) continue;
+        if (states.get(index) === 'skipped') skipped.set(stepAt(this.after, index), approval);
+        else if (step.needs[name] === 'failed' || read.includes(name)) gates.set(name, approval);
+      }
+      yield 1 + needed.length;
+    }
+    return gates;
   }
 }
 

@@ -80,7 +80,11 @@ describe('an approval', () => {
   });
 
   it('that was skipped does not use the signal that came early', async () => {
-    const steps = [aStep('build'), aStep('approve', ['build'], { ...asking(), ...IF_LIVE }), aStep('go', ['approve'])];
+    const steps = [
+      aStep('build', [], running('make')),
+      aStep('approve', ['build'], { ...asking(), ...IF_LIVE }),
+      aStep('go', ['approve']),
+    ];
     const run = new Run(steps, TEST);
     run.signal(1);
     await run.run('build');
@@ -145,7 +149,23 @@ describe('an approval', () => {
     const run = new Run([aStep('judge', [], running('./judge')), approve, aStep('publish', ['approve'])], TEST);
     await run.run('judge', returning('harmless'));
     await run.run('publish', FAILED);
-    await expect(run.retry(LIVE)).rejects.toThrow('Add --from judge to');
+    await expect(run.retry(LIVE, { keepResults: true })).rejects.toThrow(/Add --from judge to run that again\.$/);
+  });
+
+  it.each<[string, readonly Step[]]>([
+    ['the success of a check', [aStep('approve', [], { ...asking(), needs: { judge: 'failed' } })]],
+    [
+      'a skipped branch',
+      [
+        aStep('risky', ['judge'], { when: 'judge == risky' }),
+        aStep('approve', [], { ...asking(), needs: { risky: 'ran' } }),
+      ],
+    ],
+  ])('that %s skipped needs --from even with --keep-results', async (_, gate) => {
+    const run = new Run([aStep('judge', [], running('./judge')), ...gate, aStep('publish', ['approve'])], TEST);
+    await run.run('judge', returning('harmless'));
+    await run.run('publish', FAILED);
+    await expect(run.retry(LIVE, { keepResults: true })).rejects.toThrow('Add --from judge to');
   });
 });
 
@@ -174,7 +194,10 @@ describe('a condition', () => {
     const run = new Run([aStep('a', [], IF_LIVE), aStep('b', [], { when: 'params.target != live' }), aStep('c')], TEST);
     await run.run('b');
     await run.run('c', FAILED);
-    expect(await run.retry({ target: 'staging' })).toMatchObject({ steps: ['c'], outdatedSteps: [] });
+    expect(await run.retry({ target: 'staging' }, { keepResults: true })).toMatchObject({
+      steps: ['c'],
+      outdatedSteps: [],
+    });
   });
 });
 
@@ -212,7 +235,7 @@ describe('a list', () => {
 
   it('that is the same keeps the items that succeeded, whatever else has changed', async () => {
     const run = await partlyFailed();
-    expect(await run.retry({ names: 'a\ntypo', ...LIVE })).toMatchObject({
+    expect(await run.retry({ names: 'a\ntypo', ...LIVE }, { keepResults: true })).toMatchObject({
       partialSteps: ['send'],
       keptWithEarlierValues: ['send'],
     });
@@ -273,6 +296,12 @@ describe('a step that has succeeded with another value', () => {
     const run = await built(build);
     await expect(run.retry(LIVE)).rejects.toThrow(/Add --from build to .* or --keep-results/);
     expect(await run.retry(LIVE, { keepResults: true })).toMatchObject({ keptWithEarlierValues: ['build'] });
+  });
+
+  it('needs --from or --keep-results if it is a handler, unless a parameter is only added', async () => {
+    const run = await built({});
+    await expect(run.retry(LIVE)).rejects.toThrow(/may have read .* Add --from build to .* or --keep-results/);
+    expect(await run.retry({ ...TEST, force: 'yes' })).toMatchObject({ steps: ['publish'] });
   });
 
   it('is kept and reported if it names only another parameter', async () => {
