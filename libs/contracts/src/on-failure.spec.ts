@@ -14,6 +14,12 @@ describe('the on-failure command of a workflow', () => {
   const readWorkflow = (shared: WireWorkflowTaskInput, own?: WireExecTaskInput) =>
     read({ queue: 'etl', workflow: { ...shared, steps: [{ name: 'a', job: command() }] }, onFailure: command(own) });
 
+  it('inherits no directory and no secret files if it may go to other workers', () => {
+    const workflow = { cwd: '/srv', secrets: { C: 'c' }, env: { A: '1' }, steps: [{ name: 'a', job: command() }] };
+    const { onFailure } = read({ workerLabels: { role: 'db' }, workflow, onFailure: command() });
+    expect(onFailure?.task).toEqual(read(command({ env: { A: '1' } })).task);
+  });
+
   it('inherits what the steps inherit, except for the queue, and reads back the same', () => {
     const shared = { secretEnv: ['A'], secrets: { C: 'c' }, cwd: '/srv', image: 'alpine' };
     const spec = readWorkflow({ ...shared, env: { A: '1', B: '1' } }, { env: { B: '2' } });

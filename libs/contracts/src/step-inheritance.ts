@@ -1,4 +1,4 @@
-import { estimateBytes } from '@synod/jobs';
+import { estimateBytes, staysOnWorkersOf } from '@synod/jobs';
 import type { BundleRef } from '@synod/jobs';
 import { inheritedEnvironment, STEPS_MAX } from '@synod/wire';
 import type { Environment, WireExecTask, WireJobSpec, WireStep } from '@synod/wire';
@@ -48,7 +48,9 @@ export function onFailureInheritance(own: WireJobSpec, wire: WireJobSpec): WireJ
   const job = withImage(withInheritedFiles(own, wire), readImage(wire.workflow.image, ignored, '', 'image'));
   if (!job.exec || environment === undefined) return job;
   const needsOwnDirectory = job.exec.files.length > 0 || job.exec.fetch.length > 0;
-  const outer = needsOwnDirectory ? { ...environment, cwd: '' } : environment;
+  // Other workers than those of the workflow may lack its directory and its secret files.
+  const reachable = staysOnWorkersOf(wire, own) ? environment : { ...environment, cwd: '', secrets: {} };
+  const outer = needsOwnDirectory ? { ...reachable, cwd: '' } : reachable;
   return { ...job, exec: { ...job.exec, ...inheritedEnvironment(job.exec, outer) } };
 }
 

@@ -273,6 +273,7 @@ export { describeFailedJob } from './features/notifications/alerts.js';
 export { hasEnded, ChildStates } from './model/records/child-states.js';
 export type { PartState } from './model/records/child-states.js';
 export { haveSameDependencies, keepsItems } from './features/workflows/correct-workflow.js';
+export { staysOnWorkersOf } from './life-cycle/on-failure-environment.js';
 export { FAILED_JOB_LABEL } from './life-cycle/on-failure.js';
 export { retriedSteps, retriesAllItems } from './life-cycle/retry-children.js';
 export { decideStep, readUnitsOf } from './features/workflows/decide-step.js';

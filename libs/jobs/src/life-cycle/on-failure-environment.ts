@@ -1,6 +1,8 @@
 import { featureLabels, neededFeatures } from '../features/placement/worker-features.js';
 import type { ExecTask, JobSpec, Task } from '../model/records/job.js';
+import { visibleLabels } from '../model/records/resources.js';
 import { namesSecrets, SECRETS_LABELS } from '../model/records/secrets.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
 
 // An `onFailure` command gets the environment of the failed command only when that command fails. So a stored schedule
 // holds each value once, and an edit of the value reaches both commands (ADR 0056).
@@ -11,7 +13,35 @@ const MAX_VARIABLES = 996;
 const MAX_SECRETS = 64;
 const MAX_BUNDLES = 16;
 
+/** The exit status of an attempt that a worker could not start, for example because it lacks the directory or a secret. */
+const CANNOT_START = 126;
+
 type Texts = Readonly<Record<string, string>>;
+type WorkerLimits = Pick<JobSpec, 'workerLabels' | 'constraints'>;
+
+/**
+ * Returns the failed job's task, as far as the `onFailure` job `heir` may inherit it. A working directory and secret
+ * files are on a host, and a command doesn't start without them. So they are left out if the failed command couldn't
+ * start, or if it was limited to certain workers and `heir` is not.
+ */
+export function inheritableTask({ spec, attempts }: Pick<JobEntry, 'spec' | 'attempts'>, heir: JobSpec): Task {
+  const { task } = spec;
+  const last = attempts.at(-1);
+  const couldNotStart = last?.startedAtMs === undefined && last?.end?.exitCode === CANNOT_START;
+  if (task.kind !== 'exec' || (!couldNotStart && staysOnWorkersOf(spec, heir))) return task;
+  const { secrets: _, ...others } = task;
+  return { ...others, cwd: '' };
+}
+
+/** Whether `heir` has all the worker labels and constraints that a user gave to `job`. */
+export function staysOnWorkersOf(job: WorkerLimits, heir: WorkerLimits): boolean {
+  const labels = Object.entries(without(visibleLabels(job.workerLabels), SECRETS_LABELS));
+  const constraints = new Set(heir.constraints);
+  return (
+    labels.every(([name, value]) => heir.workerLabels[name] === value) &&
+    (job.constraints ?? []).every((constraint) => constraints.has(constraint))
+  );
+}
 
 /**
  * Gives an `onFailure` command the variables, secrets, files and working directory of the command that failed. Its own

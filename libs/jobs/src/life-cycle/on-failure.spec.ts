@@ -2,8 +2,10 @@ import { inputsOf } from '../features/parameters/run-inputs.js';
 import { featureLabels } from '../features/placement/worker-features.js';
 import type { ExecTask, JobRecord, JobSpec } from '../model/records/job.js';
 import { SECRETS_LABELS, withoutSecrets } from '../model/records/secrets.js';
+import { AttemptEntry } from '../model/storage/attempt-entry.js';
 import { aScheduleSpec, aSpec, Driver } from '../testing/machine.spec-support.js';
-import { withEnvironmentOf } from './on-failure-environment.js';
+import { inheritableTask, withEnvironmentOf } from './on-failure-environment.js';
+import { lostEnd } from './transitions.js';
 
 type Settings = Partial<ExecTask>;
 
@@ -46,6 +48,31 @@ describe('an on-failure command', () => {
   it('needs a worker that supports the secrets and files that it inherits', () => {
     const { workerLabels } = inherit({ secrets: { A: 'a' }, files: [bundle('a')] }, {});
     expect(workerLabels).toEqual({ ...SECRETS_LABELS, ...featureLabels(['files']) });
+  });
+});
+
+describe('the directory and the secret files of a failed command', () => {
+  const failed = command({ cwd: '/srv', secrets: { A: 'a' }, env: { B: '1' } });
+  const withoutHost = command({ env: { B: '1' } }).task;
+
+  it.each<Partial<JobSpec>>([{ workerLabels: { role: 'db' } }, { constraints: ['zone = a'] }])(
+    'reach only an on-failure command that is limited to the same workers (%j)',
+    (limits) => {
+      const job = { spec: { ...failed, ...limits }, attempts: [] };
+      expect(inheritableTask(job, aSpec())).toEqual(withoutHost);
+      expect(inheritableTask(job, aSpec(limits))).toEqual(failed.task);
+    },
+  );
+
+  it('are inherited whatever features the command needed', () => {
+    const spec = { ...failed, workerLabels: { ...SECRETS_LABELS, ...featureLabels(['files', 'params']) } };
+    expect(inheritableTask({ spec, attempts: [] }, aSpec())).toEqual(failed.task);
+  });
+
+  it('are not inherited if the worker could not start the command', () => {
+    const attempt = new AttemptEntry(1, { generation: 0, counter: 1 }, 'w1', 1, 0);
+    attempt.close({ ...lostEnd('working directory /srv does not exist'), outcome: 'failed', exitCode: 126 }, 1);
+    expect(inheritableTask({ spec: failed, attempts: [attempt] }, aSpec())).toEqual(withoutHost);
   });
 });
 

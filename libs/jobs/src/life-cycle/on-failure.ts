@@ -3,7 +3,7 @@ import { carriedInputs, withInputs } from '../features/parameters/run-inputs.js'
 import { CARRIED_INPUTS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobId, JobSpec, Task } from '../model/records/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
-import { withEnvironmentOf } from './on-failure-environment.js';
+import { inheritableTask, withEnvironmentOf } from './on-failure-environment.js';
 
 /** The label that tells an `onFailure` job the id of the job that failed. */
 export const FAILED_JOB_LABEL = 'synod.failed-job';
@@ -15,7 +15,8 @@ export const FAILED_JOB_HEADER = 'Synod-Failed-Job-Id';
  * the failed run, and the failed job's id in its labels and in its task's environment or headers.
  */
 export function onFailureSpec(defined: JobSpec, failed: JobEntry, featureLevel: number): JobSpec {
-  const spec = featureLevel >= CARRIED_INPUTS_LEVEL ? withEnvironmentOf(failed.spec.task, defined) : defined;
+  const spec =
+    featureLevel >= CARRIED_INPUTS_LEVEL ? withEnvironmentOf(inheritableTask(failed, defined), defined) : defined;
   const labels = { ...spec.labels, [FAILED_JOB_LABEL]: failed.jobId };
   const task = withFailedJob(spec.task, failed.jobId);
   return withInputs({ ...spec, labels, task }, carriedInputs(failed, featureLevel));
