@@ -9,17 +9,17 @@ import { JobFileButton } from '../components/job-file-button.js';
 import { navigate } from '../shell/router.js';
 import { ResubmitDialog } from '../start/resubmit-dialog.js';
 import { hasEnded } from '../text/jobs.js';
+import { retryJob } from './retry-job.js';
 
 export function JobActions({ job }: { job: Job }) {
   const { jobId, spec, state, revision } = job;
   const at = path`/v1/jobs/${jobId}`;
   const retry = async () => {
-    const request = { ifRevision: revision, failedItemsOnly: true };
-    const { scheduleChanged } = await change<{ scheduleChanged?: boolean }>('POST', `${at}:retry`, request);
+    const note = await retryJob(jobId, revision);
     // A retry can give a workflow step or array task a new job id. So address such a job as `PARENT.NAME`, which stays
     // valid.
     navigate(path`/jobs/${job.parent ? `${job.parent}.${job.part}` : jobId}`);
-    return scheduleChanged ? 'The schedule has changed since, but this run keeps its earlier definition.' : undefined;
+    return note;
   };
   const cancelDialog = (
     <ReasonDialog

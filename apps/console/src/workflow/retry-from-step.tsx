@@ -1,8 +1,7 @@
-import { path } from '../api/paths.js';
-import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job, Step } from '../api/types.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
+import { retryJob } from '../job/retry-job.js';
 import { counted, number } from '../text/format.js';
 import { hasEnded } from '../text/jobs.js';
 import { downstreamOf } from './step-graph.js';
@@ -31,11 +30,7 @@ export function RetryFromStep({ job, step }: Props) {
 
 function RetryDialog({ job: { jobId, parts }, step: { name } }: Props) {
   const later = downstreamOf(parts?.steps ?? [], name);
-  const retry = async () => {
-    const url = path`/v1/jobs/${jobId}.${name}:retry`;
-    const { scheduleChanged } = await change<{ scheduleChanged?: boolean }>('POST', url, { failedItemsOnly: true });
-    return scheduleChanged ? 'The schedule has changed since, but this run keeps its earlier definition.' : undefined;
-  };
+  const retry = () => retryJob(`${jobId}.${name}`);
   return (
     <Dialog title={`Retry from ${name}`} confirm={`Retry ${counted(later.length + 1, 'step')}`} run={retry}>
       <p>

@@ -1,0 +1,26 @@
+import { path } from '../api/paths.js';
+import { change } from '../api/requests.js';
+
+interface Retried {
+  readonly scheduleChanged?: boolean;
+  readonly plan?: { readonly keptApprovals: readonly string[]; readonly keptFailures: readonly string[] };
+}
+
+const MAX_NAMED = 5;
+
+/** Retries what didn't succeed of a job. Returns a note about what the retry keeps, if the user may not expect it. */
+export async function retryJob(jobId: string, ifRevision?: string): Promise<string | undefined> {
+  const request = { ifRevision, failedItemsOnly: true };
+  const { scheduleChanged, plan } = await change<Retried>('POST', path`/v1/jobs/${jobId}:retry`, request);
+  const notes = [
+    scheduleChanged && 'The schedule has changed since, but this run keeps its earlier definition.',
+    listNote('Approvals that still stand', plan?.keptApprovals),
+    listNote('Steps that stay failed or cancelled', plan?.keptFailures),
+  ];
+  return notes.filter(Boolean).join(' ') || undefined;
+}
+
+function listNote(title: string, steps: readonly string[] = []): string | undefined {
+  if (steps.length === 0) return undefined;
+  return `${title}: ${steps.slice(0, MAX_NAMED).join(', ')}${steps.length > MAX_NAMED ? ' and more' : ''}.`;
+}
