@@ -91,6 +91,11 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     await fill(dialog, { rows: '25' });
     await confirm(page, 'Submit with changes');
     await see(page, 'ran us T-7 25 2026-12-20');
+    const nominalTimes: unknown[] = [];
+    for await (const { nominalMs } of cluster.client.list({ schedule: 'report', date: '2026-12-20' })) {
+      nominalTimes.push(nominalMs);
+    }
+    expect(nominalTimes).toEqual([expect.any(Number), nominalTimes[0]]);
   });
 
   it('a pasted file shows its mistakes by line, and then means the same as to the command line', async () => {

@@ -195,7 +195,7 @@ export { notificationNameFromWire, notificationSpecFromWire, parseReceiver, show
 export type { ChatKind, Receiver } from './notifications.js';
 export { resourceProblem } from './demands.js';
 export { readStepsAhead } from './job-spec.js';
-export { checkScheduleValues, isMissingValue } from './parameter-values.js';
+export { changedValuesFromWire, checkScheduleValues, isMissingValue } from './parameter-values.js';
 export { signalRequestFromWire } from './signals.js';
 export type { SignalRequest } from './signals.js';
 export { memoryLimitText, moreMemoryAdvice } from './describe-backlog-refusal.js';

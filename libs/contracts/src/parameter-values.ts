@@ -113,3 +113,30 @@ export function checkScheduleValues(declared: readonly Parameter[] = [], given: 
   readValues(declared, given, 'params', violations);
   violations.throwIfAny();
 }
+
+/**
+ * Returns the values of a run, with those that the field `params` of a request replaces. A given value must fit both
+ * the run's type and the schedule's present declaration. Throws `invalidRequest`.
+ */
+export function changedValuesFromWire(
+  wire: unknown,
+  values: readonly ParameterValue[],
+  declared: readonly Parameter[],
+): readonly ParameterValue[] {
+  const violations = new Violations();
+  const given = new Map(Object.entries(readGivenValues(wire, '', 'params', violations)));
+  const changeable = declared.filter(({ name }) => values.some((value) => value.name === name));
+  for (const [name, value] of given) {
+    const parameter = changeable.find((known) => known.name === name);
+    const type = values.find((known) => known.name === name)?.type;
+    const problem =
+      parameter === undefined || type === undefined
+        ? `is not a parameter of both the run and its schedule: ${knownNames(changeable)}`
+        : (valueProblem(parameter, value) ?? typeProblem(type, value));
+    if (problem !== undefined) violations.add('', `params[${shown(name)}]`, problem);
+  }
+  const changed = values.map((value) => ({ ...value, value: given.get(value.name) ?? value.value }));
+  checkTotalSize(changed, 'params', violations);
+  violations.throwIfAny();
+  return changed;
+}

@@ -9,11 +9,11 @@ import { isJson } from '../job/json-text.js';
 import { useLive } from '../live/use-live.js';
 import { navigate } from '../shell/router.js';
 import { decoded } from '../text/format.js';
-import { ParameterFields, useParameters, type ParameterForm } from './parameter-fields.js';
-import { triggerSchedule } from './trigger-schedule.js';
+import { ParameterFields, useParameters, type ParameterForm, type Values } from './parameter-fields.js';
+import { paramsField } from './trigger-schedule.js';
 
-// Only an exact copy keeps a job's secret values and the files that somebody else uploaded. A copy with another input
-// is an ordinary submission or trigger, so it can do nothing that its submitter couldn't do otherwise.
+// Only a copy keeps a job's secret values and the files that somebody else uploaded. The copy of a schedule's run may get
+// other parameters, as a trigger may. Any other change is an ordinary submission.
 
 interface Props {
   readonly job: Job;
@@ -29,26 +29,19 @@ export function ResubmitDialog(props: Props) {
   return props.job.scheduleId && props.spec.params.length > 0 ? <ResubmitRun {...props} /> : <ResubmitJob {...props} />;
 }
 
-/** Other values go through the run's schedule, because only the schedule knows which values are allowed. */
+/** Only the run's schedule knows which values are allowed. The copy keeps the run's definition, date and nominal time. */
 function ResubmitRun({ job, spec }: Props) {
   const { scheduleId, date } = job;
   const schedule = useLive<Schedule>(path`/v1/schedules/${scheduleId}`, [], { idleMs: Infinity });
-  const parameters = useParameters(schedule.data?.spec?.params, spec.paramValues);
-  const isChanged = hasChanges(parameters, spec);
-  const run = async () =>
-    show(
-      isChanged ? { jobId: await triggerSchedule(scheduleId, { params: parameters.values, date }) } : await copy(job),
-    );
+  const declared = schedule.data?.spec?.params.filter(({ name }) => Object.hasOwn(spec.paramValues, name));
+  const parameters = useParameters(declared, spec.paramValues);
+  const params = changedValues(parameters, spec);
+  const isChanged = Object.keys(params).length > 0;
+  const run = async () => show(await copy(job, params));
   return (
     <Dialog title="Resubmit this run" confirm={isChanged ? 'Submit with changes' : 'Submit a copy'} run={run}>
       <p>A new run{date && ` for ${date}`} starts. This one stays as it is.</p>
       <ParameterFields form={parameters} />
-      {isChanged && (
-        <p class="note idle">
-          With other values, the run uses the current definition of {scheduleId}, and its nominal time is now. To keep
-          the nominal time, backfill it.
-        </p>
-      )}
       {schedule.error && <p class="note warn">The parameters can’t be changed. {schedule.error}</p>}
     </Dialog>
   );
@@ -59,7 +52,7 @@ function ResubmitJob({ job, spec }: Props) {
   const input = editableInput(spec);
   const [text, setText] = useState(input?.text ?? '');
   const isTextChanged = input !== undefined && text !== input.text;
-  const isChanged = isTextChanged || hasChanges(parameters, spec);
+  const isChanged = isTextChanged || Object.keys(changedValues(parameters, spec)).length > 0;
   const run = async () => {
     if (!isChanged) return show(await copy(job));
     const edited = isTextChanged ? withInput(spec, text) : spec;
@@ -79,10 +72,8 @@ function ResubmitJob({ job, spec }: Props) {
           <ParameterFields form={parameters} />
           {input && <Field label={input.label} type="lines" value={text} set={setText} />}
           {input && isJson(input.text) && !isJson(text) && <p class="note warn">This is no longer valid JSON.</p>}
-          {isChanged && job.scheduleId && (
-            <p class="note idle">
-              The changed job is not a run of {job.scheduleId}, so it gets no date and no nominal time.
-            </p>
+          {isChanged && (job.scheduleId || job.date) && (
+            <p class="note idle">The changed job belongs to no schedule, so it gets no date and no nominal time.</p>
           )}
         </div>
       )}
@@ -98,12 +89,12 @@ function editableInput(spec: JobSpec): { label: string; text: string } | undefin
   return typeof text === 'string' ? { label: input.label, text } : undefined;
 }
 
-function hasChanges({ params, values }: ParameterForm, { paramValues }: JobSpec): boolean {
-  return params.some((it) => values[it.name] !== (paramValues[it.name] ?? it.default));
+function changedValues({ values }: ParameterForm, { paramValues }: JobSpec): Values {
+  return Object.fromEntries(Object.entries(values).filter(([name, value]) => value !== (paramValues[name] ?? '')));
 }
 
-function copy({ jobId }: Job): Promise<Submitted> {
-  return change('POST', path`/v1/jobs/${jobId}:resubmit`, {});
+function copy({ jobId }: Job, params: Values = {}): Promise<Submitted> {
+  return change('POST', path`/v1/jobs/${jobId}:resubmit`, paramsField(params));
 }
 
 function show({ jobId, duplicate }: Submitted): string {

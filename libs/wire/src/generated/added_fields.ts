@@ -298,6 +298,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "RemoteFile.sha256",
   "RemoteFile.to",
   "RemoteFile.url",
+  "ResubmitJobRequest.params",
   "ResubmitJobResponse.duplicate",
   "ResubmitJobResponse.handlerConflict",
   "RetryJobRequest.alsoFrom",

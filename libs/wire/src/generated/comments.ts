@@ -676,6 +676,7 @@ export const comments: Readonly<Record<string, string>> = {
   "WorkflowCorrection.retriedSteps": "The changed steps that run again.",
   "WorkflowCorrection.keptSteps": "The changed steps that don't run again. They keep their outcomes and results.",
   "ResubmitJobRequest.idempotencyKey": "An optional key that makes the request safe to repeat. A repeated request with the same key returns the original response instead of creating another job.",
+  "ResubmitJobRequest.params": "Other values for some of the job's parameters, by name. Only for a run of a schedule that still exists, because the values are checked against that schedule's declarations.",
   "ResubmitJobResponse.duplicate": "True if no job was added, because the job job_id has the same unique key and had not started. Otherwise unset.",
   "ResubmitJobResponse.handlerConflict": "Set if the duplicate and the pending job have different handlers.",
   "ChangeJobRequest.queue": "The job's new queue. If empty, the queue is unchanged.",

@@ -5280,6 +5280,11 @@ const schema: unknown = {
                 "submitter": {
                   "type": "string",
                   "id": 3
+                },
+                "params": {
+                  "keyType": "string",
+                  "type": "string",
+                  "id": 4
                 }
               }
             },

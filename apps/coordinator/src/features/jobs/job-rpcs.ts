@@ -46,6 +46,7 @@ import { checkStepsInSlices, listChildren, withPendingReasons } from '../workflo
 import { bulkRpcs } from './bulk-actions.js';
 import { changeRpcs } from './change-job.js';
 import { checkFenceHandler } from './check-fence.js';
+import { withOtherValues } from './copy-values.js';
 import { countRpcs } from './count-jobs.js';
 import { deleteRpcs } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
@@ -180,7 +181,8 @@ export function jobRpcs(modules: JobRpcModules) {
         const jobId = jobIdFromWire(request);
         const submission = resubmitJobFromWire(request);
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
-        const copy = copyOf(await knownJob(modules, jobId, call), modules.view.featureLevel);
+        const job = withOtherValues(modules.view, await knownJob(modules, jobId, call), request.params);
+        const copy = copyOf(job, modules.view.featureLevel);
         const submitted = await submit(modules, { ...submission, ...copy }, call);
         return singleAnswer(submitted);
       }),

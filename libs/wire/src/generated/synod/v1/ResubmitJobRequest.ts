@@ -5,10 +5,12 @@ export interface ResubmitJobRequest {
   'jobId'?: (string) | undefined;
   'idempotencyKey'?: (string) | undefined;
   'submitter'?: (string) | undefined;
+  'params'?: ({[key: string]: string}) | undefined;
 }
 
 export interface ResubmitJobRequest__Output {
   'jobId': (string);
   'idempotencyKey': (string);
   'submitter': (string);
+  'params': ({[key: string]: string});
 }
