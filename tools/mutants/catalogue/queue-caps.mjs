@@ -50,7 +50,7 @@ export const QUEUE_CAP_MUTANTS = [
   mutant({
     id: 'p22-cap-ignores-schedules',
     title: 'a schedule fires into a queue that is at its cap',
-    edits: [edit(jobs('features/schedules/firing.ts'), 'refuseOverCaps(state, [job], uncounted)', 'undefined')],
+    edits: [edit(jobs('features/schedules/room-for-runs.ts'), 'refuseOverCaps(state, [spec], uncounted)', 'undefined')],
     ...CAP,
   }),
 ];

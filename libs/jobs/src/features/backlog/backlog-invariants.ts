@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
+import { LARGE_BACKLOG_LEVEL, RUN_TURNS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { jobCharge, specsCharge } from '../../model/storage/charges.js';
@@ -36,6 +36,12 @@ export function checkBacklog(state: JobsState): void {
     );
   }
 
-  const exempt = state.featureLevel >= LARGE_BACKLOG_LEVEL ? children : 0;
+  const exempt = state.featureLevel >= LARGE_BACKLOG_LEVEL ? children + runsOverLimit(state) : 0;
   assert(state.unfinishedCount - exempt <= maxUnfinishedJobs(state), 'J8 unfinished jobs are bounded');
+}
+
+/** Returns how many runs may exceed the limit because of a backfill: one regular run of each schedule. */
+function runsOverLimit({ featureLevel, schedules }: JobsState): number {
+  if (featureLevel < RUN_TURNS_LEVEL) return 0;
+  return [...schedules.scheduleIdsWithJobs()].filter((id) => schedules.unfinishedCount(id, 'regular') > 0).length;
 }

@@ -11,12 +11,11 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { beginJob, beginNextRuns, waitForTurn } from '../../life-cycle/transitions.js';
 import { isTurnFree } from '../../life-cycle/turns.js';
-import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import type { RunInputs } from '../../model/records/parameter.js';
 import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
-import { refuseNewJob } from '../backlog/limits.js';
 import { endOthers } from './end-others.js';
 import { keepRun } from './keep-runs.js';
+import { hasRoomInCluster, hasRoomInQueues } from './room-for-runs.js';
 
 /** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {
@@ -121,17 +120,16 @@ function applyOverlapPolicy(
   entry: EntryContext,
   schedule: ScheduleEntry,
   lane: RunLane | undefined,
-  { overlap, inputs, maxRunning }: WantedFiring,
+  { origin, overlap, inputs, maxRunning }: WantedFiring,
 ): FiringReason {
   const { schedules } = state;
-  const { scheduleId, job } = schedule;
-  if (refuseNewJob(state, specOfRun(schedule, inputs)) !== undefined) return 'tooManyJobs';
+  const { scheduleId } = schedule;
+  const run = { scheduleId, origin, lane, spec: specOfRun(schedule, inputs) };
+  if (!hasRoomInCluster(state, run)) return 'tooManyJobs';
   const isAlone = schedules.unfinishedCount(scheduleId, lane) === 0;
   // A run that replaces the schedule's other jobs makes its own room in a queue that is at its cap.
   const replacesOthers = !isAlone && replaces(overlap);
-  // A backfill that has filled the queue up to its cap must not cost a regular run.
-  const uncounted = lane === 'regular' ? schedules.unfinishedCount(scheduleId, 'makeUp') : 0;
-  if (!replacesOthers && refuseOverCaps(state, [job], uncounted) !== undefined) return 'tooManyJobs';
+  if (!replacesOthers && !hasRoomInQueues(state, run)) return 'tooManyJobs';
   switch (overlap) {
     case 'allowAll':
       return 'due';

@@ -24,6 +24,7 @@ export class ScheduleTable {
   private readonly byId = new Map<string, ScheduleEntry>();
   /** A schedule's unfinished jobs are tracked even after the schedule is deleted. */
   private readonly unfinished = new Map<string, UnfinishedRuns>();
+  private readonly withMakeUpRuns = new Set<string>();
   /** Cache of the sorted ids, cleared when a schedule is added or removed. */
   private sortedIds: readonly string[] | undefined = undefined;
 
@@ -82,6 +83,13 @@ export class ScheduleTable {
     runs.file(job);
     if (runs.isEmpty) this.unfinished.delete(scheduleId);
     else if (known === undefined) this.unfinished.set(scheduleId, runs);
+    if (this.unfinishedCount(scheduleId, 'makeUp') > 0) this.withMakeUpRuns.add(scheduleId);
+    else this.withMakeUpRuns.delete(scheduleId);
+  }
+
+  /** The ids of the schedules that have unfinished make-up runs. Their order may differ between replicas. */
+  get idsWithMakeUpRuns(): ReadonlySet<string> {
+    return this.withMakeUpRuns;
   }
 
   activeCount(scheduleId: string, lane?: RunLane): number {

@@ -1,0 +1,42 @@
+// Decides whether the cluster and the queues have room for a new run of a schedule. Make-up runs, such as a backfill, can
+// fill any limit, and that must not cost a regular run (ADR 0055).
+import type { JobsState } from '../../model/jobs-state.js';
+import type { FiringOrigin, JobSpec } from '../../model/records/job.js';
+import type { RunLane } from '../../model/records/run-lanes.js';
+import { refuseNewJob } from '../backlog/limits.js';
+import { refuseOverCaps } from '../queues/unfinished-cap.js';
+
+export interface NewRun {
+  readonly scheduleId: string;
+  readonly origin: FiringOrigin;
+  /** Undefined below feature level 13. */
+  readonly lane: RunLane | undefined;
+  readonly spec: JobSpec;
+}
+
+export function hasRoomInCluster(state: JobsState, run: NewRun): boolean {
+  if (refuseNewJob(state, run.spec) === undefined) return true;
+  return mayExceedLimits(state, run) && state.schedules.idsWithMakeUpRuns.size > 0;
+}
+
+export function hasRoomInQueues(state: JobsState, run: NewRun): boolean {
+  const { scheduleId, lane, spec } = run;
+  const uncounted = lane === 'regular' ? state.schedules.unfinishedCount(scheduleId, 'makeUp') : 0;
+  if (refuseOverCaps(state, [spec], uncounted) === undefined) return true;
+  return mayExceedLimits(state, run) && hasMakeUpRunsIn(state, spec.queue);
+}
+
+/**
+ * Whether the run may exceed a limit that make-up runs help to fill. That holds for at most one run of each schedule, and
+ * only for the timer's, because whoever sends a trigger or a webhook learns of a skip and can try again.
+ */
+function mayExceedLimits({ schedules }: JobsState, { scheduleId, origin, lane }: NewRun): boolean {
+  return lane === 'regular' && origin === 'timer' && schedules.unfinishedCount(scheduleId, lane) === 0;
+}
+
+function hasMakeUpRunsIn({ schedules }: JobsState, queue: string): boolean {
+  for (const scheduleId of schedules.idsWithMakeUpRuns) {
+    if (schedules.get(scheduleId)?.job.queue === queue) return true;
+  }
+  return false;
+}
