@@ -159,6 +159,11 @@ describeWithChromium('console in Chromium (3 coordinators, tokens), after the le
     await see(page, '2 times would run');
     await confirm(page, 'Run them');
     await see(region('Ledger'), '2025-01-01 01:30:00', '2025-01-02 01:30:00');
+    await press(page, 'Backfill');
+    await fill(page, { From: '2025-01-01T00:00', Through: '2025-01-04T00:00', 'Runs at once': '2' });
+    await page.getByLabel('Times', { exact: true }).selectOption('missing');
+    await confirm(page, 'Run them');
+    await see(page, '1 fired, 0 skipped');
   });
 
   it('queues: one is created and paused; its job says why it waits, and is cancelled', async () => {

@@ -21,6 +21,14 @@ import { ScheduleEditor } from './schedule-editor.js';
 import { OVERLAPS } from './schedule-text.js';
 
 const MOST_PREVIEWED = 1_000;
+const BACKFILLED_TIMES = { all: 'All', missing: 'Those without a successful run' };
+
+interface BackfillResult {
+  readonly fired: string;
+  readonly skipped: string;
+  readonly succeeded?: string;
+  readonly unfinished?: string;
+}
 
 export function ScheduleActions({ schedule }: { schedule: Schedule }) {
   const { scheduleId, paused, revision } = schedule;
@@ -69,11 +77,14 @@ export function ScheduleActions({ schedule }: { schedule: Schedule }) {
 
 function Backfill({ schedule: { scheduleId, spec } }: { schedule: Schedule }) {
   const parameters = useParameters(spec?.params);
-  const [{ from, to, overlap }, bind] = useFields({
+  const [{ from, to, times, overlap, maxRunning }, bind] = useFields({
     from: timeField(Date.now() - DAY_MS),
     to: timeField(Date.now()),
+    times: 'all',
     overlap: 'bufferAll',
+    maxRunning: '',
   });
+  const missing = times === 'missing';
   const fromMs = parseTimeField(from);
   const toMs = parseTimeField(to);
   const preview = useLivePost<{ nominalMs: string[] }>(
@@ -82,12 +93,20 @@ function Backfill({ schedule: { scheduleId, spec } }: { schedule: Schedule }) {
   );
   const count = preview.data?.nominalMs.filter((timeMs) => Number(timeMs) <= toMs).length;
   const run = async () => {
-    const { fired, skipped } = await change<{ fired: string; skipped: string }>(
+    const { fired, skipped, succeeded, unfinished } = await change<BackfillResult>(
       'POST',
       path`/v1/schedules/${scheduleId}:backfill`,
-      { fromMs, toMs, overlap, ...paramsField(parameters.values) },
+      {
+        fromMs,
+        toMs,
+        overlap,
+        ...(missing && { missing }),
+        ...(maxRunning !== '' && { maxRunning: Number(maxRunning) }),
+        ...paramsField(parameters.values),
+      },
     );
-    return `${fired} fired, ${skipped} skipped.`;
+    const leftOut = missing ? `, ${succeeded} already succeeded, ${unfinished} still unfinished` : '';
+    return `${fired} fired, ${skipped} skipped${leftOut}.`;
   };
   return (
     <Dialog title={`Backfill ${scheduleId}`} confirm="Run them" run={run}>
@@ -95,13 +114,15 @@ function Backfill({ schedule: { scheduleId, spec } }: { schedule: Schedule }) {
         <Field label="From" type="datetime-local" required {...bind('from')} />
         <Field label="Through" type="datetime-local" required {...bind('to')} />
         <Select label="If one still runs" options={OVERLAPS} {...bind('overlap')} />
+        <Select label="Times" options={BACKFILLED_TIMES} {...bind('times')} />
+        <Field label="Runs at once" type="number" placeholder="1" {...bind('maxRunning')} />
       </div>
       <p>These times are in the time zone {timeZone.value}.</p>
       <ParameterFields form={parameters} />
       <p role="status">
         {count === undefined
           ? 'Counting…'
-          : `${count === MOST_PREVIEWED ? 'At least ' : ''}${counted(count, 'time')} would run, including any that ran before.`}
+          : `${count === MOST_PREVIEWED ? 'At least ' : ''}${counted(count, 'time')} would run, ${missing ? 'except those that have succeeded or are unfinished' : 'including any that ran before'}.`}
       </p>
       <Failure text={preview.error} />
     </Dialog>

@@ -120,6 +120,13 @@ describe('a backfill with missing', () => {
     expect(await missingDays(1, 5)).toEqual([5]);
   });
 
+  it('leaves a time to the timer while its jitter lasts', async () => {
+    await define({ jitterMs: 3_600_000 });
+    state.nowMs = dayMs(21) + 3.5 * 3_600_000;
+    expect(await missingDays(20, 20, { toMs: state.nowMs })).toEqual([20]);
+    expect(await missingDays(20, 20, { toMs: state.nowMs, params: { target: 'test' } })).toEqual([20, 21]);
+  });
+
   it('judges a retried run by its last outcome', async () => {
     await fill(1, 2);
     const [first, second] = end('succeeded', 'failed');

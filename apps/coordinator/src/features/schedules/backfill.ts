@@ -44,7 +44,7 @@ export async function backfill(
   const { firstMs, lastMs } = period;
   const covered =
     missing &&
-    (await coveredTimes(archive, { schedule: record, times: times.of(record), period, params: params ?? {} }));
+    (await coveredTimes(archive, { schedule: record, times: times.of(record), period, params: params ?? {}, nowMs }));
   const result: BackfillResult = { fired: 0, skipped: 0, ...(covered && countCoverage(covered.values())) };
   const perCommand = Math.ceil(MAX_FIRINGS_PER_COMMAND / firingWeight(spec.job));
   let next = dueTimes.next(firstMs - 1);

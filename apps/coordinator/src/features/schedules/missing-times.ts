@@ -2,7 +2,7 @@
 import type { NominalTimes } from '@synod/base';
 import { readPeriod } from '@synod/cron';
 import type { Period } from '@synod/cron';
-import { FINAL_JOB_STATES } from '@synod/jobs';
+import { FINAL_JOB_STATES, ON_TIME_MS } from '@synod/jobs';
 import type { Firing, JobRecord, ScheduleRecord } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { NotKept } from '../../api/not-kept.js';
@@ -26,6 +26,7 @@ export interface MissingQuery {
   readonly period: Period;
   /** The values that the caller gave for the schedule's parameters. */
   readonly params: Readonly<Record<string, string>>;
+  readonly nowMs: number;
 }
 
 /** A run is submitted after the time that it is for, unless clocks differ or it ran earlier on the same day. */
@@ -38,6 +39,7 @@ const EARLY_RUN_MS = 2 * 86_400_000;
 export async function coveredTimes(archive: RunArchive, query: MissingQuery): Promise<ReadonlyMap<number, Coverage>> {
   const { firstMs, lastMs } = query.period;
   const covered = new Map<number, Coverage>();
+  for (const timeMs of timesLeftToTimer(query)) covered.set(timeMs, 'unfinished');
   /** For each time with an unsuccessful run, when the last such run was submitted. */
   const failedAtMs = new Map<number, number>();
   for await (const runs of archive.since(Math.max(0, firstMs - EARLY_RUN_MS))) {
@@ -60,6 +62,20 @@ export async function coveredTimes(archive: RunArchive, query: MissingQuery): Pr
     timeMs = query.times.next(timeMs);
   }
   return covered;
+}
+
+/** Yields the past times in the period that the timer is still going to fire, for example after their jitter. */
+function* timesLeftToTimer({ schedule, times, period, params, nowMs }: MissingQuery): Iterable<number> {
+  const { paused, decidedThroughMs, spec } = schedule;
+  const usesDefaults = (spec.params ?? []).every(
+    (it) => !Object.hasOwn(params, it.name) || params[it.name] === it.default,
+  );
+  if (paused || !usesDefaults) return;
+  let timeMs = times.next(Math.max(period.firstMs - 1, decidedThroughMs, nowMs - spec.jitterMs - ON_TIME_MS));
+  while (timeMs !== undefined && timeMs <= period.lastMs) {
+    yield timeMs;
+    timeMs = times.next(timeMs);
+  }
 }
 
 function coverageOf({ state, cancelRequested }: JobRecord): Coverage | undefined {

@@ -28,6 +28,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
+import { KeyedLock } from './keyed-lock.js';
 import { refuseDroppedFields } from './older-edits.js';
 import { runArchive } from './run-archive.js';
 import type { RunArchiveSources } from './run-archive.js';
@@ -57,6 +58,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
     modules.propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   const change = async (command: Command, call: CallContext) =>
     expectReply(await propose(command, call), 'scheduleChanged');
+  const missingLock = new KeyedLock();
   return defineRpcs({
     setSchedule: {
       permission: SUBMIT,
@@ -220,17 +222,21 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
       },
       handler: unary(async (request, call) => {
         const query = backfillScheduleFromWire(request);
-        await reads.pass(leaderWaitMs(call.remainingMs));
-        const record = requireSchedule(modules, query.scheduleId);
-        checkSpec(call, record.spec.job);
-        requireTiming(record, 'backfill');
-        const { times } = modules;
-        const archive = runArchive(modules, record, call);
-        return backfill(
-          { view, times, archive, nowMs: wallMs(), propose: (command) => propose(command, call) },
-          record,
-          query,
-        );
+        const run = async () => {
+          await reads.pass(leaderWaitMs(call.remainingMs));
+          const record = requireSchedule(modules, query.scheduleId);
+          checkSpec(call, record.spec.job);
+          requireTiming(record, 'backfill');
+          const { times } = modules;
+          const archive = runArchive(modules, record, call);
+          return backfill(
+            { view, times, archive, nowMs: wallMs(), propose: (command) => propose(command, call) },
+            record,
+            query,
+          );
+        };
+        // A request for the missing times must see the runs that an earlier such request is about to create.
+        return query.missing ? missingLock.run(query.scheduleId, run) : run();
       }),
     },
 
