@@ -31,9 +31,9 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     .summary('retry a finished job, or start a waiting job now')
     .description(
       'Runs a job again under the same id; attempt numbers continue. A job that is waiting for its start time or ' +
-        'its next retry becomes ready at once. A finished run of a schedule waits for its turn, and a run that is ' +
-        'waiting for its turn starts beside the others. Of a workflow, an array or a step with items, only what did not ' +
-        'succeed runs again, unless everything succeeded.',
+        'its next retry becomes ready at once. A finished run of a schedule waits for its turn, even if you retry it ' +
+        'again. A run that is waiting for its first turn starts beside the others. Of a workflow, an array or a step ' +
+        'with items, only what did not succeed runs again, unless everything succeeded.',
     )
     .argument('<id>', 'id of the job')
     .option(...IF_REVISION);
@@ -53,8 +53,10 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     if (spec.broadcast === true && parent === undefined && before.finishedAtMs !== undefined) {
       session.note(`a retry goes to the same workers; to reach those that match now, use: synod job resubmit ${jobId}`);
     }
-    if (before.waitReason === 'overlap') session.note(`job ${jobId} starts beside the other runs of its schedule`);
     const waits = await turnNotice(session, before);
+    if (before.waitReason === 'overlap' && waits === undefined) {
+      session.note(`job ${jobId} starts beside the other runs of its schedule`);
+    }
     await session.show({ jobId }, () => waits ?? `job ${jobId} is ready to run\n`);
   });
 }

@@ -41,8 +41,10 @@ export function JobActions({ job }: { job: Job }) {
       <p>Its payload, its output and its child jobs are removed too. This can't be undone.</p>
     </Dialog>
   );
+  const isRetryAwaitingTurn = job.waitReason === 'overlap' && job.retriedAtMs !== undefined;
   const canRunNow =
     state === 'waiting' &&
+    !isRetryAwaitingTurn &&
     job.waitReason !== undefined &&
     job.waitReason !== 'signal' &&
     job.waitReason !== 'uniqueKey';

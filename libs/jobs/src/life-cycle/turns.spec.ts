@@ -182,6 +182,17 @@ describe('a regular run during a backfill', () => {
     ]);
   });
 
+  describe.each([ID, 'neighbour'])('of the schedule %s', (scheduleId) => {
+    it.each(['cluster', 'queue'])('is not skipped because the backfill has filled the %s, but the next is', (full) => {
+      const runs = new Runs({ overlap: 'bufferAll' }, undefined, full === 'cluster' ? { maxUnfinishedJobs: 2 } : {});
+      const settings = { ...NO_QUEUE_SETTINGS, ...(full === 'queue' && { maxUnfinished: 1 }) };
+      runs.command({ type: 'setQueue', queue: 'default', ifRevision: undefined, settings });
+      runs.command({ type: 'setSchedule', scheduleId: 'neighbour', spec: aScheduleSpec(), paused: false });
+      runs.backfill(3, { scheduleId, revision: runs.machine.schedule(scheduleId)?.revision ?? 0 });
+      expect([runs.fire(), runs.fire()]).toEqual([expect.stringMatching(/^j/), 'tooManyJobs']);
+    });
+  });
+
   it('does not hold up the backfill if the schedule allows overlap', () => {
     const runs = new Runs({ overlap: 'allowAll' });
     const regular = runs.fire();
@@ -209,6 +220,13 @@ describe('a regular run during a backfill', () => {
     const regular = runs.fire();
     expect(runs.turns()).toEqual(oneByOne(first, regular, second));
   });
+});
+
+it('a run that waits for its first turn starts beside the others if the user retries it', () => {
+  const runs = new Runs();
+  const [first, second = ''] = runs.backfill(3);
+  runs.retry(second);
+  expect(runs.active).toEqual([first, second]);
 });
 
 describe('a backfill with maxRunning', () => {
@@ -293,11 +311,11 @@ describe('retried runs', () => {
     expect(runs.turns()).toEqual(oneByOne(...failed));
   });
 
-  it('start beside the active run if the user retries them again while they wait', () => {
+  it('keep waiting if the retry is repeated', () => {
     const runs = new Runs();
     const failed = runs.failedRuns(2);
     for (const jobId of [...failed, ...failed.slice(1)]) runs.retry(jobId);
-    expect(runs.active).toEqual(failed);
+    expect(runs.turns()).toEqual(oneByOne(...failed));
   });
 
   const workflow = aSpec(aWorkflow(aStep('a')));

@@ -22,6 +22,14 @@ export function mustAwaitTurn(state: JobsState, { firing }: JobEntry): boolean {
   return !allowsOverlap(state, firing.scheduleId) && !isTurnFree(state, firing.scheduleId, 'makeUp');
 }
 
+/**
+ * Whether a run has been retried and still waits for its turn. Retrying it again only repeats that request, for example
+ * after a lost reply, and doesn't ask for an overlap.
+ */
+export function isRetryAwaitingTurn({ waitReason, retriedAtMs }: JobEntry): boolean {
+  return waitReason === 'overlap' && retriedAtMs > 0;
+}
+
 /** Returns the waiting run that may start now, if there is one. */
 export function nextInTurn(state: JobsState, scheduleId: string): JobEntry | undefined {
   const next = firstInLine(state, scheduleId);

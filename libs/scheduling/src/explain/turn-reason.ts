@@ -11,9 +11,19 @@ export function turnReason(view: JobsView, job: JobRecord): PendingReason {
   return {
     code: 'overlap',
     message: `it waits for its turn: ${ruleOf(view, job, scheduleId)}, and ${ahead} ahead of it${orderOf(view, job, active)}`,
-    remedy: `wait for it, or start this one beside it: synod job retry ${job.jobId}`,
+    remedy: remedyOf(view, job, scheduleId, active),
     untilMs: undefined,
   };
+}
+
+function remedyOf(view: JobsView, job: JobRecord, scheduleId: string, [firstId]: readonly string[]): string {
+  // A second retry doesn't start a run that has been retried already.
+  const remedy = job.retriedAtMs
+    ? 'wait for it'
+    : `wait for it, or start this one beside it: synod job retry ${job.jobId}`;
+  const first = firstId === undefined ? undefined : view.job(firstId);
+  const isBehindRegularRun = laneOf(job) === 'makeUp' && first !== undefined && laneOf(first) === 'regular';
+  return isBehindRegularRun ? `${remedy}; if regular runs leave no gap: synod schedule pause ${scheduleId}` : remedy;
 }
 
 function ruleOf(view: JobsView, job: JobRecord, scheduleId: string): string {

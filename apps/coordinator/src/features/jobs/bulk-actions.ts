@@ -145,6 +145,8 @@ export function bulkRpcs(modules: BulkModules) {
           startsWithOldest: true,
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
           refusal({ jobId, spec, waitReason }) {
+            // A filter for waiting jobs would otherwise start all runs of a backfill at once.
+            if (waitReason === 'overlap') return 'it waits for its turn in its schedule: see synod job explain';
             const refusal =
               waitReason === 'signal'
                 ? ({ code: 'jobAwaitsSignal', jobId } as const)

@@ -133,8 +133,8 @@ export class TurnChecker {
         run.waits = true;
         return this.count(`waitedForTurn ${run.kind}`);
       case 'jobReady':
-        // Retrying a run that waits is how a user asks to start it beside the others.
-        if (run.waits && requests.retried.has(jobId)) run.limit = Infinity;
+        // Retrying a run that waits for its first turn is how a user asks to start it beside the others.
+        if (run.waits && run.kind !== 'retry' && requests.retried.has(jobId)) run.limit = Infinity;
         else if (run.waits) this.checkTurn(jobId, run);
         run.waits = false;
         return;

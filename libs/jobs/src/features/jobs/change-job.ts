@@ -16,6 +16,7 @@ import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } fr
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import { changedSpec } from '../../life-cycle/changed-spec.js';
 import { endWait, releaseUniqueKey, reopenJob } from '../../life-cycle/transitions.js';
+import { isRetryAwaitingTurn } from '../../life-cycle/turns.js';
 import { correctWorkflow, isCorrectionOf } from '../workflows/correct-workflow.js';
 import { keepBundlesOfRun } from '../schedules/keep-runs.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
@@ -36,6 +37,7 @@ export function retryJob(
   if ('type' in job) return job;
   if (job.waitReason === 'signal') return awaitsSignal(job);
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
+  if (isRetryAwaitingTurn(job)) return changed(job);
   if (job.state === 'waiting') {
     const refused = waitProperties(job.waitReason).waitsOnlyForKey ? refuseTakenKey(state, job.terms) : undefined;
     if (refused !== undefined) return refused;
