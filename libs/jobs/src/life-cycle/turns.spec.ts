@@ -189,7 +189,11 @@ describe('a regular run during a backfill', () => {
       runs.command({ type: 'setQueue', queue: 'default', ifRevision: undefined, settings });
       runs.command({ type: 'setSchedule', scheduleId: 'neighbour', spec: aScheduleSpec(), paused: false });
       runs.backfill(3, { scheduleId, revision: runs.machine.schedule(scheduleId)?.revision ?? 0 });
-      expect([runs.fire(), runs.fire()]).toEqual([expect.stringMatching(/^j/), 'tooManyJobs']);
+      for (const by of ['timer', 'trigger', 'webhook'] as const) {
+        const jobId = runs.fire(by);
+        expect([jobId, runs.fire(by)]).toEqual([expect.stringMatching(/^j/), 'tooManyJobs']);
+        runs.cancel(jobId);
+      }
     });
   });
 

@@ -120,11 +120,11 @@ function applyOverlapPolicy(
   entry: EntryContext,
   schedule: ScheduleEntry,
   lane: RunLane | undefined,
-  { origin, overlap, inputs, maxRunning }: WantedFiring,
+  { overlap, inputs, maxRunning }: WantedFiring,
 ): FiringReason {
   const { schedules } = state;
   const { scheduleId } = schedule;
-  const run = { scheduleId, origin, lane, spec: specOfRun(schedule, inputs) };
+  const run = { scheduleId, lane, spec: specOfRun(schedule, inputs) };
   if (!hasRoomInCluster(state, run)) return 'tooManyJobs';
   const isAlone = schedules.unfinishedCount(scheduleId, lane) === 0;
   // A run that replaces the schedule's other jobs makes its own room in a queue that is at its cap.

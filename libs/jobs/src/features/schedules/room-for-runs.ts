@@ -1,14 +1,13 @@
 // Decides whether the cluster and the queues have room for a new run of a schedule. Make-up runs, such as a backfill, can
 // fill any limit, and that must not cost a regular run (ADR 0055).
 import type { JobsState } from '../../model/jobs-state.js';
-import type { FiringOrigin, JobSpec } from '../../model/records/job.js';
+import type { JobSpec } from '../../model/records/job.js';
 import type { RunLane } from '../../model/records/run-lanes.js';
 import { refuseNewJob } from '../backlog/limits.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 
 export interface NewRun {
   readonly scheduleId: string;
-  readonly origin: FiringOrigin;
   /** Undefined below feature level 13. */
   readonly lane: RunLane | undefined;
   readonly spec: JobSpec;
@@ -26,12 +25,9 @@ export function hasRoomInQueues(state: JobsState, run: NewRun): boolean {
   return mayExceedLimits(state, run) && hasMakeUpRunsIn(state, spec.queue);
 }
 
-/**
- * Whether the run may exceed a limit that make-up runs help to fill. That holds for at most one run of each schedule, and
- * only for the timer's, because whoever sends a trigger or a webhook learns of a skip and can try again.
- */
-function mayExceedLimits({ schedules }: JobsState, { scheduleId, origin, lane }: NewRun): boolean {
-  return lane === 'regular' && origin === 'timer' && schedules.unfinishedCount(scheduleId, lane) === 0;
+/** Whether the run may exceed a limit that make-up runs help to fill. Each schedule has at most one such run. */
+function mayExceedLimits({ schedules }: JobsState, { scheduleId, lane }: NewRun): boolean {
+  return lane === 'regular' && schedules.unfinishedCount(scheduleId, lane) === 0;
 }
 
 function hasMakeUpRunsIn({ schedules }: JobsState, queue: string): boolean {
