@@ -8,7 +8,7 @@ import type { Finding } from './findings.js';
 import { inspectCheckout } from './inspect-checkout.js';
 import { type ContentFindings, inspectContents } from './inspect-contents.js';
 
-/** What is known about a bundle before any job uses it. */
+/** A bundle's entries, its ignored files and the findings about its contents. None of them depends on a job. */
 export interface Inspection extends ContentFindings, Pick<PackedBundle, 'entries' | 'ignored'> {}
 
 /** Linux follows at most this many links in one path. */

@@ -17,7 +17,7 @@ export const MAX_EXTRA_SLOTS = 64;
 /** What a worker offers beyond its capacity. */
 export interface ExtraSlots {
   readonly count: number;
-  /** The only handlers for which the worker takes jobs meanwhile, sorted. */
+  /** The sorted names of the only handlers for which the worker takes jobs while it has extra slots. */
   readonly handlers: readonly string[];
 }
 

@@ -1,7 +1,7 @@
 import { backfillScheduleFromWire } from '@synod/contracts';
 import { featureLabels, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobRecord, ScheduleRecord } from '@synod/jobs';
-import type { CallContext } from '@synod/rpc';
+import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { MemoryHistoryStore } from '@synod/storage';
 import { VirtualClock } from '@synod/testkit';
 import { services } from '@synod/wire';
@@ -9,6 +9,8 @@ import type { WireBackfillScheduleRequestInput, WireScheduleSpecInput } from '@s
 import type { HistoryHorizon } from '../../kernel/history/history-horizons.js';
 import { DEFAULT_HISTORY_LIMITS, History } from '../../kernel/history/history.js';
 import { quiet, TestState } from '../../testing/basics.spec-support.js';
+import { bulkRpcs } from '../jobs/bulk-actions.js';
+import type { BulkModules } from '../jobs/bulk-actions.js';
 import { backfill } from './backfill.js';
 import { runArchive } from './run-archive.js';
 import { ScheduleTimes } from './schedule-times.js';
@@ -197,4 +199,17 @@ describe('a backfill with maxRunning', () => {
       await expect(fill(1, 5, changes)).rejects.toMatchObject({ facts: { violations: [{ field: 'max_running' }] } });
     },
   );
+});
+
+describe('a bulk retry of waiting jobs', () => {
+  it('skips the runs of a backfill that wait for their turn', async () => {
+    await fill(1, 3);
+    const { RetryJobs } = services.JobService.service;
+    const request = RetryJobs.requestSerialize({ filter: { states: ['JOB_STATE_WAITING'] }, dryRun: true });
+    const modules = { view: state.machine, reads: { pass: () => Promise.resolve() } } as unknown as BulkModules;
+    const { handle } = bulkRpcs(modules).retryJobs.handler as UnaryHandler<unknown, unknown>;
+    const response = await handle(RetryJobs.requestDeserialize(request), { ...CALL, remainingMs: Infinity });
+    const skipped = { reason: expect.stringContaining('waits for its turn') as string };
+    expect(response).toMatchObject({ result: { jobIds: [], skipped: [skipped, skipped] } });
+  });
 });

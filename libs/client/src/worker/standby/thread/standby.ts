@@ -21,7 +21,10 @@ const HEARTBEATS_AFTER_MS = 200;
 const HEARTBEATS_LINGER_MS = 3_000;
 /** How long a block lasts before this thread takes over the session. The main thread's session survives shorter blocks. */
 const TAKE_OVER_AFTER_MS = 2_000;
-/** How long a block lasts before waiting attempts are given back, which leaves a lost attempt in each job's record. */
+/**
+ * How long the event loop is blocked before the thread gives back the attempts that have not started. Each of them then
+ * shows as a lost attempt in its job's record.
+ */
 const GIVE_BACK_AFTER_MS = 4_000;
 /** The minimum time between opening a session and, if that session breaks, opening the next one. */
 const REOPEN_MS = 500;
