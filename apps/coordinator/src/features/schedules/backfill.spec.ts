@@ -17,7 +17,7 @@ import { ScheduleTimes } from './schedule-times.js';
 import { setScheduleCommand } from './set-schedule.js';
 
 const { SetSchedule, BackfillSchedule } = services.ScheduleService.service;
-const CALL = { signal: new AbortController().signal } as CallContext;
+const CALL = { remainingMs: Infinity, signal: new AbortController().signal } as CallContext;
 const dayMs = (day: number) => Date.UTC(2026, 2, day);
 
 let state: TestState;
@@ -208,7 +208,7 @@ describe('a bulk retry of waiting jobs', () => {
     const request = RetryJobs.requestSerialize({ filter: { states: ['JOB_STATE_WAITING'] }, dryRun: true });
     const modules = { view: state.machine, reads: { pass: () => Promise.resolve() } } as unknown as BulkModules;
     const { handle } = bulkRpcs(modules).retryJobs.handler as UnaryHandler<unknown, unknown>;
-    const response = await handle(RetryJobs.requestDeserialize(request), { ...CALL, remainingMs: Infinity });
+    const response = await handle(RetryJobs.requestDeserialize(request), CALL);
     const skipped = { reason: expect.stringContaining('waits for its turn') as string };
     expect(response).toMatchObject({ result: { jobIds: [], skipped: [skipped, skipped] } });
   });
