@@ -1,7 +1,7 @@
 # An on-failure job can be an HTTP request, here to a webhook.
 exec: 'exit 3'
 onFailure:
-  http: { url: '$URL/failed', method: POST, body: 'the backup failed' }
+  http: { url: 'http://your-server.example/failed', method: POST, body: 'the backup failed' }
 labels: { example: tells-a-hook }
 ---
 # A job that expires also triggers its on-failure job.

@@ -3,5 +3,5 @@ exec: 'for i in $(seq 1 2000); do echo "line $i"; done; echo "no disk left" >&2;
 labels: { example: last-lines }
 ---
 # The response to an HTTP request is the job's result.
-http: { url: '$URL/answer', expectStatus: [201] }
+http: { url: 'http://your-server.example/answer', expectStatus: [201] }
 labels: { example: result }

@@ -11,7 +11,7 @@ export function withEndlessGrace(text: string): string {
   return text.replaceAll('killGrace: 10s', `killGrace: ${String(HANG_LIMIT_MS)}ms`);
 }
 
-/** Runs the job files of `examples/` on a cluster. $OUT becomes a test directory, and $URL a test server. */
+/** Runs the job files of `examples/` on a cluster. $OUT becomes a test directory, and URLs name a test server. */
 export class Examples {
   readonly out: string;
 
@@ -27,7 +27,7 @@ export class Examples {
   file(name: string, alter = (text: string): string => text): string {
     const path = join(this.cluster.directory, name);
     const text = alter(readFileSync(join(EXAMPLES, name), 'utf8'));
-    writeFileSync(path, text.replaceAll('$OUT', this.out).replaceAll('$URL', this.url));
+    writeFileSync(path, text.replaceAll('$OUT', this.out).replaceAll('http://your-server.example', this.url));
     return path;
   }
 

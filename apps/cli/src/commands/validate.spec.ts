@@ -119,7 +119,7 @@ describe('validate', () => {
     );
     expect(names.length).toBeGreaterThan(30);
     for (const name of names) {
-      const text = readFileSync(join(examples, name), 'utf8').replaceAll('$URL', 'http://example.org');
+      const text = readFileSync(join(examples, name), 'utf8');
       const io = cli.freshIo();
       const status = await cli.run('validate', '--strict', write(name, text));
       expect(status === 0 ? '' : io.stderr.text).toBe('');
