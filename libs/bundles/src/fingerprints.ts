@@ -2,7 +2,7 @@ import { createHash } from 'node:crypto';
 
 import { canonicalForm, type Manifest } from './manifest.js';
 
-/** Enough to notice a change. */
+/** How many hexadecimal digits of a file's hash are kept. That is enough to notice a change. */
 const FINGERPRINT_DIGITS = 8;
 
 /**

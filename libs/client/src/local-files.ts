@@ -10,8 +10,8 @@ export interface UploadFilesOptions extends CallOptions {
 }
 
 /**
- * @internal Packs local files, and warns of those that their sender probably doesn't intend. The library for that is loaded on demand, so that programs without files start without
- * it.
+ * @internal Packs local files, and warns of those that their sender probably doesn't intend to send. The bundles
+ * library is loaded on demand, so that programs without files start without it.
  */
 export async function packFiles(
   paths: readonly string[],

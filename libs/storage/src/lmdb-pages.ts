@@ -8,7 +8,7 @@ export const MAGIC = 0xbeefc0de;
 export const PAGE_SIZES = [4096, 8192, 16384, 32768, 65536];
 export const PAGE_HEADER_BYTES = 24;
 export const NODE_HEADER_BYTES = 8;
-/** The bytes at the start of a meta page that hold its header and all of its fields. */
+/** How many bytes of a meta page are in use: the page header and the meta record. */
 export const META_BYTES = 168;
 export const TREE_DESCRIPTION_BYTES = 48;
 export const NO_PAGE = 0xffff_ffff_ffff_ffffn;

@@ -2087,7 +2087,10 @@ export interface RetryPlan {
   readonly outdatedSteps: readonly OutdatedStep[];
   /** The parameters that the corrected definition adds, removes or gives another value. */
   readonly changedParams: readonly string[];
-  /** The steps that keep a success, or items that succeeded, from before those parameters changed. */
+  /**
+   * The steps that succeeded, wholly or for some items, with the old values of `changedParams`, and keep those
+   * results.
+   */
   readonly keptWithEarlierValues: readonly string[];
   /** The `wait` steps whose approval stands. */
   readonly keptApprovals: readonly string[];

@@ -45,7 +45,7 @@ export class Availability {
     this.update();
   }
 
-  /** Call this before sending the report of a loss that must not count against its job. */
+  /** Call this before reporting a lost attempt that must not count towards its job's `maxLostAttempts`. */
   givingBack(fencingToken: string): void {
     this.givenBack.add(fencingToken);
     this.update();
@@ -69,7 +69,7 @@ export class Availability {
     if (session.isOpen && this.capacity !== this.advertisedCapacity) session.renew();
   }
 
-  /** The protocol has no capacity of 0. */
+  /** The capacity to advertise. The protocol needs at least 1, so a worker without a usable slot drains instead. */
   private get capacity(): number {
     return Math.max(1, this.modules.queue.usableCapacity);
   }

@@ -21,8 +21,8 @@ type Ending = 'killed' | 'failed';
  * Recognizes failures that were caused by stopping the worker. systemd and Ctrl-C signal all of a worker's processes,
  * so a handler's subprocess dies, and the handler throws, possibly before the program has called `stop`.
  *
- * An error need not say how the subprocess ended, so this class also observes all subprocesses of the process. It can't
- * tell whose they are. In doubt, a job that has really failed runs once more, which is better than losing a job.
+ * An error need not say how the subprocess ended, so this class also observes all subprocesses of the process. Any of them
+ * may have served the handler. In doubt, a job that has really failed runs once more, which is better than losing a job.
  */
 export class Interruptions {
   private stoppingSinceMs: number | undefined;

@@ -54,8 +54,7 @@ function warnIfDropped(context: HandlerContext, validated: Validated, checkedFie
   if (checkedFields.size >= MAX_CHECKED_FIELDS) return;
   const fields = missingFields(validated).filter((field) => !checkedFields.has(field));
   if (fields.length === 0) return;
-  // A context that a test has built may have no spec.
-  const { handler = '', secretPayload = false } = (context as Partial<HandlerContext>).spec?.handler ?? {};
+  const { handler = '', secretPayload = false } = taskOf(context);
   // The keys of a secret payload are secret too.
   if (secretPayload) return;
   for (const field of fields) checkedFields.add(field);
@@ -78,10 +77,15 @@ function readPayload(context: HandlerContext): { readonly payloadText: string; r
 function warnIfRounded(context: HandlerContext, payloadText: string): void {
   const rounded = roundedNumbersIn(payloadText);
   if (rounded.length === 0) return;
-  const { handler = '', secretPayload = false } = context.spec.handler ?? {};
+  const { handler = '', secretPayload = false } = taskOf(context);
   // The keys of a secret payload are secret too.
   const place = placeInHandler(secretPayload ? 'a number in the secret payload' : 'payload', handler);
   warnOfRoundedNumbers(place, secretPayload ? [[]] : rounded, 'context.payloadText');
+}
+
+/** Returns the handler task of the context's job. A context that a test has built may have no spec. */
+function taskOf({ spec }: Partial<HandlerContext>): { readonly handler?: string; readonly secretPayload?: boolean } {
+  return spec?.handler ?? {};
 }
 
 function payloadOf<Payload>(validation: PayloadVerdict<Payload>, context: HandlerContext): Payload {

@@ -124,10 +124,12 @@ describe('a regular run during a backfill', () => {
 
   it.each(ONE_AT_A_TIME)('takes turns with the triggers for other days under %s', (overlap) => {
     const runs = new Runs({ overlap });
-    const [first, second] = ['2023-01-01', '2023-01-02'].map((date) => {
+    const triggerFor = (date: string) => {
       runs.command({ type: 'triggerSchedule', scheduleId: ID, date, today: '2023-11-14' });
       return runs.record.ledger.at(-1)?.jobId;
-    });
+    };
+    const first = triggerFor('2023-01-01');
+    const second = triggerFor('2023-01-02');
     const regular = runs.fire();
     expect(runs.turns()).toEqual(oneByOne(first, regular, second));
   });

@@ -667,7 +667,7 @@ export const comments: Readonly<Record<string, string>> = {
   "RetryPlan.partialSteps": "Those of `steps` that run only some of their items again.",
   "RetryPlan.outdatedSteps": "Those of `steps` whose outcome doesn't hold for the corrected definition.",
   "RetryPlan.changedParams": "The parameters that the corrected definition adds, removes or gives another value.",
-  "RetryPlan.keptWithEarlierValues": "The steps that keep a success, or items that succeeded, from before those parameters changed.",
+  "RetryPlan.keptWithEarlierValues": "The steps that succeeded, wholly or for some items, with the old values of `changed_params`, and keep those results.",
   "RetryPlan.keptApprovals": "The `wait` steps whose approval stands.",
   "RetryPlan.keptFailures": "The steps that stay failed or cancelled, so that the workflow can't succeed with this retry.",
   "OutdatedStep": "A step that is decided again because something that it depends on has changed.",

@@ -1547,7 +1547,8 @@ class RetryPlan:
     changed_params: Sequence[str] = dataclasses.field(default_factory=list)
     """The parameters that the corrected definition adds, removes or gives another value."""
     kept_with_earlier_values: Sequence[str] = dataclasses.field(default_factory=list)
-    """The steps that keep a success, or items that succeeded, from before those parameters changed."""
+    """The steps that succeeded, wholly or for some items, with the old values of `changed_params`, and keep
+    those results."""
     kept_approvals: Sequence[str] = dataclasses.field(default_factory=list)
     """The `wait` steps whose approval stands."""
     kept_failures: Sequence[str] = dataclasses.field(default_factory=list)

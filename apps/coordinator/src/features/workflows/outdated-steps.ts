@@ -1,13 +1,11 @@
+import { stepsReadBy } from '@synod/contracts';
 import {
   ChildrenEntry,
   ChildStates,
-  comparisonsOf,
   decideStep,
   graphOf,
   keepsItems,
   PARAMETERS_ROOT,
-  parseCondition,
-  parseResultPath,
   readUnitsOf,
   stepSpec,
   visibleLabels,
@@ -152,7 +150,7 @@ export class OutdatedSteps {
     }
     for (const [step, approval] of skipped) {
       const needed = Object.keys(step.needs).filter((name) => ['ran', 'failed'].includes(step.needs[name] ?? ''));
-      const read = namesReadBy(step);
+      const read = stepsReadBy(step.when, step.forEach);
       for (const name of [...read, ...needed]) {
         const index = indexOf.get(name);
         if (index === undefined) continue;
@@ -182,15 +180,7 @@ function stepAt({ steps }: ChildrenEntry, index: number): Step {
  */
 function mayBeDecidedDifferently(before: Step, after: Step): boolean {
   if (before.when !== after.when || !isSame(sortedEntries(before.needs), sortedEntries(after.needs))) return true;
-  return namesReadBy(after).includes(PARAMETERS_ROOT);
-}
-
-/** Returns the first word of each path in the step's `when` and `forEach`: the name of a step, or `params`. */
-function namesReadBy({ when, forEach }: Step): readonly string[] {
-  const condition = when === undefined ? undefined : parseCondition(when);
-  const comparisons = condition === undefined || condition.kind === 'invalid' ? [] : comparisonsOf(condition);
-  const list = parseResultPath(forEach ?? '');
-  return [...comparisons, ...(list === undefined ? [] : [list])].map(({ step }) => step);
+  return stepsReadBy(after.when, after.forEach).includes(PARAMETERS_ROOT);
 }
 
 function sortedEntries(map: Readonly<Record<string, unknown>>): readonly unknown[] {

@@ -24,7 +24,7 @@ const WEBHOOK_KEY = 'the-key-of-the-webhook';
 /** How long a client waits to be sure that a timed-out request can no longer take effect. */
 const FORGOTTEN_MS = 5_000;
 
-/** What the user of one schedule has at hand. */
+/** The API client and the helpers with which a simulated user acts on one schedule. */
 interface Scene {
   readonly api: ApiClient;
   readonly random: SeededRandom;

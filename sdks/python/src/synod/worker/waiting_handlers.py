@@ -24,7 +24,7 @@ class ExtraSlots(NamedTuple):
 
     size: int
     handlers: list[str]
-    """The only handlers for which the worker takes jobs meanwhile, sorted."""
+    """The sorted names of the only handlers for which the worker takes jobs while it has extra slots."""
 
 
 class WaitingHandlers:

@@ -33,7 +33,7 @@ export function openGrpcStream(call: GrpcCall): GrpcStream {
   const noteStatus = (headers: IncomingHttpHeaders): void => {
     if (headers['grpc-status'] !== undefined) status = Number(headers['grpc-status']);
   };
-  // Every error is followed by the stream's `close` event.
+  // Errors can be ignored here, because the stream's `close` event follows each one and ends the call.
   connection.on('error', () => undefined);
   stream.on('error', () => undefined);
   stream.on('response', noteStatus);
