@@ -2,31 +2,32 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecTaskSpec, Job, JobSpec, StepSpec } from '@synod/client';
 import { ImageRegistry } from '../harness/image-registry.js';
-import { BUSYBOX_IMAGE, podmanMissing, TestPodman } from '../harness/podman.js';
+import { ENGINE_CLIENTS, engineMissing, startEngine } from '../harness/engines.js';
+import { BUSYBOX_IMAGE, type TestEngine } from '../harness/test-engine.js';
 import { LocalCluster, until, untilPasses } from '../index.js';
 
 const KEY = '-----BEGIN KEY-----\nc2VjcmV0LWxpbmUtb25l\n-----END KEY-----';
 const USER_IMAGE = 'localhost/busybox:user';
 
-const missing = podmanMissing();
+const missing = engineMissing();
 if (missing !== undefined) process.stderr.write(`skipped: commands in containers: ${missing}\n`);
 
 const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toString();
 
 // The jobs of w1 run as root, and those of w2 as nobody.
-(missing === undefined ? describe : describe.skip).each(['podman', 'docker'])('a command run by %s', (engine) => {
-  let podman: TestPodman;
+(missing === undefined ? describe : describe.skip).each(ENGINE_CLIENTS)('a command run by %s', (client) => {
+  let engine: TestEngine;
   let registry: ImageRegistry;
   let digest: string;
   let cluster: LocalCluster;
-  const path = (name: string) => join(podman.directory, name);
+  const path = (name: string) => join(engine.directory, name);
 
   beforeAll(async () => {
-    podman = await TestPodman.start();
-    await podman.addImage(USER_IMAGE, 'USER nobody', 'WORKDIR /tmp', 'ENTRYPOINT ["echo", "entry"]', 'CMD ["default"]');
-    if (engine === 'docker') await podman.serveDocker();
+    engine = await startEngine(client);
+    await engine.addImage(USER_IMAGE, 'USER nobody', 'WORKDIR /tmp', 'ENTRYPOINT ["echo", "entry"]', 'CMD ["default"]');
     registry = await ImageRegistry.start();
-    digest = registry.publish('app', podman.busyboxTar, { Env: ['PATH=/bin', 'ORIGIN=registry'] });
+    await engine.reach(registry.address);
+    digest = registry.publish('app', engine.busyboxTar, { Env: ['PATH=/bin', 'ORIGIN=registry'] });
     for (const name of ['secrets', 'data', 'files/lib', 'login']) mkdirSync(path(name), { recursive: true });
     writeFileSync(path('secrets/key'), KEY, { mode: 0o600 });
     writeFileSync(path('files/lib/input'), 'from a bundle\n');
@@ -39,8 +40,8 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     cluster = await LocalCluster.start({
       coordinators: 1,
       agents: 2,
-      agentWrapper: [...podman.wrapper, `DOCKER_CONFIG=${path('login')}`],
-      argsOf: (id) => (id === 'c1' ? [] : [`--containers=${engine}`, `--labels=name=${id}`, ...(args[id] ?? [])]),
+      agentWrapper: [...engine.wrapper, `DOCKER_CONFIG=${path('login')}`],
+      argsOf: (id) => (id === 'c1' ? [] : [`--containers=${client}`, `--labels=name=${id}`, ...(args[id] ?? [])]),
     });
   });
 
@@ -51,7 +52,7 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
   afterAll(async () => {
     await cluster.stop();
     await registry.stop();
-    await podman.stop();
+    await engine.stop();
   });
 
   function specOf(task: Partial<ExecTaskSpec>, rest: object = {}, name = 'w1'): JobSpec {
@@ -111,7 +112,7 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
   });
 
   it('is pulled from a private registry with the engine’s login, and fails with the cause without it', async () => {
-    registry.publish('private', podman.busyboxTar);
+    registry.publish('private', engine.busyboxTar);
     registry.login = 'robot:password';
     const task = { command: 'true', image: `${registry.address}/private:latest` };
     const { state, message } = await run(task);
@@ -182,13 +183,13 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     const { jobId } = await cluster.client.submit(specOf({ script, limits }, rest));
     for await (const { data } of cluster.client.logs(jobId, { follow: true }))
       if (text(data).includes('waiting')) break;
-    const [container = ''] = await podman.containers();
+    const [container = ''] = await engine.containers();
     const format = '--format={{.HostConfig.Memory}} {{.HostConfig.CpuQuota}} {{.HostConfig.PidsLimit}}';
-    expect(await podman.podman('inspect', format, container)).toBe('67108864 50000 50');
+    expect(await engine.run('inspect', format, container)).toBe('67108864 50000 50');
     await cluster.client.cancel(jobId);
     const stdout = '0027\n100\nwaiting\ntidied\n';
     expect(summaryOf(await cluster.client.wait(jobId))).toMatchObject({ state: 'cancelled', stdout });
-    expect(await podman.containers()).toEqual([]);
+    expect(await engine.containers()).toEqual([]);
   });
 
   it('keeps running while its agent is restarted', async () => {

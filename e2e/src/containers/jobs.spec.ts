@@ -3,27 +3,29 @@ import { join } from 'node:path';
 import { container, script, workflow, type Job } from '@synod/client';
 import { ImageRegistry } from '../harness/image-registry.js';
 import { FOLLOWED } from '../harness/pages.js';
-import { BUSYBOX_IMAGE, podmanMissing, TestPodman } from '../harness/podman.js';
+import { ENGINE, engineMissing, startEngine } from '../harness/engines.js';
+import { BUSYBOX_IMAGE, type TestEngine } from '../harness/test-engine.js';
 import { ownEnv } from '../harness/processes.js';
 import { SnippetRun } from '../harness/snippets.js';
 import { LocalCluster, ROOT } from '../index.js';
 
-const describeWithPodman = podmanMissing() === undefined ? describe : describe.skip;
+const describeWithEngine = engineMissing() === undefined ? describe : describe.skip;
 
-describeWithPodman('jobs in containers (1 coordinator, 1 agent with Podman)', () => {
-  let podman: TestPodman;
+describeWithEngine('jobs in containers (1 coordinator, 1 agent with an engine)', () => {
+  let engine: TestEngine;
   let registry: ImageRegistry;
   let cluster: LocalCluster;
 
   beforeAll(async () => {
-    [podman, registry] = await Promise.all([TestPodman.start(), ImageRegistry.start()]);
+    [engine, registry] = await Promise.all([startEngine(), ImageRegistry.start()]);
+    await engine.reach(registry.address);
     // The manual and the example name this image.
-    await podman.podman('tag', BUSYBOX_IMAGE, 'docker.io/library/busybox');
-    const flags = () => ['--containers', 'podman', '--secrets', folder('secrets'), '--allow-mounts', folder('shared')];
+    await engine.run('tag', BUSYBOX_IMAGE, 'docker.io/library/busybox');
+    const flags = () => ['--containers', ENGINE, '--secrets', folder('secrets'), '--allow-mounts', folder('shared')];
     cluster = await LocalCluster.create({
       coordinators: 1,
       agents: 1,
-      agentWrapper: podman.wrapper,
+      agentWrapper: engine.wrapper,
       argsOf: (id) => (id === 'w1' ? flags() : []),
     });
     writeFileSync(join(folder('secrets'), 'db-password'), 'from-the-file', { mode: 0o600 });
@@ -34,7 +36,7 @@ describeWithPodman('jobs in containers (1 coordinator, 1 agent with Podman)', ()
 
   afterAll(async () => {
     await cluster.stop();
-    await Promise.all([podman.stop(), registry.stop()]);
+    await Promise.all([engine.stop(), registry.stop()]);
   });
 
   function folder(name: string): string {
@@ -51,7 +53,7 @@ describeWithPodman('jobs in containers (1 coordinator, 1 agent with Podman)', ()
     const line = 'test -f /bin/busybox -a ! -d /usr && tr a-z A-Z; echo warning >&2; exit 3';
     const ran = await cluster.cli([...inBusybox, '--stdin', '--', 'sh', '-c', line], { stdin: 'hello\n' });
     expect(ran).toMatchObject({ status: 3, stdout: 'HELLO\n', stderr: expect.stringContaining('warning') as string });
-    expect(await podman.containers()).toEqual([]);
+    expect(await engine.containers()).toEqual([]);
   });
 
   it('get their script, files, parameters, secrets and mounts', async () => {
@@ -85,7 +87,7 @@ describeWithPodman('jobs in containers (1 coordinator, 1 agent with Podman)', ()
 
   it("pull an image, run its entrypoint in its directory, and record the registry's digest", async () => {
     const config = { Entrypoint: ['sh', '-c', 'echo "$PWD $0"'], Cmd: ['default'], WorkingDir: '/etc' };
-    const digest = registry.publish('app', podman.busyboxTar, config);
+    const digest = registry.publish('app', engine.busyboxTar, config);
     const image = `${registry.address}/app`;
     const pulled = await ended(cluster.client.submit({ exec: container(image) }));
     expect(pulled).toMatchObject({ state: 'succeeded', attempts: [{ imageDigest: digest }] });

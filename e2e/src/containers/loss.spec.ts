@@ -4,7 +4,8 @@ import { join } from 'node:path';
 import type { JobSpec } from '@synod/client';
 import { EngineFaults } from '../harness/engine-faults.js';
 import { hasEnded } from '../harness/pids.js';
-import { BUSYBOX_IMAGE, podmanMissing, TestPodman } from '../harness/podman.js';
+import { ENGINE_CLIENTS, engineMissing, startEngine } from '../harness/engines.js';
+import { BUSYBOX_IMAGE, type TestEngine } from '../harness/test-engine.js';
 import { LocalCluster, until, untilPasses, untilRunning } from '../index.js';
 
 const SHORTEST_MS = 3_000;
@@ -24,13 +25,13 @@ env -i setsid sleep 600 &
 : > /shared/started
 until [ -e /shared/finish ]; do sleep 0.2; done`;
 
-const missing = podmanMissing();
+const missing = engineMissing();
 if (missing !== undefined) process.stderr.write(`skipped: containers of lost workers: ${missing}\n`);
 
 // Jobs start on w1, and move to w2, which has another engine. w3 shares w1's engine, and runs one job all the time.
-(missing === undefined ? describe : describe.skip).each(['podman', 'docker'])('one live holder, with %s', (engine) => {
-  let podman: TestPodman;
-  let otherPodman: TestPodman;
+(missing === undefined ? describe : describe.skip).each(ENGINE_CLIENTS)('one live holder, with %s', (client) => {
+  let engine: TestEngine;
+  let otherEngine: TestEngine;
   let faults: EngineFaults;
   let cluster: LocalCluster;
   let bystander: Holder;
@@ -41,13 +42,12 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
   }
 
   beforeAll(async () => {
-    [podman, otherPodman] = await Promise.all([TestPodman.start(), TestPodman.start()]);
-    if (engine === 'docker') await Promise.all([podman.serveDocker(), otherPodman.serveDocker()]);
-    faults = new EngineFaults(podman);
-    const shared = join(podman.directory, 'shared');
+    [engine, otherEngine] = await Promise.all([startEngine(client), startEngine(client)]);
+    faults = new EngineFaults(engine);
+    const shared = join(engine.directory, 'shared');
     mkdirSync(shared);
     const agentArgs = (id: string) => [
-      `--containers=${engine}`,
+      `--containers=${client}`,
       `--allow-mounts=${shared}`,
       `--labels=role=${id === 'w3' ? 'bystander' : 'holder'}`,
       '--restart-grace=500ms',
@@ -56,7 +56,7 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
       coordinators: 1,
       agents: 3,
       argsOf: (id) => (id === 'c1' ? [] : agentArgs(id)),
-      agentWrapperOf: (id) => (id === 'w2' ? otherPodman.wrapper : faults.wrapper),
+      agentWrapperOf: (id) => (id === 'w2' ? otherEngine.wrapper : faults.wrapper),
     });
     bystander = await submit({ workerLabels: { role: 'bystander' }, lostAfterMs: 600_000 });
     await untilStarted(bystander);
@@ -72,7 +72,7 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
 
   afterAll(async () => {
     await cluster.stop();
-    await Promise.all([podman.stop(), otherPodman.stop()]);
+    await Promise.all([engine.stop(), otherEngine.stop()]);
   });
 
   async function allowOnly(workerId: 'w1' | 'w2'): Promise<void> {
@@ -81,7 +81,7 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
   }
 
   async function submit(rest: Partial<JobSpec> = {}, given?: string): Promise<Holder> {
-    const directory = given ?? mkdtempSync(join(podman.directory, 'shared', 'job-'));
+    const directory = given ?? mkdtempSync(join(engine.directory, 'shared', 'job-'));
     if (given === undefined) execFileSync('mkfifo', [join(directory, 'pipe')]);
     const mounts = [{ source: directory, target: '/shared', readOnly: false }];
     const { jobId } = await cluster.client.submit({
@@ -115,7 +115,7 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
 
   /** The names of the job's containers on w1's engine, running or not. */
   const containersOf = ({ jobId }: Holder) =>
-    podman.podman('ps', '--all', `--filter=label=synod.job=${jobId}`, '--format={{.Names}}');
+    engine.run('ps', '--all', `--filter=label=synod.job=${jobId}`, '--format={{.Names}}');
 
   const untilRemoved = (holder: Holder) =>
     untilPasses('the container to be removed', async () => expect(await containersOf(holder)).toBe(''));
@@ -188,7 +188,7 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
     ['SIGKILL of the guard', 'lost', () => process.kill(guardPid(), 'SIGKILL')],
   ])('with a frozen engine, %s kills the container, and the attempt ends later', async (_name, state, fail) => {
     const holder = await startOnFirst({ lostAfterMs: 600_000 });
-    const pid = Number(await podman.podman('inspect', '--format={{.State.Pid}}', await containersOf(holder)));
+    const pid = Number(await engine.run('inspect', '--format={{.State.Pid}}', await containersOf(holder)));
     faults.freeze();
     await fail(holder);
     await until('the container to die', () => hasEnded(pid) || undefined);
@@ -202,7 +202,7 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
     faults.set('freezes-after-start');
     const holder = await submit({ startToCloseTimeoutMs: 500, lostAfterMs: 600_000 });
     await untilPasses('the container to be killed', async () => {
-      const status = await podman.podman('inspect', '--format={{.State.ExitCode}}', await containersOf(holder));
+      const status = await engine.run('inspect', '--format={{.State.ExitCode}}', await containersOf(holder));
       expect(Number(status)).toBeGreaterThan(128);
     });
     await untilRunning(cluster.client, [holder.jobId]);
@@ -219,7 +219,7 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
     await killBoth();
     await expectMovedWithoutOverlap(holder);
     const [name = ''] = (await containersOf(holder)).split('\n');
-    await expect(podman.podman('start', name)).rejects.toThrow(/no such file/i);
+    await expect(engine.run('start', name)).rejects.toThrow(/no such file/i);
     faults.heal();
     await untilRemoved(holder);
     expect(existsSync(join(holder.directory, 'started'))).toBe(false);
@@ -235,16 +235,16 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
   });
 
   it('the sweep removes a stray container of its worker, but not one of another cluster', async () => {
-    const own = await podman.podman('inspect', '--format={{json .Config.Labels}}', await containersOf(bystander));
+    const own = await engine.run('inspect', '--format={{json .Config.Labels}}', await containersOf(bystander));
     const create = (labels: object) => {
       const flags = Object.entries(labels).map(([name, value]) => `--label=${name}=${String(value)}`);
-      return podman.podman('create', ...flags, BUSYBOX_IMAGE, 'true');
+      return engine.run('create', ...flags, BUSYBOX_IMAGE, 'true');
     };
     const stray = { ...(JSON.parse(own) as object), 'synod.worker': 'w1', 'synod.job': 'gone', 'synod.incarnation': 1 };
     const foreign = await create({ ...stray, 'synod.cluster': 'another' });
     const swept = await create(stray);
-    await untilPasses('the sweep', async () => expect(await podman.containers()).not.toContain(swept));
-    expect(await podman.containers()).toContain(foreign);
+    await untilPasses('the sweep', async () => expect(await engine.containers()).not.toContain(swept));
+    expect(await engine.containers()).toContain(foreign);
   });
 
   it('an agent whose engine fails says why, runs plain jobs, and takes containers when it works again', async () => {

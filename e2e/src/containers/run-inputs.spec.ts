@@ -6,7 +6,8 @@ import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { SynodWorker } from '@synod/client';
 import type { FiringDecision, HandlerContext, Job } from '@synod/client';
-import { BUSYBOX_IMAGE, podmanMissing, TestPodman } from '../harness/podman.js';
+import { ENGINE, engineMissing, startEngine } from '../harness/engines.js';
+import { BUSYBOX_IMAGE, type TestEngine } from '../harness/test-engine.js';
 import type { Finished } from '../harness/processes.js';
 import { LocalCluster, until } from '../index.js';
 
@@ -66,10 +67,10 @@ const CLOCK_BEHIND = [
   'NODE_OPTIONS=--import=data:text/javascript,globalThis.now=Date.now;Date.now=()=>now()-15e3',
 ];
 
-const describeWithPodman = podmanMissing() === undefined ? describe : describe.skip;
+const describeWithEngine = engineMissing() === undefined ? describe : describe.skip;
 
-describeWithPodman('what a run carries (1 coordinator, 1 agent with Podman, 1 handler worker)', () => {
-  let podman: TestPodman;
+describeWithEngine('what a run carries (1 coordinator, 1 agent with an engine, 1 handler worker)', () => {
+  let engine: TestEngine;
   let cluster: LocalCluster;
   let worker: SynodWorker;
   let server: Server;
@@ -129,12 +130,12 @@ describeWithPodman('what a run carries (1 coordinator, 1 agent with Podman, 1 ha
     server = createServer(({ headers }, response) => {
       response.setHeader('content-type', 'text/plain').end(REPORTED_HEADERS.map((name) => headers[name]).join(' '));
     });
-    [podman] = await Promise.all([TestPodman.start(), once(server.listen(0, '127.0.0.1'), 'listening')]);
+    [engine] = await Promise.all([startEngine(), once(server.listen(0, '127.0.0.1'), 'listening')]);
     const wrappers = [CLOCK_BEHIND];
     cluster = await LocalCluster.start({
       coordinators: 1,
       agents: 0,
-      agentWrapper: podman.wrapper,
+      agentWrapper: engine.wrapper,
       coordinatorWrapper: () => wrappers.shift() ?? [],
     });
     write('secrets', 'db-password', 'from-the-file');
@@ -146,7 +147,7 @@ describeWithPodman('what a run carries (1 coordinator, 1 agent with Podman, 1 ha
     await cluster.process('c1').end('SIGTERM');
     await cluster.startCoordinator('c1');
     await Promise.all(ROWS.filter(({ isByTimer }) => isByTimer).map(startRow));
-    await cluster.startAgent('w1', ['--containers', 'podman', '--secrets', join(cluster.directory, 'secrets')]);
+    await cluster.startAgent('w1', ['--containers', ENGINE, '--secrets', join(cluster.directory, 'secrets')]);
     worker = new SynodWorker({ addresses: cluster.addresses, handlers: { report } });
     await worker.start();
     // A row that fails reports its error in its own test.
@@ -157,7 +158,7 @@ describeWithPodman('what a run carries (1 coordinator, 1 agent with Podman, 1 ha
     await worker.stop();
     await cluster.stop();
     server.close();
-    await podman.stop();
+    await engine.stop();
   });
 
   it.each(ROWS)('$way: a $shape gets all that its run carries', async ({ id }) => {

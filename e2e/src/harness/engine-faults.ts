@@ -1,6 +1,6 @@
 import { mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
-import type { TestPodman } from './podman.js';
+import type { TestEngine } from './test-engine.js';
 
 const FAULTS = ['freezes-at-start', 'freezes-after-start', 'frozen', 'broken'] as const;
 type Fault = (typeof FAULTS)[number];
@@ -10,8 +10,8 @@ export class EngineFaults {
   private readonly bin: string;
   private stopped: number[] = [];
 
-  constructor(private readonly podman: TestPodman) {
-    this.bin = join(podman.directory, 'faulty');
+  constructor(private readonly engine: TestEngine) {
+    this.bin = join(engine.directory, 'faulty');
     mkdirSync(this.bin);
     for (const client of ['podman', 'docker']) {
       const script = `#!/bin/sh
@@ -19,7 +19,7 @@ if [ "$1" = start ] && [ -e "${this.bin}/freezes-at-start" ]; then : > "${this.b
 while [ -e "${this.bin}/frozen" ]; do sleep 0.1; done
 if [ -e "${this.bin}/broken" ]; then echo 'Error: the test broke this engine' >&2; exit 125; fi
 if [ "$1" = start ] && [ -e "${this.bin}/freezes-after-start" ]; then : > "${this.bin}/frozen"; fi
-exec "${podman.bin}/${client}" "$@"
+exec "${engine.bin}/${client}" "$@"
 `;
       writeFileSync(join(this.bin, client), script, { mode: 0o755 });
     }
@@ -33,8 +33,7 @@ exec "${podman.bin}/${client}" "$@"
   /** Suspends the engine's service and the monitors of its containers, and makes every new call hang. */
   freeze(): void {
     this.set('frozen');
-    const service = this.podman.service?.pid;
-    this.stopped = [...(service === undefined ? [] : [service]), ...this.monitors()];
+    this.stopped = [...this.engine.servicePids(), ...this.monitors()];
     for (const pid of this.stopped) signal(pid, 'SIGSTOP');
   }
 
@@ -57,7 +56,7 @@ exec "${podman.bin}/${client}" "$@"
       .map(Number)
       .filter((pid) => {
         const [program = '', ...args] = argumentsOf(pid);
-        return program.endsWith('/conmon') && args.some((it) => it.startsWith(`${this.podman.directory}/`));
+        return program.endsWith('/conmon') && args.some((it) => it.startsWith(`${this.engine.directory}/`));
       });
   }
 }

@@ -10,7 +10,7 @@ const MANIFEST_TYPE = 'application/vnd.oci.image.manifest.v1+json';
 
 const digestOf = (content: Buffer): string => `sha256:${createHash('sha256').update(content).digest('hex')}`;
 
-/** A read-only image registry on loopback, from which a test's Podman can pull. */
+/** A read-only image registry on loopback, from which a test's engine can pull. */
 export class ImageRegistry {
   /** While true, requests get no answer. */
   hangs = false;

@@ -1,7 +1,7 @@
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
-import { ROOT } from './processes.js';
+import { findPrograms } from './test-engine.js';
 
 /** The paths that tools/podman.mjs prints. `libraries` is a value for LD_LIBRARY_PATH, and may be empty. */
 export type PodmanPrograms = Readonly<
@@ -11,12 +11,7 @@ export type PodmanPrograms = Readonly<
 let found: PodmanPrograms | { readonly missing: string } | undefined;
 
 export function findPodman(): PodmanPrograms | { readonly missing: string } {
-  if (found !== undefined) return found;
-  if (process.getuid?.() !== 0) return { missing: 'running containers in tests needs root' };
-  const { status, stdout, stderr } = spawnSync(process.execPath, [join(ROOT, 'tools/podman.mjs')], {
-    encoding: 'utf8',
-  });
-  found = status === 0 ? (JSON.parse(stdout) as PodmanPrograms) : { missing: stderr.trim() };
+  found ??= findPrograms<PodmanPrograms>('podman.mjs');
   return found;
 }
 

@@ -1,18 +1,16 @@
-import { execFileSync, spawn } from 'node:child_process';
+import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { chmodSync, copyFileSync, mkdirSync, mkdtempSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdtempSync } from 'node:fs';
 import type { Socket } from 'node:net';
 import { tmpdir } from 'node:os';
-import { delimiter, join } from 'node:path';
+import { join } from 'node:path';
 import { killOnExit } from './leftovers.js';
 import { findPodman, writePodmanSetup } from './podman-setup.js';
-import { runToEnd } from './processes.js';
-import type { Finished } from './processes.js';
+import { TestEngine } from './test-engine.js';
 import { until } from './until.js';
 
-/** The image that every {@link TestPodman} has: busybox with all its commands, and the users root and nobody. */
-export const BUSYBOX_IMAGE = 'localhost/busybox:test';
+export { BUSYBOX_IMAGE } from './test-engine.js';
 
 /** Returns the reason why tests can't use Podman, or undefined if they can. Under `CI=true` it throws instead. */
 export function podmanMissing(): string | undefined {
@@ -38,14 +36,16 @@ const CLEAN_UP = `(
 ) &`;
 
 /** A real Podman with its own storage and configuration. Its containers are removed however the test run ends. */
-export class TestPodman {
+export class TestPodman extends TestEngine {
   /** The process behind Podman's socket, once {@link serveDocker} has started it. */
-  service: ChildProcess | undefined;
+  private service: ChildProcess | undefined;
 
   private constructor(
-    readonly directory: string,
+    directory: string,
     private readonly cleanUpPipe: Socket,
-  ) {}
+  ) {
+    super(directory, 'podman');
+  }
 
   static async start(): Promise<TestPodman> {
     const programs = findPodman();
@@ -59,50 +59,27 @@ export class TestPodman {
       stdio: ['ignore', 'ignore', 'ignore', 'pipe'],
     });
     const podman = new TestPodman(directory, (cleanUp.stdio[3] as Socket).unref());
-    packBusybox(programs.busybox, join(directory, 'rootfs'), podman.busyboxTar);
-    await podman.addImage(BUSYBOX_IMAGE);
+    await podman.addBusybox(programs.busybox);
     return podman;
   }
 
-  /** The folder of the programs `podman` and `docker` that use this Podman. */
-  get bin(): string {
-    return join(this.directory, 'bin');
-  }
-
-  /** A value for the variable PATH in which `podman` and `docker` are this Podman's. */
-  get path(): string {
-    return `${this.bin}${delimiter}${process.env['PATH'] ?? ''}`;
-  }
-
-  /** A command prefix that gives a program {@link path}, for a cluster's `agentWrapper`. */
-  get wrapper(): readonly string[] {
-    return ['env', `PATH=${this.path}`];
-  }
-
-  /** A tar archive with the files of {@link BUSYBOX_IMAGE}. */
-  get busyboxTar(): string {
-    return join(this.directory, 'busybox.tar');
-  }
-
   /** Runs `podman` with these arguments, and returns its output. Throws if it fails. */
-  async podman(...args: readonly string[]): Promise<string> {
-    return outputOf(await runToEnd(join(this.bin, 'podman'), args));
+  podman(...args: readonly string[]): Promise<string> {
+    return this.run(...args);
   }
 
   /** Like {@link podman}, but with Docker's client. Call {@link serveDocker} first. */
-  async docker(...args: readonly string[]): Promise<string> {
-    return outputOf(await runToEnd(join(this.bin, 'docker'), args));
+  docker(...args: readonly string[]): Promise<string> {
+    return this.runClient('docker', args);
   }
 
-  /** Adds an image with busybox's files. `instructions` are lines of a Dockerfile, such as `WORKDIR /tmp`. */
-  async addImage(name: string, ...instructions: readonly string[]): Promise<void> {
-    const changes = ['ENV PATH=/bin', ...instructions].flatMap((instruction) => ['--change', instruction]);
-    await this.podman('import', '--quiet', ...changes, this.busyboxTar, name);
+  /** Podman shares the host's network, so there is nothing to do. */
+  reach(): Promise<void> {
+    return Promise.resolve();
   }
 
-  /** Returns the ids of all containers, running or not. */
-  async containers(): Promise<string[]> {
-    return (await this.podman('ps', '--all', '--quiet', '--no-trunc')).split('\n').filter(Boolean);
+  servicePids(): number[] {
+    return this.service?.pid === undefined ? [] : [this.service.pid];
   }
 
   /** Opens Podman's socket, and resolves when Docker's client gets an answer on it. */
@@ -113,26 +90,8 @@ export class TestPodman {
     await until("Podman's socket", () => this.docker('version').catch(() => undefined));
   }
 
-  /** Removes all containers, images and files. */
   async stop(): Promise<void> {
     this.service?.kill('SIGKILL');
     await once(this.cleanUpPipe.ref().resume().end(), 'close');
   }
-}
-
-function outputOf({ status, stdout, stderr }: Finished): string {
-  if (status !== 0) throw new Error(`The container engine ended with status ${String(status)}: ${stderr}`);
-  return stdout.trim();
-}
-
-function packBusybox(busybox: string, root: string, archive: string): void {
-  for (const folder of ['bin', 'etc', 'tmp']) mkdirSync(join(root, folder), { recursive: true });
-  chmodSync(join(root, 'tmp'), 0o1777);
-  copyFileSync(busybox, join(root, 'bin/busybox'));
-  const commands = execFileSync(busybox, ['--list'], { encoding: 'utf8' }).trim().split('\n');
-  for (const command of commands.filter((name) => name !== 'busybox'))
-    symlinkSync('busybox', join(root, 'bin', command));
-  writeFileSync(join(root, 'etc/passwd'), 'root:x:0:0::/:/bin/sh\nnobody:x:65534:65534::/:/bin/sh\n');
-  writeFileSync(join(root, 'etc/group'), 'root:x:0:\nnogroup:x:65534:\n');
-  execFileSync('tar', ['-cf', archive, '-C', root, '.']);
 }
