@@ -3,7 +3,16 @@
 const { join } = require('node:path');
 
 /** Dependencies published as ES modules only: they have to be transformed too. */
-const esmOnlyPackages = ['temporal-polyfill', 'temporal-utils', 'temporal-spec', '@peculiar/[^/]+', 'asn1js'];
+const esmOnlyPackages = [
+  'temporal-polyfill',
+  'temporal-utils',
+  'temporal-spec',
+  '@peculiar/[^/]+',
+  'asn1js',
+  'https-proxy-agent',
+  'agent-base',
+  'proxy-agent-negotiate',
+];
 
 const bySwc = (moduleOptions) => [
   '@swc/jest',

@@ -24,6 +24,7 @@ const SCOPES = {
   cron: ['base'],
   observability: ['base'],
   config: ['base'],
+  outbound: ['base', 'config'],
   // `client` is published on npm, so it must not depend on the projects of the `core` layer. `client` imports `rpc`, so
   // the same rule applies to `rpc`.
   rpc: ['base', 'wire'],

@@ -51,7 +51,7 @@ export async function bootstrap(
   const http = httpAddress(options);
   if (http !== undefined) httpsCredentials(http, security);
   const backups = backupPlan(options);
-  const notify = notifySettings(options);
+  const notify = notifySettings(options, env);
   const webhooks = webhookSettings(options, security);
   const signing = signingPlan(options);
   if (signing !== undefined) await readAuthority(signing);

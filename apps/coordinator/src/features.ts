@@ -148,6 +148,7 @@ export function createFeatures(
     memoryBytes: backlog.exports.memoryBytes,
     transport,
     smtp: notify?.smtp,
+    proxy: notify?.proxy,
     consoleUrl: () => notify?.consoleUrl ?? ownUrl(),
     makesPlainBackups: backupPlan?.passphrase === '',
   });

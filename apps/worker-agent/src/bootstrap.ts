@@ -71,7 +71,7 @@ export async function bootstrap(
   followCertificate(security, log);
   const directory = dataDirectory(options.data);
   const host = hostResources(options, env);
-  const rules = { ...(await workerRules(options, security, log)), containers: containerRules(options, env) };
+  const rules = { ...(await workerRules(options, env, security, log)), containers: containerRules(options, env) };
   const problem = restrictDirectory(directory.root);
   if (problem !== undefined) log.warn({ problem }, 'the data directory is open to others');
   if (isRootWithoutPtrace()) {
@@ -157,6 +157,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
     {
       cache,
       bundles: coordinatorBundles(options.id, { coordinators, security, log }),
+      clock,
       timers,
       log,
       onPrepared: (bytes) => pruner.filesCopied(bytes),
@@ -211,7 +212,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       log,
       logs,
       longAttempts: new LongAttempts(directory, clock),
-      runsHttp: () => guard.supports('http'),
+      runsHttp: () => guard.supports(inputs.rules.http.proxy?.isEnabled === true ? 'proxy' : 'http'),
       host: inputs.host,
       runsParts: () => guard.supports('results'),
       features: () => featuresOf(guard, containers),

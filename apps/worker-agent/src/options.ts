@@ -8,6 +8,7 @@ import {
   type ResolvedOptions,
   ZOOKEEPER_OPTIONS,
 } from '@synod/config';
+import { PROXY_OPTIONS } from '@synod/outbound';
 import { CAPACITY_MAX } from '@synod/wire';
 import { DEFAULT_ORPHAN_GRACE_MS } from './guard/options.js';
 
@@ -185,6 +186,7 @@ const DEFINITIONS = {
     default: 10 * 2 ** 30,
     group: 'Files',
   }),
+  ...PROXY_OPTIONS,
   ...CONSUL_OPTIONS,
   ...ZOOKEEPER_OPTIONS,
   ...PEER_OPTIONS,

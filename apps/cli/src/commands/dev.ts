@@ -1,5 +1,6 @@
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { kebabCase, option, UsageError, type UsageCommand } from '@synod/config';
+import { proxySettings } from '@synod/outbound';
 import { CAPACITY_MAX } from '@synod/wire';
 import { Option } from 'commander';
 import { Demo } from '../demo/demo.js';
@@ -42,6 +43,7 @@ interface DevFlags {
   readonly mailFrom?: string;
   readonly consoleUrl?: string;
   readonly otlpEndpoint?: string;
+  readonly outboundProxy?: string;
   readonly outputBytes?: string;
   readonly secrets?: string;
   readonly jobUser?: string;
@@ -107,6 +109,7 @@ export function addDevCommand(root: UsageCommand, session: CliSession, modules: 
     .option('--mail-from <address>', 'sender address of notification emails')
     .option('--console-url <url>', 'public URL of the console, for a reverse proxy and for links in notifications')
     .option('--otlp-endpoint <url>', 'OpenTelemetry collector that receives a trace of each job')
+    .option('--outbound-proxy <url>', 'proxy for notifications, http jobs and fetch, or "env" to follow HTTPS_PROXY')
     .option('--output-bytes <size>', 'how much of each output stream the agents keep, such as 1GiB')
     .option('--secrets <dir>', 'directory of secrets that jobs can use, one file per secret')
     .option('--job-user <name>', 'user that jobs run as (default: you; nobody if you are root and give --secrets)')
@@ -143,7 +146,11 @@ async function runDev(
   if (flags.demo && flags.agents === 0)
     throw new UsageError({ code: 'invalidCombination', option: '--demo' }, '--demo needs --agents 1 or more');
   const demo = flags.demo ? new Demo(session, join(modules.appsDir, 'cli', 'demo')) : undefined;
-  const env = flags.demo ? withNodeOnPath(session.io.env) : session.io.env;
+  const ownEnv = flags.demo ? withNodeOnPath(session.io.env) : session.io.env;
+  const { outboundProxy } = flags;
+  // Refuse an invalid proxy before any process starts. It is passed on as a variable, because it may hold a password.
+  proxySettings(outboundProxy, ownEnv);
+  const env = outboundProxy === undefined ? ownEnv : { ...ownEnv, SYNOD_OUTBOUND_PROXY: outboundProxy };
   const { taskStore, recordCache, smtp, mailFrom, consoleUrl, otlpEndpoint, outputBytes } = flags;
   const coordinatorArgs = toFlags({
     taskStore,

@@ -1,4 +1,5 @@
-import { CONSUL_OPTIONS, type UsageCommand } from '@synod/config';
+import { CONSUL_OPTIONS, UsageError, type UsageCommand } from '@synod/config';
+import { proxySettings } from '@synod/outbound';
 import type { Command } from 'commander';
 import { checked, withExamples, words } from '../flags/flags.js';
 import type { CliSession } from '../session/session.js';
@@ -55,7 +56,21 @@ function withHostFlags(command: Command): Command {
       words,
     )
     .option('--consul <url>', "URL of this host's Consul agent", checked('--consul', CONSUL_OPTIONS.consul))
+    .option(
+      '--outbound-proxy <url>',
+      'proxy for the notifications of a coordinator, or the requests of an agent',
+      proxyUrl,
+    )
     .option('--no-start', 'write the files without starting the service, so that you can add options first');
+}
+
+function proxyUrl(value: string): string {
+  if (value === 'env') {
+    const message = "a service doesn't see this shell's variables: give --outbound-proxy the proxy's URL";
+    throw new UsageError({ code: 'invalidValue', option: '--outbound-proxy' }, message);
+  }
+  proxySettings(value, {});
+  return value;
 }
 
 function outcomeText({ unit, id, config, started }: SetupOutcome): string {

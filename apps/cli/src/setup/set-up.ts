@@ -22,6 +22,7 @@ export interface SetupFlags {
   readonly host?: readonly string[];
   readonly consul?: string;
   readonly replaces?: string;
+  readonly outboundProxy?: string;
   readonly start: boolean;
 }
 
@@ -58,18 +59,27 @@ export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
   const address = addressOf(subject, PORTS.coordinator);
   await writeFiles(CONFIG_DIRECTORY, { 'admin.yaml': stringify({ address, ...tlsOptions(admin) }) });
   await writeFiles(service.directory, { 'ca.key': authority.key });
-  await service.configure({ ...serviceOptions(subject, files, flags.consul), 'tls-ca-key': keyFile });
+  await service.configure({
+    ...serviceOptions(subject, files, flags.consul),
+    'tls-ca-key': keyFile,
+    'outbound-proxy': flags.outboundProxy,
+  });
   return finish(service, subject, flags);
 }
 
 /** Implements `setup join`: sets up the service for the join token's role, in the cluster that issued the token. */
 export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Promise<SetupOutcome> {
   const { role, invitation } = joinToken;
-  const { replaces, consul } = flags;
+  const { replaces, consul, outboundProxy } = flags;
   if (role === 'client')
     throw invalidOption('word', 'this join token is for a client, which is not a service: use synod tls join');
   if (role !== 'coordinator' && replaces !== undefined)
     throw invalidOption('--replaces', `--replaces is for coordinators, and this join token is for the role ${role}`);
+  if (role === 'registry' && outboundProxy !== undefined)
+    throw invalidOption(
+      '--outbound-proxy',
+      '--outbound-proxy is for coordinators and agents, and this join token is for a registry',
+    );
   const subject = subjectOf(role, flags);
   const service = new HostService(role);
   await service.prepare();
@@ -78,7 +88,7 @@ export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Pro
   await writeCertificate(files, delivery);
   const cluster =
     role === 'coordinator' ? { join: coordinators, 'join-token': invitation, replaces } : { coordinators };
-  await service.configure({ ...serviceOptions(subject, files, consul), ...cluster });
+  await service.configure({ ...serviceOptions(subject, files, consul), ...cluster, 'outbound-proxy': outboundProxy });
   return finish(service, subject, flags);
 }
 

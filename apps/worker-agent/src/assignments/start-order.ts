@@ -24,6 +24,8 @@ export function refFromProcess(it: { jobId: string; attempt: number; fencingToke
  */
 export interface WorkerRules {
   readonly http: HttpRules;
+  /** Texts to mask in the output of every job: the logins of this host's proxies. */
+  readonly hidden?: readonly string[];
   /** Absolute paths of the allowed commands. If absent, any command is allowed. */
   readonly allowCommands?: readonly string[];
   /** Absolute path of the secrets directory, if the host has one. */
@@ -91,9 +93,11 @@ export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: stri
   };
 }
 
-function secretsOf(task: ExecTask | HttpTask, { secrets }: WorkerRules): Pick<StartOrder, 'secretFiles' | 'hidden'> {
+function secretsOf(task: ExecTask | HttpTask, rules: WorkerRules): Pick<StartOrder, 'secretFiles' | 'hidden'> {
+  const { secrets, hidden: logins = [] } = rules;
   const { texts, content } = secretValues(task);
-  const values = [...texts.map((text) => Buffer.from(text).toString('base64')), content].filter((it) => it !== '');
+  const encoded = [...texts, ...logins].map((text) => Buffer.from(text).toString('base64'));
+  const values = [...encoded, content].filter((it) => it !== '');
   const hidden = values.length === 0 ? {} : { hidden: values };
   if (task.secrets === undefined) return hidden;
   assert(secrets !== undefined, 'a job that names secrets is refused where there are none');

@@ -421,6 +421,8 @@ export class WorkerAgent {
     if (guard.supports === undefined || !guard.isConnected()) return false;
     if (namesSecrets(task) && !guard.supports('secrets')) return true;
     if (webhookBody !== undefined && !guard.supports('webhooks')) return true;
+    const usesProxy = this.options.rules?.http.proxy?.isEnabled === true;
+    if (task.kind === 'http' && usesProxy && !guard.supports('proxy')) return true;
     if (task.kind === 'http') return !guard.supports(task.maxSnoozes === undefined ? 'http' : 'snoozing');
     if (task.kind === 'exec' && task.image !== undefined && !guard.supports('containers')) return true;
     if (needsPreparation(task) && !guard.supports('files')) return true;

@@ -1,7 +1,8 @@
 import { readdirSync, realpathSync, statSync } from 'node:fs';
 import { dirname, join, resolve } from 'node:path';
 import type { Logger } from '@synod/base';
-import { UsageError } from '@synod/config';
+import { UsageError, type Environment } from '@synod/config';
+import { proxyLogins, proxySettings } from '@synod/outbound';
 import type { RpcSecurity } from '@synod/rpc';
 import { GuardError } from '../guard/errors.js';
 import { findUser } from '../execution/user.js';
@@ -17,10 +18,12 @@ const UNPRIVILEGED_USER = 'nobody';
  */
 export async function workerRules(
   options: AgentOptions,
+  env: Environment,
   { tlsKeyFile, clusterKeyFile }: RpcSecurity,
   log: Logger,
 ): Promise<WorkerRules> {
   const { allowCommands, allowUsers, httpPrivateRedirects, httpForbidPrivate } = options;
+  const proxy = proxySettings(options.outboundProxy, env);
   const secrets = directoryOf('--secrets', options.secrets);
   const keys = [tlsKeyFile, clusterKeyFile].filter((file) => file !== undefined);
   const protects = keys.length > 0 || secrets !== undefined;
@@ -32,7 +35,8 @@ export async function workerRules(
   const files = [...keys, ...secretFiles].filter(isPublic);
   if (files.length > 0) log.warn({ files }, 'every user of this host can read these, jobs too: chmod o-r them');
   return {
-    http: { privateRedirects: httpPrivateRedirects, forbidPrivate: httpForbidPrivate },
+    http: { privateRedirects: httpPrivateRedirects, forbidPrivate: httpForbidPrivate, proxy },
+    hidden: proxyLogins(proxy, env),
     ...(allowCommands === undefined ? {} : { allowCommands }),
     secrets,
     jobUser,

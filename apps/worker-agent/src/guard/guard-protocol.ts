@@ -1,4 +1,5 @@
 import type { ExecLimits } from '@synod/jobs';
+import type { ProxySettings } from '@synod/outbound';
 import type { ContainerOrder } from '../containers/container-order.js';
 
 /**
@@ -27,10 +28,11 @@ export const GUARD_FEATURES = [
   'files',
   'containers',
   'snoozing',
+  'proxy',
 ] as const;
 export type GuardFeature = (typeof GUARD_FEATURES)[number];
 
-/** Restricts which networks HTTP tasks may reach. */
+/** Restricts which networks HTTP tasks may reach, and says how they get there. */
 export interface HttpRules {
   /**
    * Whether to follow redirects into private networks. Default false, so that a remote server can't make a job call
@@ -42,6 +44,8 @@ export interface HttpRules {
    * is common.
    */
   readonly forbidPrivate: boolean;
+  /** An agent of an earlier version doesn't send it. */
+  readonly proxy?: ProxySettings;
 }
 
 /** The HTTP request that an attempt of an `http` job sends. */

@@ -34,6 +34,14 @@ const EMBEDDINGS: readonly (readonly [string, number, number])[] = [
   ['2002::', 16, 1],
 ];
 
+/** The request's host is in a private network that the request may not reach. */
+export class PrivateAddressError extends Error {
+  constructor(host: string) {
+    const options = '--http-private-redirects and --http-forbid-private';
+    super(`${host} is in a private network, where this request may not go (see ${options} of the worker agent)`);
+  }
+}
+
 /** Whether an address is in a private network. An invalid address counts as private. */
 export function isPrivateAddress(address: string): boolean {
   const plain = address.split('%')[0] ?? '';

@@ -2,13 +2,17 @@ import { lookup, type LookupAddress } from 'node:dns';
 import { request as requestPlain, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
-import { isPrivateAddress } from './addresses.js';
+import { hostOf, proxyFor, requestThrough } from '@synod/outbound';
+import type { HttpRules } from '../guard/guard-protocol.js';
+import { isPrivateAddress, PrivateAddressError } from './addresses.js';
+import { BEHIND_PROXY, checkProxiedDestination } from './proxied-destination.js';
 
 export interface RequestOptions {
   readonly method: string;
   readonly url: URL;
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
+  readonly rules: HttpRules;
   /** Whether the request may connect to this private address. */
   readonly mayReachPrivate: (address: string) => boolean;
 }
@@ -23,61 +27,81 @@ export interface Answer {
   readonly headers: Readonly<Record<string, string>>;
   readonly body: Buffer;
   readonly truncated: boolean;
-  /** The address that answered. */
+  /** The address that answered, or {@link BEHIND_PROXY}. */
   readonly from: string;
 }
 
-/** The request's host is in a private network that the request may not reach. */
-export class PrivateAddressError extends Error {
-  constructor(host: string) {
-    const options = '--http-private-redirects and --http-forbid-private';
-    super(`${host} is in a private network, where this request may not go (see ${options} of the worker agent)`);
-  }
+export interface OpenResponse {
+  readonly response: IncomingMessage;
+  /** The address that answered, or {@link BEHIND_PROXY}. */
+  readonly from: string;
 }
+
+type ReadResponse<Result> = (opened: OpenResponse) => Promise<Result>;
+
+const PARSER_OPTIONS = {
+  maxHeaderSize: 32 * 1024,
+  // Accept responses from old servers that bend the protocol, such as by ending lines with LF. Lenient parsing could
+  // confuse consecutive responses, but each connection here carries only one.
+  insecureHTTPParser: true,
+};
 
 /** Sends one request and reads the response. */
 export function exchange(options: ExchangeOptions, signal: AbortSignal): Promise<Answer> {
-  return sendRequest(options, signal, (response) => readAnswer(response, options.maxBodyBytes));
+  return sendRequest(options, signal, (opened) => readAnswer(opened, options.maxBodyBytes));
 }
 
 /** Sends one request, and resolves when the response's headers have arrived. The caller reads or destroys the body. */
-export function openResponse(options: RequestOptions, signal: AbortSignal): Promise<IncomingMessage> {
-  return sendRequest(options, signal, (response) => Promise.resolve(response));
+export function openResponse(options: RequestOptions, signal: AbortSignal): Promise<OpenResponse> {
+  return sendRequest(options, signal, (opened) => Promise.resolve(opened));
+}
+
+/** Sends one request on its own connection, and passes the response to `read`. */
+async function sendRequest<Result>(
+  options: RequestOptions,
+  signal: AbortSignal,
+  read: ReadResponse<Result>,
+): Promise<Result> {
+  const { method, url, body, rules } = options;
+  // Set Content-Length explicitly. Node adds it only for POST, PUT and PATCH, so with other methods the server couldn't
+  // tell where the body ends.
+  const headers = body.length === 0 ? options.headers : { ...options.headers, 'content-length': String(body.length) };
+  const proxy = proxyFor(url, rules.proxy);
+  if (proxy === undefined) return sendDirectly({ ...options, headers }, signal, read);
+  const checked = await checkProxiedDestination(hostOf(url), options.mayReachPrivate, signal);
+  // A fixed address defeats DNS rebinding, but many proxies accept only names. So only the strictest rule insists on it.
+  const address = rules.forbidPrivate ? checked : undefined;
+  const response = await requestThrough(proxy, { method, url, headers, body, signal, address, ...PARSER_OPTIONS });
+  return read({ response, from: BEHIND_PROXY });
 }
 
 /**
- * Sends one request on its own connection, and passes the response to `read`.
+ * Sends a request without a proxy.
  *
  * It uses `node:http`, which can check the resolved address while connecting. The connection then goes to exactly the
  * address that was checked, which defeats DNS rebinding. `fetch` can't do that without another package, and it also
  * follows redirects and decompresses bodies by itself.
  */
-function sendRequest<Result>(
+function sendDirectly<Result>(
   options: RequestOptions,
   signal: AbortSignal,
-  read: (response: IncomingMessage) => Promise<Result>,
+  read: ReadResponse<Result>,
 ): Promise<Result> {
-  const { method, url, body } = options;
+  const { method, url, headers, body } = options;
   const mayReach = (address: string): boolean => !isPrivateAddress(address) || options.mayReachPrivate(address);
-  // Set Content-Length explicitly. Node adds it only for POST, PUT and PATCH, so with other methods the server couldn't
-  // tell where the body ends.
-  const length = body.length === 0 ? {} : { 'content-length': String(body.length) };
   return new Promise((resolve, reject) => {
-    const host = url.hostname.replace(/^\[|\]$/g, '');
+    const host = hostOf(url);
     // Host names are checked against private addresses during their DNS lookup. A literal IP address has no lookup, so
     // check it here.
     if (isIP(host) !== 0 && !mayReach(host)) return reject(new PrivateAddressError(host));
     const send = url.protocol === 'https:' ? requestSecure : requestPlain;
     const call: ClientRequest = send(url, {
       method,
-      headers: { ...options.headers, ...length },
+      headers,
       signal,
       agent: false,
       lookup: lookupWithin(mayReach),
-      maxHeaderSize: 32 * 1024,
-      // Accept responses from old servers that bend the protocol, such as by ending lines with LF. Lenient parsing
-      // could confuse consecutive responses, but each connection here carries only one.
-      insecureHTTPParser: true,
+      ...PARSER_OPTIONS,
     });
     let answer: IncomingMessage | undefined;
     call.on('error', (error) => {
@@ -93,7 +117,7 @@ function sendRequest<Result>(
     );
     call.on('response', (response) => {
       answer = response;
-      read(response).then(resolve, reject);
+      read({ response, from: response.socket.remoteAddress ?? '' }).then(resolve, reject);
     });
     call.end(body);
   });
@@ -112,11 +136,10 @@ function lookupWithin(mayReach: (address: string) => boolean): LookupFunction {
   };
 }
 
-function readAnswer(response: IncomingMessage, maxBytes: number): Promise<Answer> {
+function readAnswer({ response, from }: OpenResponse, maxBytes: number): Promise<Answer> {
   return new Promise((resolve, reject) => {
     const pieces: Buffer[] = [];
     let size = 0;
-    const { remoteAddress: from = '' } = response.socket;
     const finish = (truncated: boolean): void => {
       const body = Buffer.concat(pieces).subarray(0, maxBytes);
       resolve({ status: response.statusCode ?? 0, headers: singleHeaders(response), body, truncated, from });
@@ -133,7 +156,7 @@ function readAnswer(response: IncomingMessage, maxBytes: number): Promise<Answer
   });
 }
 
-function singleHeaders({ headers }: IncomingMessage): Record<string, string> {
+export function singleHeaders({ headers }: IncomingMessage): Record<string, string> {
   return Object.fromEntries(
     Object.entries(headers).map(([name, value]) => [name, Array.isArray(value) ? value.join(', ') : (value ?? '')]),
   );

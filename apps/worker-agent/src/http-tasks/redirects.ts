@@ -28,7 +28,8 @@ export function redirectTarget(status: number, location: string | undefined, fro
 /**
  * Returns a function that says whether a redirect may lead to a private IP address. By default, that is allowed only
  * for a redirect back to the same server. The same origin isn't enough to prove that, since a host name can resolve
- * differently each time. So the IP address must be the same too.
+ * differently each time. So the IP address must be the same too. Behind a proxy the address is unknown, and the
+ * origin has to do.
  */
 export function privateAccessAfter({ url, from, target }: Redirect, rules: HttpRules): (address: string) => boolean {
   const isOwn = target.origin === url.origin;

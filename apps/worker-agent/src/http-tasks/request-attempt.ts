@@ -14,7 +14,8 @@ import type { AttemptListener, GuardedWork } from '../execution/guarded-work.js'
 
 /** The outcome of an HTTP request. */
 export interface RequestOutcome {
-  readonly outcome: 'succeeded' | 'failed' | 'timedOut';
+  /** `lost` means that this host's proxy is unusable, and that the request was not sent. */
+  readonly outcome: 'succeeded' | 'failed' | 'timedOut' | 'lost';
   /** Why the request failed. Empty on success. */
   readonly message: string;
   /** The response as base64-encoded JSON. Empty if there was no response. */

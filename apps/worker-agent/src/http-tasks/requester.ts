@@ -1,5 +1,6 @@
 import { mkdirSync } from 'node:fs';
 import type { Clock, Timers } from '@synod/base';
+import { routeNote } from '@synod/outbound';
 import { RESULT_MAX_BYTES } from '@synod/wire/limits';
 import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
 import type { RequestOrder, StartOrder } from '../guard/guard-protocol.js';
@@ -7,7 +8,7 @@ import { masked, Masker } from '../secrets/masker.js';
 import type { RequestOutcome, Requester } from './request-attempt.js';
 import { readSecrets, type AttemptSecrets } from '../secrets/secrets.js';
 import { exchange, type Answer } from './exchange.js';
-import { reasonOf } from './failure-reason.js';
+import { isProxyUnusable, reasonWithRoute, statusText } from './failure-reason.js';
 import { privateAccessAfter, redirectTarget } from './redirects.js';
 import { encodeResult } from './result.js';
 import { snoozeMsOf } from './snooze.js';
@@ -35,17 +36,21 @@ export function httpRequester(modules: {
     },
     async send(order, signal) {
       const limit = new AbortController();
-      const { requestTimeoutMs } = order.request;
+      const { requestTimeoutMs, rules } = order.request;
       const cancel = modules.timers.after(requestTimeoutMs, () => limit.abort());
       let secrets: AttemptSecrets | undefined;
       try {
         secrets = await readSecrets(order);
         return await follow(order, secrets, AbortSignal.any([signal, limit.signal]), modules.clock);
       } catch (error) {
-        const message = limit.signal.aborted
-          ? `no complete answer in ${requestTimeoutMs} ms`
-          : maskedText(reasonOf(error), secrets?.hidden ?? []);
-        return { outcome: limit.signal.aborted ? 'timedOut' : 'failed', message, result: '' };
+        const url = new URL(order.request.url);
+        if (limit.signal.aborted) {
+          const message = `no complete answer in ${requestTimeoutMs} ms${routeNote(url, rules.proxy)}`;
+          return { outcome: 'timedOut', message, result: '' };
+        }
+        const message = maskedText(reasonWithRoute(error, url, rules), secrets?.hidden ?? []);
+        // After a redirect the error is wrapped, so that a request which a server has answered doesn't count as lost.
+        return { outcome: isProxyUnusable(error) ? 'lost' : 'failed', message, result: '' };
       } finally {
         cancel();
       }
@@ -66,21 +71,24 @@ async function follow(
   let body = Buffer.from(request.body, 'base64');
   let headers: Record<string, string> = {
     'user-agent': 'synod',
+    'accept-encoding': 'identity',
     ...lowerCased(request.headers),
     ...lowerCased(values),
   };
   let mayReachPrivate = (_address: string): boolean => !rules.forbidPrivate;
   for (let redirects = 0; ; redirects += 1) {
     const sent = { ...headers, ...identityOf(order) };
-    const options = { method, url, headers: sent, body, mayReachPrivate, maxBodyBytes: RESULT_MAX_BYTES };
+    const options = { method, url, headers: sent, body, rules, mayReachPrivate, maxBodyBytes: RESULT_MAX_BYTES };
     const answer = await exchange(options, signal).catch((error: unknown) => {
       if (redirects === 0) throw error;
-      throw new Error(`redirected to ${url.href.slice(0, 500)}: ${reasonOf(error)}`, { cause: error });
+      throw new Error(`redirected to ${url.href.slice(0, 500)}: ${reasonWithRoute(error, url, rules)}`, {
+        cause: error,
+      });
     });
     const mayFollow = redirects < request.maxRedirects;
     const target = mayFollow ? redirectTarget(answer.status, answer.headers['location'], url) : undefined;
     if (target === undefined) {
-      const ended = outcomeOf(request, maskedAnswer(answer, hidden), maskedText(url.href, hidden));
+      const ended = outcomeOf(request, maskedAnswer(answer, hidden), url, hidden);
       const snoozeMs = request.maySnooze && ended.outcome === 'failed' ? snoozeMsOf(answer, clock.wallMs()) : undefined;
       return snoozeMs === undefined ? ended : { ...ended, snoozeMs };
     }
@@ -98,12 +106,17 @@ async function follow(
   }
 }
 
-function outcomeOf({ expectedStatuses }: RequestOrder, answer: Answer, url: string): RequestOutcome {
-  const result = encodeResult(answer, url).toString('base64');
+function outcomeOf(
+  { expectedStatuses, rules }: RequestOrder,
+  answer: Answer,
+  url: URL,
+  hidden: readonly Buffer[],
+): RequestOutcome {
+  const result = encodeResult(answer, maskedText(url.href, hidden)).toString('base64');
   const isExpected = expectedStatuses.some(({ from, to }) => answer.status >= from && answer.status <= to);
   if (isExpected) return { outcome: 'succeeded', message: '', result };
   const expected = expectedStatuses.map(({ from, to }) => (from === to ? `${from}` : `${from} to ${to}`)).join(', ');
-  return { outcome: 'failed', message: `HTTP status ${answer.status}; expected: ${expected}`, result };
+  return { outcome: 'failed', message: `${statusText(answer.status, url, rules)}; expected: ${expected}`, result };
 }
 
 /**

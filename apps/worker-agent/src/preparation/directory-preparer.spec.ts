@@ -31,6 +31,7 @@ class Bench {
       { directory: this.directory, rules: { ...NO_RULES, ...rules }, maxFetchBytes: 2 ** 20 },
       {
         cache: this.cache,
+        clock: hostClock,
         timers: hostTimers,
         log,
         onPrepared: () => undefined,

@@ -1,5 +1,4 @@
 import { mkdir, writeFile } from 'node:fs/promises';
-import type { Logger, Timers } from '@synod/base';
 import type { AttemptRef, ExecTask } from '@synod/jobs';
 import type { WorkerRules } from '../assignments/start-order.js';
 import { NOT_EXECUTABLE } from '../execution/executable.js';
@@ -14,7 +13,7 @@ import type { BundleSource } from './bundle-download.js';
 import { changeOwner, forbidExecution, placeBundle, placeFile } from './directory-contents.js';
 import type { Download, DownloadCache } from './download-cache.js';
 import { PreparationError } from './errors.js';
-import { UrlDownload } from './url-download.js';
+import { UrlDownload, type UrlDownloadModules } from './url-download.js';
 
 export interface DirectoryPreparerOptions {
   readonly directory: DataDirectory;
@@ -23,11 +22,9 @@ export interface DirectoryPreparerOptions {
   readonly maxFetchBytes: number;
 }
 
-export interface DirectoryPreparerModules {
+export interface DirectoryPreparerModules extends UrlDownloadModules {
   readonly cache: DownloadCache;
   readonly bundles: BundleSource;
-  readonly timers: Timers;
-  readonly log: Logger;
   /** Called with the size of the files that an attempt has been given. */
   onPrepared(bytes: number): void;
 }

@@ -17,18 +17,28 @@ const redirectTo =
 /** Ends the current wait for a silent server. */
 let stall: () => void = () => undefined;
 
+const clock = { wallMs: () => Date.parse('2026-12-24T12:00:00Z') };
+const pausesMs: number[] = [];
+
 /** Pauses between tries end at once. A server counts as silent only when a test calls `stall`. */
 const timers: Timers = {
   after: (delayMs, callback) => {
     if (delayMs === STALL_TIMEOUT_MS) stall = callback;
-    else setImmediate(callback);
+    else {
+      pausesMs.push(delayMs);
+      setImmediate(callback);
+    }
     return () => undefined;
   },
   every: () => () => undefined,
 };
 
 function downloadOf(url: string, rules: Partial<HttpRules> = {}, sha256 = sha256Of(CONTENT)): UrlDownload {
-  return new UrlDownload({ url, sha256 }, { rules: { ...NO_RULES.http, ...rules }, maxBytes: 100 }, { timers, log });
+  return new UrlDownload(
+    { url, sha256 },
+    { rules: { ...NO_RULES.http, ...rules }, maxBytes: 100 },
+    { clock, timers, log },
+  );
 }
 
 async function contentAt(url: string, rules: Partial<HttpRules> = {}, signal = NEVER): Promise<string> {
@@ -40,6 +50,7 @@ async function contentAt(url: string, rules: Partial<HttpRules> = {}, signal = N
 const failure = (text: string) => ({ code: 'fetchFailed', message: expect.stringContaining(text) as string });
 
 afterEach(() => {
+  pausesMs.length = 0;
   stopServers();
   cleanUp();
 });
@@ -59,6 +70,8 @@ describe('fetching a file', () => {
     ['--fetch-bytes', (_, response) => response.writeHead(200, { 'content-length': 101 }).flushHeaders(), 1],
     ['--fetch-bytes', (_, response) => response.write('x'.repeat(101)), 1],
     ['closed before the answer was complete', (_, response) => response.write('the', () => response.destroy()), 3],
+    ['a pause of 3600 s', (_, response) => response.writeHead(429, { 'retry-after': '3600' }).end(), 1],
+    ['Content-Encoding gzip', (_, response) => response.writeHead(200, { 'content-encoding': 'gzip' }).end('other'), 1],
     ['redirected more than 20 times', redirectTo('/again'), 21],
     ['where no request can go', redirectTo('ftp://files.example/a'), 1],
   ])('fails with "%s"', async (text, listener, requests) => {
@@ -82,6 +95,28 @@ describe('fetching a file', () => {
   ])('starts again if the server %s', async (_, first) => {
     const listeners = [first];
     const { url } = await startServer((request, response) => (listeners.pop() ?? serveContent)(request, response));
+    expect(await contentAt(url)).toBe(CONTENT);
+  });
+
+  test.each([
+    [429, '45', 45_000],
+    [503, 'Thu, 24 Dec 2026 12:02:00 GMT', 120_000],
+    [429, '0', 1_000],
+    [503, 'soon', 1_000],
+  ])('pauses after status %i with Retry-After %s for %i ms', async (status, retryAfter, pauseMs) => {
+    const { url, requests } = await startServer((request, response) => {
+      response.sendDate = false;
+      if (requests.length > 1) serveContent(request, response);
+      else response.writeHead(status, { 'retry-after': retryAfter }).end();
+    });
+    expect(await contentAt(url)).toBe(CONTENT);
+    expect(pausesMs).toEqual([pauseMs]);
+  });
+
+  test('asks the server not to compress the file', async () => {
+    const { url } = await startServer(({ headers }, response) =>
+      response.end(headers['accept-encoding'] === 'identity' ? CONTENT : 'compressed'),
+    );
     expect(await contentAt(url)).toBe(CONTENT);
   });
 

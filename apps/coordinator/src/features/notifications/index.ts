@@ -32,6 +32,7 @@ export interface NotificationsOptions {
   readonly transport: Pick<Transport, 'clusterClient'>;
   /** The mail server, or undefined if mail can't be sent. */
   readonly smtp: NotifySettings['smtp'];
+  readonly proxy: NotifySettings['proxy'];
   /** Returns the URL of the web console, for links in notifications. Returns undefined if no console is served. */
   readonly consoleUrl: () => string | undefined;
   /**
@@ -46,12 +47,22 @@ const STATUS_DEADLINE_MS = 1_000;
 /** Raises alerts, and sends them by mail, chat or webhook. */
 export function notificationsFeature(
   kernel: Kernel,
-  { propose, findJob, readChildren, memoryBytes, transport, smtp, consoleUrl, makesPlainBackups }: NotificationsOptions,
+  {
+    propose,
+    findJob,
+    readChildren,
+    memoryBytes,
+    transport,
+    smtp,
+    proxy,
+    consoleUrl,
+    makesPlainBackups,
+  }: NotificationsOptions,
 ) {
   const { view, reads, clock, stampClock, timers, logger, component } = kernel;
   const { clusterId, nodeId: coordinatorId } = kernel.identity;
   const wallMs = () => clock.wallMs();
-  const send = sender(smtp, wallMs);
+  const send = sender({ smtp, proxy }, wallMs);
   const source = { clusterId, consoleUrl, findScheduleDay: scheduleDays(view) };
   const dispatcher = new NotificationDispatcher({
     ...source,

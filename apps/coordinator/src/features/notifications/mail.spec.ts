@@ -48,7 +48,7 @@ async function deliver(options: SMTPServerOptions, settings: Partial<SmtpSetting
   await once(server.server.listen(0, '127.0.0.1'), 'listening');
   const { port } = server.server.address() as AddressInfo;
   const url = `${options.secure ? 'smtps' : 'smtp'}://${login}127.0.0.1:${port}`;
-  const send = sender({ url, from: 'synod@example.org', ...settings }, () => 0);
+  const send = sender({ smtp: { url, from: 'synod@example.org', ...settings } }, () => 0);
   const outcome = await send(aMessage(), 'mailto:ops@example.org', undefined);
   await new Promise<void>((resolve) => server.close(resolve));
   return { outcome, mails };

@@ -2,7 +2,9 @@ import { X509Certificate } from 'node:crypto';
 import { readFileSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { option, UsageError } from '@synod/config';
-import type { ResolvedOptions } from '@synod/config';
+import type { Environment, ResolvedOptions } from '@synod/config';
+import { PROXY_OPTIONS, proxySettings } from '@synod/outbound';
+import type { ProxySettings } from '@synod/outbound';
 
 const group = 'Notifications and traces';
 
@@ -36,6 +38,7 @@ export const NOTIFY_OPTIONS = {
     patternText: 'a mail address, such as synod@example.org',
     group,
   }),
+  outboundProxy: { ...PROXY_OPTIONS.outboundProxy, group },
   consoleUrl: option.string({
     summary:
       'Public URL of the console and the HTTP API, such as https://ops.example.org/synod behind a reverse proxy. ' +
@@ -60,13 +63,14 @@ export interface SmtpSettings {
 
 export interface NotifySettings {
   readonly smtp?: SmtpSettings | undefined;
+  readonly proxy?: ProxySettings | undefined;
   /** The console's URL without a trailing slash. */
   readonly consoleUrl?: string | undefined;
   readonly otlpEndpoint?: string | undefined;
 }
 
 /** Builds the notification settings from the options. Throws UsageError for an invalid URL or file. */
-export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>): NotifySettings {
+export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>, env: Environment = {}): NotifySettings {
   const url = checkedUrl(
     'smtp',
     values.smtp,
@@ -77,6 +81,7 @@ export function notifySettings(values: ResolvedOptions<typeof NOTIFY_OPTIONS>): 
   if (caFile !== undefined) checkAuthority(caFile);
   return {
     smtp: url === undefined ? undefined : { url, from, caFile, hello },
+    proxy: proxySettings(values.outboundProxy, env),
     consoleUrl: checkedConsoleUrl(values.consoleUrl),
     otlpEndpoint: checkedUrl('otlp-endpoint', values.otlpEndpoint, /^https?:\/\/[^@]+$/, 'http://127.0.0.1:4318'),
   };

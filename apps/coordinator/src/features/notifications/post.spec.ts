@@ -1,6 +1,7 @@
 import { once } from 'node:events';
 import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
+import { proxySettings } from '@synod/outbound';
 import { aMessage } from '../../testing/messages.spec-support.js';
 import { DELIVERED } from './outcome.js';
 import { sender } from './send.js';
@@ -21,7 +22,7 @@ afterAll(() => server.close().closeAllConnections());
 function outcomeOf(prefix: string, status: number, body = '', headers = {}) {
   answer = { status, body, headers };
   const to = `${prefix}http://127.0.0.1:${(server.address() as AddressInfo).port}/hook?thread_id=7`;
-  return sender(undefined, () => NOW_MS)(aMessage(), to, undefined);
+  return sender({}, () => NOW_MS)(aMessage(), to, undefined);
 }
 
 describe('Retry-After', () => {
@@ -43,6 +44,27 @@ describe('Retry-After', () => {
     [{}, undefined],
   ])('case %# gives a wait, or none', async (headers, waitMs) => {
     expect((await outcomeOf('', 429, '', headers)).retryAfterMs).toBe(waitMs);
+  });
+});
+
+describe('a notification on a host with a proxy', () => {
+  const ownUrl = () => `http://127.0.0.1:${(server.address() as AddressInfo).port}`;
+
+  it("heeds the answer and its Retry-After, and names the proxy without the proxy's password", async () => {
+    answer = { status: 503, body: '', headers: { 'retry-after': '30' } };
+    const proxy = proxySettings(ownUrl().replace('//', '//ann:sesame@'), {});
+    expect(await sender({ proxy }, () => NOW_MS)(aMessage(), 'http://hooks.test/key', undefined)).toEqual({
+      error: `it answered with status 503 (through the proxy ${ownUrl()})`,
+      isRefused: false,
+      retryAfterMs: 30_000,
+    });
+    expect(requestedPath).toBe('http://hooks.test/key');
+  });
+
+  it('mentions the variable that was ignored if it gets no answer', async () => {
+    const proxy = proxySettings(undefined, { HTTPS_PROXY: ownUrl() });
+    const { error } = await sender({ proxy }, () => NOW_MS)(aMessage(), ownUrl().replace('http', 'https'), undefined);
+    expect(error).toContain('HTTPS_PROXY is set, but is used only with --outbound-proxy env');
   });
 });
 

@@ -1,7 +1,11 @@
 import { unescape } from 'node:querystring';
 import { readRetryAfterMs, VERSION } from '@synod/base';
-import { DELIVERED, TIMEOUT_MS } from './outcome.js';
+import { proxyFor, routeNote } from '@synod/outbound';
+import type { ProxySettings } from '@synod/outbound';
+import { DELIVERED } from './outcome.js';
 import type { Outcome } from './outcome.js';
+import { sendPost } from './post-request.js';
+import type { PostResponse } from './post-request.js';
 
 /**
  * Recognizes a service's own errors by the status and the start of the response body. Returns undefined to leave the
@@ -12,6 +16,7 @@ export type FailureOf = (status: number, body: string) => Outcome | undefined;
 
 export interface PostRequest {
   readonly url: URL;
+  readonly proxy: ProxySettings | undefined;
   /** JSON text. */
   readonly body: string;
   readonly headers?: Readonly<Record<string, string>>;
@@ -29,41 +34,45 @@ const MAX_RETRY_AFTER_MS = 3_600_000;
 const MAX_READ_BYTES = 1_024;
 
 /** Posts JSON to a receiver, without following redirects. Rejects if there is no response. */
-export async function post({ url, body, headers, failureOf }: PostRequest, wallMs: () => number): Promise<Outcome> {
+export async function post(
+  { url, proxy, body, headers, failureOf }: PostRequest,
+  wallMs: () => number,
+): Promise<Outcome> {
   const login = Buffer.from(unescape(`${url.username}:${url.password}`)).toString('base64');
-  const response = await fetch(`${url.origin}${url.pathname}${url.search}`, {
-    method: 'POST',
-    body,
-    redirect: 'manual',
-    signal: AbortSignal.timeout(TIMEOUT_MS),
-    headers: {
-      'content-type': 'application/json',
-      'user-agent': `synod/${VERSION}`,
-      ...headers,
-      ...(url.username === '' && url.password === '' ? {} : { authorization: `Basic ${login}` }),
-    },
-  });
-  const { ok, status } = response;
-  if (failureOf === undefined) await response.body?.cancel();
-  const outcome = failureOf?.(status, await startOfBody(response)) ?? (ok ? DELIVERED : failureOfStatus(status));
+  const allHeaders = {
+    'content-type': 'application/json',
+    'user-agent': `synod/${VERSION}`,
+    ...headers,
+    ...(url.username === '' && url.password === '' ? {} : { authorization: `Basic ${login}` }),
+  };
+  const response = await sendPost(new URL(`${url.origin}${url.pathname}${url.search}`), allHeaders, body, proxy);
+  const { status } = response;
+  if (failureOf === undefined) await response.discard();
+  // The status may be the proxy's own.
+  const route = proxyFor(url, proxy) === undefined ? '' : routeNote(url, proxy);
+  const byStatus = status >= 200 && status < 300 ? DELIVERED : failureOfStatus(status, route);
+  const outcome = failureOf?.(status, await startOfBody(response)) ?? byStatus;
   if (outcome.error === '' || outcome.isRefused) return outcome;
-  const retryAfterMs = readRetryAfterMs(Object.fromEntries(response.headers), wallMs()) ?? 0;
+  const retryAfterMs = readRetryAfterMs(response.headers, wallMs()) ?? 0;
   return retryAfterMs > 0 ? { ...outcome, retryAfterMs: Math.min(retryAfterMs, MAX_RETRY_AFTER_MS) } : outcome;
 }
 
-export function failureOfStatus(status: number): Outcome {
+export function failureOfStatus(status: number, route = ''): Outcome {
   const hint = status < 400 ? ', and redirects are not followed: give the final URL' : '';
-  return { error: `it answered with status ${status}${hint}`, isRefused: PERMANENT_FAILURE_STATUSES.has(status) };
+  return {
+    error: `it answered with status ${status}${route}${hint}`,
+    isRefused: PERMANENT_FAILURE_STATUSES.has(status),
+  };
 }
 
 export function permanentFailure(status: number, reason: string): Outcome {
   return { error: `it answered with status ${status}: ${reason}`, isRefused: true };
 }
 
-async function startOfBody({ body }: Response): Promise<string> {
+async function startOfBody({ body }: PostResponse): Promise<string> {
   let start = Buffer.alloc(0);
   try {
-    for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
+    for await (const chunk of body ?? []) {
       start = Buffer.concat([start, chunk]);
       if (start.length >= MAX_READ_BYTES) break;
     }

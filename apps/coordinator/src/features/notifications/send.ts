@@ -1,6 +1,7 @@
 import { createHmac } from 'node:crypto';
 import { parseReceiver } from '@synod/contracts';
 import type { ChatKind } from '@synod/contracts';
+import { ProxyError, routeNote } from '@synod/outbound';
 import type { ChatService } from './chat/chat-service.js';
 import { DISCORD } from './chat/discord.js';
 import { MATTERMOST } from './chat/mattermost.js';
@@ -8,7 +9,7 @@ import { SLACK } from './chat/slack.js';
 import { TEAMS } from './chat/teams.js';
 import { sendMail } from './mail.js';
 import type { Message } from './message.js';
-import type { SmtpSettings } from './notify-options.js';
+import type { NotifySettings } from './notify-options.js';
 import { TIMEOUT_MS } from './outcome.js';
 import type { Outcome } from './outcome.js';
 import { post } from './post.js';
@@ -26,7 +27,7 @@ const CHAT_SERVICES: Readonly<Record<ChatKind, ChatService>> = {
   mattermost: MATTERMOST,
 };
 
-export function sender(smtp: SmtpSettings | undefined, wallMs: () => number): Send {
+export function sender({ smtp, proxy }: Pick<NotifySettings, 'smtp' | 'proxy'>, wallMs: () => number): Send {
   return async (message, to, signingKey = '') => {
     const receiver = parseReceiver(to);
     try {
@@ -39,13 +40,13 @@ export function sender(smtp: SmtpSettings | undefined, wallMs: () => number): Se
       const { kind, url } = receiver;
       if (kind === 'webhook') {
         const body = JSON.stringify(message);
-        return await post({ url, body, headers: signature(message.id, body, signingKey, wallMs()) }, wallMs);
+        return await post({ url, proxy, body, headers: signature(message.id, body, signingKey, wallMs()) }, wallMs);
       }
       const { format, query = {}, failureOf } = CHAT_SERVICES[kind];
       for (const [name, value] of Object.entries(query)) url.searchParams.set(name, value);
-      return await post({ url, body: JSON.stringify(format(message)), failureOf }, wallMs);
+      return await post({ url, proxy, body: JSON.stringify(format(message)), failureOf }, wallMs);
     } catch (error) {
-      return failure(error as SendError);
+      return failure(error as SendError, adviceFor(error as SendError, receiver, proxy));
     }
   };
 }
@@ -57,12 +58,36 @@ interface SendError extends Error {
   readonly code?: unknown;
 }
 
-function failure({ name, message, cause, responseCode = 0, code }: SendError): Outcome {
-  const reason =
-    name === 'TimeoutError' ? `no answer within ${TIMEOUT_MS / 1_000} s` : cause?.message || cause?.code || message;
+/** Returns what to append to the reason of a failure: the route that the message took, or how to trust a certificate. */
+function adviceFor(
+  error: SendError,
+  receiver: ReturnType<typeof parseReceiver>,
+  proxy: NotifySettings['proxy'],
+): string {
+  if (receiver === undefined || error instanceof ProxyError) return '';
+  if (receiver.kind === 'mail') {
+    return proxy?.isEnabled === true && error.responseCode === undefined ? ' (mail does not use --outbound-proxy)' : '';
+  }
+  const isUntrusted = /SELF_SIGNED|UNABLE_TO/.test(String(error.cause?.code ?? error.code));
+  if (isUntrusted) return ': to trust it, start every coordinator with NODE_EXTRA_CA_CERTS=FILE, its authority in PEM';
+  return routeNote(receiver.url, proxy);
+}
+
+function reasonOf(error: SendError): string {
+  const { name, message, cause } = error;
+  if (error instanceof ProxyError) return message;
+  if (name === 'TimeoutError') return `no answer within ${TIMEOUT_MS / 1_000} s`;
+  return cause?.message || cause?.code || message || name;
+}
+
+function failure(error: SendError, advice: string): Outcome {
+  const { responseCode = 0, code } = error;
   // An SMTP code of 500 or more is a permanent failure, which is not retried. A failed login (`EAUTH`) is retried
   // anyway, because an operator can correct the password.
-  return { error: (reason || name).slice(0, MAX_ERROR_CHARACTERS), isRefused: responseCode >= 500 && code !== 'EAUTH' };
+  return {
+    error: (reasonOf(error) + advice).slice(0, MAX_ERROR_CHARACTERS),
+    isRefused: responseCode >= 500 && code !== 'EAUTH',
+  };
 }
 
 /**

@@ -14,6 +14,10 @@ describe('the URL of a chat', () => {
   it.each([
     ['discord', 'https://discord.com/api/webhooks/1/key'],
     ['teams', 'https://example.webhook.office.com/webhookb2/key'],
+    [
+      'teams',
+      'https://default0a.1b.environment.api.powerplatform.com:443/powerautomate/automations/direct/workflows/1',
+    ],
   ])('causes a warning without %s: before it', (kind, url) => {
     expect(warningsFor(url)).toEqual([expect.stringContaining(`/… takes only its own format: write ${kind}:`)]);
     expect(warningsFor(`${kind}:${url}`)).toEqual([]);

@@ -8,7 +8,10 @@ type SetNotification = Extract<Command, { readonly type: 'setNotification' }>;
 const KEY_BYTES = 32;
 
 /** The hosts of chat services that refuse the JSON of a plain webhook. */
-const CHAT_HOSTS = { discord: /(^|\.)discord(app)?\.com$/, teams: /\.webhook\.office\.com$/ };
+const CHAT_HOSTS = {
+  discord: /(^|\.)discord(app)?\.com$/,
+  teams: /\.(webhook\.office|environment\.api\.powerplatform)\.com$/,
+};
 
 /** Returns the command that sets a notification. It carries a new signing key, in case there is none yet. */
 export function setNotificationCommand(name: string, spec: NotificationSpec): SetNotification {
