@@ -54,7 +54,9 @@ beforeEach(() => {
   const notFound = Object.assign(new Error('not found'), { code: 'ENOTFOUND' });
   jest
     .spyOn(dns, 'lookup')
-    .mockImplementation((host) => (host.endsWith('.test') ? Promise.reject(notFound) : (lookup(host, { all: true }) as never)));
+    .mockImplementation((host) =>
+      host.endsWith('.test') ? Promise.reject(notFound) : (lookup(host, { all: true }) as never),
+    );
 });
 afterEach(() => {
   jest.restoreAllMocks();
