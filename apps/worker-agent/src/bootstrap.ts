@@ -22,6 +22,7 @@ import { removeOrphanedContainer } from './containers/container-removal.js';
 import { containerRules } from './containers/container-rules.js';
 import { ContainerEngine } from './containers/engine.js';
 import { warnOfEngineAccess } from './containers/engine-access.js';
+import { runTrial } from './containers/trial-container.js';
 import { inheritedEnvironment } from './execution/launch.js';
 import { AgentProcess } from './lifecycle/agent-process.js';
 import { AttemptFiles } from './storage/attempt-files.js';
@@ -216,6 +217,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       host: inputs.host,
       runsParts: () => guard.supports('results'),
       features: () => featuresOf(guard, containers),
+      withholdsGpus: () => containers?.gpuProblem !== undefined,
       stateLabels: () => containers?.stateLabels(labels) ?? {},
       onWelcome: () => app.welcomed(),
       onOutdated: () => app.outdated(),
@@ -243,14 +245,22 @@ function assemble(inputs: AgentInputs): AgentProcess {
 
 /** Returns undefined for an agent without `--containers`. */
 function containerHost(
-  { options, incarnation, rules, env, log }: AgentInputs,
+  { options, incarnation, directory, rules, env, log }: AgentInputs,
   { isActive, onChange }: Pick<ContainerHostModules, 'isActive' | 'onChange'>,
 ): ContainerHost | undefined {
   if (rules.containers === undefined) return undefined;
   const engine = new ContainerEngine(rules.containers.program, { env, timers });
   return new ContainerHost(
     { workerId: options.id, incarnation, rules: rules.containers },
-    { engine, timers, log, isActive, onChange, onFirstAnswer: () => void warnOfEngineAccess(engine, rules, log) },
+    {
+      engine,
+      runTrial: (trial, order) => runTrial(engine, trial, { ...order, directory: directory.root }),
+      timers,
+      log,
+      isActive,
+      onChange,
+      onFirstAnswer: () => void warnOfEngineAccess(engine, rules, log),
+    },
   );
 }
 

@@ -67,7 +67,7 @@ export interface WorkerAgentModules {
    */
   reportUnhealthy?(reason: string | undefined): boolean;
   /** The container engine. Absent if the agent runs no containers. */
-  readonly containers?: Pick<ContainerHost, 'problem' | 'failed' | 'welcomed' | 'orderFor'> | undefined;
+  readonly containers?: Pick<ContainerHost, 'problem' | 'gpuProblem' | 'failed' | 'welcomed' | 'orderFor'> | undefined;
   endOrphans(orphans: readonly Orphan[]): Promise<void>;
   /** Resolves when the container that a dead guard left behind is gone. Returns undefined if the attempt has none. */
   removeContainer?(key: string): Promise<void> | undefined;
@@ -348,8 +348,8 @@ export class WorkerAgent {
 
   guardEnded(key: string, ending: AttemptEnding): void {
     const held = this.#held.get(key);
-    if (ending.engineProblem !== undefined) this.modules.containers?.failed(ending.engineProblem);
-    else if (ending.errorType !== undefined) this.modules.health?.failed(ending.message);
+    if (ending.engineProblem !== undefined) this.modules.containers?.failed(ending.engineProblem, ending.failedTrial);
+    else if (ending.errorType !== undefined && !ending.passedTrial) this.modules.health?.failed(ending.message);
     if (held !== undefined) this.#ended(held, ending);
     else this.modules.guard.send({ type: 'forget', keys: [key] });
   }
@@ -501,10 +501,11 @@ export class WorkerAgent {
   }
 
   /** Returns why the job's container can't run here right now. Returns undefined for a job without an image. */
-  #engineProblem({ task }: AssignedSpec): string | undefined {
+  #engineProblem({ task, gpus }: AssignedSpec): string | undefined {
     if (task.kind !== 'exec' || task.image === undefined) return undefined;
     const { containers } = this.modules;
-    return containers === undefined ? 'this agent has no --containers' : containers.problem;
+    if (containers === undefined) return 'this agent has no --containers';
+    return containers.problem ?? (gpus === undefined ? undefined : containers.gpuProblem);
   }
 
   #orderFor(held: HeldAttempt, spec: AssignedSpec): StartOrder | ScriptRefusal {

@@ -132,6 +132,50 @@ describe('an engine that is sick', () => {
   });
 });
 
+describe('a container that the engine refuses', () => {
+  const REFUSE = 'echo "Error: error mounting /a to rootfs at /b" >&2; exit 125';
+
+  it.each(['create', 'start'])('at %s fails its job if a trial container starts', async (call) => {
+    engine.before(call, REFUSE);
+    expect(await start().ending).toMatchObject({ outcome: 'failed', exitCode: 126, startedAtMs: null });
+  });
+
+  it.each(['create', 'start'])('at %s never started, and is its host’s fault, if the trial fails too', async (call) => {
+    engine.before(call, REFUSE);
+    engine.write('broken', '--init');
+    expect(await start({ gpus: ['0'] }).ending).toMatchObject({
+      outcome: 'lost',
+      errorType: 'notStarted',
+      engineProblem: 'the host is broken',
+      failedTrial: { gpus: [] },
+    });
+  });
+
+  it('is the fault of the host’s control groups if only a trial with limits fails', async () => {
+    engine.before('start', REFUSE);
+    engine.write('broken', '--memory');
+    const limits = { ...NO_LIMITS, memoryMaxBytes: 2 ** 30 };
+    expect((await start({}, { limits }).ending).failedTrial).toMatchObject({ limits: ['memory'] });
+  });
+
+  it.each([
+    ['Error: address already in use', 'notStarted'],
+    ['error during connect: EOF', undefined],
+    ['Error response from daemon: ttrpc: closed', undefined],
+  ])('with "%s" is lost with the error type %s', async (error, errorType) => {
+    engine.before('start', `echo '${error}' >&2; exit 1`);
+    const ending = await start().ending;
+    expect([ending.outcome, ending.errorType, ending.failedTrial]).toEqual(['lost', errorType, undefined]);
+  });
+});
+
+test('with SELinux, Docker labels the attempt’s directories, and can’t create a missing lease directory', async () => {
+  engine.exitsWith(0);
+  await start({ engine: { ...engine.order().engine, kind: 'docker', selinux: true } }).ending;
+  expect(engine.read('arguments')).toMatch(/^--volume=.*:\/synod\/work:rw,Z\n--volume=.*:\/synod\/run:rw,Z$/m);
+  expect(engine.read('arguments')).toMatch(/^--mount=.*,target=\/synod\/lease,readonly$/m);
+});
+
 describe('one live holder', () => {
   it('a container whose lease lapses while it is created never starts', async () => {
     const release = engine.hold('create');

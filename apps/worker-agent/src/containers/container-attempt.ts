@@ -11,13 +11,18 @@ import { messageOf } from '../platform/platform.js';
 import { masked } from '../secrets/masker.js';
 import { readSecrets } from '../secrets/secrets.js';
 import { writeAttemptRecord, type AttemptDirectory } from '../storage/data-directory.js';
+import { removeHome } from './container-account.js';
 import { createContainer, obtainImage, openUnlinked } from './container-creation.js';
 import { lost, outcomeOfError, outcomeOfExit, type Outcome } from './container-outcome.js';
-import { checkContainerOrder, planContainer, type ContainerStartOrder } from './container-plan.js';
+import { checkContainerOrder, planContainer, type ContainerPlan, type ContainerStartOrder } from './container-plan.js';
 import { ContainerRecord } from './container-record.js';
 import { ContainerEngine } from './engine.js';
+import { hasCode } from './errors.js';
+import { readImagePasswd } from './image-accounts.js';
 import { digestOf } from './image-names.js';
+import { proxyPasswords } from './proxy-passwords.js';
 import { RunningContainer, type InitProcess } from './running-container.js';
+import { checkHost, isRefusedStart } from './start-failure.js';
 
 /**
  * A container that only its engine can kill is killed this much earlier than its lease demands. At most a third of the
@@ -96,6 +101,9 @@ export class ContainerAttempt implements GuardedWork {
     this.#outcome = outcome;
     this.#timeout?.();
     await this.#removeContainer(outcome);
+    await removeHome(this.files.root).catch((error: unknown) => {
+      this.modules.log.warn({ key: this.order.key, error: messageOf(error) }, 'a container’s home was not removed');
+    });
     const ending = await this.#collect(outcome);
     this.#ending = ending;
     try {
@@ -135,18 +143,45 @@ export class ContainerAttempt implements GuardedWork {
     this.#pull.signal.throwIfAborted();
     const record = ContainerRecord.create(files.root, containerName(order.key), order.container.engine);
     this.#record = record;
-    const plan = await planContainer(order, { files, record, image, user, secrets });
-    await createContainer(this.#engine, plan, files.root);
+    const readPasswd = () => readImagePasswd(this.#engine, image.id, order.container.labels);
+    const plan = await planContainer(order, { files, record, image, user, secrets, readPasswd });
+    await this.#create(plan, image.id);
+    this.#hide(proxyPasswords(await this.#engine.variables(record.name)));
     this.listener.checkLease();
     this.#pull.signal.throwIfAborted();
     this.#results = plan.results;
     const exit = await this.#start(record).untilExited();
     // The watchdog may have killed the container while this process was frozen.
     this.listener.checkLease();
-    if (exit.state?.phase === 'created' && this.#process === null) this.#startedAtMs = null;
+    if (exit.state?.phase === 'created' && this.#process === null) {
+      this.#startedAtMs = null;
+      if (isRefusedStart(exit.client)) return this.#judgeRefusal(outcomeOfExit(exit, plan.program), image.id);
+    }
     const outcome = outcomeOfExit(exit, plan.program);
     const wasStoppedByHost = outcome.outcome === 'failed' && modules.clock.monotonicMs() < this.#unitStopsUntilMs;
     return wasStoppedByHost ? lost('its host stopped it') : outcome;
+  }
+
+  async #create(plan: ContainerPlan, imageId: string): Promise<void> {
+    try {
+      await createContainer(this.#engine, plan, this.files.root);
+    } catch (error) {
+      const wasRefused = hasCode(error, 'containerRefused') || hasCode(error, 'engineFailed');
+      if (wasRefused) await checkHost(this.#engine, this.order, imageId, this.files.root);
+      throw error;
+    }
+  }
+
+  /** Completes the outcome of a start that the engine refused. Throws `trialFailed` if the host is at fault. */
+  async #judgeRefusal(outcome: Outcome, imageId: string): Promise<Outcome> {
+    await checkHost(this.#engine, this.order, imageId, this.files.root);
+    return outcome.outcome === 'lost' ? { ...outcome, errorType: 'notStarted', passedTrial: true } : outcome;
+  }
+
+  #hide(values: readonly Buffer[]): void {
+    if (values.length === 0) return;
+    this.#hidden = [...this.#hidden, ...values];
+    for (const output of this.#outputs) output.mask(this.#hidden);
   }
 
   #start(record: ContainerRecord): RunningContainer {
@@ -211,10 +246,12 @@ export class ContainerAttempt implements GuardedWork {
     for (const stream of Object.values(this.#streams)) stream.end();
     for (const output of this.#outputs) output.finish();
     await Promise.all(this.#outputs.map((output) => output.closed));
+    // The engine's errors may quote a variable.
+    const withoutSecrets = (text: string) => masked(Buffer.from(text), this.#hidden).toString();
     const ending: AttemptEnding = {
       ...outcome,
-      // The engine's errors may quote a variable.
-      message: masked(Buffer.from(outcome.message), this.#hidden).toString(),
+      message: withoutSecrets(outcome.message),
+      ...(outcome.engineProblem === undefined ? {} : { engineProblem: withoutSecrets(outcome.engineProblem) }),
       signal: '',
       startedAtMs: this.#startedAtMs,
       finishedAtMs: this.modules.clock.wallMs(),

@@ -65,7 +65,7 @@ export async function createContainerDirectories(
 }
 
 /** Gives the user access to a tree. No process of the job exists yet, so the tree can't change meanwhile. */
-async function handOver(path: string, user: NonNullable<DirectoryUser>): Promise<void> {
+export async function handOver(path: string, user: NonNullable<DirectoryUser>): Promise<void> {
   const found = await lstat(path);
   if (found.isSymbolicLink()) return;
   if (user === 'anyone') await chmod(path, ((found.mode & 0o700) >> 6) * 0o111);

@@ -14,6 +14,7 @@ class EngineBench {
   containers: ListedContainer[] = [];
   isDown = false;
   changes = 0;
+  trialFailure: string | undefined;
 
   readonly host: ContainerHost = new ContainerHost(
     {
@@ -35,6 +36,7 @@ class EngineBench {
           this.containers = this.containers.filter((it) => it.name !== name);
         },
       },
+      runTrial: () => Promise.resolve(this.trialFailure),
       timers: this.timers,
       log: jsonLogger(() => undefined),
       isActive: (key) => this.bench.agent.isActive(key),
@@ -100,6 +102,32 @@ describe('an engine that doesn’t answer', () => {
     bench.agent.assigned([{ ref: ref('boxed', 1), spec: IN_IMAGE }]);
     bench.agent.guardEnded('boxed.1', { ...ENDED, outcome: 'lost', errorType: 'notStarted', engineProblem: 'frozen' });
     expect([host.problem, bench.problem]).toEqual(['podman is unavailable: frozen', undefined]);
+  });
+});
+
+describe('a container that didn’t start', () => {
+  const NOT_STARTED = { ...ENDED, outcome: 'lost', errorType: 'notStarted' } as const;
+
+  it.each([
+    ['problem', []],
+    ['gpuProblem', ['0']],
+  ] as const)('is the host’s %s until a trial container starts, although the engine answers', async (kind, gpus) => {
+    const it = await EngineBench.start();
+    it.trialFailure = `${'failed to create a task: '.repeat(20)}no driver`;
+    const failedTrial = { hasNetwork: true, limits: [], gpus, fallbackImageId: 'abc' };
+    it.bench.agent.guardEnded('boxed.1', { ...NOT_STARTED, engineProblem: it.trialFailure, failedTrial });
+    await it.advance(CHECK_INTERVAL_MS);
+    expect((['problem', 'gpuProblem'] as const).filter((name) => it.host[name] !== undefined)).toEqual([kind]);
+    expect(it.host.stateLabels({})['synod.containers.problem']).toMatch(/^podman can't start .{228}no driver$/);
+    it.trialFailure = undefined;
+    await it.advance(CHECK_INTERVAL_MS);
+    expect([it.host.stateLabels({}), it.changes]).toEqual([{}, 3]);
+  });
+
+  it('leaves the host healthy if a trial container started', async () => {
+    const { bench, host } = await EngineBench.start();
+    bench.agent.guardEnded('boxed.1', { ...NOT_STARTED, passedTrial: true });
+    expect([host.problem, bench.problem]).toEqual([undefined, undefined]);
   });
 });
 

@@ -5,8 +5,9 @@ import { LABEL_VALUE_MAX_CHARACTERS, LABELS_MAX } from '@synod/wire/limits';
 import type { StartOrder } from '../guard/guard-protocol.js';
 import { messageOf } from '../platform/platform.js';
 import { attemptKey } from '../storage/data-directory.js';
-import type { ContainerOrder, EngineFacts } from './container-order.js';
+import type { ContainerOrder, EngineFacts, Trial } from './container-order.js';
 import type { ContainerRules } from './container-rules.js';
+import { hasRoom, isOutOfSpace } from './engine-storage.js';
 import type { ContainerEngine, ListedContainer } from './engine.js';
 
 /** How often an engine that answers is checked, and swept for containers that no attempt owns. */
@@ -23,6 +24,14 @@ const LABELS = {
   attempt: 'synod.attempt',
 } as const;
 
+/** What a failed trial container keeps the worker from offering. */
+type Offer = 'containers' | 'gpus';
+
+interface FailedTrial {
+  readonly trial: Trial;
+  readonly cause: string;
+}
+
 export interface ContainerHostOptions {
   readonly workerId: string;
   readonly incarnation: number;
@@ -31,20 +40,23 @@ export interface ContainerHostOptions {
 
 export interface ContainerHostModules {
   readonly engine: Pick<ContainerEngine, 'facts' | 'list' | 'remove'>;
+  /** Returns why the trial container can't start, or undefined if it has started. */
+  readonly runTrial: (trial: Trial, order: Pick<ContainerOrder, 'engine' | 'labels'>) => Promise<string | undefined>;
   readonly timers: Timers;
   readonly log: Logger;
   /** Whether the attempt has been assigned to this agent and has not ended. */
   readonly isActive: (key: string) => boolean;
-  /** Called when the engine stops or starts answering, including its first answer. */
+  /** Called when a problem appears or ends, and at the engine's first answer. */
   readonly onChange: () => void;
   readonly onFirstAnswer: () => void;
 }
 
 /**
- * The agent's view of its container engine. It tracks whether the engine answers, builds the guard's orders, and
- * removes this worker's containers that belong to no attempt any more.
+ * The agent's view of its container engine. It tracks whether the engine answers and starts containers, builds the
+ * guard's orders, and removes this worker's containers that belong to no attempt any more.
  */
 export class ContainerHost {
+  readonly #failedTrials = new Map<Offer, FailedTrial>();
   #facts: EngineFacts | undefined;
   #problem: string | undefined;
   #clusterId: string | undefined;
@@ -60,16 +72,21 @@ export class ContainerHost {
 
   /** Why this host can't run containers right now, or undefined if it can. */
   get problem(): string | undefined {
-    if (this.#facts !== undefined) return undefined;
+    if (this.#facts !== undefined) return this.#trialProblem('containers');
     const { kind } = this.options.rules.program;
     return this.#problem === undefined ? `${kind} has not answered yet` : `${kind} is unavailable: ${this.#problem}`;
   }
 
-  /** Returns the label that tells operators why the worker takes no containers, if it fits beside `others`. */
+  /** Why this host's containers can't have GPUs right now, or undefined if nothing says so. */
+  get gpuProblem(): string | undefined {
+    return this.#trialProblem('gpus');
+  }
+
+  /** Returns the label that tells operators why the worker offers no containers or GPUs, if it fits beside `others`. */
   stateLabels(others: Readonly<Record<string, string>>): Record<string, string> {
-    const { problem } = this;
+    const problem = this.problem ?? this.gpuProblem;
     if (problem === undefined || Object.keys(others).length >= LABELS_MAX) return {};
-    return { [ENGINE_PROBLEM_LABEL]: problem.replaceAll(/[^ -~]+/g, ' ').slice(0, LABEL_VALUE_MAX_CHARACTERS) };
+    return { [ENGINE_PROBLEM_LABEL]: labelValue(problem) };
   }
 
   /** Resolves when the engine has been checked once, whatever the result. */
@@ -89,23 +106,23 @@ export class ContainerHost {
     void this.#check();
   }
 
-  /** Marks the engine as unavailable until it has answered a check. */
-  failed(problem: string): void {
+  /** Marks the engine as unavailable until it has answered a check, or until the trial container starts. */
+  failed(problem: string, trial?: Trial): void {
+    if (trial !== undefined) return this.#trialFailed({ trial, cause: problem });
     const isNew = this.#facts !== undefined || this.#problem === undefined;
     this.#facts = undefined;
     if (!isNew) return;
     this.#problem = problem;
-    this.modules.log.error({ problem }, 'the container engine does not answer: no jobs with an image are taken');
+    this.modules.log.error({ problem }, 'the container engine is unavailable: no jobs with an image are taken');
     this.#notify();
   }
 
   /** Returns what the guard needs to run the task in a container. Call it only while there is no `problem`. */
   orderFor({ jobId, attempt }: StartOrder, task: ExecTask, gpus: readonly string[]): ContainerOrder {
-    const { rules, workerId, incarnation } = this.options;
+    const { rules } = this.options;
     const { image, pull = 'missing', network = 'bridge', mounts = [], script } = task;
     assert(image !== undefined, 'only a task with an image gets a container');
     assert(this.#facts !== undefined, 'containers are ordered only while the engine answers');
-    assert(this.#clusterId !== undefined, 'attempts are assigned only in a session');
     return {
       engine: { ...rules.program, ...this.#facts },
       image,
@@ -116,14 +133,52 @@ export class ContainerHost {
       allowMounts: rules.allowMounts,
       gpus,
       ...(script === undefined ? {} : { script }),
-      labels: {
-        [LABELS.cluster]: this.#clusterId,
-        [LABELS.worker]: workerId,
-        [LABELS.incarnation]: String(incarnation),
-        [LABELS.job]: jobId,
-        [LABELS.attempt]: String(attempt),
-      },
+      labels: this.#labels(jobId, attempt),
     };
+  }
+
+  #labels(jobId: string, attempt: number): Record<string, string> {
+    assert(this.#clusterId !== undefined, 'attempts are assigned only in a session');
+    return {
+      [LABELS.cluster]: this.#clusterId,
+      [LABELS.worker]: this.options.workerId,
+      [LABELS.incarnation]: String(this.options.incarnation),
+      [LABELS.job]: jobId,
+      [LABELS.attempt]: String(attempt),
+    };
+  }
+
+  #trialProblem(offer: Offer): string | undefined {
+    const cause = this.#failedTrials.get(offer)?.cause;
+    const what = offer === 'gpus' ? 'containers with GPUs' : 'containers';
+    return cause === undefined ? undefined : `${this.options.rules.program.kind} can't start ${what}: ${cause}`;
+  }
+
+  #trialFailed(failed: FailedTrial): void {
+    const offer = failed.trial.gpus.length === 0 ? 'containers' : 'gpus';
+    if (this.#failedTrials.has(offer)) return;
+    this.#failedTrials.set(offer, failed);
+    const fields = { problem: this.#trialProblem(offer), withdrawn: offer };
+    this.modules.log.error(fields, 'a trial container does not start: the worker offers less until it does');
+    this.#notify();
+  }
+
+  async #repeatTrials(): Promise<void> {
+    for (const [offer, { trial }] of this.#failedTrials) {
+      if (this.#facts === undefined || this.#clusterId === undefined) return;
+      // Whoever repairs the engine may change its settings.
+      const facts = await this.modules.engine.facts();
+      const order = { engine: { ...this.options.rules.program, ...facts }, labels: this.#labels('trial', 1) };
+      if ((await this.modules.runTrial(trial, order)) !== undefined) continue;
+      this.#facts &&= facts;
+      this.#failedTrials.delete(offer);
+      this.modules.log.info({ offered: offer }, 'a trial container has started');
+      this.#notify();
+    }
+  }
+
+  #staysFull({ storageDirectory }: EngineFacts): boolean {
+    return isOutOfSpace(this.#problem ?? '') && !hasRoom(storageDirectory);
   }
 
   async #check(): Promise<void> {
@@ -133,8 +188,9 @@ export class ContainerHost {
     try {
       const newFacts = this.#facts === undefined ? await this.modules.engine.facts() : undefined;
       const strays = await this.#strays();
-      if (newFacts !== undefined) this.#answered(newFacts);
+      if (newFacts !== undefined && !this.#staysFull(newFacts)) this.#answered(newFacts);
       for (const { name } of strays) await this.#remove(name);
+      await this.#repeatTrials();
     } catch (error) {
       this.failed(messageOf(error));
     }
@@ -177,4 +233,12 @@ export class ContainerHost {
       this.modules.log.warn({ container, error: messageOf(error) }, 'a container without an attempt was not removed');
     }
   }
+}
+
+/** Shortens a long problem in the middle, because the engines put the root cause at the end. */
+function labelValue(problem: string): string {
+  const text = problem.replaceAll(/[^ -~]+/g, ' ');
+  if (text.length <= LABEL_VALUE_MAX_CHARACTERS) return text;
+  const start = `${text.slice(0, LABEL_VALUE_MAX_CHARACTERS / 4)} ... `;
+  return start + text.slice(start.length - LABEL_VALUE_MAX_CHARACTERS);
 }

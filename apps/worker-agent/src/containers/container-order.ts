@@ -13,6 +13,21 @@ export interface EngineFacts {
   readonly rootless: boolean;
   /** The limits that the engine can enforce, out of `memory`, `cpu` and `pids`. */
   readonly limits: readonly string[];
+  /** True if Docker confines its containers with SELinux. */
+  readonly selinux?: boolean;
+  /** Where the engine keeps its images, on its own host. */
+  readonly storageDirectory?: string | undefined;
+}
+
+/** What a trial container asks of the host. See `trial-container.ts`. */
+export interface Trial {
+  /** Whether the container joins the engine's default network. */
+  readonly hasNetwork: boolean;
+  /** The kinds of its limits, out of `memory`, `cpu` and `pids`. */
+  readonly limits: readonly string[];
+  readonly gpus: readonly string[];
+  /** The image to use if the engine's policy forbids importing an empty one. Nothing in it is run. */
+  readonly fallbackImageId: string;
 }
 
 /** A file or directory of the host that appears in a container. */

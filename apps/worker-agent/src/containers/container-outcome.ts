@@ -6,12 +6,16 @@ import { causeOf } from './engine-call.js';
 import { ContainerError } from './errors.js';
 import type { ContainerExit } from './running-container.js';
 
-export type Outcome = Pick<AttemptEnding, 'outcome' | 'exitCode' | 'message' | 'errorType' | 'engineProblem'>;
+export type Outcome = Pick<
+  AttemptEnding,
+  'outcome' | 'exitCode' | 'message' | 'errorType' | 'engineProblem' | 'failedTrial' | 'passedTrial'
+>;
 
 /** Podman's init process exits with status 1 if it can't run the command. Docker's uses 126 and 127, like a shell. */
 const INIT_FAILURE = /^ERROR \(catatonit:\d+\): failed to exec pid1: (.*)\n$/;
-/** The failures of a start that the job's definition causes. All others are taken as the host's. */
-const BAD_DEFINITION = /workdir .* does not exist|chdir to cwd|unable to find (user|group)|rlimit|not a directory/i;
+/** The failures of a start that the job's definition causes. After any other, another try may succeed. */
+const BAD_DEFINITION =
+  /workdir .* does not exist|chdir to cwd|unable to find (user|group)|rlimit|not a directory|error mounting (?!.*"\/synod\/)|memory limit too low/i;
 
 /** Decides the outcome of a container that nobody stopped. Only the engine's record tells the command's exit status. */
 export function outcomeOfExit({ client, state, engineWasDown }: ContainerExit, program: string): Outcome {
@@ -44,6 +48,13 @@ export function outcomeOfError(error: unknown, mayHaveRun: boolean): Outcome {
       return { outcome: 'failed', exitCode: error.facts.exitCode, message };
     case 'pullTimedOut':
       return { outcome: 'timedOut', exitCode: null, message: `${message}: see the agent's --pull-timeout` };
+    case 'trialFailed':
+      return {
+        ...lost(`its host can't start the container: ${message}`),
+        errorType: 'notStarted',
+        engineProblem: message,
+        failedTrial: error.facts.trial,
+      };
     case 'engineFailed':
     case 'engineUnavailable':
       return { ...lost(`the container engine failed: ${message}`), errorType, engineProblem: message };

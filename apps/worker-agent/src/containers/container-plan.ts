@@ -1,5 +1,6 @@
 import { posix } from 'node:path';
 import type { Logger } from '@synod/base';
+import type { ExecLimits } from '@synod/jobs';
 import { NOT_EXECUTABLE } from '../execution/executable.js';
 import type { ResultFiles } from '../execution/result-files.js';
 import { findUser } from '../execution/user.js';
@@ -8,6 +9,7 @@ import type { StartOrder } from '../guard/guard-protocol.js';
 import { cgroupLimits } from '../resources/cgroups.js';
 import { interpreterOf, normalizeScript } from '../scripts/interpreter.js';
 import type { AttemptDirectory } from '../storage/data-directory.js';
+import { provideAccount } from './container-account.js';
 import { createContainerDirectories, SCRIPT_TARGET, WORK_TARGET } from './container-directories.js';
 import type { DirectoryUser, UserIds } from './container-directories.js';
 import type { ContainerOrder } from './container-order.js';
@@ -20,7 +22,7 @@ import { checkedMount } from './mounts.js';
 
 export type ContainerStartOrder = StartOrder & { readonly container: ContainerOrder };
 
-/** The shell of the image, which is needed only for a `umask` and for values that have several lines. */
+/** The shell of the image, which is needed only for a `umask`, for the limit `as` and for values that have several lines. */
 const SHELL = '/bin/sh';
 
 export interface PlanInputs {
@@ -31,6 +33,8 @@ export interface PlanInputs {
   readonly user: UserIds | undefined;
   /** The values of the job's secrets, by variable. */
   readonly secrets: Readonly<Record<string, string>>;
+  /** Returns the image's `/etc/passwd`, or undefined if that can't be read. */
+  readonly readPasswd: () => Promise<string | undefined>;
 }
 
 export interface ContainerPlan {
@@ -70,7 +74,16 @@ export async function planContainer(order: ContainerStartOrder, inputs: PlanInpu
   const script = container.script === undefined ? undefined : normalizeScript(container.script);
   const user = containerUser(inputs.user, image, container.engine.rootless);
   const directories = await createContainerDirectories(order, script, files, user.directories);
+  const account = await provideAccount({
+    attemptRoot: files.root,
+    chosenUser: user.flag,
+    imageUser: image.user,
+    directoryUser: user.directories,
+    jobMounts: container.mounts,
+    readPasswd: inputs.readPasswd,
+  });
   const variables = containerVariables({
+    ...account.variables,
     ...order.env,
     ...inputs.secrets,
     ...gpuVariables(container.gpus),
@@ -81,7 +94,7 @@ export async function planContainer(order: ContainerStartOrder, inputs: PlanInpu
     SYNOD_WORKER_ID: order.workerId,
   });
   const command = commandOf(order, script, image);
-  const prelude = [...variables.prelude, ...(limits?.umask === undefined ? [] : [`umask ${limits.umask.toString(8)}`])];
+  const prelude = [...variables.prelude, ...limitCommands(limits)];
   const usesShell = prelude.length > 0;
   const args = createArguments(container, {
     name: record.name,
@@ -89,14 +102,20 @@ export async function planContainer(order: ContainerStartOrder, inputs: PlanInpu
     command: usesShell ? [SHELL, '-c', [...prelude, 'exec "$@"'].join('\n'), 'synod', ...command] : command,
     workDirectory: workDirectoryOf(order, image),
     user: user.flag,
-    ownMounts: [{ source: record.leaseDirectory, target: LEASE_TARGET, readOnly: true }, ...directories.mounts],
+    ownMounts: [
+      { source: record.leaseDirectory, target: LEASE_TARGET, readOnly: true },
+      ...directories.mounts,
+      ...account.mounts,
+    ],
     // The links are resolved again, because they may have changed during the pull.
     jobMounts: container.mounts.map((mount) => checkedMount(mount, container.allowMounts)),
     carriedNames: Object.keys(variables.carried),
     hasStdin: order.stdin !== '',
     limits,
   });
-  const program = usesShell ? `${SHELL}, which a umask or a variable of several lines needs` : (command[0] ?? '');
+  const program = usesShell
+    ? `${SHELL}, which a umask, the limit as or a variable of several lines needs`
+    : (command[0] ?? '');
   return { createArguments: args, variables, results: directories.results, program };
 }
 
@@ -114,6 +133,16 @@ export function containerUser(
   if (own.uid !== 0) return { flag: isRootless ? '0:0' : `${own.uid}:${own.gid}`, directories: undefined };
   if (named !== undefined) return { flag: `${named.uid}:${named.gid}`, directories: named };
   return { flag: undefined, directories: /^(0|root)?(:|$)/.test(image.user) ? undefined : 'anyone' };
+}
+
+/** Returns the shell commands that set the limits for which the engines have no flag. */
+function limitCommands(limits: ExecLimits | undefined): string[] {
+  const commands = limits?.umask === undefined ? [] : [`umask ${limits.umask.toString(8)}`];
+  const addressSpace = limits?.ulimits.find(({ name }) => name === 'as');
+  if (addressSpace === undefined) return commands;
+  const kibibytes = (bytes: number) => (bytes < 0 ? 'unlimited' : String(Math.floor(bytes / 1_024)));
+  const { soft, hard } = addressSpace;
+  return [...commands, `ulimit -S -v ${kibibytes(soft)} && ulimit -H -v ${kibibytes(hard)} || exit ${NOT_EXECUTABLE}`];
 }
 
 function commandOf({ command, args }: StartOrder, script: string | undefined, image: Image): readonly string[] {

@@ -1,5 +1,6 @@
 import type { ExecLimits } from '@synod/jobs';
 import type { BindMount, ContainerOrder, EngineKind } from './container-order.js';
+import { LEASE_TARGET } from './container-record.js';
 
 const CPU_PERIOD_US = 100_000;
 const MIN_CPU_QUOTA_US = 1_000;
@@ -26,10 +27,11 @@ export interface ContainerDefinition {
  * Returns the arguments of `podman create` or `docker create`. Each flag is joined to its value, and `--` precedes the
  * image and the command, so that nothing that a job chose can become a flag.
  */
-export function createArguments(order: ContainerOrder, container: ContainerDefinition): string[] {
+export function createArguments(
+  order: Pick<ContainerOrder, 'engine' | 'labels' | 'network' | 'gpus'>,
+  container: ContainerDefinition,
+): string[] {
   const { kind } = order.engine;
-  // On a host with SELinux, Podman must label the attempt's directories before the container may use them.
-  const relabel = kind === 'podman' ? ',relabel=private' : '';
   return [
     `--name=${container.name}`,
     ...Object.entries(order.labels).map(([name, value]) => `--label=${name}=${value}`),
@@ -45,7 +47,7 @@ export function createArguments(order: ContainerOrder, container: ContainerDefin
     // Without this, a setuid program in the job's image would undo the choice of the user.
     ...(container.user === undefined ? [] : [`--user=${container.user}`, '--security-opt=no-new-privileges']),
     ...(order.network === undefined ? [] : [`--network=${order.network}`]),
-    ...container.ownMounts.map((mount) => mountFlag(mount) + relabel),
+    ...container.ownMounts.map((mount) => ownMountFlag(mount, order.engine)),
     ...container.jobMounts.map(mountFlag),
     `--workdir=${container.workDirectory}`,
     '--env-file=/dev/stdin',
@@ -60,6 +62,15 @@ export function createArguments(order: ContainerOrder, container: ContainerDefin
   ];
 }
 
+/** On a host with SELinux, the engine must label the attempt's files before the container may use them. */
+function ownMountFlag(mount: BindMount, { kind, selinux }: ContainerOrder['engine']): string {
+  if (kind === 'podman') return `${mountFlag(mount)},relabel=private`;
+  // Docker labels only a `--volume`, but also creates its source if that is missing. A start must fail without the
+  // lease directory, and the container never reads that directory, so it stays a `--mount`.
+  if (selinux !== true || mount.target === LEASE_TARGET) return mountFlag(mount);
+  return `--volume=${mount.source}:${mount.target}:${mount.readOnly ? 'ro' : 'rw'},Z`;
+}
+
 function mountFlag({ source, target, readOnly }: BindMount): string {
   return `--mount=type=bind,source=${source},target=${target}${readOnly ? ',readonly' : ''}`;
 }
@@ -67,7 +78,10 @@ function mountFlag({ source, target, readOnly }: BindMount): string {
 function limitFlags(limits: ExecLimits | undefined, supported: readonly string[]): string[] {
   if (limits === undefined) return [];
   const { memoryMaxBytes, cpuMaxPercent, pidsMax, ulimits } = limits;
-  const flags = ulimits.map(({ name, soft, hard }) => `--ulimit=${name}=${Math.max(soft, -1)}:${Math.max(hard, -1)}`);
+  // The container's shell sets the limit `as`, which the engines don't know.
+  const flags = ulimits
+    .filter(({ name }) => name !== 'as')
+    .map(({ name, soft, hard }) => `--ulimit=${name}=${Math.max(soft, -1)}:${Math.max(hard, -1)}`);
   if (memoryMaxBytes > 0 && supported.includes('memory')) {
     // The second limit covers memory and swap together, so the job can't swap.
     flags.push(`--memory=${memoryMaxBytes}`, `--memory-swap=${memoryMaxBytes}`);

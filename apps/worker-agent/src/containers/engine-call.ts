@@ -90,11 +90,18 @@ export class EngineCall {
   }
 }
 
-/** Returns the line of a client's stderr that names the cause of its failure. */
+/** Matches the line with which a client, or a program that Podman runs, starts to report an error. */
+const ERROR_LINE = /^(docker: )?Error\b|^ERRO\[|\blevel=error\b/;
+/** Matches empty lines, warnings, advice to read the help, and what Docker's client logs after every failed start. */
+const NOISE_LINE =
+  /^\s*$|^WARN|\blevel=warning\b|^(Run|See) '.*--help'|error waiting for container: (context canceled)?"?\s*$/;
+
+/** Returns the part of a client's stderr that names the cause of its failure, without passwords in URLs. */
 export function causeOf({ status, stderr }: CallResult): string {
-  const lines = stderr.split('\n').filter((line) => line.trim() !== '' && !/^(Run|See) '.*--help'/.test(line));
-  const firstError = lines.findIndex((line) => /^(docker: )?Error\b/.test(line));
-  const cause = lines.slice(firstError).join(' ').trim();
-  if (cause !== '') return cause.replace(/^(docker: )?Error( response from daemon)?: /, '');
-  return status === null ? 'the client was killed' : `exit status ${status}`;
+  const [beforeUsage = ''] = stderr.split(/^Usage:/m);
+  const lines = beforeUsage.split('\n').filter((line) => !NOISE_LINE.test(line));
+  const firstError = lines.findIndex((line) => ERROR_LINE.test(line));
+  const cause = lines.slice(Math.max(firstError, 0)).join(' ').trim();
+  if (cause === '') return status === null ? 'the client was killed' : `exit status ${status}`;
+  return cause.replace(/^(docker: )?Error( response from daemon)?: /, '').replaceAll(/:\/\/[^\s/]+@/g, '://');
 }

@@ -1,4 +1,4 @@
-import type { Writable } from 'node:stream';
+import { Writable } from 'node:stream';
 import type { Timers } from '@synod/base';
 import type { EngineFacts, EngineProgram } from './container-order.js';
 import { causeOf, EngineCall, type CallOptions, type CallResult } from './engine-call.js';
@@ -10,6 +10,9 @@ const ANSWER_TIMEOUT_MS = 10_000;
 const CHANGE_TIMEOUT_MS = 60_000;
 /** How long a client gets to clean up after SIGTERM. */
 const TERMINATE_GRACE_MS = 1_000;
+/** A remapped user can't enter an attempt's directories. `--userns=host` would undo the operator's isolation. */
+const USERNS_PROBLEM =
+  'its daemon runs with userns-remap, which Synod does not support: use rootless Docker, Podman, or a daemon without it';
 
 export interface Image {
   readonly id: string;
@@ -56,6 +59,7 @@ interface InspectedState {
 }
 
 interface PodmanInfo {
+  readonly store?: { readonly graphRoot?: string };
   readonly host: {
     readonly cgroupControllers?: readonly string[] | null;
     readonly security?: { readonly rootless?: boolean };
@@ -66,6 +70,7 @@ interface PodmanInfo {
 interface DockerInfo {
   readonly ServerErrors?: readonly string[] | null;
   readonly SecurityOptions?: readonly string[] | null;
+  readonly DockerRootDir?: string;
   readonly MemoryLimit?: boolean;
   readonly CpuCfsQuota?: boolean;
   readonly PidsLimit?: boolean;
@@ -89,15 +94,23 @@ export class ContainerEngine {
 
   async facts(): Promise<EngineFacts> {
     if (this.program.kind === 'podman') {
-      const { host } = await this.#info<PodmanInfo>();
-      return { rootless: host.security?.rootless === true, limits: host.cgroupControllers ?? [] };
+      const { host, store } = await this.#info<PodmanInfo>();
+      return {
+        rootless: host.security?.rootless === true,
+        limits: host.cgroupControllers ?? [],
+        storageDirectory: store?.graphRoot,
+      };
     }
     const info = await this.#info<DockerInfo>();
     // Older clients exit with status 0 although the daemon is down.
     if (info.ServerErrors?.length) throw new ContainerError({ code: 'engineFailed' }, info.ServerErrors.join('; '));
+    const security = info.SecurityOptions ?? [];
+    if (security.includes('name=userns')) throw new ContainerError({ code: 'engineFailed' }, USERNS_PROBLEM);
     const limits = { memory: info.MemoryLimit, cpu: info.CpuCfsQuota, pids: info.PidsLimit };
     return {
-      rootless: info.SecurityOptions?.includes('name=rootless') === true,
+      rootless: security.includes('name=rootless'),
+      selinux: security.includes('name=selinux'),
+      storageDirectory: info.DockerRootDir,
       limits: Object.entries(limits).flatMap(([name, isSupported]) => (isSupported === true ? [name] : [])),
     };
   }
@@ -137,9 +150,39 @@ export class ContainerEngine {
     }
   }
 
+  /** Creates an image from the tar archive in the open file `stdin`. */
+  async importImage(name: string, stdin: number): Promise<void> {
+    await this.#run(['import', '-', name], { stdin, timeoutMs: CHANGE_TIMEOUT_MS });
+  }
+
   /** Creates a container without starting it. `carried` is added to the client's environment. */
-  async create(args: readonly string[], stdin: number, carried: Readonly<Record<string, string>>): Promise<void> {
+  async create(
+    args: readonly string[],
+    stdin: number | undefined,
+    carried: Readonly<Record<string, string>>,
+  ): Promise<void> {
     await this.#run(['create', ...args], { stdin, env: { ...this.#env, ...carried }, timeoutMs: CHANGE_TIMEOUT_MS });
+  }
+
+  /** Returns a container's variables as `NAME=value`, including those that the engine has added. */
+  async variables(name: string): Promise<readonly string[]> {
+    const output = await this.#run(['inspect', '--type=container', '--format={{json .Config.Env}}', '--', name]);
+    return parsed<string[] | null>(output) ?? [];
+  }
+
+  /** Returns a container's file as a tar archive, cut off at about `maxBytes`. Returns undefined if there is none. */
+  async archiveOf(name: string, path: string, maxBytes: number): Promise<Buffer | undefined> {
+    let archive = Buffer.alloc(0);
+    const stdout = new Writable({
+      write: (chunk: Buffer, _encoding, done) => {
+        if (archive.length < maxBytes) archive = Buffer.concat([archive, chunk]);
+        done();
+      },
+    });
+    const result = await this.#call(['cp', `${name}:${path}`, '-'], { stdout, timeoutMs: CHANGE_TIMEOUT_MS });
+    if (result.status === 0) return archive;
+    if (/could not find the file|could not be found on|no such container:path/i.test(result.stderr)) return undefined;
+    throw new ContainerError({ code: 'engineFailed' }, causeOf(result));
   }
 
   /** Starts a container. The client copies the container's input and output, and exits after the container. */

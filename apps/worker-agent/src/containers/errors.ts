@@ -1,4 +1,5 @@
 import { TypedError } from '@synod/base';
+import type { Trial } from './container-order.js';
 
 export type ContainerFacts =
   /** The engine doesn't answer, or its client can't be started. */
@@ -7,6 +8,8 @@ export type ContainerFacts =
   | { readonly code: 'engineFailed' }
   /** The job can't run as it is defined. Another host would refuse it too, or this host forbids it. */
   | { readonly code: 'containerRefused'; readonly exitCode: number | null }
+  /** The host can't start a container that has nothing of the job's either. */
+  | { readonly code: 'trialFailed'; readonly trial: Trial }
   | { readonly code: 'pullTimedOut' };
 
 export class ContainerError extends TypedError<ContainerFacts> {}

@@ -16,6 +16,16 @@ export class FakeEngine {
   constructor() {
     const script = `#!/bin/sh
 cd '${this.directory}'
+# A trial container starts unless the file "broken" names a part of its arguments.
+case "$*" in *synod-trial*)
+  case $1 in
+    image) echo '[{"Id":"empty"}]' ;;
+    create) echo "$*" > trial ;;
+    container) if grep -qsFf broken trial; then echo '{"Status":"created"}'; else echo '{"Status":"exited"}'; fi ;;
+    start) echo 'Error: the host is broken' >&2 ;;
+  esac
+  exit ;;
+esac
 echo "$1" >> calls
 [ ! -e "before-$1" ] || . "./before-$1"
 case $1 in
@@ -23,6 +33,7 @@ case $1 in
   image)
     [ -e image ] || { echo 'Error: image not known' >&2; exit 125; }
     echo '[{"Id":"abc","RepoDigests":["docker.io/library/app@${DIGEST}"],"Config":{}}]' ;;
+  inspect) echo '[]' ;;
   pull) echo 'Copying blob'; : > image ;;
   create) printf '%s\\n' "$@" > arguments; cat > variables; env > environment; echo created > state ;;
   start) echo running > state; while grep -qs running state; do sleep 0.02; done ;;

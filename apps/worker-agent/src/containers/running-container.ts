@@ -1,7 +1,7 @@
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { pidsSince } from '../execution/process-family.js';
 import { messageOf } from '../platform/platform.js';
-import { allPids, isSameProcess, processIdentity } from '../platform/process-table.js';
+import { allPids, hasExecuted, isSameProcess, processIdentity } from '../platform/process-table.js';
 import { containerOf, descendantsOf, initOf, signalProcess } from './container-processes.js';
 import type { ContainerRecord } from './container-record.js';
 import { delay, killContainers, removeContainer } from './container-removal.js';
@@ -176,7 +176,8 @@ export class RunningContainer {
     const isInContainer = (pid: number): boolean => containerOf(pid) === this.record.name;
     const member = pids.find(isInContainer);
     const pid = member === undefined ? undefined : initOf(member, isInContainer);
-    if (pid === undefined || !signalProcess(pid, 0)) return undefined;
+    // Until the process executes the init program, it is the runtime's, and the start may still fail.
+    if (pid === undefined || !hasExecuted(pid) || !signalProcess(pid, 0)) return undefined;
     return { pid, identity: processIdentity(pid) };
   }
 

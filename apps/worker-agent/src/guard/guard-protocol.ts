@@ -1,6 +1,6 @@
 import type { ExecLimits } from '@synod/jobs';
 import type { ProxySettings } from '@synod/outbound';
-import type { ContainerOrder } from '../containers/container-order.js';
+import type { ContainerOrder, Trial } from '../containers/container-order.js';
 
 /**
  * The version of the protocol between the agent and its guard, the helper process that runs the jobs. They exchange
@@ -179,6 +179,10 @@ export interface AttemptEnding {
   readonly errorType?: HostFault;
   /** Set if that problem is the container engine's. Jobs without an image are then not affected. */
   readonly engineProblem?: string;
+  /** The trial container that showed the engine's problem. The problem lasts until such a container starts. */
+  readonly failedTrial?: Trial;
+  /** Set if the attempt's container didn't start although a trial container did, so the worker may take more work. */
+  readonly passedTrial?: true;
   /** The digest of the container's image. */
   readonly imageDigest?: string;
   /** The last bytes of stdout or stderr, in base64. Set only for a stream that could not be fully written to disk. */

@@ -57,6 +57,7 @@ export class OutputFile {
   #arrivedBytes = 0;
   #tail = Buffer.alloc(0);
   readonly #writer: SegmentWriter;
+  #masker: Masker;
   #writing = false;
   #lossCause: string | undefined;
   #atEnd = false;
@@ -75,13 +76,14 @@ export class OutputFile {
     masker: Masker,
   ) {
     this.#writer = new SegmentWriter(join(root, name), limits.segmentBytes);
+    this.#masker = masker;
     this.#openedAtMs = modules.clock.monotonicMs();
     this.#closed = new Promise((resolve) => (this.#resolveClosed = resolve));
-    source.on('data', (chunk: Buffer) => this.#keep(masker.push(chunk)));
+    source.on('data', (chunk: Buffer) => this.#keep(this.#masker.push(chunk)));
     // A pipe error also ends the stream: 'close' follows.
     source.on('error', () => undefined);
     source.on('close', () => {
-      this.#keep(masker.end());
+      this.#keep(this.#masker.end());
       this.#atEnd = true;
       this.#pump();
     });
@@ -99,6 +101,12 @@ export class OutputFile {
   /** Resolves when the pipe has closed and all output is written. */
   get closed(): Promise<void> {
     return this.#closed;
+  }
+
+  /** Replaces the values that are masked in the output that arrives from now on. */
+  mask(hidden: readonly Buffer[]): void {
+    this.#keep(this.#masker.end());
+    this.#masker = new Masker(hidden);
   }
 
   /**

@@ -38,11 +38,15 @@ function currentBoot(): string {
 function processFacts(pid: number): ProcessFacts | undefined {
   const stat = readStat(pid);
   if (stat === undefined) return undefined;
-  // The command name is in parentheses and may contain anything, so parse from the last closing parenthesis.
-  const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
+  const fields = fieldsOf(stat);
   const [state = '', parent, group, session] = fields;
   const numbers = { parent: Number(parent), group: Number(group), session: Number(session) };
   return { pid, state, ...numbers, startTicks: fields[19] ?? '' };
+}
+
+function fieldsOf(stat: string): string[] {
+  // The command name is in parentheses and may contain anything, so parse from the last closing parenthesis.
+  return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
 }
 
 const GONE_OR_FORBIDDEN = new Set(['ENOENT', 'ESRCH', 'EACCES', 'EPERM']);
@@ -62,6 +66,15 @@ function isEnded(facts: ProcessFacts): boolean {
 
 export function parentOf(pid: number): number | undefined {
   return processFacts(pid)?.parent;
+}
+
+/** The kernel's flag PF_FORKNOEXEC. */
+const FORKED_WITHOUT_EXEC = 0x40;
+
+/** Whether the process has executed a program since it was forked. False if it is gone. */
+export function hasExecuted(pid: number): boolean {
+  const stat = readStat(pid);
+  return stat !== undefined && (Number(fieldsOf(stat)[6]) & FORKED_WITHOUT_EXEC) === 0;
 }
 
 export function processIdentity(pid: number): ProcessIdentity {

@@ -39,6 +39,8 @@ export interface SessionOwnerModules {
   readonly stateLabels?: () => Readonly<Record<string, string>>;
   /** The host's resources. If absent, the worker offers none. */
   readonly host?: HostResources;
+  /** Returns true if the worker must offer no GPUs for now. Called at the start of each session with a coordinator. */
+  readonly withholdsGpus?: () => boolean;
   /** Called when a session is open and heartbeats have started. */
   readonly onWelcome: () => void;
   readonly logs: Pick<LogPusher, 'push' | 'stop'>;
@@ -70,13 +72,14 @@ export class AgentSessionOwner implements SessionOwner {
 
   hello(): WireHelloInput {
     const { labels, ...facts } = this.facts;
+    const resources = this.modules.host?.resources;
     const abilities = {
       runsExec: true,
       runsHttp: this.modules.runsHttp?.() ?? false,
       handlers: [],
       runsParts: this.modules.runsParts?.() ?? false,
       features: [...(this.modules.features?.() ?? [])],
-      resources: this.modules.host?.resources,
+      resources: this.modules.withholdsGpus?.() ? { ...resources, gpu: 0 } : resources,
     };
     const held = this.modules.agent.held().map(attemptRefToWire);
     return { ...facts, ...abilities, labels: { ...labels, ...this.modules.stateLabels?.() }, held };

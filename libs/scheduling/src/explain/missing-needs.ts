@@ -34,6 +34,14 @@ export function missingNeeds(
       remedy: `upgrade a worker agent, or start an upgraded one${flagsOf(labelsFor(spec))}`,
     };
   }
+  const withoutGpus = able.find(({ labels }) => hasWithdrawnGpus(labels));
+  if (spec.resources?.['gpu'] !== undefined && withoutGpus !== undefined) {
+    const { workerId, labels } = withoutGpus;
+    return {
+      message: `no online worker could hold it: ${rejectionsText(workers, spec)}; ${workerId} offers no GPUs, because ${labels[ENGINE_PROBLEM_LABEL]}`,
+      remedy: `repair that engine, or start a worker${flagsOf(labelsFor(spec))}`,
+    };
+  }
   const hasInternalNeeds = features.length > 0 || CHILD_JOBS_LABEL in workerLabels;
   if (spec.resources !== undefined || spec.constraints !== undefined || hasInternalNeeds) {
     const areOld = CHILD_JOBS_LABEL in workerLabels && able.every(({ labels }) => !(CHILD_JOBS_LABEL in labels));
@@ -79,6 +87,11 @@ export function flagsOf(labels: Readonly<Record<string, string>>): string {
     ...(resources === '' ? [] : [`--resources ${resources}`]),
   ];
   return flags.length === 0 ? '' : ` with ${flags.join(' ')}`;
+}
+
+/** An agent that reports an engine problem and still takes containers has withdrawn only its GPUs. */
+function hasWithdrawnGpus(labels: WorkerRecord['labels']): boolean {
+  return Object.hasOwn(labels, ENGINE_PROBLEM_LABEL) && supportsFeature(labels, 'containers');
 }
 
 function missingEngine(

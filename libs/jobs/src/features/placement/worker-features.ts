@@ -26,7 +26,7 @@ export type WorkerFeature =
   | 'longTimeouts'
   | 'moreHandlers';
 
-/** An agent whose container engine is unavailable withdraws the feature `containers`, and says why in this label. */
+/** An agent whose container engine has a problem withdraws `containers` or its GPUs, and says why in this label. */
 export const ENGINE_PROBLEM_LABEL = 'synod.containers.problem';
 
 const FEATURE_PREFIX = '!supports.';
