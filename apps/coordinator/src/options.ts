@@ -9,7 +9,7 @@ import {
   UsageError,
   ZOOKEEPER_OPTIONS,
 } from '@synod/config';
-import { isLoopback, parseAddress, serverCredentials } from '@synod/rpc';
+import { isLoopback, isWildcardHost, parseAddress, serverCredentials } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 import { ACCESS_OPTIONS } from './api/access/access-options.js';
 import { BACKUP_OPTIONS } from './features/backup/backup-options.js';
@@ -264,7 +264,7 @@ export function checkAddresses(
   security: RpcSecurity,
 ): void {
   serverCredentials(options.listen, security);
-  if (options.advertise !== undefined || !isWildcard(parseAddress(options.listen).host)) return;
+  if (options.advertise !== undefined || !isWildcardHost(parseAddress(options.listen).host)) return;
   throw new UsageError(
     { code: 'invalidCombination', option: 'advertise' },
     `--listen ${options.listen} is a wildcard address, which others can't connect to: give --advertise host:port`,
@@ -302,12 +302,8 @@ export function httpAddress(options: {
  */
 export function advertisedHttp(bound: string, listen: string, advertised: string): string {
   const { host, port } = parseAddress(bound);
-  const isSameHost = isWildcard(host) || host === parseAddress(listen).host;
+  const isSameHost = isWildcardHost(host) || host === parseAddress(listen).host;
   return isSameHost ? formatAddress({ host: parseAddress(advertised).host, port }) : bound;
-}
-
-function isWildcard(host: string): boolean {
-  return ['0.0.0.0', '::', '0:0:0:0:0:0:0:0'].includes(host);
 }
 
 /**

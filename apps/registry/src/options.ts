@@ -14,7 +14,7 @@ import type { Environment, ZooKeeperSettings } from '@synod/config';
 import { DEFAULT_TTL_MS, MAX_TTL_MS, MIN_TTL_MS } from '@synod/discovery';
 import type { ConsulNodeStoreOptions } from '@synod/discovery';
 import { formatAddress } from '@synod/base';
-import { parseAddress } from '@synod/rpc';
+import { isWildcardHost, parseAddress } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
 
 /** The default address that Consul's own tools use. */
@@ -87,7 +87,7 @@ export interface RegistryOptions {
 export function parseOptions(argv: readonly string[], env: Environment): RegistryOptions {
   const given = REGISTRY_OPTIONS.parse(argv, env);
   const { listen, advertise, nodeStore } = given;
-  if (advertise === undefined && isAnyAddress(listen)) {
+  if (advertise === undefined && isWildcardHost(parseAddress(listen).host)) {
     const text = `--listen ${listen} is not an address that others can connect to: give one with --advertise host:port`;
     throw new UsageError({ code: 'invalidCombination', option: '--advertise' }, text);
   }
@@ -110,8 +110,4 @@ export function parseOptions(argv: readonly string[], env: Environment): Registr
 /** The id of a registry that was started without `--id`. */
 export function defaultId(address: string): string {
   return `registry-${formatAddress(parseAddress(address)).replace(/[^A-Za-z0-9.:-]/g, '-')}`;
-}
-
-function isAnyAddress(address: string): boolean {
-  return ['0.0.0.0', '::', '0:0:0:0:0:0:0:0'].includes(parseAddress(address).host);
 }

@@ -1,3 +1,4 @@
+import { isIPv6, SocketAddress } from 'node:net';
 import type { HostAndPort } from '@synod/base';
 import { RpcSetupError } from './rpc-error.js';
 
@@ -23,6 +24,15 @@ export function parseAddress(address: string): HostAndPort {
 export function isLoopback(host: string): boolean {
   const lower = host.toLowerCase();
   if (lower === 'localhost' || lower === '::1' || lower === '0:0:0:0:0:0:0:1') return true;
-  const plain = MAPPED_V4.exec(lower)?.[1] ?? lower;
-  return LOOPBACK_V4.test(plain);
+  return LOOPBACK_V4.test(unmappedHost(lower));
+}
+
+/** Whether listening on this host means listening on all interfaces. */
+export function isWildcardHost(host: string): boolean {
+  return host === '0.0.0.0' || (isIPv6(host) && new SocketAddress({ address: host, family: 'ipv6' }).address === '::');
+}
+
+/** Returns a client's IP address as people write it. A listener on `::` sees IPv4 clients as `::ffff:a.b.c.d`. */
+export function unmappedHost(host: string): string {
+  return MAPPED_V4.exec(host)?.[1] ?? host;
 }

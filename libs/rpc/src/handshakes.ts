@@ -1,4 +1,5 @@
 import type { Server, TLSSocket } from 'node:tls';
+import { unmappedHost } from './address.js';
 
 /**
  * Called when a client fails the TLS handshake. `reason` is OpenSSL's code, such as CERT_HAS_EXPIRED. `address` is the
@@ -11,6 +12,6 @@ export function onHandshakeRefused(server: Pick<Server, 'on'>, refused: Handshak
   server.on('tlsClientError', (error: NodeJS.ErrnoException, socket: TLSSocket) => {
     const reason = (socket.authorizationError as unknown as string | null) ?? error.code ?? '';
     // Don't report a connection reset. It comes from something that only checks whether the port is open.
-    if (reason !== 'ECONNRESET') refused(socket.remoteAddress ?? '', reason);
+    if (reason !== 'ECONNRESET') refused(unmappedHost(socket.remoteAddress ?? ''), reason);
   });
 }

@@ -1,4 +1,5 @@
-export { isLoopback, parseAddress } from './address.js';
+export { isLoopback, isWildcardHost, parseAddress, unmappedHost } from './address.js';
+export { bindHostFor } from './bind-host.js';
 export { checkOwnIdentity, checkCallerName, onlyFor } from './admission.js';
 export type { CallGuard } from './admission.js';
 export { CallContext } from './call-context.js';

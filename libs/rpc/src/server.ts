@@ -6,6 +6,7 @@ import { formatAddress } from '@synod/base';
 import type { Logger } from '@synod/base';
 import type { StatusDescription } from '@synod/wire';
 import { parseAddress } from './address.js';
+import { bindHostFor } from './bind-host.js';
 import type { CallGuard } from './admission.js';
 import { quietGrpc } from './grpc-logging.js';
 import type { AnyHandler, Handlers, ServiceConstructor } from './handlers.js';
@@ -128,9 +129,7 @@ class GrpcServer implements RpcServer {
     }
     const { host, port } = parseAddress(address);
     const credentials = serverCredentials(address, this.#options.security);
-    // Bind `localhost` as 127.0.0.1. Given the name, grpc-js would try each of its addresses and succeed if any one
-    // binds. That would hide a port conflict on the other address.
-    const bindHost = host.toLowerCase() === 'localhost' ? '127.0.0.1' : host;
+    const bindHost = await bindHostFor(host);
     const bound = await new Promise<number>((resolve, reject) => {
       this.#server.bindAsync(formatAddress({ host: bindHost, port }), credentials, (error, boundPort) => {
         if (error === null) resolve(boundPort);

@@ -10,6 +10,7 @@ import { connect } from 'node:net';
 import type { Socket, TcpNetConnectOpts } from 'node:net';
 import type { ChannelOptions } from '@grpc/grpc-js';
 import { Http2SubchannelConnector } from '@grpc/grpc-js/build/src/transport.js';
+import { formatAddress } from '@synod/base';
 import { TCP_CONNECT_LIMIT_MS } from './limits.js';
 
 const LIMIT_OPTION = 'synod.tcp_connect_limit_ms';
@@ -41,7 +42,8 @@ function connectWithin(limitMs: number, address: TcpNetConnectOpts): Promise<Soc
   return new Promise((resolve, reject) => {
     const socket = connect(address);
     const giveUp = (): void => {
-      if (socket.connecting) socket.destroy(new Error(`connect ETIMEDOUT ${address.host}:${address.port}`));
+      const { host = '', port } = address;
+      if (socket.connecting) socket.destroy(new Error(`connect ETIMEDOUT ${formatAddress({ host, port })}`));
     };
     // After a stall of the event loop, timers run before I/O. `setImmediate` lets a finished handshake be seen first.
     const timer = setTimeout(() => setImmediate(giveUp), limitMs);

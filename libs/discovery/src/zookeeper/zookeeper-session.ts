@@ -1,5 +1,6 @@
 import { connect } from 'node:net';
 import type { Socket } from 'node:net';
+import { formatAddress } from '@synod/base';
 import type { CancelTimer } from '@synod/base';
 import { backoffMs } from '../jitter.js';
 import { storeUnavailable } from '../node-store.js';
@@ -145,8 +146,7 @@ export class ZooKeeperSession {
   }
 
   private get serverAddress(): string {
-    const { host, port } = this.options.servers[this.nextServer] ?? { host: '', port: 0 };
-    return `${host}:${String(port)}`;
+    return formatAddress(this.options.servers[this.nextServer] ?? { host: '', port: 0 });
   }
 
   private connect(): void {

@@ -1,7 +1,7 @@
 import type { FastifyInstance } from 'fastify';
 import { formatAddress } from '@synod/base';
 import type { Timers } from '@synod/base';
-import { parseAddress, RpcSetupError } from '@synod/rpc';
+import { bindHostFor, parseAddress, RpcSetupError } from '@synod/rpc';
 
 export interface HttpServer {
   /** The Fastify instance. It is exposed so that tests can inject requests without opening a connection. */
@@ -41,7 +41,7 @@ export class FastifyHttpServer implements HttpServer {
   async listen(): Promise<string> {
     const { host, port } = parseAddress(this.endpoint.address);
     try {
-      await this.app.listen({ host: host.toLowerCase() === 'localhost' ? '127.0.0.1' : host, port });
+      await this.app.listen({ host: await bindHostFor(host), port });
     } catch (cause) {
       throw listenError(this.endpoint, cause as NodeJS.ErrnoException);
     }

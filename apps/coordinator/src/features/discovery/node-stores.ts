@@ -1,3 +1,4 @@
+import { formatAddress } from '@synod/base';
 import type { Logger } from '@synod/base';
 import { consulSettings, zookeeperSettings } from '@synod/config';
 import type { ConsulValues, ZooKeeperValues } from '@synod/config';
@@ -74,7 +75,7 @@ export function externalNodeStores(
     stores.push({ place: `Consul at ${new URL(url).host}`, store });
   }
   if (zookeeper !== undefined) {
-    const place = `ZooKeeper at ${zookeeper.servers.map(({ host, port }) => `${host}:${String(port)}`).join(',')}`;
+    const place = `ZooKeeper at ${zookeeper.servers.map(formatAddress).join(',')}`;
     stores.push({ place, store: createZooKeeperNodeStore(zookeeper, discovery) });
   }
   return stores;

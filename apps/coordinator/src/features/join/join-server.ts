@@ -6,7 +6,7 @@ import type { AddressInfo, Socket } from 'node:net';
 import { text } from 'node:stream/consumers';
 import { JOIN_PATHS } from '@synod/base';
 import type { CertificateDelivery, CertificateOrder, Clock, Logger } from '@synod/base';
-import { parseAddress, RpcError, RpcSetupError } from '@synod/rpc';
+import { bindHostFor, parseAddress, RpcError, RpcSetupError, unmappedHost } from '@synod/rpc';
 import { readOrder } from './orders.js';
 
 export interface JoinServerModules {
@@ -56,7 +56,8 @@ export class JoinServer {
   /** Returns the bound port. Rejects with RpcSetupError. */
   async listen(address: string): Promise<number> {
     try {
-      await once(this.server.listen(parseAddress(address)), 'listening');
+      const { host, port } = parseAddress(address);
+      await once(this.server.listen({ host: await bindHostFor(host), port }), 'listening');
     } catch (cause) {
       const message = `Can't listen at ${address} (${(cause as Error).message}): give another --join-listen.`;
       throw new RpcSetupError({ code: 'addressUnavailable', address }, message, { cause });
@@ -71,7 +72,7 @@ export class JoinServer {
   }
 
   private async serve(request: IncomingMessage, response: ServerResponse): Promise<void> {
-    const from = request.socket.remoteAddress ?? '';
+    const from = unmappedHost(request.socket.remoteAddress ?? '');
     const [status, body] = await this.answer(request, from).catch((error: unknown) => this.refuse(error, from));
     response.writeHead(status, { 'content-type': 'application/json', connection: 'close' }).end(JSON.stringify(body));
   }
