@@ -3,7 +3,14 @@ import { VERSION } from '@synod/base';
 import type { Logger } from '@synod/base';
 import { restrictDirectory, rpcSecurity } from '@synod/config';
 import { SECRETS_LABELS, type WorkerFeature } from '@synod/jobs';
-import { createLogger, systemClock, systemRandom, systemTimers, type RunningApp } from '@synod/observability';
+import {
+  createLogger,
+  limitingMemoryGroup,
+  systemClock,
+  systemRandom,
+  systemTimers,
+  type RunningApp,
+} from '@synod/observability';
 import {
   callOnOwnConnection,
   checkOwnIdentity,
@@ -80,6 +87,9 @@ export async function bootstrap(
       { guardLog: directory.guardLog },
       "no CAP_SYS_PTRACE: a daemon that hides its environment, such as ssh-agent, can outlive a cancelled job; the guard's log then names it",
     );
+  }
+  if (options.maxMemoryPercent !== undefined && limitingMemoryGroup() === undefined) {
+    log.warn({}, '--max-memory-percent kills no command, because no control group limits the memory of this agent');
   }
   createDataDirectory(directory);
   const lock = lockDirectory(directory.root);
@@ -194,7 +204,12 @@ function assemble(inputs: AgentInputs): AgentProcess {
       ...worker,
       directory,
       guardEntry,
-      guard: { streamBytes: options.outputBytes, orphanGraceMs: options.restartGrace, cgroup: options.cgroup },
+      guard: {
+        streamBytes: options.outputBytes,
+        orphanGraceMs: options.restartGrace,
+        cgroup: options.cgroup,
+        maxMemoryPercent: options.maxMemoryPercent,
+      },
       target: target(),
     },
     { timers, log },

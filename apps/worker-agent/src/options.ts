@@ -57,6 +57,14 @@ const DEFINITIONS = {
       'What jobs can reserve, such as cpu=6,memory=24Gi,gpu=2,matlab=3; cpu, memory and NVIDIA GPUs are detected unless given',
     group: 'Work',
   }),
+  maxMemoryPercent: option.integer({
+    summary:
+      'When the agent’s container or control group uses more of its memory limit, the largest command is killed and fails; off by default',
+    min: 10,
+    max: 99,
+    unit: 'percent',
+    group: 'Work',
+  }),
   onStop: option.choice({
     summary:
       'What SIGTERM does to running attempts: "drain" lets them finish for --stop-timeout (at-most-once attempts for up to a day); "end" stops them, so that they run elsewhere; "keep" leaves them to the next agent',

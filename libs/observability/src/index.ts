@@ -1,6 +1,8 @@
 export { systemClock, systemRandom, systemTimers } from './clock.js';
 export { killSelf } from './kill-self.js';
 export { createLogger, silentLogger } from './logger.js';
+export { limitingMemoryGroup, usableMemoryBytes } from './memory-group.js';
+export type { MemoryGroup } from './memory-group.js';
 export { createMetrics } from './metrics.js';
 export type { ExposedMetrics, ObservedValue } from './metrics.js';
 export { reportFailure, runApp } from './run-app.js';

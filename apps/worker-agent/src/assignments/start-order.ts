@@ -85,6 +85,7 @@ export function startOrder(held: HeldAttempt, spec: AssignedSpec, workerId: stri
     ...(task.kind === 'exec' && task.limits !== undefined ? { limits: task.limits } : {}),
     ...(rules.jobUser === undefined && rules.allowUsers === undefined ? {} : { confined: true }),
     ...(rules.workDirectory === undefined ? {} : { workDirectory: rules.workDirectory }),
+    ...(spec.resources?.['memory'] === undefined ? {} : { reservedMemoryBytes: spec.resources['memory'] }),
     ...(held.prepared ? { prepared: true } : {}),
     ...secretsOf(task, rules),
     ...(spec.results === undefined ? {} : { results: spec.results }),

@@ -1,5 +1,5 @@
 import { writeSync } from 'node:fs';
-import { killSelf } from '@synod/observability';
+import { killSelf, limitingMemoryGroup } from '@synod/observability';
 import { dataDirectory, guardSocketPath } from '../storage/data-directory.js';
 import { hostClock, hostTimers, jsonLogger, messageOf } from '../platform/platform.js';
 import { localHost } from '../execution/attempt-host.js';
@@ -7,6 +7,8 @@ import { inheritedEnvironment } from '../execution/launch.js';
 import { Cgroups } from '../resources/cgroups.js';
 import { FifoPool } from '../output/fifo-pool.js';
 import { givenFileLimit } from '../resources/file-limit.js';
+import { commandMemory } from '../resources/command-memory.js';
+import { MemoryMonitor } from '../resources/memory-monitor.js';
 import { httpRequester } from '../http-tasks/requester.js';
 import { Guard } from './guard.js';
 import { lockGuardDirectory } from './lock.js';
@@ -80,6 +82,12 @@ export async function runGuard(given: GuardArguments): Promise<void> {
       },
     },
   );
+  const { maxMemoryPercent } = given;
+  const group = limitingMemoryGroup();
+  if (maxMemoryPercent !== undefined && group !== undefined) {
+    const measure = () => commandMemory(guard.commands());
+    new MemoryMonitor(maxMemoryPercent, { group, measure, timers: hostTimers, log }).start();
+  }
   process.on('uncaughtException', (error) => {
     // Log the error and die without cleaning up. The worker agent will notice that this process is gone, and will kill
     // the jobs that this process started.

@@ -102,6 +102,8 @@ export interface StartOrder {
    * this field.
    */
   readonly limits?: ExecLimits;
+  /** The memory that the job has reserved. When memory runs out, only its use beyond that counts against it. */
+  readonly reservedMemoryBytes?: number;
   /** Absolute paths of the allowed commands. If absent, any command may run. */
   readonly allowCommands?: readonly string[];
   /**
@@ -150,7 +152,7 @@ export interface StartOrder {
 
 /** How and why an attempt is to be ended. */
 export interface StopOrder {
-  readonly outcome: 'cancelled' | 'lost' | 'timedOut';
+  readonly outcome: 'cancelled' | 'failed' | 'lost' | 'timedOut';
   readonly message: string;
   /** If true, the processes get SIGKILL at once, without a SIGTERM and a grace period first. */
   readonly immediate: boolean;

@@ -153,6 +153,11 @@ export class Guard {
     for (const attempt of this.#live()) attempt.unitStops?.(signal);
   }
 
+  /** The running attempts whose processes are children of this guard, which excludes containers and requests. */
+  commands(): GuardedWork[] {
+    return this.#live().filter((attempt) => attempt instanceof GuardedAttempt);
+  }
+
   #hello(link: AgentLink, hello: Extract<AgentMessage, { type: 'hello' }>): void {
     if (hello.version !== GUARD_PROTOCOL_VERSION) {
       const message = `this guard speaks version ${GUARD_PROTOCOL_VERSION}, not ${hello.version}`;

@@ -14,6 +14,8 @@ export interface GuardArguments {
    * undefined, cgroups aren't used.
    */
   readonly cgroup?: string | undefined;
+  /** The share of the memory limit above which a command is killed. If undefined, memory isn't monitored. */
+  readonly maxMemoryPercent?: number | undefined;
 }
 
 export const DEFAULT_STREAM_BYTES = 64 * 1024 * 1024;
@@ -25,6 +27,7 @@ export function guardArguments(given: GuardArguments): string[] {
     `--stream-bytes=${given.streamBytes}`,
     `--orphan-grace-ms=${given.orphanGraceMs}`,
     ...(given.cgroup === undefined ? [] : [`--cgroup=${given.cgroup}`]),
+    ...(given.maxMemoryPercent === undefined ? [] : [`--max-memory-percent=${given.maxMemoryPercent}`]),
   ];
 }
 
@@ -35,6 +38,7 @@ export function parseGuardArguments(argv: readonly string[]): GuardArguments {
       data: { type: 'string' },
       'stream-bytes': { type: 'string', default: String(DEFAULT_STREAM_BYTES) },
       cgroup: { type: 'string' },
+      'max-memory-percent': { type: 'string' },
       'orphan-grace-ms': { type: 'string', default: String(DEFAULT_ORPHAN_GRACE_MS) },
     },
   });
@@ -45,5 +49,6 @@ export function parseGuardArguments(argv: readonly string[]): GuardArguments {
     streamBytes: Number(values['stream-bytes']),
     orphanGraceMs: Number(values['orphan-grace-ms']),
     cgroup: values.cgroup,
+    maxMemoryPercent: values['max-memory-percent'] === undefined ? undefined : Number(values['max-memory-percent']),
   };
 }

@@ -1,8 +1,9 @@
 import { readdirSync } from 'node:fs';
-import { availableParallelism, totalmem } from 'node:os';
+import { availableParallelism } from 'node:os';
 import { decodeSize, UsageError } from '@synod/config';
 import { resourceProblem } from '@synod/contracts';
 import type { Resources } from '@synod/jobs';
+import { usableMemoryBytes } from '@synod/observability';
 import type { AgentOptions } from '../options.js';
 import type { HostDevices } from '../assignments/assigned-spec.js';
 
@@ -10,9 +11,14 @@ export interface HostResources extends HostDevices {
   readonly resources: Resources;
 }
 
+/** About how much memory the agent and its guard use themselves. */
+const OWN_MEMORY_BYTES = 128 * 2 ** 20;
+
+type ResourceOptions = Pick<AgentOptions, 'resources' | 'cgroup'> & Partial<Pick<AgentOptions, 'maxMemoryPercent'>>;
+
 /** The resources that this host offers: detected amounts, overridden by `--resources`. Throws UsageError. */
 export function hostResources(
-  { resources = {}, cgroup }: Pick<AgentOptions, 'resources' | 'cgroup'>,
+  { resources = {}, cgroup, maxMemoryPercent }: ResourceOptions,
   env: NodeJS.ProcessEnv,
 ): HostResources {
   const gpuNames = env['CUDA_VISIBLE_DEVICES']
@@ -21,7 +27,7 @@ export function hostResources(
     .filter((name) => /^(\d|GPU-|MIG-)/.test(name));
   const found = {
     cpu: availableParallelism(),
-    memory: Math.min(totalmem(), process.constrainedMemory() || Infinity),
+    memory: offeredMemoryBytes(maxMemoryPercent),
     gpu: gpuNames?.length ?? nvidiaDevices(),
   };
   const configured = Object.entries(resources).map(([name, text]) => [name, amountOf(name, text)] as const);
@@ -34,6 +40,12 @@ export function hostResources(
     gpuNames: gpuNames ?? [],
     canLimit: cgroup !== undefined,
   };
+}
+
+/** With `--max-memory-percent`, jobs can reserve only what they can use without being killed. */
+function offeredMemoryBytes(maxPercent: number | undefined): number {
+  if (maxPercent === undefined) return usableMemoryBytes();
+  return Math.max(0, Math.floor((usableMemoryBytes() * maxPercent) / 100) - OWN_MEMORY_BYTES);
 }
 
 function amountOf(name: string, text: string): number {

@@ -1,7 +1,7 @@
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { inheritedMemoryLimit } from './process-memory.js';
+import { limitingMemoryGroup } from './memory-group.js';
 
 let root: string;
 
@@ -10,7 +10,7 @@ function limitWith(files: Readonly<Record<string, string>>): number {
     mkdirSync(dirname(join(root, path)), { recursive: true });
     writeFileSync(join(root, path), `${text}\n`);
   }
-  return inheritedMemoryLimit(root);
+  return limitingMemoryGroup(root)?.limitBytes() ?? Infinity;
 }
 
 beforeEach(() => {
@@ -39,6 +39,24 @@ describe('the memory limit of a control group', () => {
       'sys/fs/cgroup/memory/memory.limit_in_bytes': '3000',
     };
     expect(limitWith(files)).toBe(3_000);
+  });
+
+  it('is infinite if cgroup v1 shows its largest number', () => {
+    const files = {
+      'proc/self/cgroup': '4:memory:/',
+      'sys/fs/cgroup/memory/memory.limit_in_bytes': '9223372036854771712',
+    };
+    expect(limitWith(files)).toBe(Infinity);
+  });
+
+  it('comes with the usage of the same group, in which cached files do not count', () => {
+    limitWith({
+      'proc/self/cgroup': '0::/agent',
+      'sys/fs/cgroup/agent/memory.stat': 'anon 1',
+      'sys/fs/cgroup/memory.max': '2000',
+      'sys/fs/cgroup/memory.stat': 'anon 300\nfile 1500\nshmem 40\nanon_thp 200\ninactive_anon 300\npagetables 5',
+    });
+    expect(limitingMemoryGroup(root)?.usedBytes()).toBe(345);
   });
 
   it('is infinite without control groups', () => {
