@@ -1,4 +1,4 @@
-import type { Clock, Logger, Timers } from '@synod/base';
+import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { createMetrics, systemRandom } from '@synod/observability';
 import { ownCertificate } from '@synod/rpc';
 import type { OwnCertificate, RpcServer } from '@synod/rpc';
@@ -22,6 +22,7 @@ import type { ProcessStatus } from './kernel/coordinator-kernel.js';
 import { processMemory } from './kernel/memory/process-memory.js';
 import { DiskWatch } from './kernel/replica/disk-watch.js';
 import type { Die } from './kernel/replica/replica-host.js';
+import { StartupProgress } from './kernel/replica/startup-progress.js';
 import type { TrimOptions } from './kernel/replica/trim-policy.js';
 import type { Durable } from './kernel/storage/data-directory.js';
 import { buildTransport } from './kernel/transport/transport.js';
@@ -46,6 +47,8 @@ export interface CoordinatorOptions extends FeatureOptions {
 
 /** How long calls in progress get to finish on shutdown. */
 const STOP_GRACE_MS = 500;
+/** How often a coordinator that has just started checks whether it has caught up. */
+const STARTUP_CHECK_MS = 100;
 
 /**
  * A coordinator process. It connects the replicated core (the kernel) and the features built on it to a real disk, to
@@ -61,6 +64,8 @@ export class Coordinator {
   private readonly grpc: RpcServer;
   private readonly http: HttpServer | undefined;
   private readonly webhookServer: HttpServer | undefined;
+  private readonly startup: StartupProgress;
+  private stopStartupChecks: CancelTimer | undefined;
   private started = false;
   private stopping: Promise<void> | undefined;
   private boundHttp: string | undefined;
@@ -97,6 +102,7 @@ export class Coordinator {
 
     const describe = errorDescriber(kernel);
     this.grpc = createGrpcApi(kernel, { rpcs, accessCheck, describe, security });
+    this.startup = new StartupProgress(kernel.identity.nodeId);
     const starting = () => !this.started;
     if (httpAddress !== undefined) {
       this.http = createHttpApi(kernel, {
@@ -113,6 +119,7 @@ export class Coordinator {
         ownUrl,
         consoleUrl: options.notify?.consoleUrl,
         starting,
+        startup: this.startup,
         stopping: () => this.stopping !== undefined,
       });
     }
@@ -166,6 +173,7 @@ export class Coordinator {
     kernel.start(recovered);
     durable.history.start();
     this.started = true;
+    this.followStartup();
 
     const { appliedSlot } = kernel.view;
     logger.info(
@@ -191,7 +199,16 @@ export class Coordinator {
     return this.stopping;
   }
 
+  /** Updates the progress between health checks, so that the first check of a busy cluster doesn't always fail. */
+  private followStartup(): void {
+    this.stopStartupChecks = this.kernel.timers.every(STARTUP_CHECK_MS, () => {
+      this.startup.update(this.kernel.status());
+      if (this.startup.hasCaughtUp) this.stopStartupChecks?.();
+    });
+  }
+
   private async stopOnce(): Promise<void> {
+    this.stopStartupChecks?.();
     const { kernel } = this;
     const { durable, logger } = this.options;
     await kernel.handOver();

@@ -1,4 +1,5 @@
 import type { OwnStatus } from '../../kernel/member-status.js';
+import { StartupProgress } from '../../kernel/replica/startup-progress.js';
 import { liveness, readiness } from './health.js';
 import type { HealthModules } from './health.js';
 
@@ -6,6 +7,7 @@ const NOW_MS = 9_000;
 const peer = (nodeId: string, heardAtMs: number) => ({ nodeId, learner: false, heardAtMs });
 const REPLICA = {
   stopped: false,
+  highestKnownChosenSlot: 7,
   needsSnapshot: false,
   installingSnapshot: false,
   set: { members: [{ nodeId: 'c1', votes: true }] },
@@ -18,6 +20,7 @@ function member(changes: Partial<OwnStatus> = {}, modules: Partial<HealthModules
     own: () => ({ ...own, nowMs: NOW_MS, ...changes }) as OwnStatus,
     coordinatorId: 'c1',
     stopping: () => false,
+    startup: new StartupProgress('c1'),
     whyNoLeader: () => 'c2: disk full',
     ...modules,
   };
@@ -45,6 +48,7 @@ describe('health', () => {
       { leader: 'c1', role: 'leader', replica: { ...REPLICA, peers: [peer('c2', 1), peer('c3', 5_000)] } as never },
       /^leader: .*no majority/,
     ],
+    ['it lacks entries after a restart', { appliedSlot: 5 }, /^state: .*catching up: at slot 5 of 7/],
     ['its leader is silent', { leader: 'c3' }, /^leader: .*no recent message/],
     ['the disk is full', { disk: 'full' }, /^disk: /],
   ])('alive but not ready while %s', (_what, changes, ...messages) => {

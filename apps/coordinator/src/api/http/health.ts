@@ -1,5 +1,6 @@
 import { rejectionReason } from '../../kernel/members/turn-away.js';
 import { isReachable } from '../../kernel/replica/fitness.js';
+import type { StartupProgress } from '../../kernel/replica/startup-progress.js';
 import { isStateLost, STATE_LOST_MESSAGE } from '../../kernel/state/lost-state.js';
 import { reachesMajority } from '../../kernel/member-status.js';
 import type { OwnStatus } from '../../kernel/member-status.js';
@@ -21,6 +22,7 @@ export interface HealthModules {
   readonly own: () => OwnStatus;
   readonly coordinatorId: string;
   readonly stopping: () => boolean;
+  readonly startup: Pick<StartupProgress, 'update' | 'awaitedSlot'>;
   /** Explains why there is no leader. Returns an empty string if the cause is unknown. */
   readonly whyNoLeader: () => string;
 }
@@ -30,9 +32,10 @@ export function liveness(modules: HealthModules): Health {
   return outcome([processCheck(modules)]);
 }
 
-/** Whether this coordinator can serve requests: it knows a leader, has loaded its state, and can write to its disk. */
+/** Whether this coordinator can serve requests: it knows a leader, has caught up since its start, and can write. */
 export function readiness(modules: HealthModules): Health {
   const own = modules.own();
+  modules.startup.update(own);
   return outcome([processCheck(modules), leaderCheck(modules, own), stateCheck(modules, own), diskCheck(own)]);
 }
 
@@ -80,7 +83,7 @@ function isInContact({ replica, nowMs }: OwnStatus, leader: string): boolean {
 }
 
 function stateCheck(
-  { coordinatorId }: HealthModules,
+  { coordinatorId, startup }: HealthModules,
   { replica, snapshot, appliedSlot, nowMs }: OwnStatus,
 ): HealthCheck {
   const name = 'state';
@@ -92,6 +95,10 @@ function stateCheck(
   const self = replica.set.members.find(({ nodeId }) => nodeId === coordinatorId);
   if (rejectionReason(self, () => replica) !== undefined) {
     return { name, ok: false, message: self === undefined ? 'it was removed' : 'it has joined, and is catching up' };
+  }
+  if (startup.awaitedSlot !== undefined) {
+    const message = `it has started, and is catching up: at slot ${appliedSlot} of ${startup.awaitedSlot}`;
+    return { name, ok: false, message };
   }
   return { name, ok: true, message: `applied through slot ${String(appliedSlot)}` };
 }

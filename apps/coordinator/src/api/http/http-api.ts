@@ -46,6 +46,7 @@ export interface HttpApiOptions {
   readonly consoleUrl: string | undefined;
   readonly starting: () => boolean;
   readonly stopping: () => boolean;
+  readonly startup: HealthModules['startup'];
 }
 
 /**
@@ -58,6 +59,7 @@ export function createHttpApi(kernel: Kernel, options: HttpApiOptions): HttpServ
   const health: HealthModules = {
     coordinatorId,
     stopping,
+    startup: options.startup,
     own: () => kernel.status(),
     whyNoLeader: () => whyNoLeader(coordinatorId, kernel.replicaStatus(), kernel.clock.monotonicMs()),
   };

@@ -59,7 +59,8 @@ export function operationsRoutes({ health, metrics, document }: OperationsModule
       path: '/readyz',
       operationId: 'readiness',
       summary: 'Check whether this coordinator can serve requests',
-      description: 'The coordinator is ready when it knows a leader, has loaded its state, and can write to its disk.',
+      description:
+        'The coordinator is ready when it knows a leader, has caught up since its start, and can write to its disk.',
       responses: { 200: healthy, 503: unhealthy },
       handle: () => answer(readiness(health)),
     },

@@ -15,6 +15,7 @@ it.each([
   expect(rejectionReason(self, () => ({ ...CURRENT, ...progress }))).toBe(why);
   const set = { members: self === undefined ? [] : [{ nodeId: 'c4', ...self }] };
   const own = () => ({ disk: 'ok', replica: { ...CURRENT, ...progress, set } }) as unknown as OwnStatus;
-  const { checks } = readiness({ own, coordinatorId: 'c4', stopping: () => false, whyNoLeader: () => '' });
+  const startup = { update: () => undefined, awaitedSlot: undefined };
+  const { checks } = readiness({ own, startup, coordinatorId: 'c4', stopping: () => false, whyNoLeader: () => '' });
   expect(checks.find(({ name }) => name === 'state')?.ok).toBe(why === undefined);
 });
