@@ -1,16 +1,22 @@
 # docs/operating/kubernetes.md explains how to build the images, and how to install and operate the chart.
 
+# For the `condition` of a parent chart.
+enabled: true
+
+# The name of the application in labels and names. By default `synod`, or the alias that a parent chart gives this chart.
+nameOverride: ''
 # The start of all names, at most 35 characters. By default it is derived from the name of the release.
 fullnameOverride: ''
 clusterDomain: cluster.local
 
 image:
   # Where you pushed the images, such as REGISTRY/team. Leave it empty for images that are loaded onto the nodes.
+  # By default, `global.imageRegistry`.
   registry: ''
-  # By default, the version of the chart's application.
+  # By default, the version of the chart's application. Quote it, because YAML reads 1.10 as 1.1.
   tag: ''
   pullPolicy: IfNotPresent
-  # For example: [{ name: registry-login }]
+  # For example: [{ name: registry-login }]. By default, `global.imagePullSecrets`.
   pullSecrets: []
 
 coordinators:
@@ -47,8 +53,12 @@ agents:
   # An agent that is root runs its jobs as another user, who can't read the agent's key. Without root, the pods meet the
   # `restricted` Pod Security level, but jobs can read the key and act as any agent.
   runAsRoot: true
+  # Without `limits.memory`, the limit is 2Gi, or `requests.memory` if that is more. Without `requests.memory`,
+  # Kubernetes requests the whole limit.
   resources:
-    requests: { cpu: 250m, memory: 256Mi }
+    requests: { cpu: 250m }
+  # Above this share of the memory limit, the agent kills its largest job, before Kubernetes kills all of them.
+  maxMemoryPercent: 90
   # Scales the agents with KEDA instead of `replicas`. It needs `serviceMonitor`.
   autoscaling:
     enabled: false
@@ -71,6 +81,8 @@ agents:
 
 service:
   type: ClusterIP
+  # Use `SingleStack` for a load balancer that can't serve both IPv4 and IPv6 in a dual-stack cluster.
+  ipFamilyPolicy: PreferDualStack
   annotations: {}
 
 tls:

@@ -1,8 +1,9 @@
-import { readFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { findProgram } from '@synod/conformance';
 import { ControlPlane } from '../harness/kubernetes/control-plane.js';
 import type { PodSpec } from '../harness/kubernetes/objects.js';
+import { snippetsOf } from '../harness/snippets.js';
 import { ROOT, until } from '../index.js';
 
 const CHART = 'deploy/helm/synod';
@@ -53,6 +54,26 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     const result = await dryRun(rendered.stdout);
     expect(result).toMatchObject({ status: 0 });
     return result.stdout.split(/^(?=\{)/m).map((text) => JSON.parse(text) as Rendered);
+  }
+
+  /** Renders the chart with a values file, whose numbers Helm reads differently from those of `--set`. */
+  const templateWith = (values: string, chart = CHART, ...flags: string[]) =>
+    plane.run('helm', ['template', 'shop', chart, '--namespace=restricted', '--values=-', ...flags], values);
+
+  /** Creates a chart that depends on this chart once for each alias, and returns its directory. */
+  function parentChart(...aliases: readonly string[]): string {
+    const directory = mkdtempSync(join(plane.directory, 'parent-'));
+    mkdirSync(join(directory, 'charts'));
+    cpSync(join(ROOT, CHART), join(directory, 'charts/synod'), { recursive: true });
+    const dependencies = aliases.map((alias) => ({
+      name: 'synod',
+      version: '*',
+      alias,
+      condition: `${alias}.enabled`,
+    }));
+    const chart = { apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies };
+    writeFileSync(join(directory, 'Chart.yaml'), JSON.stringify(chart));
+    return directory;
   }
 
   /** Submits the pod of a workload, because Pod Security only warns about the workload itself. */
@@ -151,7 +172,86 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     expect(await dryRun(stdout)).toMatchObject({ status: 0 });
   });
 
+  it('a parent chart enables and disables it, and passes global values', async () => {
+    const parent = parentChart('synod');
+    const global = 'global: { imageRegistry: team, imagePullSecrets: [login], other: 1 }';
+    const { stdout } = await templateWith(`{ synod: { enabled: true }, ${global} }`, parent);
+    expect(stdout).toContain('image: "team/synod-coordinator:');
+    expect(stdout).toContain('- name: "login"');
+    expect(await dryRun(stdout)).toMatchObject({ status: 0 });
+
+    const disabled = await templateWith('synod: { enabled: false }', parent);
+    expect(disabled.status).toBe(0);
+    expect(disabled.stdout).not.toContain('kind:');
+  });
+
+  it('two aliases in one parent chart share no name and no selector', async () => {
+    const { stdout } = await templateWith('{}', parentChart('jobs', 'nightly_Jobs'));
+    const result = await dryRun(stdout);
+    expect(result).toMatchObject({ status: 0 });
+    const objects = result.stdout.split(/^(?=\{)/m).map((text) => JSON.parse(text) as Rendered);
+    expect(new Set(objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`)).size).toBe(objects.length);
+    const selectors = objects.filter(({ kind }) => kind === 'StatefulSet').map(({ spec }) => spec['selector']);
+    expect(selectors).toHaveLength(2);
+    expect(selectors[0]).not.toEqual(selectors[1]);
+  });
+
+  it('refuses to rename the coordinators that an earlier chart installed under an alias', async () => {
+    const parent = parentChart('earlier');
+    const formerNames = 'earlier: { nameOverride: synod }';
+    const { stdout } = await templateWith(formerNames, parent, '-s=charts/earlier/templates/coordinators.yaml');
+    expect(await plane.run('kubectl', ['create', '-f=-'], stdout)).toMatchObject({ status: 0 });
+    try {
+      expect((await templateWith('{}', parent, '--dry-run=server')).stderr).toContain('earlier.nameOverride=synod');
+    } finally {
+      await plane.run('kubectl', ['delete', '-f=-'], stdout);
+    }
+  });
+
   it.each([
+    ['20261229', '20261229'],
+    ['202612290930', '202612290930'],
+    ['42', '42'],
+    ['"1.10"', '1.10'],
+  ])('the tag %s in a values file reaches the images unchanged', async (written, tag) => {
+    expect((await templateWith(`image: { tag: ${written} }`)).stdout).toContain(`"synod-coordinator:${tag}"`);
+  });
+
+  it.each(['0', '7', '1.10', '20261229'])(
+    'the tag %s on the command line reaches the images unchanged',
+    async (tag) => {
+      expect((await template(`image.tag=${tag}`)).stdout).toContain(`"synod-coordinator:${tag}"`);
+    },
+  );
+
+  it.each(['1.10', '2.0', '12345678901234567890'])('refuses the tag %s, whose spelling YAML loses', async (tag) => {
+    expect((await templateWith(`image: { tag: ${tag} }`)).stderr).toContain('put it in quotes');
+  });
+
+  it.each([
+    ['', '2Gi'],
+    ['agents.resources.requests.memory=256Mi', '2Gi'],
+    ['agents.resources.requests.memory=2.5Gi,agents.resources.limits.cpu=2', '2560Mi'],
+    ['agents.resources.requests.memory=8000000000', '8G'],
+    ['agents.resources.limits.memory=1Gi', '1Gi'],
+    ['agents.resources=null', '2Gi'],
+  ])('with "%s", agents have a memory limit of %s, and stay below it', async (settings, limit) => {
+    const agents = (await accepted(settings)).find(({ kind }) => kind === 'Deployment');
+    expect(agents?.spec.template?.spec.containers[0]).toMatchObject({
+      resources: { limits: { memory: limit } },
+      args: expect.arrayContaining(['--max-memory-percent=90']) as unknown,
+    });
+  });
+
+  it('the proxy settings in the manual reach coordinators and agents', async () => {
+    const blocks = snippetsOf(readFileSync(join(ROOT, 'docs/operating/kubernetes.md'), 'utf8'));
+    const { stdout } = await templateWith(blocks.find(({ heading }) => heading === 'Networks')?.text ?? '');
+    expect(stdout.match(/name: SYNOD_OUTBOUND_PROXY/g)).toHaveLength(2);
+    expect(await dryRun(stdout)).toMatchObject({ status: 0 });
+  });
+
+  it.each([
+    ['enabled=false', 'condition: synod.enabled'],
     ['coordinators.replicas=2', 'replicas'],
     ['agents.replica=2', 'replica'],
     ['agents.drainSeconds=7200', 'drainSeconds'],

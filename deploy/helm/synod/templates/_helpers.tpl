@@ -1,6 +1,15 @@
+{{/* Helm replaces the chart's name by its alias, which keeps two copies in one parent chart apart. */}}
+{{- define "synod.application" -}}
+{{- .Values.nameOverride | default (.Chart.Name | lower | replace "_" "-") -}}
+{{- end }}
+
 {{/* The start of all names. It is short enough for a coordinator's id, which is its pod's name plus a suffix. */}}
 {{- define "synod.name" -}}
-{{- $name := ternary .Release.Name (printf "%s-synod" .Release.Name) (contains "synod" .Release.Name) -}}
+{{- $application := include "synod.application" . -}}
+{{- $name := printf "%s-%s" .Release.Name $application -}}
+{{- if and (eq $application "synod") (contains "synod" .Release.Name) -}}
+{{- $name = .Release.Name -}}
+{{- end -}}
 {{- $name = .Values.fullnameOverride | default $name -}}
 {{- if or (gt (len $name) 35) (not (regexMatch "^[a-z][a-z0-9-]*$" $name)) -}}
 {{- fail (printf "%s can't start the names of pods: set fullnameOverride to at most 35 of a-z, 0-9 and dashes" $name) -}}
@@ -10,7 +19,7 @@
 
 {{/* Takes the root context and the component's name, as a list. */}}
 {{- define "synod.selector" -}}
-app.kubernetes.io/name: synod
+app.kubernetes.io/name: {{ include "synod.application" (first .) | quote }}
 app.kubernetes.io/instance: {{ (first .).Release.Name | quote }}
 app.kubernetes.io/component: {{ last . }}
 {{- end }}
@@ -24,13 +33,32 @@ app.kubernetes.io/managed-by: {{ $root.Release.Service }}
 helm.sh/chart: {{ printf "%s-%s" $root.Chart.Name $root.Chart.Version | replace "+" "_" }}
 {{- end }}
 
+{{/*
+The images' tag. A number in a values file arrives as a float, whose spelling is lost: 1.10 is 1.1, and 2.0 is 2. So a
+float is accepted only if it is whole, too large for a major version, and small enough to be exact.
+*/}}
+{{- define "synod.imageTag" -}}
+{{- $tag := .Values.image.tag -}}
+{{- if kindIs "float64" $tag -}}
+{{- if or (ne $tag (floor $tag)) (lt $tag 10.0) (ge $tag 1e15) -}}
+{{- fail (printf "image.tag was read as the number %v, which may not be what you wrote: put it in quotes" $tag) -}}
+{{- end -}}
+{{- int64 $tag -}}
+{{- else if or (kindIs "invalid" $tag) (eq (toString $tag) "") -}}
+{{- .Chart.AppVersion -}}
+{{- else -}}
+{{- $tag -}}
+{{- end -}}
+{{- end }}
+
 {{/* Takes the root context and the image's name, as a list. A name that has a tag or a digest is used as it is. */}}
 {{- define "synod.image" -}}
 {{- $root := first . -}}
 {{- $image := last . -}}
 {{- if not (contains ":" (base $image)) -}}
-{{- $image = printf "%s:%s" $image ($root.Values.image.tag | default $root.Chart.AppVersion) -}}
-{{- $image = list (trimSuffix "/" $root.Values.image.registry) $image | compact | join "/" -}}
+{{- $image = printf "%s:%s" $image (include "synod.imageTag" $root) -}}
+{{- $registry := $root.Values.image.registry | default ($root.Values.global).imageRegistry | default "" -}}
+{{- $image = list (trimSuffix "/" $registry) $image | compact | join "/" -}}
 {{- end -}}
 image: {{ $image | quote }}
 imagePullPolicy: {{ $root.Values.image.pullPolicy }}
@@ -55,8 +83,11 @@ imagePullPolicy: {{ $root.Values.image.pullPolicy }}
 {{- $values := last . -}}
 # Links to a Service called synod would be variables that start with SYNOD_, as Synod's options do.
 enableServiceLinks: false
-{{- with (first .).Values.image.pullSecrets }}
-imagePullSecrets: {{- toYaml . | nindent 2 }}
+{{- with (first .).Values.image.pullSecrets | default ((first .).Values.global).imagePullSecrets }}
+imagePullSecrets:
+  {{- range . }}
+  - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
+  {{- end }}
 {{- end }}
 {{- with $values.nodeSelector }}
 nodeSelector: {{- toYaml . | nindent 2 }}
@@ -67,6 +98,30 @@ tolerations: {{- toYaml . | nindent 2 }}
 {{- with $values.priorityClassName }}
 priorityClassName: {{ . | quote }}
 {{- end }}
+{{- end }}
+
+{{/* Takes a Kubernetes quantity, such as 512Mi, and returns its bytes. */}}
+{{- define "synod.bytes" -}}
+{{- $units := dict "m" 1e-3 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 -}}
+{{- $unit := regexFind "[A-Za-z]*$" (toString .) -}}
+{{- mulf (trimSuffix $unit (toString .)) (get $units $unit | default 1) | int64 -}}
+{{- end }}
+
+{{/*
+The agents' resources, which always have a memory limit. The default limit is not in values.yaml, because Kubernetes
+would refuse it together with a larger request.
+*/}}
+{{- define "synod.agentResources" -}}
+{{- $resources := deepCopy (.Values.agents.resources | default dict) -}}
+{{- if not ($resources.limits).memory -}}
+{{- $limit := "2Gi" -}}
+{{- $request := ($resources.requests).memory | default 0 -}}
+{{- if gt (include "synod.bytes" $request | int64) (include "synod.bytes" $limit | int64) -}}
+{{- $limit = $request -}}
+{{- end -}}
+{{- $_ := set $resources "limits" (set ($resources.limits | default dict) "memory" $limit) -}}
+{{- end -}}
+{{- toYaml $resources -}}
 {{- end }}
 
 {{/* Takes a component's values. */}}

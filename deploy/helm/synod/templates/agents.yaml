@@ -44,6 +44,7 @@ spec:
           {{- include "synod.image" (list . $values.image) | nindent 10 }}
           args:
             - --capacity={{ $values.capacity }}
+            - --max-memory-percent={{ $values.maxMemoryPercent | default 90 }}
             - --on-stop=drain
             - --stop-timeout={{ $values.drainSeconds }}s
             {{- range $values.extraArgs }}
@@ -59,7 +60,7 @@ spec:
             {{- with $values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          resources: {{- toYaml $values.resources | nindent 12 }}
+          resources: {{- include "synod.agentResources" . | nindent 12 }}
           securityContext:
             allowPrivilegeEscalation: false
             capabilities:

@@ -44,7 +44,7 @@ spec:
     - synod://{{ $role }}/{{ $name }}-{{ $role }}{{ if ne $role "client" }}-*{{ end }}
   {{- if eq $role "coordinator" }}
   dnsNames: {{- include "synod.hosts" $ | splitList "," | toYaml | nindent 4 }}
-  ipAddresses: [127.0.0.1]
+  ipAddresses: [127.0.0.1, '::1']
   usages: [digital signature, server auth, client auth]
   {{- else }}
   usages: [digital signature, client auth]

@@ -12,7 +12,8 @@ spec:
   replicas: {{ $values.replicas }}
   # No coordinator is ready before it has met the others, so they must not start one after another.
   podManagementPolicy: Parallel
-  # Lets a restarted coordinator catch up, and its workers reconnect, before a rolling update stops the next.
+  # Gives workers time to reconnect before a rolling update stops the next coordinator. Older versions of Kubernetes
+  # ignore this with `Parallel`, so it is the readiness probe that waits for a restarted coordinator to catch up.
   minReadySeconds: 10
   selector:
     matchLabels: {{- $selector | nindent 6 }}
@@ -50,7 +51,8 @@ spec:
         - name: coordinator
           {{- include "synod.image" (list . $values.image) | nindent 10 }}
           args:
-            - --listen=0.0.0.0:7401
+            # This accepts IPv4 too, also on a node without IPv6.
+            - '--listen=[::]:7401'
             - --advertise=$(SYNOD_ID).{{ include "synod.coordinatorDomain" . }}:7401
             - --access=tokens
             - --auto-join
@@ -91,6 +93,7 @@ spec:
             httpGet: { path: /readyz, port: https, scheme: HTTPS }
             periodSeconds: 5
             timeoutSeconds: 5
+            successThreshold: 2
           resources: {{- toYaml $values.resources | nindent 12 }}
           securityContext: {{- include "synod.unprivilegedContainer" . | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError

@@ -26,6 +26,7 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
+  ipFamilyPolicy: {{ .Values.service.ipFamilyPolicy | default "PreferDualStack" }}
   selector: {{- include "synod.selector" (list . "coordinator") | nindent 4 }}
   ports:
     - { name: grpc, port: 7401, targetPort: grpc, appProtocol: tcp }
