@@ -1,3 +1,4 @@
+import fs from 'node:fs';
 import { setImmediate as turnOfEventLoop } from 'node:timers/promises';
 import type { ExecTask } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
@@ -30,7 +31,7 @@ class EngineBench {
     },
     {
       engine: {
-        facts: () => this.#answer({ rootless: false, limits: [] }),
+        facts: () => this.#answer({ rootless: false, limits: [], storageDirectory: '/images' }),
         list: (wanted) => this.#answer(this.containers.filter((it) => hasLabels(it, wanted))),
         remove: async (name) => {
           this.containers = this.containers.filter((it) => it.name !== name);
@@ -129,6 +130,22 @@ describe('a container that didn’t start', () => {
     bench.agent.guardEnded('boxed.1', { ...NOT_STARTED, passedTrial: true });
     expect([host.problem, bench.problem]).toEqual([undefined, undefined]);
   });
+});
+
+test('an engine whose disk was full takes containers again only when the disk has room', async () => {
+  const disk = { type: 0, bsize: 2 ** 20, blocks: 100_000, bfree: 5, bavail: 5, files: 0, ffree: 0 };
+  const statfs = jest.spyOn(fs, 'statfsSync').mockImplementation(() => disk);
+  try {
+    const it = await EngineBench.start();
+    it.host.failed('writing blob: no space left on device');
+    await it.advance(CHECK_INTERVAL_MS);
+    expect(it.host.problem).toContain('no space left');
+    disk.bavail = 1_024;
+    await it.advance(RETRY_INTERVAL_MS);
+    expect(it.host.problem).toBeUndefined();
+  } finally {
+    statfs.mockRestore();
+  }
 });
 
 test('the sweep removes this worker’s containers without an attempt, and no others', async () => {

@@ -26,6 +26,8 @@ case "$*" in *synod-trial*)
   esac
   exit ;;
 esac
+# If the tests don't run as root, the attempt looks for its user in the image.
+case "$*" in *synod-passwd*) echo 'Error: no such container' >&2; exit 125 ;; esac
 echo "$1" >> calls
 [ ! -e "before-$1" ] || . "./before-$1"
 case $1 in
