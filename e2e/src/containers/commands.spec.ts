@@ -2,7 +2,7 @@ import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ExecTaskSpec, Job, JobSpec, StepSpec } from '@synod/client';
 import { ImageRegistry } from '../harness/image-registry.js';
-import { ENGINE_CLIENTS, engineMissing, startEngine } from '../harness/engines.js';
+import { ENGINE, ENGINE_CLIENTS, engineMissing, startEngine } from '../harness/engines.js';
 import { BUSYBOX_IMAGE, type TestEngine } from '../harness/test-engine.js';
 import { LocalCluster, until, untilPasses } from '../index.js';
 
@@ -116,7 +116,10 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     registry.login = 'robot:password';
     const task = { command: 'true', image: `${registry.address}/private:latest` };
     const { state, message } = await run(task);
-    expect([state, message]).toEqual(['failed', expect.stringMatching(/unauthorized|authentication required/)]);
+    expect([state, message]).toEqual([
+      'failed',
+      expect.stringMatching(/unauthorized|authentication required|no basic auth/),
+    ]);
     // Both clients read this file, which `docker login` writes.
     const auths = { [registry.address]: { auth: btoa(registry.login) } };
     writeFileSync(path('login/config.json'), JSON.stringify({ auths }));
@@ -191,6 +194,20 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
     expect(summaryOf(await cluster.client.wait(jobId))).toMatchObject({ state: 'cancelled', stdout });
     expect(await engine.containers()).toEqual([]);
   });
+
+  it('is lost if the engine kills it', async () => {
+    const { jobId } = await cluster.client.submit(specOf({ script: 'echo up; sleep 600' }, { mode: 'atMostOnce' }));
+    for await (const { data } of cluster.client.logs(jobId, { follow: true })) if (text(data).includes('up')) break;
+    await engine.run('kill', ...(await engine.containers()));
+    expect(summaryOf(await cluster.client.wait(jobId))).toMatchObject({ state: 'lost' });
+  });
+
+  // Podman's API for Docker may cut a list of past events short, so only the engine's own client is tested.
+  if (client === ENGINE) {
+    it('fails if it is killed from within', async () => {
+      expect(await run({ script: 'kill -KILL $$' })).toMatchObject({ state: 'failed', exitCode: 137 });
+    });
+  }
 
   it('keeps running while its agent is restarted', async () => {
     const mounts = [{ source: path('data'), target: '/data', readOnly: false }];

@@ -176,6 +176,47 @@ test('with SELinux, Docker labels the attempt’s directories, and can’t creat
   expect(engine.read('arguments')).toMatch(/^--mount=.*,target=\/synod\/lease,readonly$/m);
 });
 
+describe('an engine that stops containers', () => {
+  const of = (kind: 'podman' | 'docker') => ({ engine: { ...engine.order().engine, kind } });
+
+  it.each([
+    ['docker', 137, '', 'lost'],
+    ['docker', 143, '', 'lost'],
+    ['docker', 137, 'kill die', 'lost'],
+    ['docker', 137, 'start die', 'failed'],
+    ['docker', 3, '', 'failed'],
+    ['docker', 0, '', 'succeeded'],
+    ['podman', 137, 'died stop', 'lost'],
+    ['podman', 137, '', 'failed'],
+  ] as const)('with %s, status %i and the events "%s", the outcome is: %s', async (kind, status, events, outcome) => {
+    engine.exitsWith(status);
+    engine.write('events', events.replaceAll(' ', '\n'));
+    expect((await start(of(kind)).ending).outcome).toBe(outcome);
+  });
+
+  it.each([
+    ['before', '2020-01-01T00:00:00Z', 'succeeded'],
+    ['after', '2200-01-01T00:00:00Z', 'lost'],
+  ])('status 0 that is dated %s the connection broke (%s) has the outcome: %s', async (_when, finished, outcome) => {
+    engine.before('start', 'echo exited > state; exit 125');
+    engine.write('finished', finished);
+    expect((await start().ending).outcome).toBe(outcome);
+  });
+
+  it.each(['image', 'pull', 'create'])('a restart during the call of %s is not the job’s fault', async (call) => {
+    engine.before(call, 'echo "error during connect: EOF" >&2; exit 1');
+    expect(await start().ending).toMatchObject({ outcome: 'lost', errorType: 'notStarted' });
+  });
+
+  it('a container that exits with status 0 while its host shuts down is lost', async () => {
+    const { attempt, started, ending } = start();
+    await started();
+    attempt.unitStops('SIGTERM');
+    engine.write('state', 'exited');
+    expect(await ending).toMatchObject({ outcome: 'lost', message: 'its host stopped it' });
+  });
+});
+
 describe('one live holder', () => {
   it('a container whose lease lapses while it is created never starts', async () => {
     const release = engine.hold('create');

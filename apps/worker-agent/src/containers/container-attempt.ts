@@ -117,6 +117,8 @@ export class ContainerAttempt implements GuardedWork {
 
   stop(order: StopOrder): void {
     if (this.#outcome !== undefined) return;
+    // A container that has ended keeps its own outcome, even if its time runs out while the engine restarts.
+    if (!order.immediate && this.#container?.endedAtMs !== undefined) return;
     this.#stop ??= order;
     this.#pull.abort();
     if (order.immediate) this.#container?.kill();
@@ -125,6 +127,8 @@ export class ContainerAttempt implements GuardedWork {
 
   /** The engine's client gets the service manager's signal too, and passes it on to the container. */
   unitStops(signal: NodeJS.Signals): void {
+    const endedAtMs = this.#container?.endedAtMs;
+    if (endedAtMs !== undefined && this.modules.clock.wallMs() > endedAtMs + UNIT_STOP_MS) return;
     const untilMs = signal === 'SIGHUP' ? this.modules.clock.monotonicMs() + UNIT_STOP_MS : Number.POSITIVE_INFINITY;
     this.#unitStopsUntilMs = Math.max(this.#unitStopsUntilMs, untilMs);
   }
@@ -158,7 +162,7 @@ export class ContainerAttempt implements GuardedWork {
       if (isRefusedStart(exit.client)) return this.#judgeRefusal(outcomeOfExit(exit, plan.program), image.id);
     }
     const outcome = outcomeOfExit(exit, plan.program);
-    const wasStoppedByHost = outcome.outcome === 'failed' && modules.clock.monotonicMs() < this.#unitStopsUntilMs;
+    const wasStoppedByHost = outcome.outcome !== 'lost' && modules.clock.monotonicMs() < this.#unitStopsUntilMs;
     return wasStoppedByHost ? lost('its host stopped it') : outcome;
   }
 

@@ -11,6 +11,10 @@ import { hasCode, refusal } from './errors.js';
 const HOST_FAULT =
   /no space left|disk quota|read-only file system|input\/output error|too many open files|init binary/i;
 
+/** The client lost its connection. If the engine was restarted, it may answer again by the time that it is checked. */
+const BROKEN_CONNECTION =
+  /error during connect|cannot connect to the docker daemon|^(unexpected )?EOF$|context canceled/i;
+
 /** Returns the job's image, and pulls it first if the job's policy says so. The pull's output goes to `progress`. */
 export async function obtainImage(
   engine: ContainerEngine,
@@ -66,6 +70,7 @@ async function blamingJob<Value>(
   try {
     return await request;
   } catch (error) {
+    if (hasCode(error, 'engineFailed') && BROKEN_CONNECTION.test(error.message)) throw error;
     const isTimeout = hasCode(error, 'pullTimedOut');
     if (!isTimeout && (!hasCode(error, 'engineFailed') || HOST_FAULT.test(error.message))) throw error;
     await engine.facts();

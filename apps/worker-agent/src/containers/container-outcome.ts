@@ -18,15 +18,15 @@ const BAD_DEFINITION =
   /workdir .* does not exist|chdir to cwd|unable to find (user|group)|rlimit|not a directory|error mounting (?!.*"\/synod\/)|memory limit too low/i;
 
 /** Decides the outcome of a container that nobody stopped. Only the engine's record tells the command's exit status. */
-export function outcomeOfExit({ client, state, engineWasDown }: ContainerExit, program: string): Outcome {
+export function outcomeOfExit({ client, state, interrupted }: ContainerExit, program: string): Outcome {
   if (state?.phase === 'created') {
     const message = `its container did not start: ${causeOf(client)}`;
     return BAD_DEFINITION.test(message) ? { outcome: 'failed', exitCode: NOT_EXECUTABLE, message } : lost(message);
   }
   if (state?.phase !== 'exited') return lost('the connection to its container broke, or the container was removed');
   const { exitCode, outOfMemory } = state;
+  if (interrupted) return lost('the container engine stopped it');
   if (exitCode === 0) return { outcome: 'succeeded', exitCode, message: '' };
-  if (engineWasDown) return lost(`its container ended with status ${exitCode} while the engine was down`);
   const [, initFailure] = (exitCode === 1 && INIT_FAILURE.exec(client.stderr)) || [];
   if (initFailure?.startsWith('No such file')) {
     return { outcome: 'failed', exitCode: NOT_FOUND, message: `command not found in the image: ${program}` };

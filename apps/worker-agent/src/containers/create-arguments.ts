@@ -38,6 +38,8 @@ export function createArguments(
     '--pull=never',
     // The kernel drops SIGTERM for a first process that has no handler, so the command must not be the first process.
     '--init',
+    // An engine that shuts down stops its containers. After a SIGTERM, a half-done command could exit with status 0.
+    '--stop-signal=SIGKILL',
     '--stop-timeout=0',
     '--no-healthcheck',
     // The engine's own log would keep the output without masking its secrets.

@@ -29,6 +29,10 @@ export interface ContainerState {
   readonly phase: 'created' | 'running' | 'exited';
   readonly exitCode: number;
   readonly outOfMemory: boolean;
+  /** When the container ended, as Unix time by the engine's clock. It has a meaning only in the phase `exited`. */
+  readonly finishedAtMs: number;
+  /** True after `podman stop` or `podman kill`. Docker and older versions of Podman don't report this. */
+  readonly stoppedByUser: boolean;
 }
 
 export interface ListedContainer {
@@ -56,6 +60,8 @@ interface InspectedState {
   readonly Status: string;
   readonly ExitCode: number;
   readonly OOMKilled: boolean;
+  readonly FinishedAt: string;
+  readonly StoppedByUser?: boolean;
 }
 
 interface PodmanInfo {
@@ -198,8 +204,24 @@ export class ContainerEngine {
   async state(name: string): Promise<ContainerState | undefined> {
     const result = await this.#call(['container', 'inspect', '--format={{json .State}}', '--', name]);
     if (result.status !== 0 && /no such (container|object)/i.test(result.stderr)) return undefined;
-    const { Status, ExitCode, OOMKilled } = parsed<InspectedState>(outputOf(result));
-    return { phase: phaseOf(Status), exitCode: ExitCode, outOfMemory: OOMKilled };
+    const { Status, ExitCode, OOMKilled, FinishedAt, StoppedByUser = false } = parsed<InspectedState>(outputOf(result));
+    return {
+      phase: phaseOf(Status),
+      exitCode: ExitCode,
+      outOfMemory: OOMKilled,
+      finishedAtMs: Date.parse(FinishedAt),
+      stoppedByUser: StoppedByUser,
+    };
+  }
+
+  /** Returns the names of a container's events, such as `kill`, between two Unix times. Docker waits for `untilMs`. */
+  async events(name: string, sinceMs: number, untilMs: number): Promise<string[]> {
+    const flags =
+      this.program.kind === 'podman'
+        ? ['--stream=false', '--format={{.Status}}']
+        : [`--until=${new Date(untilMs).toISOString()}`, '--format={{.Action}}'];
+    const since = `--since=${new Date(sinceMs).toISOString()}`;
+    return (await this.#run(['events', `--filter=container=${name}`, since, ...flags])).split('\n');
   }
 
   async terminate(name: string): Promise<void> {

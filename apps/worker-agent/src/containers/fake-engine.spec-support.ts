@@ -41,7 +41,8 @@ case $1 in
   start) echo running > state; while grep -qs running state; do sleep 0.02; done ;;
   container)
     [ -e state ] || { echo 'Error: no such container' >&2; exit 125; }
-    echo "{\\"Status\\":\\"$(cat state)\\",\\"ExitCode\\":$(cat status || echo 0)}" ;;
+    echo "{\\"Status\\":\\"$(cat state)\\",\\"ExitCode\\":$(cat status || echo 0),\\"FinishedAt\\":\\"$(cat finished || echo 2020-01-01T00:00:00Z)\\"}" ;;
+  events) cat events ;;
   kill) echo 143 > status; echo exited > state ;;
   rm) rm -f state ;;
 esac

@@ -2,6 +2,7 @@ import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { pidsSince } from '../execution/process-family.js';
 import { messageOf } from '../platform/platform.js';
 import { allPids, hasExecuted, isSameProcess, processIdentity } from '../platform/process-table.js';
+import { wasInterrupted } from './container-interruption.js';
 import { containerOf, descendantsOf, initOf, signalProcess } from './container-processes.js';
 import type { ContainerRecord } from './container-record.js';
 import { delay, killContainers, removeContainer } from './container-removal.js';
@@ -30,8 +31,8 @@ export interface ContainerExit {
   readonly client: CallResult;
   /** What the engine said after its client had exited. Undefined if the container was killed or is gone. */
   readonly state: ContainerState | undefined;
-  /** True if the engine did not answer for a while after its client had exited. It may have stopped the container. */
-  readonly engineWasDown: boolean;
+  /** True if the engine ended the container, for example because it was restarted. */
+  readonly interrupted: boolean;
 }
 
 export interface RunningContainerModules {
@@ -51,6 +52,7 @@ export class RunningContainer {
   #init: InitProcess | undefined;
   #hasStarted = false;
   #hasExited = false;
+  #endedAtMs: number | undefined;
   #removal: Promise<void> | undefined;
   #cancelGrace: CancelTimer | undefined;
   #startFailure: Error | undefined;
@@ -65,6 +67,11 @@ export class RunningContainer {
     this.#client = modules.engine.start(record.name, streams);
   }
 
+  /** When the container's process was found to have ended, as Unix time. The engine may report its status much later. */
+  get endedAtMs(): number | undefined {
+    return this.#endedAtMs;
+  }
+
   /** Resolves when the container's command has ended, or was killed. Throws if the engine fails during the start. */
   async untilExited(): Promise<ContainerExit> {
     for (const watch of [this.#searchUntilStarted(), this.#askUntilStarted()]) {
@@ -72,16 +79,16 @@ export class RunningContainer {
     }
     const client = await this.#client.result.finally(() => (this.#hasExited = true));
     if (this.#startFailure !== undefined) throw this.#startFailure;
+    const { engine, clock } = this.modules;
+    const clientExitedAtMs = clock.wallMs();
     // The client died although the container lives. Nobody reads the container's output any more.
     if (this.#isInitAlive()) this.kill();
-    for (let engineWasDown = false; ; engineWasDown = true) {
-      if (this.#removal !== undefined) return { client, state: undefined, engineWasDown };
-      try {
-        return { client, state: await this.modules.engine.state(this.record.name), engineWasDown };
-      } catch {
-        await delay(ASK_INTERVAL_MS, this.modules.timers);
-      }
-    }
+    else if (this.#init !== undefined) this.#endedAtMs = clientExitedAtMs;
+    const state = await this.#untilStateIsKnown();
+    const wasTerminated = this.#cancelGrace !== undefined;
+    if (state?.phase !== 'exited' || wasTerminated) return { client, state, interrupted: false };
+    const ended = { name: this.record.name, state, client, clientExitedAtMs };
+    return { client, state, interrupted: await wasInterrupted(engine, ended, clock.wallMs()) };
   }
 
   /** Kills what is left of the container. Resolves when the engine says that it is gone. Never rejects. */
@@ -119,6 +126,18 @@ export class RunningContainer {
     const stopKilling = this.#hasStarted ? undefined : timers.every(KILL_INTERVAL_MS, () => this.#killDirectly());
     this.#client.killAfter(LAST_OUTPUT_MS, timers);
     this.#removal = removeContainer(this.record, this.modules).finally(stopKilling);
+  }
+
+  /** Asks the engine until it answers. Returns undefined if the container is gone, or is killed meanwhile. */
+  async #untilStateIsKnown(): Promise<ContainerState | undefined> {
+    while (this.#removal === undefined) {
+      try {
+        return await this.modules.engine.state(this.record.name);
+      } catch {
+        await delay(ASK_INTERVAL_MS, this.modules.timers);
+      }
+    }
+    return undefined;
   }
 
   #killDirectly(): void {

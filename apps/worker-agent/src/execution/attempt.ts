@@ -23,6 +23,13 @@ export interface AttemptModules {
  */
 export const UNIT_STOP_MS = 2_000;
 
+/**
+ * A command may answer a service manager's SIGTERM with status 0 just before this process gets its own signal. So a
+ * success is reported this much later. Short commands are exempt, because the delay would lower their throughput.
+ */
+export const SUCCESS_DELAY_MS = 100;
+const SHORT_COMMAND_MS = 2_000;
+
 /** The signals that service managers stop a service with, and the matching shell exit statuses (128 + signal). */
 const STOP_SIGNALS: ReadonlySet<unknown> = new Set(['SIGTERM', 'SIGINT', 'SIGHUP', 143, 130, 129]);
 
@@ -30,15 +37,16 @@ const STOP_SIGNALS: ReadonlySet<unknown> = new Set(['SIGTERM', 'SIGINT', 'SIGHUP
 interface Exit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
+  /** The time of the exit on the monotonic clock. */
+  readonly atMs: number;
 }
 
 /**
- * Whether the command may have exited only because a service manager such as systemd is stopping the whole service. In
- * that case this process will shortly get a stop signal or stop request too. `unitStops` is true if this process has
- * already received a stop signal.
+ * Whether the command seems to have died of a stop signal. If a service manager such as systemd is stopping the whole
+ * service, this process will shortly get a stop signal or stop request too.
  */
-function isInDoubt({ code, signal }: Exit, unitStops: boolean): boolean {
-  return unitStops ? code === 0 : STOP_SIGNALS.has(signal ?? code);
+function isInDoubt({ code, signal }: Exit): boolean {
+  return STOP_SIGNALS.has(signal ?? code);
 }
 
 /**
@@ -139,7 +147,7 @@ export class GuardedAttempt implements GuardedWork {
    */
   stop(order: StopOrder): void {
     if (this.ended) return;
-    if (this.#exit === undefined || isInDoubt(this.#exit, this.#unitStops)) this.#stop ??= order;
+    if (this.#exit === undefined || (!this.#unitStops && isInDoubt(this.#exit))) this.#stop ??= order;
     this.#onStopSignal?.();
     if (order.immediate) {
       this.#processes?.kill();
@@ -151,11 +159,14 @@ export class GuardedAttempt implements GuardedWork {
 
   /**
    * Called when this process, which supervises the command, receives a stop signal. A service manager such as systemd
-   * signals every process of a service, so the command probably got the signal too. A failure of the command is
-   * therefore reported as lost instead of failed from now on. SIGHUP doesn't stop the service, so it has that effect
-   * only for the next `UNIT_STOP_MS`.
+   * signals every process of a service, so the command probably got the signal too. From now on the attempt
+   * is lost whatever its status, because a command that tidies up after SIGTERM may exit with 0 although it is half
+   * done. SIGHUP doesn't stop the service, so it has that effect only for the next `UNIT_STOP_MS`.
    */
   unitStops(signal: NodeJS.Signals): void {
+    const exit = this.#exit;
+    // A command that ended by itself well before the signal keeps its outcome while its leftovers are stopped.
+    if (exit !== undefined && !isInDoubt(exit) && this.modules.clock.monotonicMs() > exit.atMs + UNIT_STOP_MS) return;
     if (signal === 'SIGHUP' && this.#exit === undefined) {
       this.#hungUpUntilMs = this.modules.clock.monotonicMs() + UNIT_STOP_MS;
       return;
@@ -173,7 +184,7 @@ export class GuardedAttempt implements GuardedWork {
       launched.child.once('exit', (code, signal) => {
         if (signal === 'SIGKILL') this.listener.killed();
         this.#unitStops ||= this.modules.clock.monotonicMs() < this.#hungUpUntilMs;
-        this.#exit = { code, signal };
+        this.#exit = { code, signal, atMs: this.modules.clock.monotonicMs() };
         this.#timeout?.();
         this.#processes?.commandEnded();
         resolve(this.#exit);
@@ -186,6 +197,7 @@ export class GuardedAttempt implements GuardedWork {
     this.#contained = launched.contained;
     const outputs = host.keepOutput(launched, this.files);
     this.#announce(launched.pid);
+    const startedAtMs = clock.monotonicMs();
     const how = await exit;
     await processes.gone;
     if (processes.includesDaemons) await launched.contained?.end();
@@ -195,7 +207,8 @@ export class GuardedAttempt implements GuardedWork {
     for (const output of outputs) output.finish();
     await Promise.all(outputs.map((output) => output.closed));
     const finishedAtMs = this.modules.clock.wallMs();
-    await this.#awaitStopSignal(how);
+    if (isInDoubt(how)) await this.#awaitStopSignal(UNIT_STOP_MS);
+    else if (how.code === 0 && how.atMs - startedAtMs > SHORT_COMMAND_MS) await this.#awaitStopSignal(SUCCESS_DELAY_MS);
     const losses = outputs.flatMap(({ loss }) => loss ?? []);
     return withLosses(withResult(this.#ended(how, finishedAtMs), left), losses);
   }
@@ -203,13 +216,12 @@ export class GuardedAttempt implements GuardedWork {
   /**
    * After the command has exited, waits briefly to learn whether a service manager such as systemd caused the exit. A
    * service manager signals the processes of a service one by one, so the command may get its signal before this
-   * process does. If a stop signal or stop request arrives during the wait, the command counts as stopped instead of
-   * failed.
+   * process does. If a stop signal or stop request arrives during the wait, the command counts as stopped.
    */
-  async #awaitStopSignal(exit: Exit): Promise<void> {
-    if (this.#stop !== undefined || !isInDoubt(exit, this.#unitStops)) return;
+  async #awaitStopSignal(waitMs: number): Promise<void> {
+    if (this.#stop !== undefined || this.#unitStops) return;
     await new Promise<void>((resolve) => {
-      const cancel = this.modules.timers.after(UNIT_STOP_MS, resolve);
+      const cancel = this.modules.timers.after(waitMs, resolve);
       this.#onStopSignal = () => {
         cancel();
         resolve();
@@ -245,7 +257,7 @@ export class GuardedAttempt implements GuardedWork {
       finishedAtMs,
     };
     if (this.#stop !== undefined) return { outcome: this.#stop.outcome, message: this.#stop.message, ...facts };
-    if (this.#unitStops && code !== 0) return { outcome: 'lost', message: 'its host stopped it', ...facts };
+    if (this.#unitStops) return { outcome: 'lost', message: 'its host stopped it', ...facts };
     if (signal !== null) return { outcome: 'failed', message: `ended by ${signal}`, ...facts };
     if (code !== 0) return { outcome: 'failed', message: `exit status ${code}`, ...facts };
     return { outcome: 'succeeded', message: '', ...facts };

@@ -1,4 +1,5 @@
 import { Bench, settled } from '../guard/bench.spec-support.js';
+import { SUCCESS_DELAY_MS } from './attempt.js';
 
 async function running(): Promise<Bench> {
   const bench = new Bench();
@@ -15,13 +16,34 @@ describe('a command that ends by SIGTERM', () => {
     expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its agent stops' });
   });
 
-  test('is lost if the guard also received SIGTERM, however much earlier', async () => {
+  test.each([0, 1])('is lost with status %i if the guard also received SIGTERM, however much earlier', async (code) => {
     const bench = await running();
     bench.guard.unitStops('SIGTERM');
     bench.nowMs += 60_000;
-    bench.exit(1, null);
+    bench.exit(code, null);
     await settled();
     expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its host stopped it' });
+  });
+});
+
+describe('a command that exits with status 0', () => {
+  test('is lost if the guard receives SIGTERM a moment later', async () => {
+    const bench = await running();
+    bench.nowMs += 60_000;
+    bench.exit(0, null);
+    await settled();
+    bench.guard.unitStops('SIGTERM');
+    await settled();
+    expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its host stopped it' });
+  });
+
+  test('has succeeded if the guard receives SIGTERM much later, before its leftovers have ended', async () => {
+    const bench = await running();
+    bench.exit(0, null);
+    bench.nowMs += 5_000;
+    bench.guard.unitStops('SIGTERM');
+    await settled();
+    expect(bench.ending?.outcome).toBe('succeeded');
   });
 });
 
@@ -36,6 +58,8 @@ describe('after a SIGHUP, which the guard survives', () => {
     bench.guard.unitStops('SIGHUP');
     bench.nowMs += afterMs;
     bench.exit(code, signal);
+    await settled();
+    bench.lastTimers.get(SUCCESS_DELAY_MS)?.();
     await settled();
     expect(bench.ending?.outcome).toBe(outcome);
   });

@@ -41,6 +41,8 @@ export class Bench {
   nowMs = 10_000;
   launched = 0;
   private alive = true;
+  /** For each delay, the callback of the last timer that was set with it. Timers fire only if a test calls them. */
+  readonly lastTimers = new Map<number, () => void>();
   readonly signals: string[] = [];
   readonly messages: GuardMessage[] = [];
   readonly guard: Guard;
@@ -49,7 +51,13 @@ export class Bench {
   private readonly link: AgentLink = { send: (message) => void this.messages.push(message), close: noop };
 
   constructor() {
-    const timers: Timers = { after: () => noop, every: () => noop };
+    const timers: Timers = {
+      after: (delayMs, callback) => {
+        this.lastTimers.set(delayMs, callback);
+        return noop;
+      },
+      every: () => noop,
+    };
     this.guard = new Guard(
       { directory: dataDirectory('/nowhere'), orphanGraceMs: 2_000 },
       {

@@ -23,10 +23,10 @@ const BY_SIGTERM = [
   'trap "exit 143" TERM; echo up; while :; do sleep 0.05; done',
 ];
 /**
- * Job commands that catch SIGTERM and exit with status 1, which looks like an ordinary failure. The guard (the jobs'
+ * Job commands that catch SIGTERM and exit with status 1 or 0, which looks like an ordinary end. The guard (the jobs'
  * parent process) can recognize a shutdown as the cause only if it receives SIGTERM too.
  */
-const BY_CHOICE = ['trap "exit 1" TERM; echo up; while :; do sleep 0.05; done'];
+const BY_CHOICE = [1, 0].map((status) => `trap "exit ${status}" TERM; echo up; while :; do sleep 0.05; done`);
 
 interface Unit extends UsableAgent {
   readonly only: FakeCoordinator;
@@ -94,7 +94,7 @@ function inEachMode(check: (mode: string) => Promise<void>): Promise<unknown> {
   return Promise.all(['end', 'drain', 'keep'].map(check));
 }
 
-describe('when a service manager signals agent, guard and jobs alike, no job fails', () => {
+describe('when a service manager signals agent, guard and jobs alike, no job fails or succeeds', () => {
   test('SIGTERM to all at once, in each mode of --on-stop', () =>
     inEachMode(async (mode) => {
       const all = await unit(mode, [...BY_SIGTERM, ...BY_CHOICE], 20);
@@ -123,7 +123,7 @@ describe('when a service manager signals agent, guard and jobs alike, no job fai
 
   test('SIGTERM to an agent, and to guard and jobs while it drains; SIGKILL to what is left', async () => {
     const stubborn = `trap "" TERM; echo up; ${FOREVER}`;
-    const all = await unit('drain', [...BY_SIGTERM, ...BY_CHOICE, stubborn], 7);
+    const all = await unit('drain', [...BY_SIGTERM, ...BY_CHOICE, stubborn], 8);
     all.agent.process.kill('SIGTERM');
     await eventually('it drains', () => all.session.draining !== undefined);
     process.kill(all.guard, 'SIGTERM');
