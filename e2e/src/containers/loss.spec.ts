@@ -219,7 +219,7 @@ if (missing !== undefined) process.stderr.write(`skipped: containers of lost wor
     await killBoth();
     await expectMovedWithoutOverlap(holder);
     const [name = ''] = (await containersOf(holder)).split('\n');
-    await expect(engine.run('start', name)).rejects.toThrow(/no such file/i);
+    await expect(engine.run('start', name)).rejects.toThrow(/no such file|source path does not exist/i);
     faults.heal();
     await untilRemoved(holder);
     expect(existsSync(join(holder.directory, 'started'))).toBe(false);
