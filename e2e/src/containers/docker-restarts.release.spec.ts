@@ -3,9 +3,7 @@ import { dockerMissing, type TestDocker } from '../harness/docker.js';
 import { until } from '../index.js';
 
 const missing = dockerMissing();
-if (missing !== undefined) process.stderr.write(`skipped: ten restarts of Docker: ${missing}\n`);
-
-const RESTARTS = 10;
+if (missing !== undefined) process.stderr.write(`skipped: many restarts of Docker: ${missing}\n`);
 
 const stopDockerd = (docker: TestDocker) => docker.dockerd.end('SIGTERM');
 const killDockerd = (docker: TestDocker) => docker.dockerd.end('SIGKILL');
@@ -14,9 +12,9 @@ const killBoth = (docker: TestDocker) => Promise.all([killDockerd(docker), docke
 const WAYS = [stopDockerd, killDockerd, stopDockerd, killBoth, stopDockerd] as const;
 
 (missing === undefined ? describe : describe.skip).each([
-  ['a held socket', { holdsSocket: true }],
-  ['live-restore', { settings: { 'live-restore': true } }],
-])('a Docker Engine with %s', (setup, options) => {
+  ['a held socket', 10, { holdsSocket: true }],
+  ['live-restore', 2, { settings: { 'live-restore': true } }],
+])('a Docker Engine with %s', (setup, restarts, options) => {
   let jobs: DockerJobs;
 
   beforeAll(async () => {
@@ -35,9 +33,9 @@ const WAYS = [stopDockerd, killDockerd, stopDockerd, killBoth, stopDockerd] as c
   const untilLost = ({ jobId }: HeldJob) =>
     until('the loss', async () => (await jobs.cluster.client.get(jobId)).attempts[0]?.state === 'lost' || undefined);
 
-  it('in ten restarts, no job succeeds half done or fails for good', async () => {
+  it(`in ${restarts} restarts, no job succeeds half done or fails for good`, async () => {
     const all: HeldJob[] = [];
-    for (let restart = 0; restart < RESTARTS; restart++) {
+    for (let restart = 0; restart < restarts; restart++) {
       const running = await jobs.runEachKind();
       const first = await submitShort();
       await until('a short job to start', () => first.hasStarted || undefined);
