@@ -127,12 +127,17 @@ export function createFeatures(
   const deletions = kernel.createFeature('deletions', deletionsFeature, {
     deleteStored: taskStore.exports.deleteStored,
   });
+  const webhooks = kernel.createFeature('webhooks', webhooksFeature, {
+    ratePerSecond: options.webhooks?.ratePerSecond,
+    transport,
+    checkMember: (asker, call): void => peers.exports.checkMember(asker, call),
+  });
   const schedules = kernel.createFeature('schedules', schedulesFeature, {
+    gatherWebhookRefusals: webhooks.exports.gatherRefusals,
     propose,
     findJob,
     finishedJobs: taskStore.exports.history,
   });
-  const webhooks = kernel.createFeature('webhooks', webhooksFeature, options.webhooks?.ratePerSecond);
   const queues = kernel.createFeature('queues', queuesFeature, { propose, workers: workers.exports });
   const bundles = kernel.createFeature('bundles', bundlesFeature, { propose, settings: options.bundles });
   const backlog = kernel.createFeature('backlog', backlogFeature, { propose, transport });
@@ -206,8 +211,8 @@ export function createFeatures(
     placement,
     jobs,
     deletions,
-    schedules,
     webhooks,
+    schedules,
     queues,
     bundles,
     backlog,
@@ -226,5 +231,5 @@ export function createFeatures(
   // The type annotation makes compilation fail if no feature implements one of the RPCs in the protos.
   const rpcs: Rpcs = mergeRpcs(features);
   const permissions: Permissions = permissionsOf(rpcs);
-  return { features, rpcs, webhooks: webhooks.exports, workers: workers.exports, events: events.exports.log };
+  return { features, rpcs, webhooks: webhooks.exports.receiver, workers: workers.exports, events: events.exports.log };
 }

@@ -236,4 +236,16 @@ describeWithChromium('starting work in the console (1 coordinator, tokens)', () 
     expect([...found]).toEqual(expected);
     await other.context.close();
   });
+
+  it("a schedule's page lists the deliveries that its webhook has refused", async () => {
+    const key = 'a-key-that-the-user-chose';
+    const spec = { job: { exec: { command: 'true' } }, webhook: { verify: 'token', key } } as const;
+    await cluster.client.schedules.set('refusing', spec, { paused: true });
+    for (const token of [key, 'a-wrong-key']) {
+      const headers = { 'x-gitlab-token': token, 'x-gitlab-event': 'Push Hook', 'idempotency-key': MARKUP };
+      await fetch(`${base}/v1/hooks/refusing`, { method: 'POST', headers, body: '{}' });
+    }
+    await page.goto(`${base}/schedules/refusing`);
+    await see(region('Refused deliveries'), '200 SCHEDULE_PAUSED', MARKUP, '1 unverified request got');
+  });
 });

@@ -98,6 +98,21 @@ describe('webhooks (3 coordinators with TLS, tokens and a listener for webhooks,
     expect((await cluster.client.schedules.get('guarded')).ledger).toEqual([]);
   });
 
+  it('refusals are shown whichever coordinator got them', async () => {
+    await set('refusing');
+    for (const id of COORDINATORS) {
+      const body = id.repeat(WEBHOOK_BODY_MAX_BYTES);
+      expect(await deliverPatiently(id, 'refusing', body)).toMatchObject({ status: 413 });
+      expect(await deliverPatiently(id, 'refusing', '{}', 'a-wrong-key-for-the-hook')).toMatchObject({ status: 401 });
+    }
+    const shown = await until('the answers of all coordinators', async () => {
+      const { stdout } = await cluster.cli(['schedule', 'show', 'refusing', ...authority.flagsOf('ann')]);
+      return stdout.includes('did not answer') ? undefined : stdout;
+    });
+    expect(shown.match(/^refused: .* 413 REQUEST_TOO_LARGE, id \w{8}, event push/gm)).toHaveLength(3);
+    expect(shown).toContain('3 requests got WEBHOOK_UNVERIFIED');
+  });
+
   it('steps, array tasks and handlers get the largest body byte for byte, also as another user', async () => {
     const body = randomBytes(WEBHOOK_BODY_MAX_BYTES);
     const script = 'echo "$SYNOD_WEBHOOK_EVENT $(sha256sum < "$SYNOD_WEBHOOK_BODY" | cut -c1-64)"';

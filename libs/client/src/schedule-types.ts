@@ -6,6 +6,7 @@ import type {
   JobState,
   OverlapPolicy,
   Parameter,
+  WebhookRefusals,
   WebhookSpec,
 } from './generated/api-types.js';
 import type { JobSpec, ParameterValues } from './types.js';
@@ -108,6 +109,8 @@ export interface Schedule {
   readonly lateSinceMs?: number | undefined;
   /** If the webhook's key was replaced with a grace period, when that period ends or has ended. */
   readonly previousWebhookKeyUntilMs?: number | undefined;
+  /** The requests to the webhook that started no job. Undefined if there is nothing to report, and in `list`. */
+  readonly webhookRefusals?: WebhookRefusals | undefined;
   /**
    * The schedule's recent history, oldest first: whether each run was started, skipped or missed. Empty in the results
    * of `list`.

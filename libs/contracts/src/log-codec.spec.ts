@@ -16,7 +16,7 @@ import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
 import { GOLDEN_SIGNAL_COMMANDS } from './golden-signals.spec-support.js';
 import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
-import { GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
+import { GOLDEN_REFUSED_DELIVERY_COMMANDS, GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
 import { GOLDEN_BACKLOG_COMMANDS } from './golden-backlog.spec-support.js';
 import { GOLDEN_DELETION_COMMANDS } from './golden-deletions.spec-support.js';
 import { GOLDEN_WORKDAYS_COMMANDS } from './golden-workdays.spec-support.js';
@@ -41,6 +41,7 @@ const GOLDEN = [
   ...GOLDEN_WORKER_HOLD_COMMANDS,
   ...GOLDEN_BACKLOG_COMMANDS,
   ...GOLDEN_DELETION_COMMANDS,
+  ...GOLDEN_REFUSED_DELIVERY_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

@@ -15,6 +15,7 @@ import type { Violations } from './violations.js';
 
 const PREFIX = 'spec.webhook';
 const readVerification = enumValue(enumCodec(ENUM_NAMES.WebhookVerification), undefined);
+const readSkipAnswer = enumValue(enumCodec(ENUM_NAMES.WebhookSkipAnswer), undefined);
 
 /** Matches text that survives as the value of an HTTP header: printable ASCII, without spaces at its ends. */
 const HEADER_TEXT = /^[!-~](?:[ -~]*[!-~])?$/;
@@ -31,14 +32,19 @@ export function readWebhook(
   if (!wire) return {};
   const verify = readVerification(wire.verify, violations, PREFIX, 'verify');
   if (verify === undefined) {
-    violations.add(PREFIX, 'verify', 'is missing: say how senders are verified, with token, github or standard');
+    violations.add(
+      PREFIX,
+      'verify',
+      'is missing: say how senders are verified, with token, github, standard or stripe',
+    );
     return {};
   }
   const problem = wire.key === '' ? undefined : keyProblem(wire.key, verify);
   if (problem !== undefined) violations.add(PREFIX, 'key', problem);
   const rule = { min: 0, max: WEBHOOK_KEY_GRACE_MAX_MS, unit: 'ms' };
   const keyGraceMs = violations.integer(PREFIX, 'key_grace_ms', Number(wire.keyGraceMs), rule);
-  return { webhook: { verify, key: wire.key, ...(keyGraceMs === 0 ? {} : { keyGraceMs }) } };
+  const onSkip = readSkipAnswer(wire.onSkip, violations, PREFIX, 'on_skip');
+  return { webhook: { verify, key: wire.key, ...(keyGraceMs === 0 ? {} : { keyGraceMs }), ...(onSkip && { onSkip }) } };
 }
 
 /** Generates a key. It has the form that Standard Webhooks requires, which suits the other verifications too. */
@@ -61,6 +67,9 @@ function keyProblem(key: string, verify: WebhookVerification): string | undefine
   if (!HEADER_TEXT.test(key)) return 'must be printable ASCII, without spaces at its ends';
   if (verify === 'standard' && standardKeyBytes(key) === undefined) {
     return 'must be whsec_ followed by base64, as the sender of Standard Webhooks shows it';
+  }
+  if (verify === 'stripe' && !key.startsWith('whsec_')) {
+    return "must be the endpoint's signing secret, which starts with whsec_, and not an API key";
   }
   return undefined;
 }

@@ -157,6 +157,8 @@ export type {
   ScheduleRecord,
   ScheduleSpec,
 } from './model/records/schedule.js';
+export { NO_REFUSED_DELIVERIES, withRefusedDeliveries } from './model/records/refused-deliveries.js';
+export type { RefusedDeliveries, RefusedDelivery } from './model/records/refused-deliveries.js';
 export { withoutWebhookKey } from './model/records/webhook-keys.js';
 export type { DeliverWebhook, WebhookDelivery, WebhookSpec, WebhookVerification } from './model/records/webhook.js';
 export { definitionIdOf, isDeletion } from './features/definitions/definition-commands.js';

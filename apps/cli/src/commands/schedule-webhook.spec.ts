@@ -26,12 +26,20 @@ describe('the webhook of a schedule', () => {
     const created = await synod('schedule create s --webhook github --webhook-key-file - -- true', `${KEY}\n`);
     expect(created.stdout + created.stderr).not.toContain(KEY);
     await synod('schedule edit s --every 2h --webhook-key-grace 1h');
-    expect(stored()).toEqual({ verify: 'WEBHOOK_VERIFICATION_GITHUB', key: KEY, keyGraceMs: '3600000' });
+    expect(stored()).toMatchObject({ verify: 'WEBHOOK_VERIFICATION_GITHUB', key: KEY, keyGraceMs: '3600000' });
     expect((await synod('schedule show s')).stdout).toContain('POST /v1/hooks/s, verify github, key grace 1h\n');
     await synod('schedule edit s --unset webhook-key-grace');
     expect(stored()).toMatchObject({ key: KEY, keyGraceMs: '0' });
     await synod('schedule edit s --unset webhook');
     expect(stored()).toBeNull();
+  });
+
+  it('keeps its answer to skips through other edits, until that is unset', async () => {
+    await synod('schedule create s --webhook stripe --webhook-on-skip acknowledge -- true');
+    await synod('schedule edit s --every 2h');
+    expect((await synod('schedule show s')).stdout).toContain('verify stripe, on skip acknowledge\n');
+    await synod('schedule edit s --unset webhook-on-skip');
+    expect((await synod('schedule show s')).stdout).toContain('verify stripe\n');
   });
 
   it('gets a new key that is printed', async () => {
@@ -47,8 +55,16 @@ describe('the webhook of a schedule', () => {
   });
 
   it('is read from a job file, and from what schedule show prints', async () => {
-    await synod('submit -f -', 'schedules: {s: {webhook: {verify: standard, keyGrace: 2h}, job: {exec: ls}}}');
-    const webhook = { verify: 'WEBHOOK_VERIFICATION_STANDARD', key: '', keyGraceMs: '7200000' };
+    await synod(
+      'submit -f -',
+      'schedules: {s: {webhook: {verify: standard, keyGrace: 2h, onSkip: refuse}, job: {exec: ls}}}',
+    );
+    const webhook = {
+      verify: 'WEBHOOK_VERIFICATION_STANDARD',
+      key: '',
+      keyGraceMs: '7200000',
+      onSkip: 'WEBHOOK_SKIP_ANSWER_REFUSE',
+    };
     expect(stored()).toEqual(webhook);
     const { stdout } = await synod('schedule show s --output json');
     cluster.known.clear();
@@ -61,6 +77,8 @@ describe('the webhook of a schedule', () => {
     ['{}', /needs the key verify/],
     ['{verify: gitlab}', /token, github/],
     ['{verify: token, secret: x}', /has the key secret/],
+    ['{verify: token, onSkip: ignore}', /acknowledge/],
+    ['{verify: stripe, key: an-api-key-of-stripe}', /signing secret/],
     ['{verify: token, key: short}', /16 to 256 characters/],
   ])('webhook: %s is refused without a cluster', async (webhook, message) => {
     const { status, stdout, stderr } = await synod(

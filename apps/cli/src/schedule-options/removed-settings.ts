@@ -51,6 +51,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   files: ['--with'],
   mounts: ['--mount'],
   keyGraceMs: ['--webhook-key-grace'],
+  onSkip: ['--webhook-on-skip'],
   retry: ['--retries'],
   notRetriedExitCodes: ['--final-exit'],
   secretEnv: ['--env', '--secret-env'],

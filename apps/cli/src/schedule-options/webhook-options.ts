@@ -1,4 +1,4 @@
-import type { SetScheduleResult, WebhookSpec, WebhookVerification } from '@synod/client';
+import type { SetScheduleResult, WebhookSkipAnswer, WebhookSpec, WebhookVerification } from '@synod/client';
 import { option, UsageError } from '@synod/config';
 import { newWebhookKey } from '@synod/contracts';
 import { ENUM_NAMES, WEBHOOK_KEY_GRACE_MAX_MS } from '@synod/wire';
@@ -12,6 +12,7 @@ export interface WebhookFlags {
   readonly webhookKeyFile?: string;
   readonly newWebhookKey?: boolean;
   readonly webhookKeyGrace?: number;
+  readonly webhookOnSkip?: WebhookSkipAnswer;
 }
 
 const grace = option.durationMs({ summary: '', minMs: 0, maxMs: WEBHOOK_KEY_GRACE_MAX_MS });
@@ -31,18 +32,23 @@ export function addWebhookFlags(command: Command): void {
     new Option('--webhook-key-grace <duration>', 'how long a replaced key stays valid (default 0)').argParser(
       checked('--webhook-key-grace', grace),
     ),
+    new Option(
+      '--webhook-on-skip <answer>',
+      'answer a delivery that a pause or the overlap policy skips with 200 or with 409 (default: 200 only for GitLab)',
+    ).choices(Object.keys(ENUM_NAMES.WebhookSkipAnswer)),
   ];
   for (const flag of flags) command.addOption(flag.helpGroup('Webhook:'));
 }
 
 /** Returns the fields of the webhook that the flags set. */
 export async function webhookFields(io: CliIo, flags: WebhookFlags): Promise<Partial<WebhookSpec>> {
-  const { webhook: verify, webhookKeyGrace: keyGraceMs } = flags;
+  const { webhook: verify, webhookKeyGrace: keyGraceMs, webhookOnSkip: onSkip } = flags;
   const key = await keyOf(io, flags);
   return {
     ...(verify === undefined ? {} : { verify }),
     ...(key === undefined ? {} : { key }),
     ...(keyGraceMs === undefined ? {} : { keyGraceMs }),
+    ...(onSkip === undefined ? {} : { onSkip }),
   };
 }
 
@@ -54,7 +60,8 @@ export function editedWebhook(
   const verify = fields.verify ?? before?.verify;
   if (verify !== undefined) return { webhook: { ...before, ...fields, verify } };
   if (Object.keys(fields).length === 0) return {};
-  const message = 'a key needs a webhook: give --webhook token, --webhook github or --webhook standard';
+  const subject = fields.onSkip === undefined ? 'a key' : '--webhook-on-skip';
+  const message = `${subject} needs a webhook: give --webhook with token, github, standard or stripe`;
   throw new UsageError({ code: 'invalidCombination', option: '--webhook' }, message);
 }
 

@@ -48,6 +48,7 @@ export type Queue = Json<Wire.WireQueue>;
 export type QueueExplanation = Json<Wire.WireExplainQueueResponse>;
 export type QueueList = Json<Wire.WireListQueuesResponse>;
 export type RecentRuns = Json<Wire.WireGetRecentRunsResponse>;
+export type RefusedDelivery = Json<Wire.WireRefusedDelivery>;
 export type Run = Json<Wire.WireScheduleRun>;
 export type RunList = Json<Wire.WireListScheduleRunsResponse>;
 export type Schedule = Json<Wire.WireSchedule>;

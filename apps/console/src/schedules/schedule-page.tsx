@@ -15,6 +15,7 @@ import { counted, number } from '../text/format.js';
 import { Graph } from '../workflow/graph.js';
 import { stepsOfDefinition } from '../workflow/step-graph.js';
 import { Ledger } from './ledger.js';
+import { RefusedDeliveries } from './refused-deliveries.js';
 import { ScheduleActions } from './schedule-actions.js';
 import { CATCH_UPS, DEFAULT_KEEP_RUNS, hasRun, OVERLAPS, statusOf, timingOf } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
@@ -45,6 +46,7 @@ function Details({ schedule }: { schedule: Schedule }) {
       {lateSinceMs && <p class="note bad">Late since {timeOf(lateSinceMs)}: no job has succeeded in time.</p>}
       {paused && pauseReason && <p class="note warn">Paused: {pauseReason}</p>}
       <RunHistory scheduleId={scheduleId} newest={newest} hasRun={hasRun(schedule)} />
+      <RefusedDeliveries schedule={schedule} />
       {steps.length > 0 && (
         <Card title="Steps">
           <Graph steps={steps} />
@@ -79,6 +81,7 @@ function Definition({ spec, ...it }: Schedule) {
           Webhook: spec?.webhook && (
             <>
               <code>POST {withBase(`/v1/hooks/${it.scheduleId}`)}</code>, verify {spec.webhook.verify}
+              {spec.webhook.onSkip && `, on skip ${spec.webhook.onSkip}`}
             </>
           ),
           'Definition set': it.set,

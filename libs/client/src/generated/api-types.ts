@@ -248,12 +248,22 @@ export type SignalOutcome = 'delivered' | 'kept' | 'repeated' | 'unknown';
 export type TokenRole = 'reader' | 'submitter' | 'worker' | 'operator' | 'admin' | 'runner';
 
 /**
+ * How a webhook answers a delivery that starts no job because the schedule is paused, or because of its overlap
+ * policy.
+ * - `acknowledge`: The status is 200, so the sender doesn't try again.
+ * - `refuse`: The status is 409, so the sender may try again.
+ */
+export type WebhookSkipAnswer = 'acknowledge' | 'refuse';
+
+/**
  * How the sender of a webhook proves that it has the key.
  * - `token`: The request carries the key itself, in `Authorization: Bearer KEY` or in `X-Gitlab-Token`.
  * - `github`: The header `X-Hub-Signature-256` holds an HMAC-SHA256 of the body, as GitHub sends it.
- * - `standard`: The request is signed as the Standard Webhooks specification says.
+ * - `standard`: The request is signed as the Standard Webhooks specification says, in `webhook-*` or `svix-*`
+ * headers.
+ * - `stripe`: The header `Stripe-Signature` holds Stripe's signature. Needs feature level 13.
  */
-export type WebhookVerification = 'token' | 'github' | 'standard';
+export type WebhookVerification = 'token' | 'github' | 'standard' | 'stripe';
 
 /**
  * Whether a worker may receive new attempts.
@@ -938,6 +948,11 @@ export interface WebhookSpec {
    * key is invalid at once.
    */
   readonly keyGraceMs?: number;
+  /**
+   * How a delivery is answered that a pause or the overlap policy skips. By default, GitLab's deliveries are
+   * acknowledged, and others are refused. Needs feature level 13.
+   */
+  readonly onSkip?: WebhookSkipAnswer;
 }
 
 /**
@@ -2016,6 +2031,23 @@ export interface RefusedCaller {
   readonly coordinatorId: string;
 }
 
+/** A verified request to a webhook that started no job. */
+export interface RefusedDelivery {
+  /** Identifies this record. A delivery that is refused twice has two records. */
+  readonly refusalId: string;
+  readonly atMs: number;
+  /** The code in the answer, such as `REQUEST_TOO_LARGE` or `SCHEDULE_PAUSED`. */
+  readonly code: string;
+  /** The HTTP status of the answer. It is 200 for a skip that was acknowledged. */
+  readonly status: number;
+  /** The sender's id for the delivery, cut to 100 characters. Empty if the request has none. */
+  readonly deliveryId: string;
+  /** The kind of event, such as `push`, cut to 100 characters. Empty if the request names none. */
+  readonly event: string;
+  /** The size of the body. */
+  readonly sizeBytes: number;
+}
+
 /** The signal that a `wait` step was given. */
 export interface Signal {
   /** True if the signal fails the step. */
@@ -2173,6 +2205,29 @@ export interface UnsentMessage {
   readonly error: string;
   /** When delivery will be retried, in Unix milliseconds. Unset for a dead letter, which is no longer retried. */
   readonly nextTryMs: number | undefined;
+}
+
+/** Counts the requests to a webhook that got the same refusal without having been verified. */
+export interface UnverifiedDeliveries {
+  /** The code in the answers, such as `WEBHOOK_UNVERIFIED`. */
+  readonly code: string;
+  readonly count: number;
+  readonly lastAtMs: number;
+}
+
+/** The requests to a schedule's webhook that started no job. */
+export interface WebhookRefusals {
+  /**
+   * At most 50 verified deliveries, oldest first. When the list is full, the most frequent code loses its oldest
+   * entry.
+   */
+  readonly deliveries: readonly RefusedDelivery[];
+  /** How many further verified deliveries were refused, and are no longer listed. */
+  readonly dropped: number;
+  /** The requests that were not verified. Each coordinator counts them in memory, until it restarts. */
+  readonly unverified: readonly UnverifiedDeliveries[];
+  /** The coordinators that didn't answer. Their unverified requests are missing, and their latest refusals may be. */
+  readonly missingCoordinators: readonly string[];
 }
 
 /**

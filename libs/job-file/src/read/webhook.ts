@@ -6,6 +6,6 @@ import type { FilePlace } from './file-place.js';
 export function parseWebhook(value: unknown, place: FilePlace): WebhookSpec {
   if (!isFields(value)) throw malformed(place, 'needs a mapping, such as {verify: github}');
   refuseUnknown(value, keysOf('WebhookSpec'), place);
-  if (value['verify'] === undefined) throw malformed(place, 'needs the key verify: token, github or standard');
+  if (value['verify'] === undefined) throw malformed(place, 'needs the key verify: token, github, standard or stripe');
   return messageOf('WebhookSpec', value, place);
 }

@@ -34,6 +34,7 @@ import {
   triggerSchedule,
 } from '../features/schedules/handlers.js';
 import { deliverWebhook } from '../features/webhooks/deliver-webhook.js';
+import { recordRefusedDeliveries } from '../features/webhooks/record-refused-deliveries.js';
 import { deleteWorkdays, setWorkdays } from '../features/workdays/handlers.js';
 import { setFeatureLevel } from '../features/feature-levels/set-feature-level.js';
 import { setWorkerHolds } from '../features/worker-holds/set-worker-holds.js';
@@ -135,6 +136,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return triggerSchedule(state, entry, body);
     case 'deliverWebhook':
       return deliverWebhook(state, entry, body);
+    case 'recordRefusedDeliveries':
+      return recordRefusedDeliveries(state, body);
     case 'backfillSchedule':
       return backfillSchedule(state, entry, body);
     case 'fireSchedules':

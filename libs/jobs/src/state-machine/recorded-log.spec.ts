@@ -110,6 +110,7 @@ describe('the log of all basic commands', () => {
       'revokeToken',
       'noteRequest',
       'deliverWebhook',
+      'recordRefusedDeliveries',
       'setWorkdays',
       'deleteWorkdays',
       'stageBundle',

@@ -22,6 +22,7 @@ const PREREQUISITES: Partial<Record<CommandType, CommandType>> = {
   evictWorker: 'setWorkerScheduling',
   signalJob: 'submitJobs',
   deliverWebhook: 'setSchedule',
+  recordRefusedDeliveries: 'setSchedule',
   commitBundle: 'stageBundle',
   deregisterNode: 'registerNode',
   revokeToken: 'createToken',

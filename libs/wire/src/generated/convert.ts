@@ -93,6 +93,8 @@ import type {
   WireRateLimit,
   WireRateLimitInput,
   WireRefusedCaller,
+  WireRefusedDelivery,
+  WireRefusedDeliveryInput,
   WireRejection,
   WireReleaseClusterResponse,
   WireRemoteFile,
@@ -136,8 +138,12 @@ import type {
   WireUlimit,
   WireUlimitInput,
   WireUnsentMessage,
+  WireUnverifiedDeliveries,
+  WireUnverifiedDeliveriesInput,
   WireWaitTask,
   WireWaitTaskInput,
+  WireWebhookRefusals,
+  WireWebhookRefusalsInput,
   WireWebhookSpec,
   WireWebhookSpecInput,
   WireWorkdaysSpec,
@@ -181,6 +187,7 @@ const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.OverlapPolicy);
 const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.CatchUpPolicy);
 const DST_RULE = /* @__PURE__ */ wordsByName(ENUM_NAMES.DstRule);
 const WEBHOOK_VERIFICATION = /* @__PURE__ */ wordsByName(ENUM_NAMES.WebhookVerification);
+const WEBHOOK_SKIP_ANSWER = /* @__PURE__ */ wordsByName(ENUM_NAMES.WebhookSkipAnswer);
 const WORKER_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerState);
 const WORKER_SCHEDULING = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerScheduling);
 const MEMBER_ROLE = /* @__PURE__ */ wordsByName(ENUM_NAMES.MemberRole);
@@ -1451,6 +1458,7 @@ export interface ReadSchedule {
   readonly lastSuccessMs: number | undefined;
   readonly lateSinceMs: number | undefined;
   readonly previousWebhookKeyUntilMs: number | undefined;
+  readonly webhookRefusals: ReadWebhookRefusals | undefined;
   readonly set: string | undefined;
 }
 
@@ -1479,6 +1487,7 @@ export function readSchedule(wire: WireSchedule): ReadSchedule {
     lastSuccessMs: wire.lastSuccessMs === undefined ? undefined : Number(wire.lastSuccessMs),
     lateSinceMs: wire.lateSinceMs === undefined ? undefined : Number(wire.lateSinceMs),
     previousWebhookKeyUntilMs: wire.previousWebhookKeyUntilMs === undefined ? undefined : Number(wire.previousWebhookKeyUntilMs),
+    webhookRefusals: wire.webhookRefusals ? readWebhookRefusals(wire.webhookRefusals) : undefined,
     set: wire.set,
   };
 }
@@ -1568,12 +1577,15 @@ export interface ReadWebhookSpec {
   readonly verify: Word<'WebhookVerification'> | 'token';
   readonly key?: string;
   readonly keyGraceMs?: number;
+  readonly onSkip?: Word<'WebhookSkipAnswer'>;
 }
 
 export function readWebhookSpec(wire: WireWebhookSpec): ReadWebhookSpec {
   const read: Writable<ReadWebhookSpec> = { verify: WEBHOOK_VERIFICATION[wire.verify] ?? 'token' };
   if (wire.key) read.key = wire.key;
   if (wire.keyGraceMs !== '0') read.keyGraceMs = Number(wire.keyGraceMs);
+  const onSkip = WEBHOOK_SKIP_ANSWER[wire.onSkip];
+  if (onSkip !== undefined) read.onSkip = onSkip;
   return read;
 }
 
@@ -1588,6 +1600,58 @@ export function readScheduleResult(wire: WireScheduleResult): ReadScheduleResult
     jobId: wire.jobId,
     state: JOB_STATE[wire.state] ?? 'unknown',
     finishedAtMs: Number(wire.finishedAtMs),
+  };
+}
+
+export interface ReadWebhookRefusals {
+  readonly deliveries: readonly (ReadRefusedDelivery)[];
+  readonly dropped: number;
+  readonly unverified: readonly (ReadUnverifiedDeliveries)[];
+  readonly missingCoordinators: readonly (string)[];
+}
+
+export function readWebhookRefusals(wire: WireWebhookRefusals): ReadWebhookRefusals {
+  return {
+    deliveries: wire.deliveries.map(readRefusedDelivery),
+    dropped: Number(wire.dropped),
+    unverified: wire.unverified.map(readUnverifiedDeliveries),
+    missingCoordinators: wire.missingCoordinators,
+  };
+}
+
+export interface ReadRefusedDelivery {
+  readonly refusalId: string;
+  readonly atMs: number;
+  readonly code: string;
+  readonly status: number;
+  readonly deliveryId: string;
+  readonly event: string;
+  readonly sizeBytes: number;
+}
+
+export function readRefusedDelivery(wire: WireRefusedDelivery): ReadRefusedDelivery {
+  return {
+    refusalId: wire.refusalId,
+    atMs: Number(wire.atMs),
+    code: wire.code,
+    status: wire.status,
+    deliveryId: wire.deliveryId,
+    event: wire.event,
+    sizeBytes: Number(wire.sizeBytes),
+  };
+}
+
+export interface ReadUnverifiedDeliveries {
+  readonly code: string;
+  readonly count: number;
+  readonly lastAtMs: number;
+}
+
+export function readUnverifiedDeliveries(wire: WireUnverifiedDeliveries): ReadUnverifiedDeliveries {
+  return {
+    code: wire.code,
+    count: Number(wire.count),
+    lastAtMs: Number(wire.lastAtMs),
   };
 }
 
@@ -2969,6 +3033,7 @@ export interface GivenWebhookSpec {
   readonly verify?: Word<'WebhookVerification'> | undefined;
   readonly key?: string | undefined;
   readonly keyGraceMs?: number | string | undefined;
+  readonly onSkip?: Word<'WebhookSkipAnswer'> | undefined;
 }
 
 export function writeWebhookSpec(given: GivenWebhookSpec): WireWebhookSpecInput {
@@ -2976,6 +3041,7 @@ export function writeWebhookSpec(given: GivenWebhookSpec): WireWebhookSpecInput 
     verify: given.verify && ENUM_NAMES.WebhookVerification[given.verify],
     key: given.key,
     keyGraceMs: given.keyGraceMs,
+    onSkip: given.onSkip && ENUM_NAMES.WebhookSkipAnswer[given.onSkip],
   };
 }
 
@@ -3506,6 +3572,7 @@ export interface GivenSchedule {
   readonly lastSuccessMs?: number | string | undefined;
   readonly lateSinceMs?: number | string | undefined;
   readonly previousWebhookKeyUntilMs?: number | string | undefined;
+  readonly webhookRefusals?: GivenWebhookRefusals | null | undefined;
   readonly set?: string | undefined;
 }
 
@@ -3534,6 +3601,7 @@ export function writeSchedule(given: GivenSchedule): WireScheduleInput {
     lastSuccessMs: given.lastSuccessMs,
     lateSinceMs: given.lateSinceMs,
     previousWebhookKeyUntilMs: given.previousWebhookKeyUntilMs,
+    webhookRefusals: given.webhookRefusals && writeWebhookRefusals(given.webhookRefusals),
     set: given.set,
   };
 }
@@ -3577,6 +3645,61 @@ export function writeScheduleResult(given: GivenScheduleResult): WireScheduleRes
     jobId: given.jobId,
     state: given.state && ENUM_NAMES.JobState[given.state],
     finishedAtMs: given.finishedAtMs,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenWebhookRefusals {
+  readonly deliveries?: readonly (GivenRefusedDelivery)[] | undefined;
+  readonly dropped?: number | string | undefined;
+  readonly unverified?: readonly (GivenUnverifiedDeliveries)[] | undefined;
+  readonly missingCoordinators?: readonly (string)[] | undefined;
+}
+
+export function writeWebhookRefusals(given: GivenWebhookRefusals): WireWebhookRefusalsInput {
+  return {
+    deliveries: given.deliveries?.map(writeRefusedDelivery),
+    dropped: given.dropped,
+    unverified: given.unverified?.map(writeUnverifiedDeliveries),
+    missingCoordinators: given.missingCoordinators,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenRefusedDelivery {
+  readonly refusalId?: string | undefined;
+  readonly atMs?: number | string | undefined;
+  readonly code?: string | undefined;
+  readonly status?: number | undefined;
+  readonly deliveryId?: string | undefined;
+  readonly event?: string | undefined;
+  readonly sizeBytes?: number | string | undefined;
+}
+
+export function writeRefusedDelivery(given: GivenRefusedDelivery): WireRefusedDeliveryInput {
+  return {
+    refusalId: given.refusalId,
+    atMs: given.atMs,
+    code: given.code,
+    status: given.status,
+    deliveryId: given.deliveryId,
+    event: given.event,
+    sizeBytes: given.sizeBytes,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenUnverifiedDeliveries {
+  readonly code?: string | undefined;
+  readonly count?: number | string | undefined;
+  readonly lastAtMs?: number | string | undefined;
+}
+
+export function writeUnverifiedDeliveries(given: GivenUnverifiedDeliveries): WireUnverifiedDeliveriesInput {
+  return {
+    code: given.code,
+    count: given.count,
+    lastAtMs: given.lastAtMs,
   };
 }
 

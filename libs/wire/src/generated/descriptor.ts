@@ -2781,7 +2781,15 @@ const schema: unknown = {
                 "WEBHOOK_VERIFICATION_UNSPECIFIED": 0,
                 "WEBHOOK_VERIFICATION_TOKEN": 1,
                 "WEBHOOK_VERIFICATION_GITHUB": 2,
-                "WEBHOOK_VERIFICATION_STANDARD": 3
+                "WEBHOOK_VERIFICATION_STANDARD": 3,
+                "WEBHOOK_VERIFICATION_STRIPE": 4
+              }
+            },
+            "WebhookSkipAnswer": {
+              "values": {
+                "WEBHOOK_SKIP_ANSWER_UNSPECIFIED": 0,
+                "WEBHOOK_SKIP_ANSWER_ACKNOWLEDGE": 1,
+                "WEBHOOK_SKIP_ANSWER_REFUSE": 2
               }
             },
             "WebhookSpec": {
@@ -2797,6 +2805,81 @@ const schema: unknown = {
                 "keyGraceMs": {
                   "type": "uint64",
                   "id": 3
+                },
+                "onSkip": {
+                  "type": "WebhookSkipAnswer",
+                  "id": 4
+                }
+              }
+            },
+            "RefusedDelivery": {
+              "fields": {
+                "refusalId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "atMs": {
+                  "type": "int64",
+                  "id": 2
+                },
+                "code": {
+                  "type": "string",
+                  "id": 3
+                },
+                "status": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "deliveryId": {
+                  "type": "string",
+                  "id": 5
+                },
+                "event": {
+                  "type": "string",
+                  "id": 6
+                },
+                "sizeBytes": {
+                  "type": "uint64",
+                  "id": 7
+                }
+              }
+            },
+            "UnverifiedDeliveries": {
+              "fields": {
+                "code": {
+                  "type": "string",
+                  "id": 1
+                },
+                "count": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "lastAtMs": {
+                  "type": "int64",
+                  "id": 3
+                }
+              }
+            },
+            "WebhookRefusals": {
+              "fields": {
+                "deliveries": {
+                  "rule": "repeated",
+                  "type": "RefusedDelivery",
+                  "id": 1
+                },
+                "dropped": {
+                  "type": "uint64",
+                  "id": 2
+                },
+                "unverified": {
+                  "rule": "repeated",
+                  "type": "UnverifiedDeliveries",
+                  "id": 3
+                },
+                "missingCoordinators": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 4
                 }
               }
             },
@@ -3155,6 +3238,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "webhookRefusals": {
+                  "type": "WebhookRefusals",
+                  "id": 71
                 },
                 "set": {
                   "type": "string",
@@ -8388,6 +8475,10 @@ const schema: unknown = {
                   "responseType": "FetchArchivedLogResponse",
                   "responseStream": true
                 },
+                "FetchWebhookRefusals": {
+                  "requestType": "FetchWebhookRefusalsRequest",
+                  "responseType": "FetchWebhookRefusalsResponse"
+                },
                 "Greet": {
                   "requestType": "GreetRequest",
                   "responseType": "GreetResponse"
@@ -9526,6 +9617,44 @@ const schema: unknown = {
                 "records": {
                   "type": "bytes",
                   "id": 3
+                }
+              }
+            },
+            "FetchWebhookRefusalsRequest": {
+              "fields": {
+                "clusterId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "groupId": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "nodeId": {
+                  "type": "string",
+                  "id": 3
+                },
+                "storageId": {
+                  "type": "string",
+                  "id": 4
+                },
+                "scheduleId": {
+                  "type": "string",
+                  "id": 5
+                }
+              }
+            },
+            "FetchWebhookRefusalsResponse": {
+              "fields": {
+                "unrecorded": {
+                  "rule": "repeated",
+                  "type": "WebhookRefusals",
+                  "id": 1
+                },
+                "unverified": {
+                  "rule": "repeated",
+                  "type": "UnverifiedDeliveries",
+                  "id": 2
                 }
               }
             },

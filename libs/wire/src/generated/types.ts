@@ -90,7 +90,11 @@ export type { CronTiming as WireCronTimingInput, CronTiming__Output as WireCronT
 export type { IntervalTiming as WireIntervalTimingInput, IntervalTiming__Output as WireIntervalTiming } from './synod/v1/IntervalTiming.js';
 export type { Timing as WireTimingInput, Timing__Output as WireTiming } from './synod/v1/Timing.js';
 export type { WebhookVerification as WireWebhookVerificationInput, WebhookVerification__Output as WireWebhookVerification } from './synod/v1/WebhookVerification.js';
+export type { WebhookSkipAnswer as WireWebhookSkipAnswerInput, WebhookSkipAnswer__Output as WireWebhookSkipAnswer } from './synod/v1/WebhookSkipAnswer.js';
 export type { WebhookSpec as WireWebhookSpecInput, WebhookSpec__Output as WireWebhookSpec } from './synod/v1/WebhookSpec.js';
+export type { RefusedDelivery as WireRefusedDeliveryInput, RefusedDelivery__Output as WireRefusedDelivery } from './synod/v1/RefusedDelivery.js';
+export type { UnverifiedDeliveries as WireUnverifiedDeliveriesInput, UnverifiedDeliveries__Output as WireUnverifiedDeliveries } from './synod/v1/UnverifiedDeliveries.js';
+export type { WebhookRefusals as WireWebhookRefusalsInput, WebhookRefusals__Output as WireWebhookRefusals } from './synod/v1/WebhookRefusals.js';
 export type { ScheduleSpec as WireScheduleSpecInput, ScheduleSpec__Output as WireScheduleSpec } from './synod/v1/ScheduleSpec.js';
 export type { FiringOrigin as WireFiringOriginInput, FiringOrigin__Output as WireFiringOrigin } from './synod/v1/FiringOrigin.js';
 export type { FiringOutcome as WireFiringOutcomeInput, FiringOutcome__Output as WireFiringOutcome } from './synod/v1/FiringOutcome.js';
@@ -380,6 +384,8 @@ export type { FetchArchivedLogResponse as WireFetchArchivedLogResponseInput, Fet
 export type { FetchHistoryRequest as WireFetchHistoryRequestInput, FetchHistoryRequest__Output as WireFetchHistoryRequest } from './synod/v1/FetchHistoryRequest.js';
 export type { FetchHistoryResponse as WireFetchHistoryResponseInput, FetchHistoryResponse__Output as WireFetchHistoryResponse } from './synod/v1/FetchHistoryResponse.js';
 export type { HistoryBlock as WireHistoryBlockInput, HistoryBlock__Output as WireHistoryBlock } from './synod/v1/HistoryBlock.js';
+export type { FetchWebhookRefusalsRequest as WireFetchWebhookRefusalsRequestInput, FetchWebhookRefusalsRequest__Output as WireFetchWebhookRefusalsRequest } from './synod/v1/FetchWebhookRefusalsRequest.js';
+export type { FetchWebhookRefusalsResponse as WireFetchWebhookRefusalsResponseInput, FetchWebhookRefusalsResponse__Output as WireFetchWebhookRefusalsResponse } from './synod/v1/FetchWebhookRefusalsResponse.js';
 export type { PlacementServiceClient, PlacementServiceDefinition } from './synod/v1/PlacementService.js';
 export type { ShowPlacementRequest as WireShowPlacementRequestInput, ShowPlacementRequest__Output as WireShowPlacementRequest } from './synod/v1/ShowPlacementRequest.js';
 export type { ShowPlacementResponse as WireShowPlacementResponseInput, ShowPlacementResponse__Output as WireShowPlacementResponse } from './synod/v1/ShowPlacementResponse.js';

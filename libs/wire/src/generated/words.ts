@@ -136,6 +136,11 @@ export const ENUM_NAMES = {
     token: 'WEBHOOK_VERIFICATION_TOKEN',
     github: 'WEBHOOK_VERIFICATION_GITHUB',
     standard: 'WEBHOOK_VERIFICATION_STANDARD',
+    stripe: 'WEBHOOK_VERIFICATION_STRIPE',
+  },
+  WebhookSkipAnswer: {
+    acknowledge: 'WEBHOOK_SKIP_ANSWER_ACKNOWLEDGE',
+    refuse: 'WEBHOOK_SKIP_ANSWER_REFUSE',
   },
   FiringOrigin: {
     timer: 'FIRING_ORIGIN_TIMER',

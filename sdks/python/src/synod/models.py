@@ -155,11 +155,20 @@ missed once it is more than 10 seconds in the past.
 catch_up_window_ms in the past."""
 
 
-WebhookVerification: TypeAlias = Literal["token", "github", "standard"]
+WebhookVerification: TypeAlias = Literal["token", "github", "standard", "stripe"]
 """How the sender of a webhook proves that it has the key.
 - `token`: The request carries the key itself, in `Authorization: Bearer KEY` or in `X-Gitlab-Token`.
 - `github`: The header `X-Hub-Signature-256` holds an HMAC-SHA256 of the body, as GitHub sends it.
-- `standard`: The request is signed as the Standard Webhooks specification says."""
+- `standard`: The request is signed as the Standard Webhooks specification says, in `webhook-*` or
+`svix-*` headers.
+- `stripe`: The header `Stripe-Signature` holds Stripe's signature. Needs feature level 13."""
+
+
+WebhookSkipAnswer: TypeAlias = Literal["acknowledge", "refuse"]
+"""How a webhook answers a delivery that starts no job because the schedule is paused, or because of its
+overlap policy.
+- `acknowledge`: The status is 200, so the sender doesn't try again.
+- `refuse`: The status is 409, so the sender may try again."""
 
 
 AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"]
@@ -1172,6 +1181,9 @@ class WebhookSpec(TypedDict, total=False):
     key_grace: dt.timedelta
     """How long a key stays valid after it was replaced, at most 30 days. By default, a replaced key is
     invalid at once."""
+    on_skip: WebhookSkipAnswer
+    """How a delivery is answered that a pause or the overlap policy skips. By default, GitLab's deliveries
+    are acknowledged, and others are refused. Needs feature level 13."""
 
 
 class TriggerOptions(TypedDict, total=False):
@@ -1918,6 +1930,9 @@ class Schedule:
     if not late."""
     previous_webhook_key_until: dt.datetime | None = None
     """If the webhook's key was replaced with a grace period, when that period ends or has ended."""
+    webhook_refusals: WebhookRefusals | None = None
+    """The requests to the webhook that started no job. Unset if there is nothing to report. ListSchedules
+    omits this field."""
     set: str | None = None
     """The set that the schedule was applied under (see DefinitionService). Unset if it is in no set."""
 
@@ -1952,6 +1967,51 @@ class ScheduleResult:
     job_id: str = ""
     state: JobState | Literal["unknown"] = "unknown"
     finished_at: dt.datetime = EPOCH
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class WebhookRefusals:
+    """The requests to a schedule's webhook that started no job."""
+
+    deliveries: Sequence[RefusedDelivery] = dataclasses.field(default_factory=list)
+    """At most 50 verified deliveries, oldest first. When the list is full, the most frequent code loses its
+    oldest entry."""
+    dropped: int = 0
+    """How many further verified deliveries were refused, and are no longer listed."""
+    unverified: Sequence[UnverifiedDeliveries] = dataclasses.field(default_factory=list)
+    """The requests that were not verified. Each coordinator counts them in memory, until it restarts."""
+    missing_coordinators: Sequence[str] = dataclasses.field(default_factory=list)
+    """The coordinators that didn't answer. Their unverified requests are missing, and their latest refusals
+    may be."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class RefusedDelivery:
+    """A verified request to a webhook that started no job."""
+
+    refusal_id: str = ""
+    """Identifies this record. A delivery that is refused twice has two records."""
+    at: dt.datetime = EPOCH
+    code: str = ""
+    """The code in the answer, such as `REQUEST_TOO_LARGE` or `SCHEDULE_PAUSED`."""
+    status: int = 0
+    """The HTTP status of the answer. It is 200 for a skip that was acknowledged."""
+    delivery_id: str = ""
+    """The sender's id for the delivery, cut to 100 characters. Empty if the request has none."""
+    event: str = ""
+    """The kind of event, such as `push`, cut to 100 characters. Empty if the request names none."""
+    size_bytes: int = 0
+    """The size of the body."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class UnverifiedDeliveries:
+    """Counts the requests to a webhook that got the same refusal without having been verified."""
+
+    code: str = ""
+    """The code in the answers, such as `WEBHOOK_UNVERIFIED`."""
+    count: int = 0
+    last_at: dt.datetime = EPOCH
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

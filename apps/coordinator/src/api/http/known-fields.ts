@@ -3,7 +3,16 @@ import { addedFieldsOf } from '@synod/wire';
 
 /** The fields of definitions that each version of the Python library lacks, by its `User-Agent`. That of 0.2 has no version. */
 const UNKNOWN_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
-  ['synod-python', ['ScheduleSpec.keepRuns', 'QueueSettings.keepSucceededMs', 'QueueSettings.keepFailedMs']],
+  [
+    'synod-python',
+    [
+      'ScheduleSpec.keepRuns',
+      'WebhookSpec.onSkip',
+      'WebhookVerification.WEBHOOK_VERIFICATION_STRIPE',
+      'QueueSettings.keepSucceededMs',
+      'QueueSettings.keepFailedMs',
+    ],
+  ],
 ]);
 
 const knownByUserAgent = new Map<string, string>();

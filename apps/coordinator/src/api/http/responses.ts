@@ -6,6 +6,12 @@ import type { Problem } from './problems.js';
 /** How long a client may take to send a request. */
 export const REQUEST_TIMEOUT_MS = 30_000;
 
+/**
+ * How long an idle connection stays open. Load balancers commonly keep theirs for 60 s. If the server closed first, a
+ * request that the load balancer sends at that moment would fail.
+ */
+export const KEEP_ALIVE_TIMEOUT_MS = 75_000;
+
 export function stillStarting(): HttpError {
   const detail = 'This coordinator is still loading its state: ask another one, or try again in a moment.';
   return new HttpError(problemOf(503, 'STARTING', 'Not available now', detail, { retryAfterMs: 1_000 }));

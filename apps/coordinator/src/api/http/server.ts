@@ -28,7 +28,14 @@ import { toProblem } from './problems.js';
 import { BasePath } from './public-url.js';
 import type { PublicUrl } from './public-url.js';
 import { readRawBodies } from './raw-body.js';
-import { answerUnreadable, lineOf, REQUEST_TIMEOUT_MS, sendProblem, stillStarting } from './responses.js';
+import {
+  answerUnreadable,
+  KEEP_ALIVE_TIMEOUT_MS,
+  lineOf,
+  REQUEST_TIMEOUT_MS,
+  sendProblem,
+  stillStarting,
+} from './responses.js';
 import { BODY_MAX_BYTES, JOBS_BODY_MAX_BYTES, OPERATIONS_TAG } from './route.js';
 import type { Route, RouteAnswer } from './route.js';
 import { cookieName } from './session-routes.js';
@@ -84,6 +91,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     ...(tls === undefined ? {} : { https: { ...tls } }),
     bodyLimit: BODY_MAX_BYTES,
     requestTimeout: REQUEST_TIMEOUT_MS,
+    keepAliveTimeout: KEEP_ALIVE_TIMEOUT_MS,
     forceCloseConnections: 'idle',
     rewriteUrl: (request) => innerUrl(request.method ?? '', basePath.removeFrom(request.url ?? '/')),
     // Let very long ids through the router. The handlers reject them with a clearer message than the router would.

@@ -16,8 +16,19 @@ export const WEBHOOK_OPERATION: Operation = {
   body: { schema: {}, example: { ref: 'refs/heads/main' }, required: false },
   responses: {
     200: {
-      description: "GitHub's ping was verified. It starts no job.",
-      content: { 'application/json': { type: 'object', properties: { ping: { type: 'boolean' } } } },
+      description:
+        'No job was started. Either the request is a ping, or it was skipped on purpose and `webhook.onSkip` acknowledges that.',
+      content: {
+        'application/json': {
+          type: 'object',
+          properties: {
+            ping: { type: 'boolean' },
+            skipped: { type: 'boolean' },
+            code: { type: 'string' },
+            detail: { type: 'string' },
+          },
+        },
+      },
     },
     202: {
       description: 'The job is stored. `replayed` is true if an earlier copy of the delivery started it.',

@@ -1,6 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
-import { WEBHOOK_BODY_MAX_BYTES } from '@synod/wire';
-import { problemOf, toProblem } from './problems.js';
+import { HttpError, problemOf, toProblem } from './problems.js';
 import type { Problem, ProblemModules } from './problems.js';
 import { lineOf, sendProblem, stillStarting } from './responses.js';
 
@@ -9,13 +8,37 @@ export interface WebhookRequest {
   readonly scheduleId: string;
   /** Returns the value of the header with this lower-case name, or an empty string. */
   readonly header: (name: string) => string;
-  readonly body: Buffer;
+  /** The body as it arrives. It can be read once, and its size is not limited. */
+  readonly body: AsyncIterable<Buffer> | Iterable<Buffer>;
   /** The host that the request came from. */
   readonly address: string;
+  /** Is called once the request has proved that its sender has the key. */
+  readonly onVerified?: (delivery: VerifiedDelivery) => void;
 }
 
-/** The job that a delivery or its earlier copy has started. GitHub's test of a new webhook, a ping, starts none. */
-export type WebhookReceipt = { readonly jobId: string; readonly replayed: boolean } | { readonly ping: true };
+/** What tells a verified delivery from others, if it is refused. */
+export interface VerifiedDelivery {
+  readonly deliveryId: string;
+  readonly event: string;
+  readonly sizeBytes: number;
+}
+
+export type WebhookReceipt =
+  /** The job that the delivery or its earlier copy has started. */
+  | { readonly jobId: string; readonly replayed: boolean }
+  /** A sender's test of a new webhook, which starts no job. */
+  | { readonly ping: true }
+  /** The delivery was skipped on purpose, and its sender should not see a failure. */
+  | { readonly skipped: true; readonly code: string; readonly detail: string };
+
+/** The answer to a request that started no job. */
+export interface WebhookRefusal {
+  readonly scheduleId: string;
+  readonly status: number;
+  readonly code: string;
+  /** Undefined if the request was not verified. */
+  readonly delivery: VerifiedDelivery | undefined;
+}
 
 export interface WebhookReceiver {
   /** Resolves when a request can be verified. It is awaited before the body is read, so waiting requests hold none. */
@@ -24,6 +47,8 @@ export interface WebhookReceiver {
   readonly receive: (request: WebhookRequest) => Promise<WebhookReceipt>;
   /** Counts an answered request for the metrics. */
   readonly count: (outcome: string) => void;
+  /** Makes a refusal visible on its schedule. */
+  readonly noteRefusal: (refusal: WebhookRefusal) => void;
 }
 
 export interface WebhookRouteModules extends ProblemModules {
@@ -43,29 +68,44 @@ export function isWebhookRequest(request: FastifyRequest): boolean {
 /** Adds `POST /v1/hooks/{scheduleId}`. Unlike other routes, it takes any body, and checks no access token. */
 export function addWebhookRoute(app: FastifyInstance, modules: WebhookRouteModules): void {
   const { webhooks } = modules;
+  const verified = new WeakMap<FastifyRequest, VerifiedDelivery>();
+  const noteRefusal = (request: FastifyRequest, status: number, code: string): void => {
+    if (modules.starting()) return;
+    webhooks.noteRefusal({ scheduleId: scheduleIdOf(request), status, code, delivery: verified.get(request) });
+  };
   // A plugin has its own body parsers and error handler.
   void app.register(async (scope) => {
     scope.removeAllContentTypeParsers();
-    scope.addContentTypeParser('*', { parseAs: 'buffer' }, (_request, body, done) => done(null, body));
-    scope.setErrorHandler((error, _request, reply) => {
+    // The receiver reads the body itself, so that it can verify one that is too large to keep.
+    scope.addContentTypeParser('*', (_request, _body, done) => done(null));
+    scope.setErrorHandler((error, request, reply) => {
       const problem = problemOfDelivery(error, modules);
       webhooks.count(problem.code);
+      noteRefusal(request, problem.status, problem.code);
+      // The rest of the body may be unread.
+      if (problem.status === 413) reply.header('connection', 'close');
       return sendProblem(reply, problem);
     });
     scope.route({
       method: 'POST',
       url: WEBHOOK_URL,
-      bodyLimit: WEBHOOK_BODY_MAX_BYTES,
       config: { path: WEBHOOK_PATH },
       onRequest: async () => {
         if (modules.starting()) throw stillStarting();
         await webhooks.ready();
       },
       handler: async (request, reply) => {
-        const receipt = await webhooks.receive(webhookRequest(request));
+        const receipt = await webhooks.receive({
+          scheduleId: scheduleIdOf(request),
+          header: (name) => String(request.headers[name] ?? ''),
+          body: bodyOf(request),
+          address: (request.socket.remoteAddress ?? '').replace(/^::ffff:/, ''),
+          onVerified: (delivery) => verified.set(request, delivery),
+        });
         webhooks.count(outcomeOf(receipt));
+        if ('skipped' in receipt) noteRefusal(request, 200, receipt.code);
         return reply
-          .status('ping' in receipt ? 200 : 202)
+          .status('jobId' in receipt ? 202 : 200)
           .header('cache-control', 'no-store')
           .type('application/json; charset=utf-8')
           .send(lineOf(receipt));
@@ -74,27 +114,29 @@ export function addWebhookRoute(app: FastifyInstance, modules: WebhookRouteModul
   });
 }
 
-function webhookRequest({ params, headers, body, socket }: FastifyRequest): WebhookRequest {
-  return {
-    scheduleId: (params as { readonly '*': string })['*'],
-    header: (name) => String(headers[name] ?? ''),
-    body: Buffer.isBuffer(body) ? body : Buffer.alloc(0),
-    address: (socket.remoteAddress ?? '').replace(/^::ffff:/, ''),
-  };
+function scheduleIdOf({ params }: FastifyRequest): string {
+  return (params as { readonly '*': string })['*'];
+}
+
+async function* bodyOf({ raw }: FastifyRequest): AsyncIterable<Buffer> {
+  try {
+    // A reader that stops early must leave the connection open for the answer.
+    yield* raw.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>;
+  } catch {
+    const detail = 'The connection ended before the body was complete: send the delivery again.';
+    throw new HttpError(problemOf(400, 'BODY_INVALID', 'The body is invalid', detail));
+  }
 }
 
 function outcomeOf(receipt: WebhookReceipt): string {
   if ('ping' in receipt) return 'ping';
+  if ('skipped' in receipt) return receipt.code;
   return receipt.replayed ? 'repeated' : 'accepted';
 }
 
 function problemOfDelivery(error: unknown, modules: ProblemModules): Problem {
   const problem = toProblem(error, modules);
   const { status, code, title } = problem;
-  if (status === 413) {
-    const detail = `A delivery may have ${WEBHOOK_BODY_MAX_BYTES / 1024} KiB: send the address of larger data instead.`;
-    return problemOf(status, code, title, detail);
-  }
   if (status === 415) return problemOf(status, code, title, 'The header Content-Type is malformed: correct it.');
   // Other callers are told which coordinators are unreachable. A sender may be anyone, and needs only to try again.
   if (status === 503) {

@@ -1,3 +1,5 @@
+import type { Server } from 'node:http';
+import type { Socket } from 'node:net';
 import type { Server as TlsServer } from 'node:tls';
 import fastify from 'fastify';
 import type { FastifyInstance } from 'fastify';
@@ -7,7 +9,7 @@ import type { RpcSecurity } from '@synod/rpc';
 import { FastifyHttpServer } from './listener.js';
 import type { HttpServer } from './listener.js';
 import { HttpError, problemOf, toProblem } from './problems.js';
-import { answerUnreadable, REQUEST_TIMEOUT_MS, sendProblem } from './responses.js';
+import { answerUnreadable, KEEP_ALIVE_TIMEOUT_MS, REQUEST_TIMEOUT_MS, sendProblem } from './responses.js';
 import { addWebhookRoute, WEBHOOK_PATH_PREFIX } from './webhook-route.js';
 import type { WebhookRouteModules } from './webhook-route.js';
 
@@ -21,9 +23,11 @@ export interface WebhookServerModules extends WebhookRouteModules {
  * The most open connections. Further ones are closed at once, so that strangers can't use up the memory and the file
  * descriptors that the rest of the coordinator needs.
  */
-const MAX_CONNECTIONS = 512;
-/** How long a connection may be silent. It is longer than a delivery waits for a leader. */
-const IDLE_TIMEOUT_MS = 15_000;
+export const MAX_CONNECTIONS = 512;
+/** From this many open connections on, idle ones are closed to make room for new senders. */
+const CROWDED_CONNECTIONS = 384;
+/** How long a connection may be silent until its request is answered. It is longer than a delivery waits for a leader. */
+const SILENCE_TIMEOUT_MS = 15_000;
 
 /**
  * Creates the HTTP server for senders of webhooks. It serves nothing else, so it can face the internet. It accepts any
@@ -33,17 +37,17 @@ export function createWebhookServer(modules: WebhookServerModules): HttpServer {
   const { address, security, timers } = modules;
   const tls = httpsCredentials(address, security);
   const app = fastify({
-    ...(tls === undefined ? {} : { https: { cert: tls.cert, key: tls.key, handshakeTimeout: IDLE_TIMEOUT_MS } }),
+    ...(tls === undefined ? {} : { https: { cert: tls.cert, key: tls.key, handshakeTimeout: SILENCE_TIMEOUT_MS } }),
     requestTimeout: REQUEST_TIMEOUT_MS,
-    connectionTimeout: IDLE_TIMEOUT_MS,
-    keepAliveTimeout: IDLE_TIMEOUT_MS,
+    connectionTimeout: SILENCE_TIMEOUT_MS,
+    keepAliveTimeout: KEEP_ALIVE_TIMEOUT_MS,
     forceCloseConnections: 'idle',
     clientErrorHandler: answerUnreadable,
     frameworkErrors: (error, _request, reply) => {
       void sendProblem(reply, toProblem(error, modules));
     },
   }) as unknown as FastifyInstance;
-  app.server.maxConnections = MAX_CONNECTIONS;
+  limitConnections(app.server);
   // Refuse other paths in a hook, because Fastify reads a request's body before it calls a not-found handler.
   app.addHook('onRequest', async (request) => {
     if (!request.is404) return;
@@ -64,4 +68,15 @@ export function createWebhookServer(modules: WebhookServerModules): HttpServer {
     new Set(),
     timers,
   );
+}
+
+function limitConnections(server: Server): void {
+  server.maxConnections = MAX_CONNECTIONS;
+  let open = 0;
+  // This listener comes first, so that the new connection is not among those that are closed.
+  server.prependListener('connection', (socket: Socket) => {
+    if (open >= CROWDED_CONNECTIONS) server.closeIdleConnections();
+    open += 1;
+    socket.once('close', () => (open -= 1));
+  });
 }

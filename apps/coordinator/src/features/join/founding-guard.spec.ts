@@ -22,6 +22,7 @@ const INNER = [
   '/synod.v1.PaxosService/FetchBackup',
   '/synod.v1.PaxosService/FetchHistory',
   '/synod.v1.PaxosService/FetchSnapshot',
+  '/synod.v1.PaxosService/FetchWebhookRefusals',
   '/synod.v1.PaxosService/Forward',
   '/synod.v1.PaxosService/Greet',
   '/synod.v1.PaxosService/JoinGroup',

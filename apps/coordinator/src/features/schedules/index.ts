@@ -8,9 +8,11 @@ import { runRpcs } from './run-rpcs.js';
 import { ScheduleLoop } from './schedule-loop.js';
 import { addScheduleMetrics } from './schedule-metrics.js';
 import { scheduleRpcs } from './schedule-rpcs.js';
+import type { GatherWebhookRefusals } from './schedule-rpcs.js';
 
 export { datesOf } from './run-dates.js';
 export { refuseDroppedFields } from './older-edits.js';
+export type { GatherWebhookRefusals } from './schedule-rpcs.js';
 export { setScheduleCommand } from './set-schedule.js';
 export { ScheduleTimes } from './schedule-times.js';
 export type { OwedSuccess } from './schedule-times.js';
@@ -22,10 +24,12 @@ export interface SchedulesOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
   readonly finishedJobs: Pick<History, 'list' | 'horizon'>;
+  readonly gatherWebhookRefusals?: GatherWebhookRefusals;
 }
 
 /** Cron and interval schedules. The leader fires them when they are due. */
-export function schedulesFeature(kernel: Kernel, { propose, findJob, finishedJobs }: SchedulesOptions) {
+export function schedulesFeature(kernel: Kernel, options: SchedulesOptions) {
+  const { propose, findJob, finishedJobs, gatherWebhookRefusals } = options;
   const { view, reads, clock, timers, logger, component } = kernel;
   const loop = new ScheduleLoop({
     view,
@@ -45,6 +49,7 @@ export function schedulesFeature(kernel: Kernel, { propose, findJob, finishedJob
         propose,
         findJob,
         history: finishedJobs,
+        gatherWebhookRefusals,
         lastLossMs: () => kernel.history.losses?.lastAtMs,
         workingMemory: kernel.workingMemory,
         wallMs: () => clock.wallMs(),

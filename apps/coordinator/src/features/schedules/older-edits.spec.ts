@@ -52,6 +52,16 @@ describe('replacing a schedule that has fields added after the first 0.2 release
     await expect(set('hooked', COMMAND)).rejects.toMatchObject(TOO_OLD);
   });
 
+  it.each([{ verify: 'stripe' }, { verify: 'token', onSkip: 'refuse' }])(
+    'the older Python library can’t drop what is new in the webhook %j',
+    async (webhook) => {
+      await bench.call('PUT', '/v1/schedules/newer', { spec: { job: COMMAND, webhook } });
+      const spec = { job: COMMAND, webhook: { verify: 'token' } };
+      const answer = await bench.call('PUT', '/v1/schedules/newer', { spec }, { 'user-agent': 'synod-python' });
+      expect(answer).toMatchObject({ json: { code: 'CLIENT_TOO_OLD' } });
+    },
+  );
+
   it('a client that knows only other new fields can’t drop one either', async () => {
     await set('between', SCRIPT);
     const metadata = new Metadata();

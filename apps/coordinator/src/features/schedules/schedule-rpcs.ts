@@ -18,7 +18,7 @@ import { estimateBytes } from '@synod/jobs';
 import type { Command, CommandReply, ScheduleRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
-import type { WireScheduleInput } from '@synod/wire';
+import type { WireScheduleInput, WireWebhookRefusalsInput } from '@synod/wire';
 import { checkRole, checkSpec, maySeeSpec } from '../../api/access/caller.js';
 import { READ, SUBMIT, TRIGGER } from '../../api/access/permissions.js';
 import { time } from '../../api/http/query-time.js';
@@ -43,9 +43,17 @@ interface Modules extends ScheduleRpcModules {
   readonly times: ScheduleTimes;
 }
 
+/** Returns the requests that a schedule's webhook has refused on any coordinator, or undefined if there are none. */
+export type GatherWebhookRefusals = (
+  scheduleId: string,
+  readPoint: () => Promise<unknown>,
+) => Promise<WireWebhookRefusalsInput | undefined>;
+
 export interface ScheduleRpcModules extends RpcContext, Pick<RunArchiveSources, 'history' | 'lastLossMs'> {
   readonly wallMs: () => number;
   readonly workingMemory: Pick<WorkingMemory, 'beginRead'>;
+  /** Undefined in a coordinator that serves no webhooks. */
+  readonly gatherWebhookRefusals?: GatherWebhookRefusals | undefined;
 }
 
 const SCHEDULES_PER_TURN = 20;
@@ -100,11 +108,15 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
       },
       handler: unary(async (request, call) => {
         const scheduleId = scheduleIdFromWire(request);
-        await reads.pass(leaderWaitMs(call.remainingMs));
+        const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
+        await readPoint();
         const record = requireSchedule(modules, scheduleId);
         checkSpec(call, record.spec.job);
         await workingMemory.beginRead(() => patienceOf(call)).count(estimateBytes(record));
-        return { schedule: toWire(modules, record, view.scheduleJobs(scheduleId)) };
+        const schedule = toWire(modules, record, view.scheduleJobs(scheduleId));
+        if (record.spec.webhook === undefined) return { schedule };
+        const webhookRefusals = await modules.gatherWebhookRefusals?.(scheduleId, readPoint);
+        return { schedule: { ...schedule, webhookRefusals } };
       }),
     },
 
@@ -286,7 +298,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
 
 /** A list shows a schedule without its ledger. */
 function estimateListed(record: ScheduleRecord): number {
-  return estimateBytes({ ...record, ledger: undefined });
+  return estimateBytes({ ...record, ledger: undefined, refusedDeliveries: undefined });
 }
 
 function requireSchedule(modules: Pick<Modules, 'view'>, scheduleId: string): ScheduleRecord {

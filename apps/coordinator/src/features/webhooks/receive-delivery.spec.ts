@@ -35,7 +35,7 @@ class Bench {
   /** Resolves with the receipt, or with the problem that the sender gets. */
   deliver(key: string, deliveryId = '', scheduleId = 'deploy'): Promise<object> {
     const headers: Record<string, string> = { authorization: `Bearer ${key}`, 'idempotency-key': deliveryId };
-    const request = { scheduleId, body: Buffer.alloc(0), address: '', header: (name: string) => headers[name] ?? '' };
+    const request = { scheduleId, body: [], address: '', header: (name: string) => headers[name] ?? '' };
     const propose = (command: Command) => {
       this.proposed.push(command);
       this.beforeApplying();

@@ -1,14 +1,15 @@
 import type { Clock } from '@synod/base';
-import type { Command, CommandReply, JobsView, ScheduleRecord } from '@synod/jobs';
+import type { Command, CommandReply, FiringReason, JobsView, ScheduleRecord } from '@synod/jobs';
 import type { WebhookReceipt, WebhookRequest } from '../../api/http/webhook-route.js';
 import { expectReply } from '../../api/rpc-context.js';
 import type { ProposeOptions } from '../../kernel/commands/gateway-options.js';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { datesOf } from '../schedules/index.js';
 import type { DeliveryRates } from './delivery-rates.js';
-import { readDelivery } from './read-delivery.js';
-import { keepsChanging, skipped, tooFast, untimely, unverified } from './refusals.js';
-import { isAuthentic, isTimely } from './verify.js';
+import { readBody } from './read-body.js';
+import { isFromGitlab, isPing, namesOf, readDelivery } from './read-delivery.js';
+import { keepsChanging, skipped, tooFast, tooLarge, untimely, unverified } from './refusals.js';
+import { createVerifier, isAuthentic, isTimely } from './verify.js';
 import type { ValidKeys } from './verify.js';
 
 export interface DeliveryModules {
@@ -38,20 +39,32 @@ export function awaitCurrentKeys({ reads }: DeliveryModules): Promise<void> {
 /** Verifies a request and starts its job. Resolves when a majority of the coordinators has stored the job. */
 export async function receiveDelivery(modules: DeliveryModules, request: WebhookRequest): Promise<WebhookReceipt> {
   const { view, propose, clock, rates } = modules;
-  const { scheduleId, address } = request;
+  const { scheduleId, address, header } = request;
+  const arrivedAtMs = clock.wallMs();
+  const currentKeys = () => validKeys(view.schedule(scheduleId), clock.wallMs());
+  const { bytes: body, sizeBytes, overflow } = await readBody(request, () => createVerifier(header, currentKeys()));
+  if (overflow !== undefined) {
+    const verify = currentKeys()?.verify;
+    if (overflow.finish() && verify !== undefined && isTimely(header, verify, arrivedAtMs)) {
+      request.onVerified?.({ ...namesOf(header, body, verify), sizeBytes });
+    }
+    throw tooLarge();
+  }
   for (let tries = 0; tries < MAX_TRIES; tries += 1) {
     const nowMs = clock.wallMs();
     const schedule = view.schedule(scheduleId);
-    const keys = schedule && validKeys(schedule, nowMs);
-    if (!isAuthentic(request, keys) || schedule === undefined || keys === undefined) throw unverified();
-    if (keys.verify === 'standard' && !isTimely(request, nowMs)) throw untimely();
-    if (keys.verify === 'github' && request.header('x-github-event') === 'ping') return { ping: true };
+    const keys = validKeys(schedule, nowMs);
+    if (!isAuthentic({ header, body }, keys) || schedule === undefined || keys === undefined) throw unverified();
+    if (!isTimely(header, keys.verify, arrivedAtMs)) throw untimely();
+    const names = namesOf(header, body, keys.verify);
+    request.onVerified?.({ ...names, sizeBytes });
+    if (isPing(names, keys.verify)) return { ping: true };
 
-    const { delivery, fingerprints } = readDelivery(request, keys.verify);
+    const { delivery, fingerprints } = readDelivery({ header, body }, names, keys.verify);
     // Repeats are answered before the rate is counted, because replaying an overheard delivery needs no key.
     const earlierJobId = view.jobOfDelivery(scheduleId, fingerprints, nowMs);
     if (earlierJobId !== undefined) return { jobId: earlierJobId, replayed: true };
-    if (schedule.paused) throw skipped('paused');
+    if (schedule.paused) return answerSkip(request, schedule, 'paused');
     const excess = rates.take(scheduleId);
     if (excess !== undefined) throw tooFast(excess.retryAfterMs);
 
@@ -67,14 +80,26 @@ export async function receiveDelivery(modules: DeliveryModules, request: Webhook
     );
     if (reply.type === 'refused' && reply.refusal.code === 'revisionMismatch') continue;
     const { jobId, reason, replayed = false } = expectReply(reply, 'scheduleTriggered');
-    if (jobId === undefined) throw skipped(reason);
+    if (jobId === undefined) return answerSkip(request, schedule, reason);
     return { jobId, replayed };
   }
   throw keepsChanging();
 }
 
-function validKeys({ spec: { webhook }, previousWebhookKey }: ScheduleRecord, nowMs: number): ValidKeys | undefined {
+/** Acknowledges a deliberate skip if the webhook or the sender calls for that, and otherwise throws the refusal. */
+function answerSkip({ header }: WebhookRequest, { spec }: ScheduleRecord, reason: FiringReason): WebhookReceipt {
+  const refusal = skipped(reason);
+  // GitLab disables a webhook after four failures in a row.
+  const onSkip = spec.webhook?.onSkip ?? (isFromGitlab(header) ? 'acknowledge' : 'refuse');
+  if (onSkip === 'refuse' || reason === 'tooManyJobs') throw refusal;
+  const { code, detail } = refusal.problem;
+  return { skipped: true, code, detail };
+}
+
+function validKeys(schedule: ScheduleRecord | undefined, nowMs: number): ValidKeys | undefined {
+  const webhook = schedule?.spec.webhook;
   if (webhook === undefined) return undefined;
+  const previousWebhookKey = schedule?.previousWebhookKey;
   const isInGrace = previousWebhookKey !== undefined && nowMs < previousWebhookKey.validUntilMs;
   return { verify: webhook.verify, key: webhook.key, previousKey: isInGrace ? previousWebhookKey.key : undefined };
 }

@@ -1,4 +1,5 @@
 import type { FiringReason } from '@synod/jobs';
+import { WEBHOOK_BODY_MAX_BYTES } from '@synod/wire';
 import { HttpError, problemOf } from '../../api/http/problems.js';
 
 const TOO_MANY_JOBS_RETRY_MS = 30_000;
@@ -12,8 +13,13 @@ export function unverified(): HttpError {
 
 export function untimely(): HttpError {
   const detail =
-    "webhook-timestamp is not within 5 minutes of this server's time: sign the delivery again, and check both clocks.";
+    "The signature's timestamp is not within 5 minutes of this server's time: sign the delivery again, and check both clocks.";
   return new HttpError(problemOf(401, 'WEBHOOK_TIMESTAMP_INVALID', 'Credentials are missing or wrong', detail));
+}
+
+export function tooLarge(): HttpError {
+  const detail = `A delivery may have ${WEBHOOK_BODY_MAX_BYTES / 1024} KiB: send the address of larger data instead.`;
+  return new HttpError(problemOf(413, 'REQUEST_TOO_LARGE', 'Too large', detail));
 }
 
 export function tooFast(retryAfterMs: number): HttpError {

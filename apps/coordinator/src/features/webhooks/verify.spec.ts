@@ -68,7 +68,14 @@ it('a timestamp must be whole seconds, within five minutes before or after now',
     TIMESTAMP_TOLERANCE_MS,
     TIMESTAMP_TOLERANCE_MS + 1,
   ];
-  expect(offsetsMs.map((offsetMs) => isTimely(signed, signedAtMs + offsetMs))).toEqual([false, true, true, false]);
-  expect(isTimely(request('', { 'webhook-timestamp': '1614265330.0' }), signedAtMs)).toBe(false);
-  expect(isTimely(request('', {}), 0)).toBe(false);
+  expect(offsetsMs.map((offsetMs) => isTimely(signed.header, 'standard', signedAtMs + offsetMs))).toEqual([
+    false,
+    true,
+    true,
+    false,
+  ]);
+  expect(
+    isTimely(request('', { ...STANDARD_HEADERS, 'webhook-timestamp': '1614265330.0' }).header, 'standard', signedAtMs),
+  ).toBe(false);
+  expect(isTimely(request('', {}).header, 'standard', 0)).toBe(false);
 });

@@ -41,8 +41,11 @@ const OPTIONS: FeatureOptions = {
 };
 
 /** The features ask other members for lists of jobs and for their status, and carry on if they get no answer. */
-const NO_CLIENTS: Pick<FeatureHost['transport'], 'jobClient' | 'clusterClient'> = {
+const NO_CLIENTS: Pick<FeatureHost['transport'], 'jobClient' | 'clusterClient' | 'paxosClient'> = {
   jobClient: () => undefined,
+  paxosClient: () => {
+    throw unreachable();
+  },
   clusterClient: () => {
     throw unreachable();
   },
@@ -125,7 +128,7 @@ export class ApiServer {
     await webhooks.ready();
     try {
       const header = (name: string): string => headers[name] ?? '';
-      return await webhooks.receive({ scheduleId, header, body: Buffer.from(body), address: CLIENT_ADDRESS });
+      return await webhooks.receive({ scheduleId, header, body: [Buffer.from(body)], address: CLIENT_ADDRESS });
     } catch (error) {
       throw error instanceof HttpError ? rpcError('FAILED_PRECONDITION', 'DELIVERY_REFUSED', error.message) : error;
     }

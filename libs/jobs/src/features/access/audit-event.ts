@@ -93,6 +93,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'setMemoryLimits':
     case 'confirmPurge':
     case 'forgetDeletions':
+    case 'recordRefusedDeliveries':
     case 'advanceTime':
     case 'fireSchedules':
       return undefined;

@@ -73,6 +73,7 @@ export function setSchedule(
     known.previousWebhookKey,
     entry.timeMs,
   );
+  if (rules.webhook === undefined) known.refusedDeliveries = undefined;
   known.rules = rules;
   trimKeptRuns(state, known);
   known.job = job;

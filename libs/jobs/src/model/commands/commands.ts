@@ -25,6 +25,7 @@ import { fromCluster, since } from '../../record-declarations/since.js';
 import { neededLevel } from '../../record-declarations/levels.js';
 import { FIRST_FEATURE_LEVEL } from '../records/feature-levels.js';
 import { overlapPolicy, scheduleSpec } from '../records/schedule.js';
+import { recordRefusedDeliveriesCommand } from '../records/refused-deliveries.js';
 import { deliverWebhookCommand } from '../records/webhook.js';
 import { signalJobCommand } from '../records/signal.js';
 import { setBacklogBudgetCommand, setMemoryLimitsCommand } from '../records/backlog.js';
@@ -503,6 +504,7 @@ export const COMMANDS = {
   deleteJob: since(13, deleteJobCommand),
   confirmPurge: since(13, confirmPurgeCommand),
   forgetDeletions: since(13, forgetDeletionsCommand),
+  recordRefusedDeliveries: since(13, recordRefusedDeliveriesCommand),
 };
 
 export const command = choice('type', COMMANDS);

@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, and recovery before a slot',
+      'work bounded in bytes, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, webhooks for Stripe, refused deliveries on their schedule, and recovery before a slot',
   },
 ];
 

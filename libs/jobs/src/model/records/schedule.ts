@@ -1,6 +1,7 @@
 import { firingOrigin, jobSpec, jobState } from './job.js';
 import type { JobId, JobSource } from './job.js';
 import { parameter } from './parameter.js';
+import type { RefusedDeliveries } from './refused-deliveries.js';
 import { added, count, integer, optional, orUndefined, text, word } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
@@ -227,6 +228,8 @@ export interface ScheduleRecord {
   readonly counts: Readonly<Record<CountedOutcome, number>>;
   readonly results?: ScheduleResults | undefined;
   readonly previousWebhookKey?: PreviousWebhookKey | undefined;
+  /** The verified requests to the webhook that started no job. Available since feature level 13. */
+  readonly refusedDeliveries?: RefusedDeliveries | undefined;
   /** The outcomes of the most recent scheduled runs, oldest first; at most {@link MAX_KEPT_DECISIONS}. */
   readonly ledger: readonly FiringDecision[];
 }

@@ -1,8 +1,9 @@
-import { count, only, optional, secretMark, text, texts, word } from '../../record-declarations/cells.js';
+import { added, count, only, optional, secretMark, text, texts, word } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since, sinceWords } from '../../record-declarations/since.js';
 
-const webhookVerification = word('token', 'github', 'standard');
+const webhookVerification = sinceWords({ stripe: 13 }, word('token', 'github', 'standard', 'stripe'));
 /** How a sender proves that it has a webhook's key. */
 export type WebhookVerification = ValueOf<typeof webhookVerification>;
 
@@ -12,6 +13,8 @@ export const webhookSpec = record({
   key: secretMark(text),
   /** How long a key stays valid after it was replaced. If absent, a replaced key is invalid at once. */
   keyGraceMs: optional(count),
+  /** How a delivery is answered that a pause or the overlap policy skips. If absent, that depends on the sender. */
+  onSkip: added(since(13, word('acknowledge', 'refuse')), 'onSkip'),
 });
 /** The setting that lets HTTP requests from outside trigger a schedule. Available since feature level 10. */
 export type WebhookSpec = ValueOf<typeof webhookSpec>;

@@ -16,6 +16,7 @@ export const SCHEDULE_GENERATORS: Generators<
   | 'backfillSchedule'
   | 'fireSchedules'
   | 'deliverWebhook'
+  | 'recordRefusedDeliveries'
   | 'setWorkdays'
   | 'deleteWorkdays'
 > = {
@@ -92,6 +93,21 @@ export const SCHEDULE_GENERATORS: Generators<
     };
   },
 
+  recordRefusedDeliveries: (situation) => {
+    const { dice, nowMs } = situation;
+    const { scheduleId } = someSchedule(situation, ({ spec }) => spec.webhook !== undefined);
+    const deliveries = dice.list(1, 30, () => ({
+      refusalId: `c1.1.${dice.integer(0, 10_000)}`,
+      atMs: nowMs,
+      code: dice.pick(['REQUEST_TOO_LARGE', 'SCHEDULE_PAUSED']),
+      status: 409,
+      deliveryId: '',
+      event: 'push',
+      sizeBytes: 2,
+    }));
+    return { type: 'recordRefusedDeliveries', scheduleId, batch: { deliveries, dropped: dice.integer(0, 2) } };
+  },
+
   setWorkdays: (situation) => {
     const { dice } = situation;
     const days = { weekdays: ['mon', ...dice.subset(['tue'])], except: dice.subset(['2023-12-25']), also: [] };
@@ -123,6 +139,8 @@ function someScheduleSpec(situation: Situation): ScheduleSpec {
     ...(uses(situation, 13, 0.5) && { keepRuns: dice.integer(0, 3) }),
     ...(view.featureLevel >= 13 && catchUp === 'none' && { timeZone: 'Asia/Tokyo' }),
     ...(uses(situation, 10, 0.5) && { webhook: { verify: 'token', key: dice.pick(['old', 'new']), keyGraceMs: 500 } }),
+    ...(view.featureLevel >= 13 &&
+      catchUp === 'all' && { webhook: { verify: 'stripe', key: 'new', onSkip: 'refuse' } }),
   });
 }
 

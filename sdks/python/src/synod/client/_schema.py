@@ -21,7 +21,8 @@ ENUMS: dict[str, list[str]] = {
     "DstRule": ["cron", "skip", "once", "both"],
     "OverlapPolicy": ["skip", "bufferOne", "bufferAll", "cancelOther", "terminateOther", "allowAll"],
     "CatchUpPolicy": ["none", "latest", "all", "window"],
-    "WebhookVerification": ["token", "github", "standard"],
+    "WebhookVerification": ["token", "github", "standard", "stripe"],
+    "WebhookSkipAnswer": ["acknowledge", "refuse"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
     "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
@@ -399,6 +400,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "verify": Field("verify", "WebhookVerification"),
         "key": Field("key", "string"),
         "key_grace": Field("keyGraceMs", "duration"),
+        "on_skip": Field("onSkip", "WebhookSkipAnswer"),
     },
     "TriggerOptions": {
         "overlap": Field("overlap", "OverlapPolicy"),
@@ -727,6 +729,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "last_success": Field("lastSuccessMs", "time", has_presence=True),
         "late_since": Field("lateSinceMs", "time", has_presence=True),
         "previous_webhook_key_until": Field("previousWebhookKeyUntilMs", "time", has_presence=True),
+        "webhook_refusals": Field("webhookRefusals", "WebhookRefusals", has_presence=True),
         "set": Field("set", "string", has_presence=True),
     },
     "FiringDecision": {
@@ -744,6 +747,26 @@ FIELDS: dict[str, dict[str, Field]] = {
         "job_id": Field("jobId", "string"),
         "state": Field("state", "JobState"),
         "finished_at": Field("finishedAtMs", "time"),
+    },
+    "WebhookRefusals": {
+        "deliveries": Field("deliveries", "RefusedDelivery", is_list=True),
+        "dropped": Field("dropped", "int64"),
+        "unverified": Field("unverified", "UnverifiedDeliveries", is_list=True),
+        "missing_coordinators": Field("missingCoordinators", "string", is_list=True),
+    },
+    "RefusedDelivery": {
+        "refusal_id": Field("refusalId", "string"),
+        "at": Field("atMs", "time"),
+        "code": Field("code", "string"),
+        "status": Field("status", "int32"),
+        "delivery_id": Field("deliveryId", "string"),
+        "event": Field("event", "string"),
+        "size_bytes": Field("sizeBytes", "int64"),
+    },
+    "UnverifiedDeliveries": {
+        "code": Field("code", "string"),
+        "count": Field("count", "int64"),
+        "last_at": Field("lastAtMs", "time"),
     },
     "ScheduleChange": {
         "revision": Field("revision", "int64"),

@@ -2,6 +2,8 @@ import { jobSource, jobSpec } from '../../records/job.js';
 import type { JobSource, JobSpec } from '../../records/job.js';
 import { keptRuns } from '../../records/kept-runs.js';
 import type { KeptRuns } from '../../records/kept-runs.js';
+import { refusedDeliveries } from '../../records/refused-deliveries.js';
+import type { RefusedDeliveries } from '../../records/refused-deliveries.js';
 import { added, count, flag, text } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
@@ -37,6 +39,7 @@ const scheduleRow = record({
   results: added(scheduleResults),
   previousWebhookKey: added(previousWebhookKey),
   kept: added(keptRuns, 'kept'),
+  refusedDeliveries: added(refusedDeliveries, 'refusedDeliveries'),
 });
 /** The replicated data of a schedule. */
 export type ScheduleRow = ValueOf<typeof scheduleRow>;
@@ -57,6 +60,7 @@ export class ScheduleEntry extends Row {
   source: JobSource | undefined = undefined;
   results: ScheduleResults | undefined = undefined;
   previousWebhookKey: PreviousWebhookKey | undefined = undefined;
+  refusedDeliveries: RefusedDeliveries | undefined = undefined;
   decidedThroughMs = 0;
   counts: DecisionCounts = { fired: 0, caughtUp: 0, skipped: 0, missed: 0 };
   ledger = ScheduleLedger.EMPTY;
@@ -95,6 +99,7 @@ export class ScheduleEntry extends Row {
       source: this.source,
       results: this.results,
       previousWebhookKey: this.previousWebhookKey,
+      ...(this.refusedDeliveries && { refusedDeliveries: this.refusedDeliveries }),
       decidedThroughMs: this.decidedThroughMs,
       counts: { ...this.counts },
       // `ledger` is the history of the schedule's recent runs. It is decoded only on access, because most queries don't
@@ -116,6 +121,7 @@ export class ScheduleEntry extends Row {
       ...(results && { results }),
       ...(previousWebhookKey && { previousWebhookKey }),
       ...(kept && { kept }),
+      ...(this.refusedDeliveries && { refusedDeliveries: this.refusedDeliveries }),
     };
   }
 

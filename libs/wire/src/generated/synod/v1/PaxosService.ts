@@ -12,6 +12,8 @@ import type { FetchHistoryRequest as _synod_v1_FetchHistoryRequest, FetchHistory
 import type { FetchHistoryResponse as _synod_v1_FetchHistoryResponse, FetchHistoryResponse__Output as _synod_v1_FetchHistoryResponse__Output } from '../../synod/v1/FetchHistoryResponse.js';
 import type { FetchSnapshotRequest as _synod_v1_FetchSnapshotRequest, FetchSnapshotRequest__Output as _synod_v1_FetchSnapshotRequest__Output } from '../../synod/v1/FetchSnapshotRequest.js';
 import type { FetchSnapshotResponse as _synod_v1_FetchSnapshotResponse, FetchSnapshotResponse__Output as _synod_v1_FetchSnapshotResponse__Output } from '../../synod/v1/FetchSnapshotResponse.js';
+import type { FetchWebhookRefusalsRequest as _synod_v1_FetchWebhookRefusalsRequest, FetchWebhookRefusalsRequest__Output as _synod_v1_FetchWebhookRefusalsRequest__Output } from '../../synod/v1/FetchWebhookRefusalsRequest.js';
+import type { FetchWebhookRefusalsResponse as _synod_v1_FetchWebhookRefusalsResponse, FetchWebhookRefusalsResponse__Output as _synod_v1_FetchWebhookRefusalsResponse__Output } from '../../synod/v1/FetchWebhookRefusalsResponse.js';
 import type { ForwardRequest as _synod_v1_ForwardRequest, ForwardRequest__Output as _synod_v1_ForwardRequest__Output } from '../../synod/v1/ForwardRequest.js';
 import type { ForwardResponse as _synod_v1_ForwardResponse, ForwardResponse__Output as _synod_v1_ForwardResponse__Output } from '../../synod/v1/ForwardResponse.js';
 import type { GreetRequest as _synod_v1_GreetRequest, GreetRequest__Output as _synod_v1_GreetRequest__Output } from '../../synod/v1/GreetRequest.js';
@@ -46,6 +48,15 @@ export interface PaxosServiceClient extends grpc.Client {
   FetchSnapshot(argument: _synod_v1_FetchSnapshotRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchSnapshotResponse__Output>;
   fetchSnapshot(argument: _synod_v1_FetchSnapshotRequest, metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchSnapshotResponse__Output>;
   fetchSnapshot(argument: _synod_v1_FetchSnapshotRequest, options?: grpc.CallOptions): grpc.ClientReadableStream<_synod_v1_FetchSnapshotResponse__Output>;
+  
+  FetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
+  FetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
+  FetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
+  FetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
+  fetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
+  fetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
+  fetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
+  fetchWebhookRefusals(argument: _synod_v1_FetchWebhookRefusalsRequest, callback: grpc.requestCallback<_synod_v1_FetchWebhookRefusalsResponse__Output>): grpc.ClientUnaryCall;
   
   Forward(metadata: grpc.Metadata, options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ForwardRequest, _synod_v1_ForwardResponse__Output>;
   Forward(options?: grpc.CallOptions): grpc.ClientDuplexStream<_synod_v1_ForwardRequest, _synod_v1_ForwardResponse__Output>;
@@ -88,6 +99,8 @@ export interface PaxosServiceHandlers extends grpc.UntypedServiceImplementation 
   
   FetchSnapshot: grpc.handleServerStreamingCall<_synod_v1_FetchSnapshotRequest__Output, _synod_v1_FetchSnapshotResponse>;
   
+  FetchWebhookRefusals: grpc.handleUnaryCall<_synod_v1_FetchWebhookRefusalsRequest__Output, _synod_v1_FetchWebhookRefusalsResponse>;
+  
   Forward: grpc.handleBidiStreamingCall<_synod_v1_ForwardRequest__Output, _synod_v1_ForwardResponse>;
   
   Greet: grpc.handleUnaryCall<_synod_v1_GreetRequest__Output, _synod_v1_GreetResponse>;
@@ -104,6 +117,7 @@ export interface PaxosServiceDefinition extends grpc.ServiceDefinition {
   FetchBackup: MethodDefinition<_synod_v1_FetchBackupRequest, _synod_v1_FetchBackupResponse, _synod_v1_FetchBackupRequest__Output, _synod_v1_FetchBackupResponse__Output>
   FetchHistory: MethodDefinition<_synod_v1_FetchHistoryRequest, _synod_v1_FetchHistoryResponse, _synod_v1_FetchHistoryRequest__Output, _synod_v1_FetchHistoryResponse__Output>
   FetchSnapshot: MethodDefinition<_synod_v1_FetchSnapshotRequest, _synod_v1_FetchSnapshotResponse, _synod_v1_FetchSnapshotRequest__Output, _synod_v1_FetchSnapshotResponse__Output>
+  FetchWebhookRefusals: MethodDefinition<_synod_v1_FetchWebhookRefusalsRequest, _synod_v1_FetchWebhookRefusalsResponse, _synod_v1_FetchWebhookRefusalsRequest__Output, _synod_v1_FetchWebhookRefusalsResponse__Output>
   Forward: MethodDefinition<_synod_v1_ForwardRequest, _synod_v1_ForwardResponse, _synod_v1_ForwardRequest__Output, _synod_v1_ForwardResponse__Output>
   Greet: MethodDefinition<_synod_v1_GreetRequest, _synod_v1_GreetResponse, _synod_v1_GreetRequest__Output, _synod_v1_GreetResponse__Output>
   JoinGroup: MethodDefinition<_synod_v1_JoinGroupRequest, _synod_v1_JoinGroupResponse, _synod_v1_JoinGroupRequest__Output, _synod_v1_JoinGroupResponse__Output>

@@ -3,6 +3,7 @@
 import type { ScheduleSpec as _synod_v1_ScheduleSpec, ScheduleSpec__Output as _synod_v1_ScheduleSpec__Output } from '../../synod/v1/ScheduleSpec.js';
 import type { FiringDecision as _synod_v1_FiringDecision, FiringDecision__Output as _synod_v1_FiringDecision__Output } from '../../synod/v1/FiringDecision.js';
 import type { ScheduleResult as _synod_v1_ScheduleResult, ScheduleResult__Output as _synod_v1_ScheduleResult__Output } from '../../synod/v1/ScheduleResult.js';
+import type { WebhookRefusals as _synod_v1_WebhookRefusals, WebhookRefusals__Output as _synod_v1_WebhookRefusals__Output } from '../../synod/v1/WebhookRefusals.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Schedule {
@@ -29,6 +30,7 @@ export interface Schedule {
   'lastSuccessMs'?: (number | string | Long) | undefined;
   'lateSinceMs'?: (number | string | Long) | undefined;
   'previousWebhookKeyUntilMs'?: (number | string | Long) | undefined;
+  'webhookRefusals'?: (_synod_v1_WebhookRefusals | null) | undefined;
   'set'?: (string) | undefined;
   '_nextNominalMs'?: "nextNominalMs" | undefined;
   '_lastSuccessMs'?: "lastSuccessMs" | undefined;
@@ -61,6 +63,7 @@ export interface Schedule__Output {
   'lastSuccessMs'?: (string);
   'lateSinceMs'?: (string);
   'previousWebhookKeyUntilMs'?: (string);
+  'webhookRefusals': (_synod_v1_WebhookRefusals__Output | null);
   'set'?: (string);
   '_nextNominalMs'?: "nextNominalMs";
   '_lastSuccessMs'?: "lastSuccessMs";

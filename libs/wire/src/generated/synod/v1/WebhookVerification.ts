@@ -5,6 +5,7 @@ export const WebhookVerification = {
   WEBHOOK_VERIFICATION_TOKEN: 'WEBHOOK_VERIFICATION_TOKEN',
   WEBHOOK_VERIFICATION_GITHUB: 'WEBHOOK_VERIFICATION_GITHUB',
   WEBHOOK_VERIFICATION_STANDARD: 'WEBHOOK_VERIFICATION_STANDARD',
+  WEBHOOK_VERIFICATION_STRIPE: 'WEBHOOK_VERIFICATION_STRIPE',
 } as const;
 
 export type WebhookVerification =
@@ -16,5 +17,7 @@ export type WebhookVerification =
   | 2
   | 'WEBHOOK_VERIFICATION_STANDARD'
   | 3
+  | 'WEBHOOK_VERIFICATION_STRIPE'
+  | 4
 
 export type WebhookVerification__Output = typeof WebhookVerification[keyof typeof WebhookVerification]
