@@ -29,3 +29,4 @@ export type { ProcessMemory } from './kernel/memory/process-memory.js';
 export type { Replication } from './kernel/replica/replication.js';
 export type { CatchUp } from './kernel/snapshots/catch-up.js';
 export type { SnapshotInbox, SnapshotSource } from './kernel/snapshots/snapshot-source.js';
+export type { VerifiedDelivery } from './api/http/webhook-route.js';

@@ -7,7 +7,14 @@ import {
   proposeForCallers,
   slicedHandler,
 } from '@synod/coordinator';
-import type { CoordinatorKernel, EventLog, FeatureHost, FeatureOptions, Workers } from '@synod/coordinator';
+import type {
+  CoordinatorKernel,
+  EventLog,
+  FeatureHost,
+  FeatureOptions,
+  VerifiedDelivery,
+  Workers,
+} from '@synod/coordinator';
 import { CallContext, knownFieldsMetadata, rpcError } from '@synod/rpc';
 import type { UnaryHandler } from '@synod/rpc';
 import { unary } from '../answers.js';
@@ -126,11 +133,21 @@ export class ApiServer {
   private async deliver({ scheduleId, headers, body }: WebhookPost): Promise<unknown> {
     const { webhooks } = this.installed;
     await webhooks.ready();
+    let delivery: VerifiedDelivery | undefined;
     try {
       const header = (name: string): string => headers[name] ?? '';
-      return await webhooks.receive({ scheduleId, header, body: [Buffer.from(body)], address: CLIENT_ADDRESS });
+      return await webhooks.receive({
+        scheduleId,
+        header,
+        body: [Buffer.from(body)],
+        address: CLIENT_ADDRESS,
+        onVerified: (verified) => (delivery = verified),
+      });
     } catch (error) {
-      throw error instanceof HttpError ? rpcError('FAILED_PRECONDITION', 'DELIVERY_REFUSED', error.message) : error;
+      if (!(error instanceof HttpError)) throw error;
+      const { status, code } = error.problem;
+      webhooks.noteRefusal({ scheduleId, status, code, delivery });
+      throw rpcError('FAILED_PRECONDITION', 'DELIVERY_REFUSED', error.message);
     }
   }
 }

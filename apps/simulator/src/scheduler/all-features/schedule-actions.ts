@@ -53,6 +53,8 @@ export const SCHEDULE_ACTIONS: readonly Action[] = [
   async ({ api, random, wait }) => {
     const scheduleId = random.pick(SCHEDULES);
     await api.call('PauseSchedule', { scheduleId, reason: 'simulated' });
+    for (const key of WEBHOOK_KEYS)
+      await api.post({ scheduleId, headers: { authorization: `Bearer ${key}` }, body: '{}' });
     await wait(random.between(0, 2_000));
     await api.call('ResumeSchedule', { scheduleId });
   },
