@@ -1,9 +1,8 @@
 # docs/operating/kubernetes.md explains how to build the images, and how to install and operate the chart.
 
-# For the `condition` of a parent chart.
-enabled: true
+# A parent chart may set `enabled` for its `condition`. A default here would override the parent's other conditions and tags.
 
-# The name of the application in labels and names. By default `synod`, or the alias that a parent chart gives this chart.
+# Replaces `synod` in names and labels, which keeps two copies in one parent chart apart. Never change it after installing.
 nameOverride: ''
 # The start of all names, at most 35 characters. By default it is derived from the name of the release.
 fullnameOverride: ''
@@ -11,12 +10,11 @@ clusterDomain: cluster.local
 
 image:
   # Where you pushed the images, such as REGISTRY/team. Leave it empty for images that are loaded onto the nodes.
-  # By default, `global.imageRegistry`.
   registry: ''
   # By default, the version of the chart's application. Quote it, because YAML reads 1.10 as 1.1.
   tag: ''
   pullPolicy: IfNotPresent
-  # For example: [{ name: registry-login }]. By default, `global.imagePullSecrets`.
+  # For example: [{ name: registry-login }]
   pullSecrets: []
 
 coordinators:
@@ -81,8 +79,8 @@ agents:
 
 service:
   type: ClusterIP
-  # Use `SingleStack` for a load balancer that can't serve both IPv4 and IPv6 in a dual-stack cluster.
-  ipFamilyPolicy: PreferDualStack
+  # `PreferDualStack` gives the Service both an IPv4 and an IPv6 address. By default, it has the cluster's primary family.
+  ipFamilyPolicy: ''
   annotations: {}
 
 tls:

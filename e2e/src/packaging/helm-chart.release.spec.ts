@@ -11,6 +11,7 @@ const MONITORED = 'serviceMonitor.enabled=true,serviceMonitor.tokenSecret=metric
 const SCALED = 'agents.autoscaling.enabled=true,agents.autoscaling.prometheusUrl=http://prometheus:9090';
 const CUSTOMIZED = [
   'image.registry=team,image.pullSecrets[0].name=login,service.type=NodePort,service.annotations.a=b',
+  'service.ipFamilyPolicy=PreferDualStack',
   'coordinators.replicas=5,coordinators.antiAffinity=required,coordinators.storage.className=fast',
   ...['coordinators', 'agents'].flatMap((component) =>
     [
@@ -69,7 +70,7 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
       name: 'synod',
       version: '*',
       alias,
-      condition: `${alias}.enabled`,
+      condition: `${alias}.enabled,global.enabled`,
     }));
     const chart = { apiVersion: 'v2', name: 'parent', version: '1.0.0', dependencies };
     writeFileSync(join(directory, 'Chart.yaml'), JSON.stringify(chart));
@@ -172,22 +173,32 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     expect(await dryRun(stdout)).toMatchObject({ status: 0 });
   });
 
-  it('a parent chart enables and disables it, and passes global values', async () => {
-    const parent = parentChart('synod');
-    const global = 'global: { imageRegistry: team, imagePullSecrets: [login], other: 1 }';
-    const { stdout } = await templateWith(`{ synod: { enabled: true }, ${global} }`, parent);
-    expect(stdout).toContain('image: "team/synod-coordinator:');
-    expect(stdout).toContain('- name: "login"');
+  it('a parent chart enables it, and its global values change no image', async () => {
+    const values = '{ synod: { enabled: true }, global: { imageRegistry: mirror } }';
+    const { stdout } = await templateWith(values, parentChart('synod'));
+    expect(stdout).toContain('image: "synod-coordinator:');
     expect(await dryRun(stdout)).toMatchObject({ status: 0 });
+  });
 
-    const disabled = await templateWith('synod: { enabled: false }', parent);
+  it.each(['synod', 'global'])('a parent chart disables it with %s.enabled', async (key) => {
+    const disabled = await templateWith(`${key}: { enabled: false }`, parentChart('synod'));
     expect(disabled.status).toBe(0);
     expect(disabled.stdout).not.toContain('kind:');
   });
 
-  it('two aliases in one parent chart share no name and no selector', async () => {
-    const { stdout } = await templateWith('{}', parentChart('jobs', 'nightly_Jobs'));
-    const result = await dryRun(stdout);
+  it('an alias changes no name and no selector, so an installed cluster keeps its volumes', async () => {
+    const render = async (alias: string) =>
+      (await templateWith('{}', parentChart(alias))).stdout.replace(/(# Source|helm\.sh\/chart): .*/g, '');
+    const aliased = await render('jobs');
+    expect(aliased).toContain('name: shop-synod-coordinator');
+    expect(aliased).toBe(await render('synod'));
+  });
+
+  it('two aliases in one parent chart need nameOverride, and then share no name and no selector', async () => {
+    const parent = parentChart('jobs', 'nightly');
+    expect((await templateWith('{}', parent)).stderr).toContain('set nameOverride');
+
+    const result = await dryRun((await templateWith('nightly: { nameOverride: nightly }', parent)).stdout);
     expect(result).toMatchObject({ status: 0 });
     const objects = result.stdout.split(/^(?=\{)/m).map((text) => JSON.parse(text) as Rendered);
     expect(new Set(objects.map(({ kind, metadata }) => `${kind}/${metadata.name}`)).size).toBe(objects.length);
@@ -196,16 +207,10 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     expect(selectors[0]).not.toEqual(selectors[1]);
   });
 
-  it('refuses to rename the coordinators that an earlier chart installed under an alias', async () => {
-    const parent = parentChart('earlier');
-    const formerNames = 'earlier: { nameOverride: synod }';
-    const { stdout } = await templateWith(formerNames, parent, '-s=charts/earlier/templates/coordinators.yaml');
-    expect(await plane.run('kubectl', ['create', '-f=-'], stdout)).toMatchObject({ status: 0 });
-    try {
-      expect((await templateWith('{}', parent, '--dry-run=server')).stderr).toContain('earlier.nameOverride=synod');
-    } finally {
-      await plane.run('kubectl', ['delete', '-f=-'], stdout);
-    }
+  it('shows the number that YAML has made of an unquoted tag', async () => {
+    const { stdout } = await templateWith('image: { tag: 12.0 }');
+    expect(stdout).toContain('# image.tag was read as the number 12.');
+    expect(await dryRun(stdout)).toMatchObject({ status: 0 });
   });
 
   it.each([
@@ -239,7 +244,7 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
     const agents = (await accepted(settings)).find(({ kind }) => kind === 'Deployment');
     expect(agents?.spec.template?.spec.containers[0]).toMatchObject({
       resources: { limits: { memory: limit } },
-      args: expect.arrayContaining(['--max-memory-percent=90']) as unknown,
+      env: expect.arrayContaining([{ name: 'SYNOD_MAX_MEMORY_PERCENT', value: '90' }]) as unknown,
     });
   });
 

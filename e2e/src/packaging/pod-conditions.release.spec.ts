@@ -119,7 +119,7 @@ const parentGroup = `/sys/fs/cgroup/memory${ownGroup}`;
       await untilPasses('the large job to fail', async () => {
         expect(await attemptsOf(large)).toMatchObject([{ state: 'failed' }]);
       });
-      expect(await synod('job', 'show', large)).toContain('out of memory');
+      await expect(synod('job', 'wait', large)).rejects.toThrow('was ended by SIGKILL: out of memory');
 
       writeFileSync(gate, '');
       await synod('job', 'wait', neighbour);

@@ -41,7 +41,11 @@ function outcomeOf(job: Job): JobOutcome {
     const line = neverRan ? `job ${job.jobId}${why}` : undefined;
     if (last.exitCode !== undefined) return { status: last.exitCode || EXIT.failure, line };
     const signal = signalNumber(last.signal);
-    if (signal !== undefined) return { status: 128 + signal, line: `job ${job.jobId} was ended by ${last.signal}` };
+    if (signal !== undefined) {
+      // The worker's message only repeats the signal, unless the worker knows the cause, such as a lack of memory.
+      const cause = last.message.includes(last.signal) ? '' : why;
+      return { status: 128 + signal, line: `job ${job.jobId} was ended by ${last.signal}${cause}` };
+    }
   }
   if (job.state === 'cancelled') {
     const reason = job.cancelReason === '' ? '' : `: ${job.cancelReason}`;

@@ -34,9 +34,9 @@ class Worker {
     this.commands.delete(key);
   }
 
-  async passTime(): Promise<void> {
+  async passTime(stepMs = 500): Promise<void> {
     for (let round = 0; round < 3; round += 1) {
-      this.clock.advance(500);
+      this.clock.advance(stepMs);
       await settled();
     }
   }
@@ -56,7 +56,7 @@ describe('the memory monitor', () => {
 
     worker.end('large');
     worker.run('next', 600);
-    await worker.passTime();
+    await worker.passTime(10);
     expect(worker.killed).toEqual(['large', 'next']);
   });
 

@@ -22,7 +22,7 @@ const MIB = 2 ** 20;
 const FASTEST_GROWTH_BYTES_PER_MS = 4 * MIB;
 const MIN_DELAY_MS = 10;
 const MAX_DELAY_MS = 500;
-/** The pause after the commands were measured. It also lets the kernel free the memory of a killed command. */
+/** The pause after the commands were measured and none was killed, because measuring is slow. */
 const PAUSE_MS = 100;
 /**
  * If all commands together use less than this share of the limit, something else fills the memory, such as files in a
@@ -54,21 +54,29 @@ export class MemoryMonitor {
       this.#checkAfter(Math.min(MAX_DELAY_MS, Math.max(MIN_DELAY_MS, roomBytes / FASTEST_GROWTH_BYTES_PER_MS)));
       return;
     }
-    void this.#killLargest(limitBytes)
-      .catch((error: unknown) => log.warn({ error: messageOf(error) }, 'the memory of the commands could not be read'))
-      .then(() => this.#checkAfter(PAUSE_MS));
+    this.#killLargest(limitBytes).then(
+      // Other commands may have kept growing while the killed one was ending.
+      (hasKilled) => this.#checkAfter(hasKilled ? MIN_DELAY_MS : PAUSE_MS),
+      (error: unknown) => {
+        log.warn({ error: messageOf(error) }, 'the memory of the commands could not be read');
+        this.#checkAfter(PAUSE_MS);
+      },
+    );
   }
 
   #checkAfter(delayMs: number): void {
     this.modules.timers.after(delayMs, () => this.#check());
   }
 
-  /** Kills the command that uses the most memory beyond its reservation, and resolves when its attempt has ended. */
-  async #killLargest(limitBytes: number): Promise<void> {
+  /**
+   * Kills the command that uses the most memory beyond its reservation. Resolves with true when its attempt has ended,
+   * or with false if killing a command would not help.
+   */
+  async #killLargest(limitBytes: number): Promise<boolean> {
     const commands = this.modules.measure();
     const totalBytes = commands.reduce((sum, { usedBytes }) => sum + usedBytes, 0);
     const [largest] = commands.toSorted((a, b) => excessBytes(b) - excessBytes(a));
-    if (largest === undefined || totalBytes < limitBytes * MIN_COMMANDS_SHARE) return;
+    if (largest === undefined || totalBytes < limitBytes * MIN_COMMANDS_SHARE) return false;
     const { attempt, usedBytes } = largest;
     const message =
       `out of memory: it used ${Math.round(usedBytes / MIB)} MiB when its worker passed ${this.maxPercent}% of ` +
@@ -76,6 +84,7 @@ export class MemoryMonitor {
     attempt.stop({ outcome: 'failed', message, immediate: true });
     this.modules.log.warn({ key: attempt.order.key, usedBytes, limitBytes }, 'memory is short: a command was killed');
     await attempt.untilEnded;
+    return true;
   }
 }
 

@@ -1,6 +1,6 @@
-{{/* Helm replaces the chart's name by its alias, which keeps two copies in one parent chart apart. */}}
+{{/* An alias changes `.Chart.Name`, which is not used here: under new names, coordinators would get empty volumes. */}}
 {{- define "synod.application" -}}
-{{- .Values.nameOverride | default (.Chart.Name | lower | replace "_" "-") -}}
+{{- .Values.nameOverride | default "synod" -}}
 {{- end }}
 
 {{/* The start of all names. It is short enough for a coordinator's id, which is its pod's name plus a suffix. */}}
@@ -41,7 +41,7 @@ float is accepted only if it is whole, too large for a major version, and small 
 {{- $tag := .Values.image.tag -}}
 {{- if kindIs "float64" $tag -}}
 {{- if or (ne $tag (floor $tag)) (lt $tag 10.0) (ge $tag 1e15) -}}
-{{- fail (printf "image.tag was read as the number %v, which may not be what you wrote: put it in quotes" $tag) -}}
+{{- fail (printf "image.tag was read as the number %v, which may not be what you wrote: put it in quotes, or use --set-string" $tag) -}}
 {{- end -}}
 {{- int64 $tag -}}
 {{- else if or (kindIs "invalid" $tag) (eq (toString $tag) "") -}}
@@ -51,16 +51,25 @@ float is accepted only if it is whole, too large for a major version, and small 
 {{- end -}}
 {{- end }}
 
+{{/* Templates can't see how a number was written, so they can only show what it has become. */}}
+{{- define "synod.tagWarning" -}}
+{{- if kindIs "float64" .Values.image.tag -}}
+image.tag was read as the number {{ include "synod.imageTag" . }}. If you wrote it differently, as in 12.0 or 0123, put it in quotes.
+{{- end -}}
+{{- end }}
+
 {{/* Takes the root context and the image's name, as a list. A name that has a tag or a digest is used as it is. */}}
 {{- define "synod.image" -}}
 {{- $root := first . -}}
 {{- $image := last . -}}
 {{- if not (contains ":" (base $image)) -}}
 {{- $image = printf "%s:%s" $image (include "synod.imageTag" $root) -}}
-{{- $registry := $root.Values.image.registry | default ($root.Values.global).imageRegistry | default "" -}}
-{{- $image = list (trimSuffix "/" $registry) $image | compact | join "/" -}}
+{{- $image = list (trimSuffix "/" $root.Values.image.registry) $image | compact | join "/" -}}
 {{- end -}}
 image: {{ $image | quote }}
+{{- with include "synod.tagWarning" $root }}
+# {{ . }}
+{{- end }}
 imagePullPolicy: {{ $root.Values.image.pullPolicy }}
 {{- end }}
 
@@ -83,11 +92,8 @@ imagePullPolicy: {{ $root.Values.image.pullPolicy }}
 {{- $values := last . -}}
 # Links to a Service called synod would be variables that start with SYNOD_, as Synod's options do.
 enableServiceLinks: false
-{{- with (first .).Values.image.pullSecrets | default ((first .).Values.global).imagePullSecrets }}
-imagePullSecrets:
-  {{- range . }}
-  - name: {{ if kindIs "map" . }}{{ quote .name }}{{ else }}{{ quote . }}{{ end }}
-  {{- end }}
+{{- with (first .).Values.image.pullSecrets }}
+imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- with $values.nodeSelector }}
 nodeSelector: {{- toYaml . | nindent 2 }}

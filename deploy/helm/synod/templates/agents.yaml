@@ -44,7 +44,6 @@ spec:
           {{- include "synod.image" (list . $values.image) | nindent 10 }}
           args:
             - --capacity={{ $values.capacity }}
-            - --max-memory-percent={{ $values.maxMemoryPercent | default 90 }}
             - --on-stop=drain
             - --stop-timeout={{ $values.drainSeconds }}s
             {{- range $values.extraArgs }}
@@ -57,6 +56,9 @@ spec:
                 configMapKeyRef:
                   name: {{ $name }}-members
                   key: addresses
+            # An image that extends an older agent ignores this variable, but would refuse the flag.
+            - name: SYNOD_MAX_MEMORY_PERCENT
+              value: {{ $values.maxMemoryPercent | default 90 | quote }}
             {{- with $values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}

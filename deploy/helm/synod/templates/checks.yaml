@@ -2,13 +2,12 @@
 {{- fail (printf "enabled=false works only through a parent chart: give its dependency `condition: %s.enabled`" .Chart.Name) }}
 {{- end }}
 
-{{- /* Earlier charts ignored their alias. Under new names, the coordinators would found an empty cluster. */}}
-{{- if and (ne .Chart.Name "synod") (not .Values.nameOverride) }}
-{{- $withoutAlias := dict "Release" .Release "Chart" (dict "Name" "synod") "Values" .Values }}
-{{- $name := printf "%s-coordinator" (include "synod.name" $withoutAlias) }}
-{{- $labels := lookup "apps/v1" "StatefulSet" .Release.Namespace $name | dig "metadata" "labels" dict }}
-{{- $isOwn := regexMatch (printf "^%s-[0-9]+[.]" .Chart.Name) (get $labels "helm.sh/chart") }}
-{{- if and $isOwn (eq (get $labels "app.kubernetes.io/name") "synod") }}
-{{- fail (printf "%s was installed before aliases became part of names: set %s.nameOverride=synod to keep it" $name .Chart.Name) }}
+{{- /* Copies of this chart in one parent chart share only `.Release`, so each copy records its name there. */}}
+{{- if kindIs "map" .Release }}
+{{- $name := include "synod.name" . }}
+{{- $key := printf "synod/%s" $name }}
+{{- with get .Release $key }}
+{{- fail (printf "%s and %s would both be named %s: set nameOverride for the one that is not installed yet" . $.Chart.Name $name) }}
 {{- end }}
+{{- $_ := set .Release $key .Chart.Name }}
 {{- end }}

@@ -26,7 +26,9 @@ metadata:
   {{- end }}
 spec:
   type: {{ .Values.service.type }}
-  ipFamilyPolicy: {{ .Values.service.ipFamilyPolicy | default "PreferDualStack" }}
+  {{- with .Values.service.ipFamilyPolicy }}
+  ipFamilyPolicy: {{ . }}
+  {{- end }}
   selector: {{- include "synod.selector" (list . "coordinator") | nindent 4 }}
   ports:
     - { name: grpc, port: 7401, targetPort: grpc, appProtocol: tcp }

@@ -25,6 +25,10 @@ describe('a restarted coordinator', () => {
     expect(after(...firstRound, follower(6_010, 6_050)).hasCaughtUp).toBe(true);
   });
 
+  it('does not wait for a slot that no member has any more', () => {
+    expect(after(follower(10, 500), follower(20, 20)).hasCaughtUp).toBe(true);
+  });
+
   it('stays caught up when it falls behind later', () => {
     expect(after(follower(10, 10), follower(10, 9_000)).hasCaughtUp).toBe(true);
   });

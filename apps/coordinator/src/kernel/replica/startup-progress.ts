@@ -34,7 +34,8 @@ export class StartupProgress {
     if (!leads && leaderStatus === undefined) return;
 
     const latestSlot = Math.max(replica.highestKnownChosenSlot, leaderStatus?.chosenThroughSlot ?? 0);
-    this.targetSlot ??= latestSlot;
+    // The latest slot falls if the member that reported it returns with an old copy of its disk.
+    this.targetSlot = Math.min(this.targetSlot ?? latestSlot, latestSlot);
     if (appliedSlot < this.targetSlot) return;
     this.isDone = latestSlot - appliedSlot <= CAUGHT_UP_SLOTS;
     this.targetSlot = latestSlot;
