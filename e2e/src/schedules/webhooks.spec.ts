@@ -173,6 +173,11 @@ describe('webhooks (3 coordinators with TLS, tokens and a listener for webhooks,
     await Promise.all([leader, second].map((id) => cluster.startCoordinator(id)));
     expect(await deliverPatiently(leader, 'once', 'the push')).toEqual({ status: 202, jobId, replayed: true });
     expect(await jobsOf('once')).toEqual([jobId]);
+    await until('the delivery that came without a leader is listed', async () => {
+      const { webhookRefusals } = await cluster.client.schedules.get('once');
+      const missedId = sha256('the push').slice(0, 8);
+      return webhookRefusals?.deliveries.find(({ status, deliveryId }) => status === 503 && deliveryId === missedId);
+    });
   });
 });
 

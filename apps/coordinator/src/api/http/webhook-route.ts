@@ -45,6 +45,8 @@ export interface WebhookReceiver {
   readonly ready: () => Promise<void>;
   /** Rejects with the error that the sender should get. */
   readonly receive: (request: WebhookRequest) => Promise<WebhookReceipt>;
+  /** Only verifies a request that is refused because `ready` has failed, so that the refusal can be listed. */
+  readonly identify: (request: WebhookRequest) => Promise<void>;
   /** Counts an answered request for the metrics. */
   readonly count: (outcome: string) => void;
   /** Makes a refusal visible on its schedule. */
@@ -73,6 +75,13 @@ export function addWebhookRoute(app: FastifyInstance, modules: WebhookRouteModul
     if (modules.starting()) return;
     webhooks.noteRefusal({ scheduleId: scheduleIdOf(request), status, code, delivery: verified.get(request) });
   };
+  const toWebhookRequest = (request: FastifyRequest): WebhookRequest => ({
+    scheduleId: scheduleIdOf(request),
+    header: (name) => String(request.headers[name] ?? ''),
+    body: bodyOf(request),
+    address: (request.socket.remoteAddress ?? '').replace(/^::ffff:/, ''),
+    onVerified: (delivery) => verified.set(request, delivery),
+  });
   // A plugin has its own body parsers and error handler.
   void app.register(async (scope) => {
     scope.removeAllContentTypeParsers();
@@ -90,18 +99,17 @@ export function addWebhookRoute(app: FastifyInstance, modules: WebhookRouteModul
       method: 'POST',
       url: WEBHOOK_URL,
       config: { path: WEBHOOK_PATH },
-      onRequest: async () => {
+      onRequest: async (request) => {
         if (modules.starting()) throw stillStarting();
-        await webhooks.ready();
+        try {
+          await webhooks.ready();
+        } catch (error) {
+          await webhooks.identify(toWebhookRequest(request));
+          throw error;
+        }
       },
       handler: async (request, reply) => {
-        const receipt = await webhooks.receive({
-          scheduleId: scheduleIdOf(request),
-          header: (name) => String(request.headers[name] ?? ''),
-          body: bodyOf(request),
-          address: (request.socket.remoteAddress ?? '').replace(/^::ffff:/, ''),
-          onVerified: (delivery) => verified.set(request, delivery),
-        });
+        const receipt = await webhooks.receive(toWebhookRequest(request));
         webhooks.count(outcomeOf(receipt));
         if ('skipped' in receipt) noteRefusal(request, 200, receipt.code);
         return reply

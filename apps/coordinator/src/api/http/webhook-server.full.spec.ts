@@ -23,6 +23,7 @@ beforeEach(async () => {
     webhooks: {
       ready: () => Promise.resolve(),
       receive: () => Promise.resolve({ ping: true }),
+      identify: () => Promise.resolve(),
       count: () => undefined,
       noteRefusal: () => undefined,
     },

@@ -14,7 +14,7 @@ import { DeliveryRates } from './delivery-rates.js';
 import { gatherRefusals } from './gather-refusals.js';
 import type { GatherModules } from './gather-refusals.js';
 import { LocalRefusals } from './local-refusals.js';
-import { awaitCurrentKeys, receiveDelivery } from './receive-delivery.js';
+import { awaitCurrentKeys, identifyDelivery, receiveDelivery } from './receive-delivery.js';
 import { RefusalRecorder } from './refusal-recorder.js';
 import { DEFAULT_WEBHOOK_RATE } from './webhook-options.js';
 
@@ -40,6 +40,7 @@ export function webhooksFeature(kernel: Kernel, options: WebhooksOptions) {
   const receiver: WebhookReceiver = {
     ready: () => awaitCurrentKeys(modules),
     receive: (request) => receiveDelivery(modules, request),
+    identify: (request) => identifyDelivery(modules, request),
     count: (outcome) => deliveries?.add(1, { outcome }),
     noteRefusal: (refusal) => local.note(refusal),
   };

@@ -7,6 +7,7 @@ import type { ReadGate } from '../../kernel/leadership/read-gate.js';
 import { datesOf } from '../schedules/index.js';
 import type { DeliveryRates } from './delivery-rates.js';
 import { readBody } from './read-body.js';
+import type { ReadBody } from './read-body.js';
 import { isFromGitlab, isPing, namesOf, readDelivery } from './read-delivery.js';
 import { keepsChanging, skipped, tooFast, tooLarge, untimely, unverified } from './refusals.js';
 import { createVerifier, isAuthentic, isTimely } from './verify.js';
@@ -41,15 +42,12 @@ export async function receiveDelivery(modules: DeliveryModules, request: Webhook
   const { view, propose, clock, rates } = modules;
   const { scheduleId, address, header } = request;
   const arrivedAtMs = clock.wallMs();
-  const currentKeys = () => validKeys(view.schedule(scheduleId), clock.wallMs());
-  const { bytes: body, sizeBytes, overflow } = await readBody(request, () => createVerifier(header, currentKeys()));
-  if (overflow !== undefined) {
-    const verify = currentKeys()?.verify;
-    if (overflow.finish() && verify !== undefined && isTimely(header, verify, arrivedAtMs)) {
-      request.onVerified?.({ ...namesOf(header, body, verify), sizeBytes });
-    }
+  const read = await readBodyOf(modules, request);
+  if (read.overflow !== undefined) {
+    reportIfVerified(modules, request, read, arrivedAtMs);
     throw tooLarge();
   }
+  const { bytes: body, sizeBytes } = read;
   for (let tries = 0; tries < MAX_TRIES; tries += 1) {
     const nowMs = clock.wallMs();
     const schedule = view.schedule(scheduleId);
@@ -84,6 +82,29 @@ export async function receiveDelivery(modules: DeliveryModules, request: Webhook
     return { jobId, replayed };
   }
   throw keepsChanging();
+}
+
+/** Verifies a request that is refused in any case, with the keys that this coordinator knows, which may be outdated. */
+export async function identifyDelivery(modules: DeliveryModules, request: WebhookRequest): Promise<void> {
+  const arrivedAtMs = modules.clock.wallMs();
+  reportIfVerified(modules, request, await readBodyOf(modules, request), arrivedAtMs);
+}
+
+function readBodyOf({ view, clock }: DeliveryModules, request: WebhookRequest): Promise<ReadBody> {
+  const { scheduleId, header } = request;
+  return readBody(request, () => createVerifier(header, validKeys(view.schedule(scheduleId), clock.wallMs())));
+}
+
+function reportIfVerified(
+  { view, clock }: DeliveryModules,
+  { scheduleId, header, onVerified }: WebhookRequest,
+  { bytes: body, sizeBytes, overflow }: ReadBody,
+  arrivedAtMs: number,
+): void {
+  const keys = validKeys(view.schedule(scheduleId), clock.wallMs());
+  const hasKey = overflow === undefined ? isAuthentic({ header, body }, keys) : overflow.finish();
+  if (!hasKey || keys === undefined || !isTimely(header, keys.verify, arrivedAtMs)) return;
+  onVerified?.({ ...namesOf(header, body, keys.verify), sizeBytes });
 }
 
 /** Acknowledges a deliberate skip if the webhook or the sender calls for that, and otherwise throws the refusal. */
