@@ -62,6 +62,16 @@ describe('a request through a proxy', () => {
     await expect(response).rejects.toMatchObject({ code, message: expect.stringContaining(proxy.origin) as string });
   });
 
+  it('fails if the destination of a tunnel switches to another protocol', async () => {
+    const response = send('http://a.test', { address: '127.0.0.1' });
+    const { socket } = await nextTunnel();
+    socket.write('HTTP/1.1 200 OK\r\n\r\n');
+    socket.once('data', () =>
+      socket.end('HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: other\r\n\r\n'),
+    );
+    await expect(response).rejects.toThrow('status 101');
+  });
+
   it('closes its connection to a silent proxy when it is aborted', async () => {
     const abort = new AbortController();
     const response = send('https://a.test', { signal: abort.signal });

@@ -39,6 +39,7 @@ function sendInTunnel(
     const agent = new TunnelAgent(proxy, url, options.signal);
     const target = { hostname: address ?? hostOf(url), port: portOf(url), headers: { host: url.host, ...headers } };
     const call = requestFunction(url)(url, { ...options, ...target, agent }, resolve);
+    refuseUpgrade(call, reject);
     call.on('error', reject).end(body);
   });
 }
@@ -64,7 +65,16 @@ function forward(proxy: URL, { url, headers, body, ...options }: ProxiedRequest)
       response.destroy();
       reject(proxyRefusal(proxy, url.host, PROXY_AUTHENTICATION_REQUIRED));
     });
+    refuseUpgrade(call, reject);
     call.end(body);
+  });
+}
+
+/** Fails a request that is answered with status 101. Node reports neither a response nor an error for that status. */
+export function refuseUpgrade(call: ClientRequest, reject: (error: Error) => void): void {
+  call.once('upgrade', (_response, socket) => {
+    socket.destroy();
+    reject(new Error('the server switched to another protocol (status 101)'));
   });
 }
 

@@ -2,7 +2,7 @@ import { lookup, type LookupAddress } from 'node:dns';
 import { request as requestPlain, type ClientRequest, type IncomingMessage } from 'node:http';
 import { request as requestSecure } from 'node:https';
 import { isIP, type LookupFunction } from 'node:net';
-import { hostOf, proxyFor, requestThrough } from '@synod/outbound';
+import { hostOf, proxyFor, refuseUpgrade, requestThrough } from '@synod/outbound';
 import type { HttpRules } from '../guard/guard-protocol.js';
 import { isPrivateAddress, PrivateAddressError } from './addresses.js';
 import { BEHIND_PROXY, checkProxiedDestination } from './proxied-destination.js';
@@ -119,6 +119,7 @@ function sendDirectly<Result>(
       answer = response;
       read({ response, from: response.socket.remoteAddress ?? '' }).then(resolve, reject);
     });
+    refuseUpgrade(call, reject);
     call.end(body);
   });
 }

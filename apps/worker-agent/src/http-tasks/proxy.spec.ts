@@ -108,6 +108,15 @@ describe('an http task or a download through a proxy', () => {
   });
 });
 
+test('a request fails if the server switches to another protocol, with or without a proxy', async () => {
+  const { url } = await startServer((_, response) =>
+    response.writeHead(101, { connection: 'upgrade', upgrade: 'other' }).end(),
+  );
+  for (const rules of [NO_RULES.http, rulesWith(url)]) {
+    expect(await send(url, rules)).toMatchObject({ outcome: 'failed', message: containing('status 101') });
+  }
+});
+
 test('a request that gets no answer mentions a proxy variable that was ignored', async () => {
   const { url } = await startServer((_, response) => response.destroy());
   const rules = { ...NO_RULES.http, proxy: proxySettings(undefined, { HTTP_PROXY: url }) };
