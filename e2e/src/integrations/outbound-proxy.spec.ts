@@ -114,9 +114,9 @@ describeWithProxy('behind tinyproxy, with a login and a private authority (1 coo
     expect((await notify(secureUrl())).text).toContain(`the proxy http://${proxy.address} refused the login`);
   });
 
-  it('a job loses its attempt while the proxy is down, and succeeds when the proxy is back', async () => {
+  it('an at-most-once job loses its attempt while the proxy is down, and succeeds when the proxy is back', async () => {
     await proxy.kill();
-    const { jobId } = await cluster.client.submit({ http: { url: secureUrl() } });
+    const { jobId } = await cluster.client.submit({ http: { url: secureUrl() }, mode: 'atMostOnce' });
     const lost = await until('a lost attempt', async () =>
       (await cluster.client.get(jobId)).attempts.find(({ state }) => state === 'lost'),
     );

@@ -348,8 +348,10 @@ export class WorkerAgent {
 
   guardEnded(key: string, ending: AttemptEnding): void {
     const held = this.#held.get(key);
+    // A worker whose proxy is unusable can still run commands.
+    const isHostFaulty = ending.errorType !== undefined && ending.errorType !== 'notSent' && !ending.passedTrial;
     if (ending.engineProblem !== undefined) this.modules.containers?.failed(ending.engineProblem, ending.failedTrial);
-    else if (ending.errorType !== undefined && !ending.passedTrial) this.modules.health?.failed(ending.message);
+    else if (isHostFaulty) this.modules.health?.failed(ending.message);
     if (held !== undefined) this.#ended(held, ending);
     else this.modules.guard.send({ type: 'forget', keys: [key] });
   }

@@ -193,9 +193,9 @@ export interface AttemptEnding {
 
 /**
  * How a problem with the worker's host ended an attempt. With `notStarted`, the command certainly never ran. With
- * `hostFailed`, it may have run.
+ * `hostFailed`, it may have run. With `notSent`, an HTTP request certainly did not get past the host's proxy.
  */
-export type HostFault = 'notStarted' | 'hostFailed';
+export type HostFault = 'notStarted' | 'hostFailed' | 'notSent';
 
 /** Describes the process that runs an attempt. The same data is stored in the attempt's `started.json` file. */
 export interface AttemptProcess {

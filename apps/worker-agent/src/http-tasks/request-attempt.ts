@@ -89,7 +89,9 @@ export class GuardedRequest implements GuardedWork {
       requests.prepare(this.order);
       timeout = this.#announce(clock.wallMs());
       const outcome = await requests.send(this.order, this.#abort.signal);
-      return this.#ended(this.#stopped() ?? outcome);
+      const stopped = this.#stopped();
+      if (stopped === undefined && outcome.outcome === 'lost') return { ...this.#ended(outcome), errorType: 'notSent' };
+      return this.#ended(stopped ?? outcome);
     } catch (error) {
       const lost = { outcome: 'lost', message: `the guard failed: ${messageOf(error)}`, result: '' } as const;
       return {

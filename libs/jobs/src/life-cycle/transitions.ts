@@ -6,6 +6,7 @@ import type { WaitReason } from '../model/records/wait-reasons.js';
 import {
   CLEAN_RETRIES_LEVEL,
   LOSS_BACK_OFF_LEVEL,
+  UNSENT_REQUESTS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../model/records/feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs } from '../model/records/job-times.js';
@@ -293,7 +294,9 @@ export function loseAttempt(
   const isGivenBack = job.activeAttempt?.prefetched === true && (neverBegun || hasNotStarted);
   if (isDrained) job.drainedAttempts += 1;
   else if (!isGivenBack) job.lostAttempts += 1;
-  const { next, because } = afterLoss(job, isDrained, neverBegun || hasNotStarted);
+  // An HTTP task counts as started while it connects to its proxy, although its destination has received nothing yet.
+  const isUnsent = state.featureLevel >= UNSENT_REQUESTS_LEVEL && end.errorType === 'notSent';
+  const { next, because } = afterLoss(job, isDrained, neverBegun || hasNotStarted || isUnsent);
   const message = because === '' ? end.message : `${end.message}; ${because}`;
   closeActiveAttempt(state, entry, job, { ...end, message }, finishedAtMs ?? entry.timeMs);
   if (next !== 'ready') return finishJob(state, entry, job, next);

@@ -166,6 +166,19 @@ describe('a job that loses one attempt after the other', () => {
     expect(driver.job(jobId).state).toBe(state);
   });
 
+  it.each([
+    [12, 'failed'],
+    [13, 'ready'],
+  ])('and may run at most once, but has never sent its request, is at level %i %s', (level, state) => {
+    const driver = withWorkers();
+    driver.raiseLevel(level);
+    const jobId = driver.submitOne({ mode: 'atMostOnce' });
+    const ref = driver.assign(jobId, 'w1');
+    driver.report('w1', ref, { startedAtMs: 1 });
+    driver.report('w1', ref, { startedAtMs: 1, end: anEnd('lost', { errorType: 'notSent' }) });
+    expect(driver.job(jobId).state).toBe(state);
+  });
+
   it('is known by the workers that lost it', () => {
     const driver = newest();
     const jobId = driver.submitOne();

@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, webhooks for Stripe, refused deliveries on their schedule, and recovery before a slot',
+      'work bounded in bytes, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, and recovery before a slot',
   },
 ];
 
@@ -97,6 +97,9 @@ export const WORKFLOW_CORRECTIONS_LEVEL = 10;
 
 /** The feature level from which handler jobs may be prefetched, like commands. */
 export const HANDLER_PREFETCH_LEVEL = 11;
+
+/** The feature level from which an `atMostOnce` job runs again if its HTTP request did not get past the proxy. */
+export const UNSENT_REQUESTS_LEVEL = 13;
 
 /** The feature level from which a cluster can be frozen by a recovery that left out log entries. */
 export const RECOVERY_HOLD_LEVEL = 13;
