@@ -3,6 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { ExecTaskSpec, JobSpec } from '@synod/client';
 import { dockerMissing, TestDocker } from '../harness/docker.js';
+import { untilRunning } from '../harness/jobs.js';
 import { podmanMissing, TestPodman } from '../harness/podman.js';
 import { BUSYBOX_IMAGE } from '../harness/test-engine.js';
 import { LocalCluster, until } from '../index.js';
@@ -78,8 +79,9 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
   const untilProblem = (name: string) => until(`a problem of ${name}`, () => problemOf(name));
 
   async function expectOneLossThenSuccess(jobId: string): Promise<void> {
-    const { attempts } = await cluster.client.wait(jobId);
+    const { attempts, lostAttempts } = await cluster.client.wait(jobId);
     expect(attempts).toMatchObject([{ state: 'lost', errorType: 'notStarted' }, { state: 'succeeded' }]);
+    expect(lostAttempts).toBe(0);
     expect(await problemOf('w1')).toBeUndefined();
   }
 
@@ -118,6 +120,16 @@ const text = (bytes: Uint8Array | undefined) => Buffer.from(bytes ?? []).toStrin
       expect(await run(worker, { command: 'true', mounts })).toMatchObject({ state: 'failed', attempts: 1 });
       expect(await problemOf(worker)).toBeUndefined();
     });
+  });
+
+  it.each(['kill', 'restart'])('podman %s loses the attempt, and the loss doesn’t count', async (command) => {
+    const script = '[ "$SYNOD_ATTEMPT" != 1 ] || sleep 600';
+    const jobId = await submit('w2', { script }, { maxLostAttempts: 1 });
+    await untilRunning(cluster.client, [jobId]);
+    const container = await podman.run('ps', '--all', '--quiet', `--filter=label=synod.job=${jobId}`);
+    // The command fails if the agent has removed the container before the command is done.
+    await podman.run(command, container).catch(() => undefined);
+    expect((await cluster.client.wait(jobId)).attempts).toMatchObject([{ state: 'lost' }, { state: 'succeeded' }]);
   });
 
   it('nobody, and an image’s own user without an account, can write to their homes', async () => {

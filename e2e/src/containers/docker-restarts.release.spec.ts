@@ -30,32 +30,40 @@ const WAYS = [stopDockerd, killDockerd, stopDockerd, killBoth, stopDockerd] as c
     return job;
   }
 
-  const untilLost = ({ jobId }: HeldJob) =>
-    until('the loss', async () => (await jobs.cluster.client.get(jobId)).attempts[0]?.state === 'lost' || undefined);
+  /** Resolves with the number of the job's running attempt, once that is higher than `earlier`. */
+  const untilRunsAfter = ({ jobId }: HeldJob, earlier: number) =>
+    until('the next attempt', async () => {
+      const last = (await jobs.cluster.client.get(jobId)).attempts.at(-1);
+      return last?.state === 'running' && last.attempt > earlier ? last.attempt : undefined;
+    });
 
   it(`in ${restarts} restarts, no job succeeds half done or fails for good`, async () => {
-    const all: HeldJob[] = [];
+    const long = await jobs.runEachKind();
+    const all = [...long];
+    let attempts = long.map(() => 1);
     for (let restart = 0; restart < restarts; restart++) {
-      const running = await jobs.runEachKind();
       const first = await submitShort();
       await until('a short job to start', () => first.hasStarted || undefined);
-      all.push(...running, first, await submitShort());
+      all.push(first, await submitShort());
       await WAYS[restart % WAYS.length]?.(jobs.docker);
       await jobs.docker.startDaemons();
-      await Promise.all(running.map(untilLost));
-      for (const job of running) job.finish();
+      attempts = await Promise.all(long.map((job, at) => untilRunsAfter(job, attempts[at] ?? 0)));
     }
+    for (const job of long) job.finish();
 
-    const ends = await Promise.all(all.map((job) => jobs.endOf(job)));
-    for (const end of ends) {
-      expect(end).toMatchObject({
-        state: 'succeeded',
-        completed: expect.arrayContaining([end.attempts.length]) as unknown,
-      });
+    let lost = 0;
+    let counted = 0;
+    for (const job of all) {
+      const end = await jobs.cluster.client.wait(job.jobId);
+      expect(end.state).toBe('succeeded');
+      expect(job.completedAttempts).toContain(end.attempts.at(-1)?.attempt);
+      if (long.includes(job)) expect(end.drainedAttempts).toBeGreaterThanOrEqual(restarts);
+      lost += end.drainedAttempts + end.lostAttempts;
+      counted += end.lostAttempts;
     }
-    const lost = ends.flatMap(({ attempts }) => attempts).filter((state) => state === 'lost').length;
-    const twice = ends.filter(({ completed }) => completed.length > 1).length;
-    process.stderr.write(`${setup}: ${ends.length} jobs succeeded, ${lost} attempts lost, ${twice} completed twice\n`);
+    const twice = all.filter((job) => job.completedAttempts.length > 1).length;
+    const figures = `${all.length} jobs succeeded, ${lost} attempts lost, ${counted} counted, ${twice} completed twice`;
+    process.stderr.write(`${setup}: ${figures}\n`);
   }, 600_000);
 
   it('a job runs on while containerd alone is killed and started again', async () => {

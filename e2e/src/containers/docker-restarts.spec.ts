@@ -66,8 +66,8 @@ const RAN_AGAIN = { state: 'succeeded', attempts: ['lost', 'succeeded'], complet
     expect(await jobs.endOf(job)).toEqual({ state: 'succeeded', attempts: ['succeeded'], completed: [1] });
   });
 
-  it('docker stop loses the attempt, but a job’s own status 137 fails it', async () => {
-    const [stopped, own] = await Promise.all([jobs.run("trap 'exit 0' TERM"), jobs.run()]);
+  it('docker stop loses the attempt without counting it, but a job’s own status 137 fails it', async () => {
+    const [stopped, own] = await Promise.all([jobs.run("trap 'exit 0' TERM", { maxLostAttempts: 1 }), jobs.run()]);
     own.finish(137);
     await docker.run('stop', '--time=60', await containerOf(stopped));
     await untilLost(stopped);

@@ -94,6 +94,7 @@ function readReport(wire: WireAttemptReport, prefix: string, violations: Violati
     end: wire.end ? readEnd(wire.end, prefix, violations) : undefined,
     // A malformed digest is left out, because refusing the report would lose the attempt's outcome.
     ...(isImageDigest(wire.imageDigest) ? { imageDigest: wire.imageDigest } : {}),
+    ...(wire.causedByHost ? { causedByHost: true } : {}),
   };
 }
 

@@ -63,6 +63,7 @@ export {
   MEMBERS_CHANGE_LEVEL,
   RECOVERY_HOLD_LEVEL,
   MEMORY_LIMITS_LEVEL,
+  HOST_LOSSES_LEVEL,
   SHARING_LEVEL,
   STAGING_LEVEL,
 } from './model/records/feature-levels.js';

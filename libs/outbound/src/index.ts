@@ -1,5 +1,5 @@
 export { hostOf } from './host-list.js';
-export { proxyLogins } from './logins.js';
+export { proxyLogins, proxyLoginsIn } from './logins.js';
 export { PROXY_OPTIONS, proxySettings } from './options.js';
 export { ProxyError } from './proxy-error.js';
 export { refuseUpgrade, requestThrough } from './request.js';

@@ -42,7 +42,7 @@ export function endReport(ref: AttemptRef, ending: AttemptEnding, tails: Tails):
     stderrTail: ending.tails?.stderr ?? tails.stderrTail,
   };
   const report = { ...ref, startedAtMs: ending.startedAtMs ?? undefined, finishedAtMs: ending.finishedAtMs, end };
-  return withDigest(report, ending.imageDigest);
+  return withDigest(ending.causedByHost ? { ...report, causedByHost: true } : report, ending.imageDigest);
 }
 
 function withDigest(report: AttemptReport, imageDigest: string | undefined): AttemptReport {

@@ -81,7 +81,7 @@ export function heldAttempt(
 export function endingWithoutGuard(
   outcome: AttemptEnding['outcome'],
   message: string,
-  facts: Pick<AttemptEnding, 'startedAtMs' | 'finishedAtMs' | 'errorType'>,
+  facts: Pick<AttemptEnding, 'startedAtMs' | 'finishedAtMs' | 'errorType' | 'causedByHost'>,
 ): AttemptEnding {
   return { outcome, message, exitCode: null, signal: '', ...facts };
 }

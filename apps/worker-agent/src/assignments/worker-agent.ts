@@ -101,6 +101,9 @@ export const MAX_PREFETCH_WAIT_MS = 500;
 const GIVEN_BACK = 'given back before it started, because the worker stayed full';
 const OLD_GUARD = 'its guard is of an older release';
 
+const NOT_STARTED = { errorType: 'notStarted' } as const;
+const HOST_CANNOT_START = { ...NOT_STARTED, causedByHost: true } as const;
+
 const CANCELLED: StopOrder = { outcome: 'cancelled', message: 'cancelled', immediate: false };
 const TERMINATED: StopOrder = { outcome: 'cancelled', message: 'cancelled without grace', immediate: true };
 const OUTDATED: StopOrder = { outcome: 'lost', message: 'no longer current', immediate: true };
@@ -258,7 +261,7 @@ export class WorkerAgent {
     if (!batch.some((held) => held.prefetched && this.#waiting.has(held))) return;
     const prefetched = [...this.#waiting].filter((held) => held.prefetched);
     for (const held of prefetched) this.#waiting.delete(held);
-    for (const held of prefetched) this.#endWithoutGuard(held, 'lost', GIVEN_BACK, 'notStarted');
+    for (const held of prefetched) this.#endWithoutGuard(held, 'lost', GIVEN_BACK, NOT_STARTED);
   }
 
   /** Cancels attempts. Those also listed in `withoutGrace` are killed at once. */
@@ -465,8 +468,7 @@ export class WorkerAgent {
   #giveBackWaiting(problem: string): void {
     const waiting = [...this.#waiting];
     this.#waiting.clear();
-    for (const held of waiting)
-      this.#endWithoutGuard(held, 'lost', `the host can't run jobs: ${problem}`, 'notStarted');
+    for (const held of waiting) this.#endWithoutGuard(held, 'lost', `the host can't run jobs: ${problem}`, NOT_STARTED);
   }
 
   #mayStart({ leaseMs }: HeldAttempt, nowMs: number): boolean {
@@ -483,7 +485,7 @@ export class WorkerAgent {
   #order(held: HeldAttempt, spec: AssignedSpec): void {
     const { task } = spec;
     const engineProblem = this.#engineProblem(spec);
-    if (engineProblem !== undefined) return this.#endWithoutGuard(held, 'lost', engineProblem, 'notStarted');
+    if (engineProblem !== undefined) return this.#endWithoutGuard(held, 'lost', engineProblem, HOST_CANNOT_START);
     if (!held.prepared && needsPreparation(task)) {
       // The attempt now takes its share of the capacity, so it is not given back however long its files take.
       held.prefetched = false;
@@ -548,10 +550,9 @@ export class WorkerAgent {
     held: HeldAttempt,
     outcome: AttemptEnding['outcome'],
     message: string,
-    errorType?: AttemptEnding['errorType'],
+    why: Pick<AttemptEnding, 'errorType' | 'causedByHost'> = {},
   ): void {
     const times = { startedAtMs: null, finishedAtMs: this.modules.clock.wallMs() };
-    const why = errorType === undefined ? {} : { errorType };
     this.#ended(held, endingWithoutGuard(outcome, message, { ...times, ...why }));
   }
 

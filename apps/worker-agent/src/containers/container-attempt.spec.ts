@@ -146,6 +146,7 @@ describe('a container that the engine refuses', () => {
     expect(await start({ gpus: ['0'] }).ending).toMatchObject({
       outcome: 'lost',
       errorType: 'notStarted',
+      causedByHost: true,
       engineProblem: 'the host is broken',
       failedTrial: { gpus: [] },
     });
@@ -166,6 +167,7 @@ describe('a container that the engine refuses', () => {
     engine.before('start', `echo '${error}' >&2; exit 1`);
     const ending = await start().ending;
     expect([ending.outcome, ending.errorType, ending.failedTrial]).toEqual(['lost', errorType, undefined]);
+    expect(ending.causedByHost).toBe(ending.passedTrial ? undefined : true);
   });
 });
 

@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { closeSync, mkdirSync, rmSync } from 'node:fs';
 import { PassThrough } from 'node:stream';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
+import { proxyLoginsIn } from '@synod/outbound';
 import { UNIT_STOP_MS, withLosses, withResult } from '../execution/attempt.js';
 import type { AttemptListener, GuardedWork } from '../execution/guarded-work.js';
 import type { ResultFiles } from '../execution/result-files.js';
@@ -13,14 +14,13 @@ import { readSecrets } from '../secrets/secrets.js';
 import { writeAttemptRecord, type AttemptDirectory } from '../storage/data-directory.js';
 import { removeHome } from './container-account.js';
 import { createContainer, obtainImage, openUnlinked } from './container-creation.js';
-import { lost, outcomeOfError, outcomeOfExit, type Outcome } from './container-outcome.js';
+import { lostToHost, outcomeOfError, outcomeOfExit, type Outcome } from './container-outcome.js';
 import { checkContainerOrder, planContainer, type ContainerPlan, type ContainerStartOrder } from './container-plan.js';
 import { ContainerRecord } from './container-record.js';
 import { ContainerEngine } from './engine.js';
 import { hasCode } from './errors.js';
 import { readImagePasswd } from './image-accounts.js';
 import { digestOf } from './image-names.js';
-import { proxyPasswords } from './proxy-passwords.js';
 import { RunningContainer, type InitProcess } from './running-container.js';
 import { checkHost, isRefusedStart } from './start-failure.js';
 
@@ -150,7 +150,8 @@ export class ContainerAttempt implements GuardedWork {
     const readPasswd = () => readImagePasswd(this.#engine, image.id, order.container.labels);
     const plan = await planContainer(order, { files, record, image, user, secrets, readPasswd });
     await this.#create(plan, image.id);
-    this.#hide(proxyPasswords(await this.#engine.variables(record.name)));
+    // The engines add proxy variables by themselves: Docker from its client's `config.json`, Podman from its own.
+    this.#hide(proxyLoginsIn(await this.#engine.variables(record.name)));
     this.listener.checkLease();
     this.#pull.signal.throwIfAborted();
     this.#results = plan.results;
@@ -163,7 +164,7 @@ export class ContainerAttempt implements GuardedWork {
     }
     const outcome = outcomeOfExit(exit, plan.program);
     const wasStoppedByHost = outcome.outcome !== 'lost' && modules.clock.monotonicMs() < this.#unitStopsUntilMs;
-    return wasStoppedByHost ? lost('its host stopped it') : outcome;
+    return wasStoppedByHost ? lostToHost('its host stopped it') : outcome;
   }
 
   async #create(plan: ContainerPlan, imageId: string): Promise<void> {
@@ -179,12 +180,14 @@ export class ContainerAttempt implements GuardedWork {
   /** Completes the outcome of a start that the engine refused. Throws `trialFailed` if the host is at fault. */
   async #judgeRefusal(outcome: Outcome, imageId: string): Promise<Outcome> {
     await checkHost(this.#engine, this.order, imageId, this.files.root);
-    return outcome.outcome === 'lost' ? { ...outcome, errorType: 'notStarted', passedTrial: true } : outcome;
+    if (outcome.outcome !== 'lost') return outcome;
+    // The host starts other containers, so this loss counts against the job.
+    return { outcome: 'lost', exitCode: null, message: outcome.message, errorType: 'notStarted', passedTrial: true };
   }
 
-  #hide(values: readonly Buffer[]): void {
+  #hide(values: readonly string[]): void {
     if (values.length === 0) return;
-    this.#hidden = [...this.#hidden, ...values];
+    this.#hidden = [...this.#hidden, ...values.map((value) => Buffer.from(value))];
     for (const output of this.#outputs) output.mask(this.#hidden);
   }
 

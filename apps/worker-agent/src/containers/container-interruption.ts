@@ -4,6 +4,9 @@ import type { ContainerEngine, ContainerState } from './engine.js';
 /** The statuses after SIGKILL and SIGTERM. The engine may have sent the signal, but so may the job or the kernel. */
 const SIGNAL_STATUSES: ReadonlySet<number> = new Set([137, 143]);
 
+/** The events that an engine logs when somebody asks it to end a container. */
+const STOP_EVENTS: ReadonlySet<string> = new Set(['kill', 'stop', 'restart']);
+
 /** The engine's events are searched from this long before the container's end. */
 const EVENTS_BEFORE_MS = 30_000;
 /** The engine logs a container's end a little later than it happened, and its clock may be ahead of this host's. */
@@ -38,7 +41,7 @@ export async function wasInterrupted(
 
   const untilMs = Math.max(nowMs, state.finishedAtMs) + EVENTS_AFTER_MS;
   const events = await engine.events(name, state.finishedAtMs - EVENTS_BEFORE_MS, untilMs).catch((): string[] => []);
-  if (events.includes('kill') || events.includes('stop')) return true;
+  if (events.some((event) => STOP_EVENTS.has(event))) return true;
   // Docker keeps its events in memory, so a daemon that doesn't know of the end has been restarted since. Podman has no
   // daemon, and may be configured to keep no events.
   return engine.program.kind === 'docker' && !events.includes('die');

@@ -8,7 +8,7 @@ import type { ContainerExit } from './running-container.js';
 
 export type Outcome = Pick<
   AttemptEnding,
-  'outcome' | 'exitCode' | 'message' | 'errorType' | 'engineProblem' | 'failedTrial' | 'passedTrial'
+  'outcome' | 'exitCode' | 'message' | 'errorType' | 'causedByHost' | 'engineProblem' | 'failedTrial' | 'passedTrial'
 >;
 
 /** Podman's init process exits with status 1 if it can't run the command. Docker's uses 126 and 127, like a shell. */
@@ -21,11 +21,14 @@ const BAD_DEFINITION =
 export function outcomeOfExit({ client, state, interrupted }: ContainerExit, program: string): Outcome {
   if (state?.phase === 'created') {
     const message = `its container did not start: ${causeOf(client)}`;
-    return BAD_DEFINITION.test(message) ? { outcome: 'failed', exitCode: NOT_EXECUTABLE, message } : lost(message);
+    return BAD_DEFINITION.test(message)
+      ? { outcome: 'failed', exitCode: NOT_EXECUTABLE, message }
+      : lostToHost(message);
   }
-  if (state?.phase !== 'exited') return lost('the connection to its container broke, or the container was removed');
+  if (state?.phase !== 'exited')
+    return lostToHost('the connection to its container broke, or the container was removed');
   const { exitCode, outOfMemory } = state;
-  if (interrupted) return lost('the container engine stopped it');
+  if (interrupted) return lostToHost('the container engine stopped it');
   if (exitCode === 0) return { outcome: 'succeeded', exitCode, message: '' };
   const [, initFailure] = (exitCode === 1 && INIT_FAILURE.exec(client.stderr)) || [];
   if (initFailure?.startsWith('No such file')) {
@@ -42,7 +45,7 @@ export function outcomeOfError(error: unknown, mayHaveRun: boolean): Outcome {
   const message = messageOf(error);
   if (error instanceof GuardError) return { outcome: 'failed', exitCode: NOT_EXECUTABLE, message };
   const errorType = mayHaveRun ? 'hostFailed' : 'notStarted';
-  if (!(error instanceof ContainerError)) return { ...lost(`the host could not run it: ${message}`), errorType };
+  if (!(error instanceof ContainerError)) return { ...lostToHost(`the host could not run it: ${message}`), errorType };
   switch (error.facts.code) {
     case 'containerRefused':
       return { outcome: 'failed', exitCode: error.facts.exitCode, message };
@@ -50,17 +53,17 @@ export function outcomeOfError(error: unknown, mayHaveRun: boolean): Outcome {
       return { outcome: 'timedOut', exitCode: null, message: `${message}: see the agent's --pull-timeout` };
     case 'trialFailed':
       return {
-        ...lost(`its host can't start the container: ${message}`),
+        ...lostToHost(`its host can't start the container: ${message}`),
         errorType: 'notStarted',
         engineProblem: message,
         failedTrial: error.facts.trial,
       };
     case 'engineFailed':
     case 'engineUnavailable':
-      return { ...lost(`the container engine failed: ${message}`), errorType, engineProblem: message };
+      return { ...lostToHost(`the container engine failed: ${message}`), errorType, engineProblem: message };
   }
 }
 
-export function lost(message: string): Outcome {
-  return { outcome: 'lost', exitCode: null, message };
+export function lostToHost(message: string): Outcome {
+  return { outcome: 'lost', exitCode: null, message, causedByHost: true };
 }

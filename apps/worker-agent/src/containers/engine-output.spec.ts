@@ -1,5 +1,4 @@
 import { causeOf } from './engine-call.js';
-import { proxyPasswords } from './proxy-passwords.js';
 
 test.each([
   ["invalid ulimit type: as\nSee 'docker create --help'.\n", 'invalid ulimit type: as'],
@@ -16,16 +15,4 @@ test.each([
   ['Error: bad proxy http://robot:secret@proxy:3128\n', 'bad proxy http://proxy:3128'],
 ])('the cause in an engine’s error %j is %j', (stderr, cause) => {
   expect(causeOf({ status: 125, stdout: '', stderr })).toBe(cause);
-});
-
-test.each([
-  ['HTTPS_PROXY=http://robot:p%40ss-word@proxy:3128', ['p%40ss-word', 'p@ss-word', btoa('robot:p@ss-word')]],
-  ['all_proxy=robot:a@b@proxy:1080', ['robot:a@b']],
-  ['http_proxy=http://a-token:@proxy', ['a-token']],
-])('the credentials in %s are masked', (variable, forms) => {
-  expect(proxyPasswords([variable]).map(String)).toEqual(expect.arrayContaining(forms));
-});
-
-test('a proxy without credentials, and other variables, are not masked', () => {
-  expect(proxyPasswords(['HTTP_PROXY=http://proxy:3128', 'NO_PROXY=a,b', 'MAIL=ops@example.com'])).toEqual([]);
 });

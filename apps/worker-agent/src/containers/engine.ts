@@ -170,10 +170,11 @@ export class ContainerEngine {
     await this.#run(['create', ...args], { stdin, env: { ...this.#env, ...carried }, timeoutMs: CHANGE_TIMEOUT_MS });
   }
 
-  /** Returns a container's variables as `NAME=value`, including those that the engine has added. */
-  async variables(name: string): Promise<readonly string[]> {
+  /** Returns a container's variables, including those that the engine has added. */
+  async variables(name: string): Promise<Record<string, string>> {
     const output = await this.#run(['inspect', '--type=container', '--format={{json .Config.Env}}', '--', name]);
-    return parsed<string[] | null>(output) ?? [];
+    const entries = (parsed<string[] | null>(output) ?? []).map((entry) => entry.split('='));
+    return Object.fromEntries(entries.map(([variable = '', ...value]) => [variable, value.join('=')]));
   }
 
   /** Returns a container's file as a tar archive, cut off at about `maxBytes`. Returns undefined if there is none. */

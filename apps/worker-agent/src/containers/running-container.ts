@@ -14,6 +14,8 @@ import { ContainerError } from './errors.js';
 const SEARCH_INTERVAL_MS = 25;
 /** How often the engine is asked about a container whose state is in doubt. */
 const ASK_INTERVAL_MS = 500;
+/** How often a running container is checked for a restart. */
+const RESTART_CHECK_INTERVAL_MS = 1_000;
 const START_TIMEOUT_MS = 120_000;
 /** How often a container whose process was never found is searched for and killed, until the engine has removed it. */
 const KILL_INTERVAL_MS = 250;
@@ -77,7 +79,11 @@ export class RunningContainer {
     for (const watch of [this.#searchUntilStarted(), this.#askUntilStarted()]) {
       watch.catch((error: Error) => this.#failStart(error));
     }
-    const client = await this.#client.result.finally(() => (this.#hasExited = true));
+    const stopChecking = this.modules.timers.every(RESTART_CHECK_INTERVAL_MS, () => this.#killIfRestarted());
+    const client = await this.#client.result.finally(() => {
+      this.#hasExited = true;
+      stopChecking();
+    });
     if (this.#startFailure !== undefined) throw this.#startFailure;
     const { engine, clock } = this.modules;
     const clientExitedAtMs = clock.wallMs();
@@ -138,6 +144,17 @@ export class RunningContainer {
       }
     }
     return undefined;
+  }
+
+  /** Podman's client keeps waiting after `podman restart`, which runs the command a second time in the same attempt. */
+  #killIfRestarted(): void {
+    this.#logErrors(() => {
+      if (this.#init === undefined || this.#removal !== undefined || this.#isInitAlive()) return;
+      const current = this.#findInit(allPids());
+      if (current === undefined || current.pid === this.#init.pid) return;
+      this.#init = current;
+      this.kill();
+    });
   }
 
   #killDirectly(): void {

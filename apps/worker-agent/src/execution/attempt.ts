@@ -257,7 +257,7 @@ export class GuardedAttempt implements GuardedWork {
       finishedAtMs,
     };
     if (this.#stop !== undefined) return { outcome: this.#stop.outcome, message: this.#stop.message, ...facts };
-    if (this.#unitStops) return { outcome: 'lost', message: 'its host stopped it', ...facts };
+    if (this.#unitStops) return { outcome: 'lost', message: 'its host stopped it', causedByHost: true, ...facts };
     if (signal !== null) return { outcome: 'failed', message: `ended by ${signal}`, ...facts };
     if (code !== 0) return { outcome: 'failed', message: `exit status ${code}`, ...facts };
     return { outcome: 'succeeded', message: '', ...facts };

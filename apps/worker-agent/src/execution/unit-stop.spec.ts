@@ -22,7 +22,7 @@ describe('a command that ends by SIGTERM', () => {
     bench.nowMs += 60_000;
     bench.exit(code, null);
     await settled();
-    expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its host stopped it' });
+    expect(bench.ending).toMatchObject({ outcome: 'lost', message: 'its host stopped it', causedByHost: true });
   });
 });
 

@@ -179,7 +179,9 @@ export interface AttemptEnding {
   readonly snoozeMs?: number;
   /** Set if the attempt was lost because of a problem with the worker's host, rather than with the job. */
   readonly errorType?: HostFault;
-  /** Set if that problem is the container engine's. Jobs without an image are then not affected. */
+  /** Set if the host or its engine stopped the attempt or couldn't start it, so that the loss should not count. */
+  readonly causedByHost?: true;
+  /** Set if the host's problem is the container engine's. Jobs without an image are then not affected. */
   readonly engineProblem?: string;
   /** The trial container that showed the engine's problem. The problem lasts until such a container starts. */
   readonly failedTrial?: Trial;

@@ -1524,8 +1524,9 @@ export interface Job {
   /** The most recent attempts, oldest first. */
   readonly attempts: readonly Attempt[];
   /**
-   * The number of attempts that were stopped because their worker was being drained (taken out of service). These
-   * attempts don't count towards the job's `maxLostAttempts`.
+   * The number of attempts that were stopped because their worker was being drained (taken out of service), or
+   * because its host or container engine stopped or couldn't start them. These attempts don't count towards the
+   * job's `maxLostAttempts`.
    */
   readonly drainedAttempts: number;
   /**

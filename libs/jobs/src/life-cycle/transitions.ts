@@ -272,8 +272,8 @@ function emitRetried(entry: EntryContext, job: JobEntry): void {
  * the job then runs again. It doesn't if it was cancelled, is `atMostOnce`, or has reached `maxLostAttempts`. In those
  * cases, the reason is appended to the attempt's message.
  *
- * Pass `drained` if the attempt was stopped to take its worker out of service. Such a loss doesn't count towards
- * `maxLostAttempts`.
+ * Pass `drained` if the attempt was stopped to take its worker out of service, or if its host is to blame. Such a loss
+ * doesn't count towards `maxLostAttempts`.
  *
  * Pass `neverBegun` if the attempt certainly never started. The worker's report in `end` can show this too. Running the
  * job again is then safe even in `atMostOnce` mode. A prefetched attempt that never started doesn't count as a loss.

@@ -22,6 +22,7 @@ export const ADDED_FIELDS: ReadonlySet<string> = new Set<string>([
   "Attempt.imageDigest",
   "Attempt.snoozeMs",
   "AttemptEnd.snoozeMs",
+  "AttemptReport.causedByHost",
   "AttemptReport.imageDigest",
   "AttemptState.ATTEMPT_STATE_SNOOZED",
   "AttemptTimes.attempt",

@@ -3389,6 +3389,7 @@ export interface GivenAttemptReport {
   readonly finishedAtMs?: number | string | undefined;
   readonly end?: GivenAttemptEnd | null | undefined;
   readonly imageDigest?: string | undefined;
+  readonly causedByHost?: boolean | undefined;
 }
 
 export function writeAttemptReport(given: GivenAttemptReport): WireAttemptReportInput {
@@ -3400,6 +3401,7 @@ export function writeAttemptReport(given: GivenAttemptReport): WireAttemptReport
     finishedAtMs: given.finishedAtMs,
     end: given.end && writeAttemptEnd(given.end),
     imageDigest: given.imageDigest,
+    causedByHost: given.causedByHost,
   };
 }
 

@@ -4294,6 +4294,10 @@ const schema: unknown = {
                 "imageDigest": {
                   "type": "string",
                   "id": 7
+                },
+                "causedByHost": {
+                  "type": "bool",
+                  "id": 8
                 }
               }
             },

@@ -1274,7 +1274,8 @@ class Job:
     """The most recent attempts, oldest first."""
     drained_attempts: int = 0
     """The number of attempts that were stopped because their worker was being drained (taken out of
-    service). These attempts don't count towards the job's max_lost_attempts."""
+    service), or because its host or container engine stopped or couldn't start them. These attempts
+    don't count towards the job's max_lost_attempts."""
     failed_attempts: int = 0
     """The number of failed attempts since the job was last retried manually. Counted only for jobs with a
     retry policy."""

@@ -1,4 +1,4 @@
-import { SHARING_LEVEL } from '@synod/jobs';
+import { HOST_LOSSES_LEVEL, SHARING_LEVEL } from '@synod/jobs';
 import { DELAY_MAX_MS } from '@synod/wire';
 import { endOf, reports, TestCoordinator } from './agent-session.spec-support.js';
 
@@ -17,4 +17,20 @@ it.each([
   await coordinator.applyNext();
   expect(stream.acknowledged).toEqual(['1']);
   expect(coordinator.state.machine.job(jobId)?.attempts[0]?.end).toMatchObject(recorded);
+});
+
+it.each([
+  [HOST_LOSSES_LEVEL - 1, 1],
+  [HOST_LOSSES_LEVEL, 0],
+])('at feature level %d, a loss that the host caused is acknowledged and counts as %d', async (level, lostAttempts) => {
+  const coordinator = new TestCoordinator();
+  coordinator.apply({ type: 'setFeatureLevel', level });
+  const { stream, session } = await coordinator.open();
+  const [jobId = ''] = coordinator.state.submit(1);
+  coordinator.assign(jobId);
+  const report = endOf(coordinator.state, jobId, { outcome: 'ATTEMPT_STATE_LOST' });
+  await session.receive(reports(1, [{ ...report, causedByHost: true }]));
+  await coordinator.applyNext();
+  expect(stream.acknowledged).toEqual(['1']);
+  expect(coordinator.state.machine.job(jobId)).toMatchObject({ state: 'ready', lostAttempts });
 });

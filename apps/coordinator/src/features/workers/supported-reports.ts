@@ -1,4 +1,4 @@
-import { SHARING_LEVEL } from '@synod/jobs';
+import { HOST_LOSSES_LEVEL, SHARING_LEVEL } from '@synod/jobs';
 import type { AttemptReport } from '@synod/jobs';
 
 /**
@@ -6,7 +6,15 @@ import type { AttemptReport } from '@synod/jobs';
  * worker resend it forever. Without its `snoozeMs`, a snooze is the failure that an older coordinator would record.
  */
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
-  return featureLevel >= SHARING_LEVEL ? reports : reports.map(withoutSnooze);
+  if (featureLevel >= HOST_LOSSES_LEVEL) return reports;
+  const withoutCauses = reports.map(withoutCause);
+  return featureLevel >= SHARING_LEVEL ? withoutCauses : withoutCauses.map(withoutSnooze);
+}
+
+function withoutCause(report: AttemptReport): AttemptReport {
+  if (report.causedByHost === undefined) return report;
+  const { causedByHost: _, ...rest } = report;
+  return rest;
 }
 
 function withoutSnooze(report: AttemptReport): AttemptReport {

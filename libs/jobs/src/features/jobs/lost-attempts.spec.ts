@@ -1,6 +1,6 @@
 import { aWorker, anEnd, Driver } from '../../testing/machine.spec-support.js';
 import type { CloseWorker } from '../../model/commands/commands.js';
-import { MAX_KEPT_ATTEMPTS } from '../../model/records/options.js';
+import { MAX_EXCUSED_LOSSES, MAX_KEPT_ATTEMPTS } from '../../model/records/options.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 
 function withWorkers(): Driver {
@@ -153,6 +153,21 @@ describe('a job that loses one attempt after the other', () => {
       expect(driver.job(jobId).state).toBe('ready');
       driver.command({ type: 'setWorkerScheduling', workerId, ...word, scheduling: 'active' });
     }
+  });
+
+  it('neither waits nor fails for losses that its hosts caused, until there are too many of them', () => {
+    const driver = newest();
+    const jobId = driver.submitOne({ maxLostAttempts: 3 });
+    const loseToHost = () => driver.report('w1', driver.attemptOf(jobId), { end: anEnd('lost'), causedByHost: true });
+    expect(waits(driver, jobId, loseToHost)).toEqual([...Array<number>(MAX_EXCUSED_LOSSES).fill(0), 0, 500]);
+    expect(driver.job(jobId)).toMatchObject({ drainedAttempts: MAX_EXCUSED_LOSSES, lostAttempts: 3 });
+  });
+
+  it('fails if it may run at most once, even if its host caused the loss', () => {
+    const driver = newest();
+    const jobId = driver.submitOne({ mode: 'atMostOnce' });
+    driver.report('w1', driver.assign(jobId, 'w1'), { end: anEnd('lost'), causedByHost: true });
+    expect(driver.job(jobId).state).toBe('failed');
   });
 
   it.each([

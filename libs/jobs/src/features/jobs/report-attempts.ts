@@ -5,6 +5,7 @@ import { emitInQueue } from '../../model/entry-context.js';
 import { SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
 import { parseJobId } from '../../model/records/job-id.js';
 import type { AttemptEnd } from '../../model/records/job.js';
+import { MAX_EXCUSED_LOSSES } from '../../model/records/options.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -73,7 +74,8 @@ function applyToActive(
     // A worker that is being drained stops the attempts that don't finish in time, and reports them as lost. So tell
     // `loseAttempt` whether the worker is being drained.
     const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
-    loseAttempt(state, entry, job, end, finishedAtMs, drained);
+    const isExcused = report.causedByHost === true && job.drainedAttempts < MAX_EXCUSED_LOSSES;
+    loseAttempt(state, entry, job, end, finishedAtMs, drained || isExcused);
   } else if (asksToSnooze(end)) {
     snoozeAttempt(state, entry, job, end, finishedAtMs);
   } else {

@@ -246,6 +246,8 @@ const attemptReport = record({
   end: orUndefined(attemptEnd),
   /** The digest of the container image that the attempt runs in. */
   imageDigest: added(since(10, text)),
+  /** Set if the attempt is lost because its host or container engine stopped it, or couldn't start it. */
+  causedByHost: added(since(13, only(true))),
 });
 /**
  * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single

@@ -486,7 +486,7 @@ export const jobRecord = record({
   cancelRequested: flag,
   cancelReason: text,
   lostAttempts: count,
-  /** How many attempts were stopped because their worker was drained. They don't count towards `maxLostAttempts`. */
+  /** How many attempts were lost to a drain or to their host. They don't count towards `maxLostAttempts`. */
   drainedAttempts: count,
   /** The name of the authenticated caller who submitted the job. Empty if the caller was not authenticated. */
   principal: text,

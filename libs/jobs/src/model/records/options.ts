@@ -151,6 +151,13 @@ export const MAX_CLIENT_SESSIONS = 1_024;
 /** The most attempts kept in a job's record. The oldest are dropped first. */
 export const MAX_KEPT_ATTEMPTS = 16;
 
+/**
+ * Once a job has this many `drainedAttempts`, the losses that its hosts cause count towards `maxLostAttempts`. A worker
+ * can't tell whether a job is what stops its host or engine, and such a job must end. A restart of an engine costs a
+ * job one or two attempts.
+ */
+export const MAX_EXCUSED_LOSSES = 50;
+
 const RANGES: Readonly<Record<keyof JobsOptions, readonly [minimum: number, maximum: number]>> = {
   groupId: [0, MAX_GROUP_ID],
   base: [0, 2 ** 48],

@@ -161,6 +161,7 @@ function someReport(situation: Situation, ref: AttemptRef): AttemptReport {
     finishedAtMs: dice.chance(0.5) ? nowMs : undefined,
     end: dice.chance(0.75) ? someEnd(situation) : undefined,
     ...(uses(situation, 10, 0.1) && { imageDigest: `sha256:${'c'.repeat(64)}` }),
+    ...(uses(situation, 13, 0.3) && { causedByHost: true }),
   };
 }
 

@@ -11,6 +11,7 @@ export interface AttemptReport {
   'finishedAtMs'?: (number | string | Long) | undefined;
   'end'?: (_synod_v1_AttemptEnd | null) | undefined;
   'imageDigest'?: (string) | undefined;
+  'causedByHost'?: (boolean) | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
 }
@@ -23,6 +24,7 @@ export interface AttemptReport__Output {
   'finishedAtMs'?: (string);
   'end': (_synod_v1_AttemptEnd__Output | null);
   'imageDigest': (string);
+  'causedByHost': (boolean);
   '_startedAtMs'?: "startedAtMs";
   '_finishedAtMs'?: "finishedAtMs";
 }

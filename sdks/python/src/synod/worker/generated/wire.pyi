@@ -59,7 +59,8 @@ class AttemptReport(Message):
     finished_at_ms: int
     end: AttemptEnd
     image_digest: str
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., started_at_ms: int | None = ..., finished_at_ms: int | None = ..., end: AttemptEnd | None = ..., image_digest: str | None = ...) -> None: ...
+    caused_by_host: bool
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., started_at_ms: int | None = ..., finished_at_ms: int | None = ..., end: AttemptEnd | None = ..., image_digest: str | None = ..., caused_by_host: bool | None = ...) -> None: ...
 
 class Ballot(Message):
     round: int
