@@ -9,13 +9,17 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from synod.worker.errors import WorkerError
-from synod.worker.options import parse_options
+from synod.worker.options import WorkerOptions, parse_options
 from synod.worker.process_tree import STOP_SIGNALS
 
 
 def main(arguments: Sequence[str]) -> int:
     """Returns the exit status: 0 after a drain, and 1 after an error. Invalid options exit with 2."""
-    options = parse_options(arguments, os.environ)
+    return run(parse_options(arguments, os.environ))
+
+
+def run(options: WorkerOptions) -> int:
+    """Runs a worker until it stops, and returns the exit status. Its children get this process's environment."""
     if os.name != "posix":
         print("The worker needs Linux. On Windows, run it in WSL or in a container.", file=sys.stderr)
         return 1

@@ -8,7 +8,8 @@ import secrets
 import socket
 import ssl
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, field, fields
+from typing import Any
 
 from synod.worker.processors import usable_processors
 
@@ -55,22 +56,34 @@ def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> W
         description="Runs the handlers of the modules in child processes. At SIGTERM or Ctrl-C, the worker lets "
         "running attempts finish. A second signal asks them to stop, and a third kills them.",
     )
-    _add_worker_options(worker)
-    _add_connection_options(worker, environment)
-    values = vars(parser.parse_args(arguments))
+    worker.add_argument(
+        "modules", nargs="+", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks"
+    )
+    add_flags(worker, environment)
+    return options_of(vars(parser.parse_args(arguments)), worker)
+
+
+def add_flags(parser: argparse.ArgumentParser, environment: Mapping[str, str]) -> None:
+    """Adds all of the worker's flags to a parser, which may be that of another command, such as `manage.py`."""
+    _add_worker_options(parser)
+    _add_connection_options(parser, environment)
+
+
+def options_of(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> WorkerOptions:
+    """Takes `modules` and the values of the worker's flags from `parsed`. Reports a problem with `parser.error`."""
+    values = {option.name: parsed[option.name] for option in fields(WorkerOptions)}
     values["labels"] = dict(values["labels"])
     values["resources"] = dict(values["resources"])
     options = WorkerOptions(**values)
     if options.capacity > _MAX_CAPACITY:
-        worker.error(f"--processes times --concurrency is {options.capacity}, and may be at most {_MAX_CAPACITY}")
+        parser.error(f"--processes times --concurrency is {options.capacity}, and may be at most {_MAX_CAPACITY}")
     if problem := _security_problem(options):
-        worker.error(problem)
+        parser.error(problem)
     return options
 
 
 def _add_worker_options(parser: argparse.ArgumentParser) -> None:
     add = parser.add_argument
-    add("modules", nargs="+", metavar="MODULE", type=_module, help="a module with handlers, such as app.tasks")
     add(
         "--processes",
         type=_count,
