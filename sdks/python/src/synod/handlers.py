@@ -10,6 +10,7 @@ from types import ModuleType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
 from synod._options import snapshot, with_defaults
+from synod._retries import checked_retry_for, checked_soft_timeout
 from synod._signature import HandlerSignature
 from synod._warnings import warn_once
 from synod._wrappers import call_on_event_loop, layers_of, runs_on_event_loop
@@ -26,9 +27,20 @@ from synod.serialization import (
 )
 
 if TYPE_CHECKING:
+    from datetime import timedelta
+
     from typing_extensions import Unpack
 
     from synod.models import JobOptions, JobSpec
+
+    class HandlerOptions(JobOptions, total=False):
+        """The defaults for a handler's jobs, and the options that apply to every job that the function runs."""
+
+        retry_for: type[BaseException] | Iterable[type[BaseException]] | None
+        """Only these exceptions and their subclasses are retried. Any other failure fails the job at once."""
+        soft_timeout: timedelta | None
+        """After this long, `SoftTimeout` is raised inside the handler."""
+
 
 Payload = TypeVar("Payload")
 Result = TypeVar("Result")
@@ -187,8 +199,11 @@ class Handler(HandlerDefinition[Payload, Result]):
 
     _is_remote = False
 
-    def __init__(self, name: str, function: Callable[..., Any], options: JobOptions) -> None:
-        super().__init__(name, function, options)
+    def __init__(self, name: str, function: Callable[..., Any], options: HandlerOptions) -> None:
+        job_options: dict[str, Any] = dict(options)
+        self.retry_for = checked_retry_for(job_options.pop("retry_for", None))
+        self.soft_timeout = checked_soft_timeout(job_options.pop("soft_timeout", None), options.get("timeout"))
+        super().__init__(name, function, cast("JobOptions", job_options))
         self._signature.warn_of_unclear_parameters()
 
     @cached_property
@@ -208,7 +223,7 @@ class Handler(HandlerDefinition[Payload, Result]):
 @dataclass(frozen=True)
 class _HandlerDecorator:
     name: str
-    options: JobOptions
+    options: HandlerOptions
 
     @overload
     def __call__(
@@ -232,7 +247,7 @@ class _HandlerDecorator:
         return Handler(self.name, function, self.options)
 
 
-def handler(name: str, /, **options: Unpack[JobOptions]) -> _HandlerDecorator:
+def handler(name: str, /, **options: Unpack[HandlerOptions]) -> _HandlerDecorator:
     """Turns a `def` or `async def` into a handler. `options` are the defaults for its jobs.
 
     The function takes `(payload, context)`, `(payload)` or nothing. Its annotations say how the payload and the result
