@@ -10,6 +10,8 @@ from datetime import timedelta
 from pathlib import Path
 from typing import Any
 
+import pytest
+
 import synod
 from synod.models import Job
 from synod.testing.cluster import LocalCluster, is_setting
@@ -36,15 +38,17 @@ class Harness:
         for module in ["tasks.py", "untidy.py"]:
             shutil.copy(Path(__file__).with_name(module), directory)
 
-    def spawn(self, *arguments: str) -> subprocess.Popen[bytes]:
+    def spawn(self, *arguments: str, output: int | None = None) -> subprocess.Popen[bytes]:
         worker_id = f"python-{os.urandom(4).hex()}"
         command = [sys.executable, "-m", "synod", "worker", "--processes=1", f"--id={worker_id}", *arguments]
-        self._workers[worker_id] = subprocess.Popen(command, cwd=self.directory, env=self._environment)
+        self._workers[worker_id] = subprocess.Popen(
+            command, cwd=self.directory, env=self._environment, stdout=output, stderr=output and subprocess.STDOUT
+        )
         return self._workers[worker_id]
 
-    def start(self, *arguments: str) -> subprocess.Popen[bytes]:
+    def start(self, *arguments: str, output: int | None = None) -> subprocess.Popen[bytes]:
         """Starts a worker for tasks.py, and waits until the cluster knows it."""
-        worker = self.spawn("tasks", *arguments)
+        worker = self.spawn("tasks", *arguments, output=output)
         worker_id = list(self._workers)[-1]
         until(lambda: worker.poll() is not None or worker_id in self._registered())
         assert worker.returncode is None
@@ -72,6 +76,17 @@ class Harness:
 
     def release(self) -> None:
         (self.directory / "release").touch()
+
+    def await_output(self, text: str) -> None:
+        """Needs the fixture `capfd`. Its `readouterr` would lose what a worker writes during the call."""
+        until(lambda: any(text.encode() in os.pread(fd, os.fstat(fd).st_size, 0) for fd in (1, 2)))
+
+    def stop_and_read(self, capfd: pytest.CaptureFixture[str]) -> str:
+        """Drains the workers, and returns their stdout followed by their stderr."""
+        for worker in self._workers.values():
+            worker.terminate()
+            assert exit_status(worker) == 0
+        return "".join(capfd.readouterr())
 
     def lock_is_free(self) -> bool:
         with (self.directory / "lock").open() as lock:

@@ -4,6 +4,7 @@ import asyncio
 import ctypes
 import fcntl
 import itertools
+import json
 import logging
 import multiprocessing
 import os
@@ -11,6 +12,7 @@ import resource
 import signal
 import subprocess
 import sys
+import threading
 import time
 from collections import deque
 from pathlib import Path
@@ -150,3 +152,36 @@ def fail_at_length() -> None:
 def use_pool(start_method: str) -> list[int]:
     with multiprocessing.get_context(start_method).Pool(1) as pool:
         return pool.map(abs, [-1, -2])
+
+
+leaked: list[bytes] = []
+
+
+@synod.handler("leak")
+def leak(number: int) -> None:
+    leaked.append(b"x" * 256 * 1024)
+    append_line("runs", f"{number} {os.getpid()}")
+
+
+@synod.handler("finish_later")
+def finish_later() -> None:
+    def finish() -> None:
+        wait_for_release()
+        Path("finished").touch()
+
+    threading.Thread(target=finish).start()
+
+
+@synod.handler("stammer")
+def stammer(name: str) -> None:
+    print(name, end="", flush=True)
+    Path("started").touch()
+    wait_for_release()
+    print(" and", name, end="")
+
+
+@synod.handler("blab")
+def blab(login: dict[str, str | int]) -> None:
+    print(login)
+    print(json.dumps(login))
+    raise ValueError(login["password"])

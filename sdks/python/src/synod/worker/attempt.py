@@ -2,6 +2,7 @@
 
 import math
 import time
+from functools import cached_property
 from typing import Any, Literal
 
 from synod.context import CancelReason
@@ -10,6 +11,7 @@ from synod.worker.attempt_log import AttemptLog
 from synod.worker.cluster.lease import lease_seconds
 from synod.worker.generated import wire
 from synod.worker.messages import Run
+from synod.worker.secret_mask import SecretMask
 from synod.worker.shared_state import SharedState
 
 StopCause = CancelReason | Literal["evicted"]
@@ -59,6 +61,12 @@ class Attempt:
     @property
     def is_process_signalled(self) -> bool:
         return self._process is not None and self._process.is_signalled
+
+    @cached_property
+    def secret_mask(self) -> SecretMask | None:
+        """None unless the payload is secret."""
+        task = self.assignment.spec.handler
+        return SecretMask(task.payload) if task.secret_payload else None
 
     def __str__(self) -> str:
         return f"attempt {self.assignment.attempt} of job {self.assignment.job_id}"

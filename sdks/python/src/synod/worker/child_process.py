@@ -10,7 +10,7 @@ import subprocess
 import sys
 import tempfile
 import time
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
@@ -20,7 +20,9 @@ from synod.worker.attempt import Attempt, StopCause
 from synod.worker.cluster.lease import Lease
 from synod.worker.generated import wire
 from synod.worker.outcome import ProcessExit
+from synod.worker.output_relay import OutputRelay
 from synod.worker.pipe import Pipe
+from synod.worker.process_limits import ProcessLimits
 
 _logger = logging.getLogger("synod.worker")
 
@@ -29,6 +31,10 @@ _WATCHDOG = str(Path(__file__).with_name("watchdog.py"))
 _NEIGHBOUR_WAIT_SECONDS = 30
 # How long a retired child may stay for the background work of successful attempts.
 _BACKGROUND_WAIT_SECONDS = 300
+# How long a healthy child that is being replaced waits for daemon threads, which often never end.
+_DAEMON_WAIT_SECONDS = 3
+# How long such a child may take to exit before it can be killed to make room for another.
+_PLANNED_EXIT_SECONDS = 10
 # An event loop that has not run for this long counts as blocked.
 _BLOCKED_SECONDS = 1
 # How long a child must have been unable to take attempts before it counts as stuck.
@@ -46,7 +52,10 @@ class ChildProcess:
         load: messages.Load,
         environment: Mapping[str, str],
         lease: Lease,
+        limits: ProcessLimits,
+        relay: OutputRelay,
         *,
+        on_sources: Callable[[list[str]], None],
         on_ready: Callable[[messages.Ready], None],
         on_wait: Callable[[Attempt, messages.Waiting], None],
         on_end: Callable[[Attempt, wire.AttemptEnd], None],
@@ -63,10 +72,19 @@ class ChildProcess:
         self._is_killed = False
         self._exits_soon = False
         """Whether the child is retired, and has nothing left to run but its `atexit` functions."""
+        self._is_planned = False
+        """Whether the child was healthy when it was retired, because of a limit or a reload."""
+        self._spared_until = -math.inf
+        self._pid = 0
+        self._handlers: Collection[str] = ()
         self._async_handlers: set[str] = set()
         self._has_sync_handlers = True
         self._concurrency = load.concurrency
         self._lease = lease
+        self._limits = limits
+        self._relay = relay
+        self._reloads = load.reload
+        self._on_sources = on_sources
         self._on_ready = on_ready
         self._on_wait = on_wait
         self._on_end = on_end
@@ -79,8 +97,20 @@ class ChildProcess:
     def has_room(self) -> bool:
         return self.has_loaded and not self._is_ending and len(self.attempts) < self._concurrency
 
+    @property
+    def is_finishing(self) -> bool:
+        """Whether the child is healthy and being replaced, and handlers still run in it."""
+        return self._is_planned and bool(self._running())
+
+    @property
+    def is_spared(self) -> bool:
+        """Whether the child is healthy and being replaced, and still has time to exit by itself."""
+        return time.monotonic() < self._spared_until
+
     def can_run(self, attempt: Attempt) -> bool:
         """An `async def` handler could only wait in a process whose loop is blocked, while its timeout runs."""
+        if self._reloads and attempt.assignment.spec.handler.handler not in self._handlers:
+            return False
         if self._concurrency == 1 or self._blocked_seconds() < _BLOCKED_SECONDS:
             return True
         return attempt.assignment.spec.handler.handler not in self._async_handlers
@@ -88,15 +118,31 @@ class ChildProcess:
     @property
     def is_stuck(self) -> bool:
         """Whether the child has for some time been unable to take any attempt, for another reason than being full."""
+        if self.is_finishing or self.is_spared:
+            return False
         if time.monotonic() - self._retired_at >= _STUCK_SECONDS:
             return True
         return self._concurrency > 1 and not self._has_sync_handlers and self._blocked_seconds() >= _STUCK_SECONDS
 
     def run(self, attempt: Attempt) -> None:
+        if not self.attempts:
+            self._relay.end_lines_of(None)
         self._last_key += 1
         self.attempts[self._last_key] = attempt
         self._shared.deadline = min(self._shared.deadline, attempt.lease_end(self._lease.renewed_at))
         self._work.write(messages.encode(attempt.start(self._last_key, self._shared)))
+        # The free slots of a shared process need its successor now. Otherwise the successor waits for the memory.
+        if self._concurrency > 1 and (excess := self._limits.job_excess(self._last_key)):
+            self.replace(excess)
+
+    def replace(self, reason: str, level: int = logging.INFO) -> None:
+        """Retires a healthy child. Its attempts run to their end, however long they take."""
+        if not self.has_loaded:
+            self.kill()
+        elif not self._is_ending:
+            self._is_planned = True
+            self._retire(reason, level=level)
+            self._exit_if_done()
 
     def update_deadline(self) -> None:
         """Tells the watchdog when the first of the attempts' leases ends."""
@@ -170,6 +216,8 @@ class ChildProcess:
             process_exit = ProcessExit(int(code), killed_by_watchdog=was_killed == b"1")
         for resource in (self._work, self._stops, self._stdout, self._stderr, self._control):
             resource.close()
+        for attempt in (*self.attempts.values(), None):
+            self._relay.end_lines_of(attempt)
         self._end_remaining(process_exit, was_asked)
         return process_exit
 
@@ -223,14 +271,20 @@ class ChildProcess:
                 case messages.Waiting() if message.key in self.attempts:
                     self._on_wait(self.attempts[message.key], message)
                 case messages.Output():
-                    _log(self.attempts.get(message.key), message.data, message.is_stderr)
+                    self._log(self.attempts.get(message.key), message.data, message.is_stderr, message.key)
+                case messages.Sources():
+                    self._on_sources(message.roots)
                 case messages.LoadFailed():
                     self.load_error = message.traceback
                     # A thread that the import has started could keep the process alive.
                     self.kill()
                 case messages.Ready():
                     self._read_output()
+                    self._relay.end_lines_of(None)
                     self.has_loaded = True
+                    self._pid = message.pid
+                    self._limits.check_imports(message.pid)
+                    self._handlers = message.queue_by_handler.keys()
                     self._shared.loop_ran_at = time.monotonic()
                     self._async_handlers = message.async_handlers
                     self._has_sync_handlers = len(message.async_handlers) < len(message.queue_by_handler)
@@ -264,6 +318,10 @@ class ChildProcess:
     def _release(self, key: int, end: wire.AttemptEnd) -> None:
         attempt = self.attempts.pop(key)
         self.update_deadline()
+        self._relay.end_lines_of(attempt)
+        # This comes first, because `on_end` hands out the next attempt.
+        if excess := self._limits.job_excess(self._last_key) or self._limits.memory_excess(self._pid):
+            self.replace(excess)
         self._on_end(attempt, end)
 
     def _retire_requested(self, request: messages.Retire) -> None:
@@ -274,9 +332,9 @@ class ChildProcess:
         self._retire(f"{attempt or 'an earlier attempt'} {request.reason}")
         self._exit_if_done()
 
-    def _retire(self, reason: str, *, at_once: bool = False) -> None:
+    def _retire(self, reason: str, *, at_once: bool = False, level: int = logging.WARNING) -> None:
         if not self._is_ending:
-            _logger.warning("A child process is being replaced, because %s.", reason)
+            _logger.log(level, "A child process is being replaced, because %s.", reason)
             self._is_ending = True
             self._retired_at = time.monotonic()
             if not at_once:
@@ -287,7 +345,11 @@ class ChildProcess:
     def _exit_if_done(self) -> None:
         if self.retired.is_set() and self._kill_at == math.inf and not self._running():
             self._kill_at = time.monotonic() + _BACKGROUND_WAIT_SECONDS
-            self._work.write(messages.encode(messages.Exit(after_background_work=True)))
+            request = messages.Exit(after_background_work=True)
+            if self._is_planned:
+                self._spared_until = time.monotonic() + _PLANNED_EXIT_SECONDS
+                request = request._replace(daemon_seconds=_DAEMON_WAIT_SECONDS)
+            self._work.write(messages.encode(request))
 
     def _end_leftovers(self, attempt: Attempt, now: float) -> None:
         """The attempt's grace is over. Other attempts get more time, because the kill makes them start again."""
@@ -316,7 +378,13 @@ class ChildProcess:
 
     def _process_output(self, data: bytes, *, is_stderr: bool) -> None:
         owner = next(iter(self.attempts.values())) if len(self.attempts) == 1 else None
-        _log(owner, data, is_stderr)
+        self._log(owner, data, is_stderr)
+
+    def _log(self, attempt: Attempt | None, data: bytes, is_stderr: bool, key: int | None = None) -> None:
+        """Output that belongs to no attempt, such as what an import prints, goes only to the worker's own output."""
+        if attempt is not None:
+            attempt.open_log().append(data, is_stderr=is_stderr)
+        self._relay.write(attempt, data, is_stderr=is_stderr, key=key)
 
     def _end_remaining(self, process_exit: ProcessExit, was_asked: bool) -> None:
         attempts, self.attempts = self.attempts, {}
@@ -344,17 +412,6 @@ class ChildProcess:
                 # Nothing shows which of the attempts caused the crash, so none of them is blamed.
                 end = outcome.lost(f"the process that {len(started)} attempts shared {process_exit}")
             self._on_end(attempt, end)
-
-
-def _log(attempt: Attempt | None, data: bytes, is_stderr: bool) -> None:
-    """Output that belongs to no attempt, such as what an import prints, becomes the worker's own output."""
-    if attempt is not None:
-        attempt.open_log().append(data, is_stderr=is_stderr)
-        return
-    stream = sys.stderr if is_stderr else sys.stdout
-    with suppress(OSError):
-        stream.buffer.write(data)
-        stream.flush()
 
 
 def _socket_pair() -> tuple[int, int]:

@@ -10,6 +10,7 @@ from contextlib import suppress
 
 from synod.worker.errors import WorkerError
 from synod.worker.options import WorkerOptions, parse_options
+from synod.worker.own_output import OwnOutput
 from synod.worker.process_tree import STOP_SIGNALS
 
 
@@ -25,8 +26,8 @@ def run(options: WorkerOptions) -> int:
         return 1
     # A request to stop waits until the supervisor can handle it.
     signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
-    logging.basicConfig(format="%(asctime)s %(levelname)s %(message)s")
-    logging.getLogger("synod").setLevel(options.log_level)
+    output = OwnOutput()
+    _log_to(output, options.log_level)
     _raise_open_file_limit()
 
     # grpc reads these variables when it is imported. The supervisor only spawns, so it needs no fork handlers.
@@ -36,11 +37,23 @@ def run(options: WorkerOptions) -> int:
     from synod.worker.supervisor import Supervisor
 
     try:
-        asyncio.run(Supervisor(options, child_environment).run())
+        asyncio.run(Supervisor(options, child_environment, output).run())
     except WorkerError as error:
-        print(error, file=sys.stderr)
+        output.write_error(str(error))
         return 1
+    finally:
+        output.finish()
     return 0
+
+
+def _log_to(output: OwnOutput, level: str) -> None:
+    """Under `manage.py`, the root logger has the application's handlers, which could block the supervisor."""
+    logging.basicConfig(handlers=[output])
+    logger = logging.getLogger("synod.worker")
+    logger.handlers = [output]
+    logger.propagate = False
+    logger.disabled = False
+    logger.setLevel(level)
 
 
 def _raise_open_file_limit() -> None:

@@ -5,6 +5,7 @@ import the user's modules.
 """
 
 import marshal
+import math
 import struct
 from typing import Any, NamedTuple
 
@@ -17,11 +18,20 @@ class Load(NamedTuple):
     modules: list[str]
     concurrency: int
     log_level: str
+    reload: bool
+
+
+class Sources(NamedTuple):
+    """With `--reload`, precedes `Ready` or `LoadFailed`."""
+
+    roots: list[str]
+    """The directories that hold the application's code."""
 
 
 class Ready(NamedTuple):
     queue_by_handler: dict[str, str]
     async_handlers: set[str]
+    pid: int
 
 
 class LoadFailed(NamedTuple):
@@ -103,11 +113,13 @@ class Exit(NamedTuple):
     """Asks a child without running handlers to exit normally, so that its `atexit` functions run."""
 
     after_background_work: bool = False
+    daemon_seconds: float = math.inf
+    """How long daemon threads count as background work."""
 
 
-Message = Load | Ready | LoadFailed | Run | Stop | Output | Finished | Cleared | Retire | Waiting | Exit
+Message = Load | Sources | Ready | LoadFailed | Run | Stop | Output | Finished | Cleared | Retire | Waiting | Exit
 
-_TYPES = (Load, Ready, LoadFailed, Run, Stop, Output, Finished, Cleared, Retire, Waiting, Exit)
+_TYPES = (Load, Sources, Ready, LoadFailed, Run, Stop, Output, Finished, Cleared, Retire, Waiting, Exit)
 _HEADER = struct.Struct("<BI")
 READ_BYTES = 64 * 1024
 

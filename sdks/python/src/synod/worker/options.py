@@ -3,6 +3,7 @@
 import argparse
 import ipaddress
 import math
+import os
 import re
 import secrets
 import socket
@@ -24,6 +25,9 @@ class WorkerOptions:
     modules: list[str]
     processes: int
     concurrency: int
+    max_jobs_per_process: int | None
+    max_memory_bytes: int | None
+    reload: bool
     worker_id: str
     queues: list[str]
     labels: dict[str, str]
@@ -40,6 +44,11 @@ class WorkerOptions:
     @property
     def capacity(self) -> int:
         return self.processes * self.concurrency
+
+    @property
+    def replaces_processes(self) -> bool:
+        """Whether healthy processes are replaced too."""
+        return self.reload or self.max_jobs_per_process is not None or self.max_memory_bytes is not None
 
     @property
     def uses_tls(self) -> bool:
@@ -77,6 +86,8 @@ def options_of(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> Wo
     options = WorkerOptions(**values)
     if options.capacity > _MAX_CAPACITY:
         parser.error(f"--processes times --concurrency is {options.capacity}, and may be at most {_MAX_CAPACITY}")
+    if options.max_memory_bytes is not None and not os.path.exists("/proc/self/statm"):
+        parser.error("--max-memory needs Linux's /proc: use --max-jobs-per-process here")
     if problem := _security_problem(options):
         parser.error(problem)
     return options
@@ -92,6 +103,15 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
         help="child processes (default: one a processor, within the CPU quota: %(default)s here)",
     )
     add("--concurrency", type=_count, default=1, metavar="N", help="attempts that share a process (default: 1)")
+    add("--max-jobs-per-process", type=_count, metavar="N", help="replace a process after this many attempts")
+    add(
+        "--max-memory",
+        dest="max_memory_bytes",
+        type=_memory_bytes,
+        metavar="SIZE",
+        help="replace a process that has more resident memory than this after an attempt, such as 500Mi",
+    )
+    add("--reload", action="store_true", help="for development: replace the processes when a Python file changes")
     add(
         "--id",
         dest="worker_id",
@@ -234,6 +254,16 @@ def _quantity(text: str, units: Mapping[str, float], examples: str) -> float:
 
 def _resources(text: str) -> list[tuple[str, float]]:
     return [(name, _quantity(value, _AMOUNT_PER_UNIT, "2, 0.5 or 8Gi")) for name, value in _pairs(text)]
+
+
+def _memory_bytes(text: str) -> int:
+    if text.isdecimal():
+        raise argparse.ArgumentTypeError(f"give a unit, such as 500Mi or 2Gi: Celery's {text} is {text}Ki")
+    units = {unit + suffix: amount for unit, amount in _AMOUNT_PER_UNIT.items() if unit for suffix in ("", "B")}
+    size_bytes = int(_quantity(text, units, "500Mi or 2Gi"))
+    if size_bytes == 0:
+        raise argparse.ArgumentTypeError("give a size above 0, or leave the option out for no limit")
+    return size_bytes
 
 
 def _seconds(text: str) -> float:

@@ -18,7 +18,11 @@ _EXIT_TIMEOUT_SECONDS = 5
 
 
 class Pool:
-    def __init__(self) -> None:
+    def __init__(self, on_load_error: Callable[[str], None] | None = None) -> None:
+        """With `on_load_error`, a failed import is no reason to stop. It is tried again after `reload`."""
+        self._on_load_error = on_load_error
+        self._outdated = asyncio.Event()
+        """Set, and then replaced, when the code that the current children have imported changes."""
         self.children: list[ChildProcess] = []
         self._tasks: list[asyncio.Task[None]] = []
         self._exits: dict[ChildProcess, asyncio.Task[ProcessExit]] = {}
@@ -43,6 +47,12 @@ class Pool:
         while len(self._tasks) < size:
             self._tasks.append(asyncio.create_task(self._keep_added_child(spawn)))
 
+    def reload(self) -> None:
+        self._outdated.set()
+        self._outdated = asyncio.Event()
+        for child in self.children:
+            child.replace("the code has changed", logging.DEBUG)
+
     def least_loaded(self, attempt: Attempt) -> ChildProcess | None:
         """Returns None if no child can run the attempt now."""
         best = None
@@ -56,6 +66,7 @@ class Pool:
 
     async def close(self) -> None:
         self._closing = True
+        self._outdated.set()
         for child in self.children:
             child.close()
         if self._exits:
@@ -68,11 +79,15 @@ class Pool:
             child.kill()
 
     async def _keep_child(self, spawn: Callable[[], ChildProcess]) -> None:
-        """Keeps one child that takes attempts, and beside it at most one that is retired."""
+        """Keeps one child that takes attempts, and beside it at most one that is retired.
+
+        Healthy children that only finish their attempts don't count, because those may wait for other jobs.
+        """
         retired: list[ChildProcess] = []
         # An import that has worked before may fail for a moment, for example while a database restarts.
         tries_left = 1
         while not self._closing:
+            outdated = self._outdated
             try:
                 child = spawn()
             except OSError as error:
@@ -85,8 +100,13 @@ class Pool:
             retired = [other for other in (*retired, child) if other in self._exits]
             if child.has_loaded:
                 tries_left = _MAX_FAILED_LOADS
-                if len(retired) > 1:
-                    await self._make_room(retired)
+                lingering = [other for other in retired if not other.is_finishing]
+                if len(lingering) > 1:
+                    await self._make_room(lingering)
+            elif self._on_load_error:
+                if not outdated.is_set():
+                    self._on_load_error(_load_error(child, exit_task.result()))
+                    await race(outdated.wait(), *(asyncio.shield(self._exits[other]) for other in retired))
             elif retired:
                 # The retired child may hold what the import needs, such as a port or a GPU's memory.
                 await self._make_room(retired)
@@ -94,8 +114,7 @@ class Pool:
                 tries_left -= 1
                 await asyncio.sleep(_RELOAD_DELAY_SECONDS)
             else:
-                cause = child.load_error or f"The process that imported them {exit_task.result()}."
-                raise WorkerError(f"Can't load the handlers.\n{cause}")
+                raise WorkerError(_load_error(child, exit_task.result()))
 
     async def _keep_added_child(self, spawn: Callable[[], ChildProcess]) -> None:
         try:
@@ -109,7 +128,7 @@ class Pool:
         while not any(task.done() for task in exits):
             done, _ = await asyncio.wait(exits, timeout=_RELOAD_DELAY_SECONDS, return_when=asyncio.FIRST_COMPLETED)
             for child in () if done else retired:
-                if child.end_background_work():
+                if not child.is_spared and child.end_background_work():
                     break
 
     async def _await_exit(self, child: ChildProcess) -> ProcessExit:
@@ -120,3 +139,8 @@ class Pool:
         if child.has_loaded and not is_expected:
             _logger.warning("A child process %s. Starting another.", process_exit)
         return process_exit
+
+
+def _load_error(child: ChildProcess, process_exit: ProcessExit) -> str:
+    cause = child.load_error or f"The process that imported them {process_exit}."
+    return f"Can't load the handlers.\n{cause}"

@@ -5,7 +5,7 @@ import logging
 import math
 import time
 from collections import deque
-from collections.abc import Callable, Iterator, Sequence
+from collections.abc import Callable, Collection, Iterator, Sequence
 
 from synod.worker import outcome
 from synod.worker.attempt import Attempt, StopCause, fill_in_array_task
@@ -150,6 +150,12 @@ class Runner:
     def give_back_waiting(self, reason: str) -> None:
         self._end_waiting(lambda _: True, outcome.lost(reason))
 
+    def give_back_unless_for(self, handlers: Collection[str]) -> None:
+        self._end_waiting(
+            lambda attempt: attempt.assignment.spec.handler.handler not in handlers,
+            outcome.lost("the worker no longer has its handler"),
+        )
+
     def renew_lease(self, sent_at: float) -> None:
         now = time.monotonic()
         # A lease that has lapsed must not come back to life.
@@ -218,4 +224,5 @@ def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:
         # The message of a snooze is meant only for a cluster that refuses it.
         _logger.debug("Attempt %d of job %s asked to snooze for %d ms.", number, job_id, end.snooze_ms)
     elif end.message:
-        _logger.warning("Attempt %d of job %s ended: %s", number, job_id, end.message)
+        message = attempt.secret_mask.apply(end.message) if attempt.secret_mask else end.message
+        _logger.warning("Attempt %d of job %s ended: %s", number, job_id, message)

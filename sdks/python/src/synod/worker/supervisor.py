@@ -5,6 +5,7 @@ import enum
 import importlib.metadata
 import logging
 import math
+import os
 import signal
 import socket
 import time
@@ -21,15 +22,20 @@ from synod.worker.cluster.session import Session
 from synod.worker.errors import WorkerError
 from synod.worker.generated import wire
 from synod.worker.options import WorkerOptions
+from synod.worker.output_relay import OutputRelay
+from synod.worker.own_output import OwnOutput
 from synod.worker.pool import Pool
+from synod.worker.process_limits import ProcessLimits
 from synod.worker.process_tree import STOP_SIGNALS
 from synod.worker.runner import Runner
+from synod.worker.source_watcher import SourceWatcher
 from synod.worker.tasks import race
 from synod.worker.waiting_handlers import ExtraSlots, WaitingHandlers
 
 _logger = logging.getLogger("synod.worker")
 
 _STUCK = "its processes are blocked, or wait to be replaced"
+_BROKEN = "its code can't be loaded"
 _SWEEP_INTERVAL_SECONDS = 0.05
 # How long a drained worker tries to deliver its last reports: normally, and when it was told to hurry.
 _DELIVERY_TIMEOUT_SECONDS = 60
@@ -46,13 +52,19 @@ class _Urgency(enum.IntEnum):
 
 
 class Supervisor:
-    def __init__(self, options: WorkerOptions, child_environment: Mapping[str, str]) -> None:
+    def __init__(self, options: WorkerOptions, child_environment: Mapping[str, str], output: OwnOutput) -> None:
         self._options = options
+        self._output = output
         self._child_environment = child_environment
         self._incarnation = time.time_ns() // 1_000_000
         self._lease = Lease()
         self._outbox = Outbox()
-        self._pool = Pool()
+        self._limits = ProcessLimits(options.max_jobs_per_process, options.max_memory_bytes)
+        self._watcher = SourceWatcher([os.curdir] if options.reload else [])
+        self._is_broken = False
+        """With `--reload`, whether the worker has no usable code and waits for the next change."""
+        self._shown_load_error: str | None = None
+        self._pool = Pool(self._load_failed if options.reload else None)
         self._runner = Runner(self._pool, self._lease, self._outbox, options.capacity)
         connector = Connector(options)
         self._session = Session(connector, self._outbox, self)
@@ -84,8 +96,11 @@ class Supervisor:
         for number in STOP_SIGNALS:
             loop.add_signal_handler(number, self._signalled)
         signal.pthread_sigmask(signal.SIG_UNBLOCK, STOP_SIGNALS)
+        watching = [self._watcher.run(self._reload)] if self._options.reload else []
         try:
-            await race(self._run_pool(), self._run_session(), self._heartbeats.run(), self._sweep(), self._drain())
+            await race(
+                self._run_pool(), self._run_session(), self._heartbeats.run(), self._sweep(), self._drain(), *watching
+            )
         finally:
             self._is_closing = True
             self._runner.give_back_waiting("the worker stopped")
@@ -105,8 +120,9 @@ class Supervisor:
         features = ["params", "webhooks"]
         if extra:
             features.append("moreHandlers")
-        # Prefetched attempts would start in the added processes, beyond the capacity.
-        if self._most_processes <= self._options.processes:
+        # Prefetched attempts would start in the added processes, beyond the capacity. While a process is replaced,
+        # they would wait for its imports, and be given back as lost.
+        if self._most_processes <= self._options.processes and not self._options.replaces_processes:
             features.append("prefetch")
         return wire.Hello(
             worker_id=self._options.worker_id,
@@ -165,23 +181,56 @@ class Supervisor:
             await asyncio.Future()
 
     def _spawn(self) -> ChildProcess:
-        load = messages.Load(self._options.modules, self._options.concurrency, self._options.log_level)
+        options = self._options
+        load = messages.Load(options.modules, options.concurrency, options.log_level, options.reload)
         return ChildProcess(
             load,
             self._child_environment,
             self._lease,
+            self._limits,
+            OutputRelay(self._output),
+            on_sources=self._watcher.watch,
             on_ready=self._child_ready,
             on_wait=self._waiting_handlers.record,
             on_end=self._runner.ended,
         )
 
     def _child_ready(self, ready: messages.Ready) -> None:
+        if self._options.reload and not self._announce(ready.queue_by_handler):
+            return
         self._queue_by_handler = ready.queue_by_handler
         if sum(child.has_loaded for child in self._pool.children) >= self._options.processes:
             self._loaded.set()
         usable = sum(child.has_loaded and not child.retired.is_set() for child in self._pool.children)
         self._most_processes = max(self._most_processes, usable)
         self._runner.dispatch()
+
+    def _reload(self, changed_path: str) -> None:
+        if not self._draining.is_set():
+            _logger.info("Reloading, because %s has changed.", changed_path)
+            self._shown_load_error = None
+            self._pool.reload()
+
+    def _announce(self, queue_by_handler: Mapping[str, str]) -> bool:
+        """Tells the cluster if a reload has added or removed handlers. Returns False if there are none to offer."""
+        try:
+            handlers = _offered_handlers(queue_by_handler, self._options)
+        except WorkerError as error:
+            self._load_failed(str(error))
+            self._is_broken = True
+            return False
+        self._is_broken = False
+        if handlers != self._handlers:
+            self._handlers = self._waiting_handlers.handlers = handlers
+            self._session.renew()
+        return True
+
+    def _load_failed(self, message: str) -> None:
+        self._is_broken = not any(child.has_loaded and not child.retired.is_set() for child in self._pool.children)
+        # Each child reports the same error.
+        if message != self._shown_load_error:
+            self._shown_load_error = message
+            _logger.error("%s\nThe worker tries again when a file changes.", message)
 
     async def _run_session(self) -> None:
         await self._loaded.wait()
@@ -192,7 +241,12 @@ class Supervisor:
     async def _sweep(self) -> None:
         while True:
             await asyncio.sleep(_SWEEP_INTERVAL_SECONDS)
-            if self._session.pause(_STUCK if self._pool.is_stuck else None):
+            if self._options.reload and self._pool.has_room and not self._is_broken:
+                self._runner.give_back_unless_for(self._handlers)
+            if self._is_broken:
+                # The attempts that have already arrived wait for the corrected code.
+                self._session.pause(_BROKEN)
+            elif self._session.pause(_STUCK if self._pool.is_stuck else None):
                 self._runner.give_back_waiting(f"the worker can't run it: {_STUCK}")
             self._runner.sweep()
             if not self._draining.is_set():
@@ -240,7 +294,7 @@ class Supervisor:
             is_hurried = self._urgency >= _Urgency.STOP
             if is_hurried:
                 self._runner.stop(self._runner.held(), "stopped", grace=self._urgency < _Urgency.KILL)
-            if self._has_lost_pool:
+            if self._has_lost_pool or self._is_broken:
                 self._runner.give_back_waiting("the worker stopped")
             is_idle = not any(self._runner.attempts())
             self._session.leave_when_idle(is_idle)

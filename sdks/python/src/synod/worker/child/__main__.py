@@ -8,7 +8,7 @@ from typing import Any
 
 from synod.handlers import Handler, find_handlers
 from synod.worker import messages, process_tree
-from synod.worker.child import errors, hooks
+from synod.worker.child import errors, hooks, sources
 from synod.worker.child.executor import Executor
 from synod.worker.child.link import Link
 from synod.worker.child.output import Output
@@ -41,7 +41,9 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     tracker = Tracker(loop, is_shared=load.concurrency > 1)
     late_exit = messages.Retire(None, "left code running that called os._exit")
     hooks.install(tracker, shared, on_late_exit=lambda: link.send(late_exit))
-    handlers = _import_handlers(load.modules, link)
+    if load.reload:
+        sources.distrust_fresh_bytecode()
+    handlers = _import_handlers(load, link)
     tracker.modules_loaded()
     output.capture_logging(load.log_level)
     output.flush()
@@ -50,13 +52,18 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     queues = {
         str.__str__(name): str.__str__(handler.options.get("queue") or "default") for name, handler in handlers.items()
     }
-    link.send(messages.Ready(queues, {name for name in queues if handlers[name].is_async}))
+    link.send(messages.Ready(queues, {name for name in queues if handlers[name].is_async}, os.getpid()))
     executor.serve(load.concurrency, stops)
 
 
-def _import_handlers(modules: list[str], link: Link) -> dict[str, Handler[Any, Any]]:
+def _import_handlers(load: messages.Load, link: Link) -> dict[str, Handler[Any, Any]]:
+    modules = load.modules
     try:
-        handlers = find_handlers(modules)
+        try:
+            handlers = find_handlers(modules)
+        finally:
+            if load.reload:
+                link.send(messages.Sources(sources.source_roots()))
         _refuse_green_threads()
         return handlers
     except Exception as error:

@@ -84,7 +84,7 @@ class Executor:
         threading.Thread(target=self._receive_stops, args=(stops,), name=f"{_THREAD_PREFIX}-stops", daemon=True).start()
         last_message = self._serve_in_parallel(concurrency) if self._is_shared else self._serve_in_main_thread()
         if isinstance(last_message, Exit) and last_message.after_background_work:
-            self._await_background_work()
+            self._await_background_work(last_message.daemon_seconds)
         if self._tracker.active():
             # A normal exit would wait for the threads that an abandoned attempt has left. The `atexit` functions still
             # run, because an error tracker may have started one of those threads to report the attempt's failure.
@@ -130,8 +130,9 @@ class Executor:
         self._shared.loop_ran_at = time.monotonic()
         self._loop.call_later(_PULSE_SECONDS, self._pulse)
 
-    def _await_background_work(self) -> None:
-        while self._tracker.has_background_work():
+    def _await_background_work(self, daemon_seconds: float) -> None:
+        daemons_end_at = time.monotonic() + daemon_seconds
+        while self._tracker.has_background_work(with_daemons=time.monotonic() < daemons_end_at):
             if self._can_run_loop():
                 event_loop.run_for(self._loop, _BACKGROUND_POLL_SECONDS)
             else:

@@ -1,7 +1,6 @@
 """Sends what handlers print or log to their attempts' logs."""
 
 import io
-import logging
 import os
 import sys
 from contextlib import suppress
@@ -9,6 +8,7 @@ from contextvars import ContextVar
 from typing import Any
 
 from synod.worker import messages
+from synod.worker.child import log_records
 from synod.worker.child.link import Link
 
 current_key: ContextVar[int | None] = ContextVar("synod_attempt", default=None)
@@ -16,7 +16,6 @@ current_key: ContextVar[int | None] = ContextVar("synod_attempt", default=None)
 
 _STDOUT_FD = 1
 _STDERR_FD = 2
-_LOG_FORMAT = "%(levelname)s %(name)s: %(message)s"
 
 
 class Output:
@@ -29,14 +28,7 @@ class Output:
         sys.stderr = self._stderr = self._open(_STDERR_FD)
 
     def capture_logging(self, default_level: str) -> None:
-        """Makes the root logger write to stderr, unless the user's modules already have it write to the console."""
-        root = logging.getLogger()
-        if not root.handlers and root.level == logging.WARNING:
-            root.setLevel(default_level)
-        if not any(getattr(handler, "stream", None) in (self._stdout, self._stderr) for handler in root.handlers):
-            handler = logging.StreamHandler(self._stderr)
-            handler.setFormatter(logging.Formatter(_LOG_FORMAT))
-            root.addHandler(handler)
+        log_records.capture_logging(self._stdout, self._stderr, default_level)
 
     def write_line(self, key: int, text: str, *, is_stderr: bool = False) -> None:
         self.flush()
@@ -65,6 +57,10 @@ class Output:
 
 class _LastingStream(io.TextIOWrapper):
     """Stays usable when a handler closes or detaches it, because later attempts and `logging` still need it."""
+
+    def write(self, text: str, /) -> int:
+        log_records.thread_state.has_written = True
+        return super().write(text)
 
     def close(self) -> None:
         self.flush()

@@ -133,16 +133,17 @@ class Tracker:
                     (suspected if work.has_rival else own).append(program.pid)
         return own, suspected
 
-    def has_background_activities(self) -> bool:
+    def has_background_activities(self, *, with_daemons: bool = True) -> bool:
         """Whether something that a successful attempt has started still runs inside this process."""
         return any(
             owner.state == "succeeded" and _is_alive(activity) and not self.is_stalled(activity)
             for activity, owner in self._claims()
+            if with_daemons or not (isinstance(activity, threading.Thread) and activity.daemon)
         )
 
-    def has_background_work(self) -> bool:
+    def has_background_work(self, *, with_daemons: bool = True) -> bool:
         """Like `has_background_activities`, but also looks for programs, which is slow."""
-        if self.has_background_activities():
+        if self.has_background_activities(with_daemons=with_daemons):
             return True
         abandoned = [work for work in self.active() if work.state == "abandoned"]
         for program in self.programs.running():

@@ -1,0 +1,109 @@
+"""What the worker's own stdout and stderr show of its handlers' logs."""
+
+import json
+import os
+import subprocess
+
+import pytest
+
+from synod.worker.own_output import LineWriter
+from synod.worker.secret_mask import MASK, SecretMask
+
+from . import tasks
+from .harness import HANG_LIMIT, Harness
+
+JSON_LOGGING = """
+import logging, logging.handlers, queue, sys
+handler = logging.StreamHandler(sys.stdout)
+handler.setFormatter(logging.Formatter('{"message": "%(message)s"}'))
+logging.getLogger("shop").setLevel("INFO")
+"""
+THROUGH_A_QUEUE = """
+records = queue.Queue()
+logging.handlers.QueueListener(records, handler).start()
+logging.getLogger().addHandler(logging.handlers.QueueHandler(records))
+"""
+
+
+@pytest.mark.parametrize("concurrency", [1, 2])
+def test_each_line_appears_once_with_its_jobs_id(
+    harness: Harness, concurrency: int, capfd: pytest.CaptureFixture[str]
+) -> None:
+    harness.start(f"--concurrency={concurrency}")
+    job_id = harness.wait(harness.submit(tasks.chatter.job({}))).job_id
+    lines = harness.stop_and_read(capfd).splitlines()
+    for text in ["printed", "INFO shop: logged", "from a program", "[progress 50%] half", "KeyError: 'missing'"]:
+        assert lines.count(f"[{job_id}] {text}") == 1
+
+
+@pytest.mark.parametrize(
+    "setup", ["logging.getLogger().addHandler(handler)", "logging.getLogger('shop').addHandler(handler)"]
+)
+def test_an_applications_json_lines_stay_json_and_appear_once(
+    harness: Harness, setup: str, capfd: pytest.CaptureFixture[str]
+) -> None:
+    (harness.directory / "settings.py").write_text(JSON_LOGGING + setup)
+    harness.start("settings")
+    job_id = harness.wait(harness.submit(tasks.chatter.job({}))).job_id
+    [line] = [line for line in harness.stop_and_read(capfd).splitlines() if "logged" in line]
+    assert json.loads(line) == {"message": "logged", "jobId": job_id, "attempt": 1}
+
+
+def test_a_record_that_is_printed_through_a_queue_is_not_repeated(
+    harness: Harness, capfd: pytest.CaptureFixture[str]
+) -> None:
+    (harness.directory / "settings.py").write_text(JSON_LOGGING + THROUGH_A_QUEUE)
+    harness.start("settings")
+    harness.wait(harness.submit(tasks.chatter.job({})))
+    harness.await_output('"logged"')
+    assert harness.stop_and_read(capfd).count("logged") == 1
+
+
+@pytest.mark.parametrize("flag", ["--processes=2", "--concurrency=2"])
+def test_unfinished_lines_of_two_attempts_do_not_mix(
+    harness: Harness, flag: str, capfd: pytest.CaptureFixture[str]
+) -> None:
+    harness.start(flag)
+    job_ids = {name: harness.submit_and_await_start(tasks.stammer.job(name)) for name in "ab"}
+    harness.release()
+    lines = harness.stop_and_read(capfd).splitlines()
+    for name, job_id in job_ids.items():
+        assert f"[{job_id}] {name} and {name}" in lines
+
+
+def test_the_values_of_a_secret_payload_are_masked(harness: Harness, capfd: pytest.CaptureFixture[str]) -> None:
+    harness.start()
+    job_id = harness.submit(tasks.blab.job({"password": "open\\sesame", "pin": 987654321}, secret_payload=True))
+    harness.wait(job_id)
+    output = harness.stop_and_read(capfd)
+    assert "sesame" not in output
+    assert "987654321" not in output
+    assert json.dumps({"password": MASK, "pin": MASK, "jobId": job_id, "attempt": 1}) in output
+
+
+def test_a_payload_with_too_many_secrets_masks_whole_lines() -> None:
+    assert SecretMask(json.dumps(list(range(1_000, 2_000))).encode()).apply("any line") == MASK
+
+
+@pytest.mark.parametrize("is_closed", [False, True])
+def test_jobs_run_although_nobody_reads_the_output(harness: Harness, is_closed: bool) -> None:
+    worker = harness.start(output=subprocess.PIPE)
+    assert worker.stdout
+    with worker.stdout:
+        if is_closed:
+            worker.stdout.close()
+        assert harness.outcomes(harness.submit(tasks.flood.job())) == ["succeeded"]
+        assert harness.outcomes(harness.submit(tasks.chatter.job({}))) == ["failed"]
+
+
+def test_a_slow_reader_learns_how_many_lines_were_dropped() -> None:
+    read_fd, write_fd = os.pipe()
+    writer = LineWriter(write_fd)
+    long_line = b"x" * 16 * 1024 * 1024 + b"\n"
+    writer.write(long_line)
+    writer.write(b"one\ntwo\n")
+    with open(read_fd, "rb") as reader:
+        assert len(reader.readline()) == len(long_line)
+        assert b"dropped 2 lines" in reader.readline()
+    writer.flush(HANG_LIMIT.total_seconds())
+    os.close(write_fd)
