@@ -110,6 +110,55 @@ describe('unique jobs', () => {
     expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded' });
   });
 
+  it('jobs are listed, counted and cancelled by their unique key', async () => {
+    const { client } = cluster;
+    const uniqueKey = 'scan:7';
+    const scan = { exec: { command: 'sh', args: ['-c', 'echo started; sleep 3600'] }, uniqueKey };
+    const finished = await client.submit({ exec: { command: 'true' }, uniqueKey, onDuplicate: 'drop' });
+    await client.wait(finished.jobId);
+    const running = await client.submit({ ...scan, onDuplicate: 'drop' });
+    for await (const _chunk of client.logs(running.jobId, { follow: true })) break;
+    expect(await client.submit({ ...scan, onDuplicate: 'drop' })).toEqual({ ...running, duplicate: true });
+    const successor = await client.submit(scan);
+    const elsewhere = await client.submit({ ...delayed(uniqueKey), queue: 'other' });
+
+    const listed = await synod(`jobs --unique-key ${uniqueKey} --output json`);
+    const newestFirst = [elsewhere, successor, running, finished].map(({ jobId }) => ({ jobId }));
+    expect(JSON.parse(listed.stdout)).toMatchObject(newestFirst);
+    const overHttp = await fetch(`${cluster.httpOf('c1')}/v1/jobs?uniqueKey=${uniqueKey}`);
+    expect(await overHttp.json()).toMatchObject({ jobs: newestFirst });
+    expect(await client.bulk.count({ uniqueKey, queue: 'default' })).toMatchObject({ total: 3 });
+
+    const cancelled = await synod(`bulk cancel --queue default --unique-key ${uniqueKey}`);
+    expect(cancelled.stdout).toBe(`${successor.jobId}\n${running.jobId}\n`);
+    expect(await client.wait(successor.jobId)).toMatchObject({ state: 'cancelled', attempts: [] });
+    expect(await client.get(elsewhere.jobId)).toMatchObject({ state: 'waiting' });
+  });
+
+  it('a filter with an empty key is refused, and never selects all jobs', async () => {
+    const jobs = `${cluster.httpOf('c1')}/v1/jobs`;
+    for (const path of ['', ':count']) expect((await fetch(`${jobs}${path}?uniqueKey=`)).status).toBe(400);
+    for (const uniqueKey of ['', null]) {
+      const response = await fetch(`${jobs}:cancel`, {
+        method: 'POST',
+        headers: { 'content-type': 'application/json' },
+        body: JSON.stringify({ filter: { queue: 'default', uniqueKey } }),
+      });
+      expect(response.status).toBe(400);
+    }
+    const { stderr } = await cluster.cli(['bulk', 'cancel', '--queue', 'default', '--unique-key', '']);
+    expect(stderr).toContain('Give a key');
+  });
+
+  it.each([1, 1_001])('an idempotency key for %d jobs matches from a second trace', async (length) => {
+    const submitIn = (digit: string) => {
+      const labels = { traceparent: `00-${digit.repeat(32)}-${digit.repeat(16)}-01` };
+      const specs = Array.from({ length }, () => ({ exec: { command: 'true' }, delayMs: 3_600_000, labels }));
+      return cluster.client.submitMany(specs, { idempotencyKey: `traced-${length}` });
+    };
+    expect(await submitIn('a')).toEqual(await submitIn('b'));
+  });
+
   it('a schedule is told to use its overlap policy', async () => {
     await expect(cluster.client.schedules.set('nightly', { job: delayed('k') })).rejects.toThrow('bufferOne');
   });

@@ -7,6 +7,7 @@ import { packFiles, type UploadFilesOptions } from './local-files.js';
 import type { SubmitResult } from './submit/submit-results.js';
 import type { Submitter } from './submitter.js';
 import { NoChannels } from './testing/no-channels.js';
+import { TestBulk } from './testing/test-bulk.js';
 import { TestJobs } from './testing/test-jobs.js';
 import type { JobSpec, LogOptions } from './types.js';
 import type { WaitOptions } from './wait.js';
@@ -24,7 +25,10 @@ export class TestClient extends SynodClient {
   constructor({ handlers = {} }: { readonly handlers?: WorkerHandlers } = {}) {
     super({}, { channels: new NoChannels() });
     this.jobs = new TestJobs(handlers);
-    this.bulk.delete = async (selection) => this.jobs.deleteMany(selection);
+    const bulk = new TestBulk(this.jobs);
+    this.bulk.count = async (filter = {}, { groupBy } = {}) => bulk.count(filter, groupBy);
+    this.bulk.cancel = async (selection) => bulk.cancel(selection, selection.reason ?? '');
+    this.bulk.delete = async (selection) => bulk.delete(selection);
   }
 
   override async submit(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {

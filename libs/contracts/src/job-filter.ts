@@ -25,6 +25,8 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
   if (wire.awaitingSignal && states.some((state) => state !== 'waiting')) {
     violations.add(prefix, 'states', 'can only be waiting for steps that await a signal: leave it out');
   }
+  const uniqueKey = violations.text(prefix, 'unique_key', wire.uniqueKey, FILTER_VALUE_RULE);
+  if (wire.uniqueKey === '') violations.add(prefix, 'unique_key', 'is empty: give a key, or leave it out');
   const { date } = wire;
   if (date !== undefined && !isCalendarDay(date)) {
     violations.add(prefix, 'date', `must be ${DATE_FORM}, not ${shown(date)}`);
@@ -37,6 +39,7 @@ export function readFilter(wire: Partial<WireJobFilter>, violations: Violations,
     ...(wire.untilMs === undefined ? {} : { untilMs: violations.unsigned(prefix, 'until_ms', wire.untilMs) }),
     ...(schedule === '' ? {} : { schedule }),
     ...(worker === '' ? {} : { worker }),
+    ...(uniqueKey === '' ? {} : { uniqueKey }),
     ...(wire.childJobs ? { childJobs: true } : {}),
     ...(wire.awaitingSignal ? { awaitingSignal: true } : {}),
     ...(date === undefined ? {} : { date }),

@@ -66,6 +66,7 @@ export {
   HOST_LOSSES_LEVEL,
   SHARING_LEVEL,
   STAGING_LEVEL,
+  UNTRACED_KEYS_LEVEL,
 } from './model/records/feature-levels.js';
 export type { Omission } from './features/backup/begin-hold.js';
 export type { AssignedJob, Hold } from './model/tables/hold-row.js';
@@ -299,6 +300,7 @@ export { jobSpec, stepList, workflowStep } from './model/records/job.js';
 export { SpecsHasher } from './model/records/specs-hash.js';
 export type { SpecsHash } from './model/records/specs-hash.js';
 export { dueAtMs, durationMs, startedAtMs } from './features/jobs/run-times.js';
+export { hasTraceContext, isTraceLabel, withoutTraceContext } from './model/records/trace-context.js';
 export { textSearchCost } from './model/records/text-search.js';
 export { PARAMETERS_ROOT } from './features/workflows/read-parameter.js';
 export type { Parameter, ParameterType, ParameterValue, RunInputs } from './model/records/parameter.js';

@@ -199,7 +199,8 @@ export interface HistoryStore {
   ): readonly BlockRecords[];
   /**
    * True if the groups cover all stored jobs. After an older Synod version has changed the store, or after damage, this
-   * is false until {@link index} has finished. Until then, the groups are incomplete, and no batch may be changed.
+   * is false until {@link index} has finished. Until then, the groups are incomplete, no batch may be changed, and jobs
+   * may lack the kinds of search term that the older version didn't know.
    */
   readonly isGrouped: boolean;
   /** The totals of all groups that have jobs, by name. */

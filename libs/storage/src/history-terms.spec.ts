@@ -117,6 +117,26 @@ describe('a history that a version without terms has written to', () => {
     expect(store.sharesOf('all', undefined, 1)[0]?.batch.slot).toBe(3);
   });
 
+  it('gains the kinds of term that a version without groups did not know, and deletes them with their jobs', async () => {
+    const environment = openEnvironment({ path, treeNames: ['writes', 'head'], mapSizeBytes: 2 ** 30 });
+    changeRows(environment.trees.writes, (row) => {
+      delete row['groups'];
+      delete row['contents'];
+    });
+    changeRows(environment.trees.head, (row) => delete row['groupedAt']);
+    await environment.close();
+    store = openHistoryStore(path);
+    const newTerm = 99;
+    await store.index((block) => {
+      const described = describeBlock(block);
+      return { ...described, terms: new Map([...described.terms, [newTerm, [0]]]) };
+    });
+    expect([found(3), found(newTerm)]).toEqual([JOBS / 10, JOBS]);
+    const batches = store.sharesOf('all', undefined, 1_000).map(({ batch }) => batch);
+    await store.rewrite(batches.map((batch) => ({ batch, removed: [batch], replaced: [] })));
+    expect([found(3), found(newTerm)]).toEqual([0, 0]);
+  });
+
   it('builds a damaged summary again from its blocks', async () => {
     const environment = openEnvironment({ path, treeNames: ['writes'], mapSizeBytes: 2 ** 30 });
     const { writes } = environment.trees;

@@ -133,11 +133,24 @@ export async function describeWrites(
       await new Promise((resolve) => setImmediate(resolve));
       if (isClosed()) return undefined;
     }
-    const terms = stored?.terms === undefined ? termsOfBlocks(blocks) : [];
-    const written = summarize(blocks, stored?.rows ?? [...indexRows(blocks).keys()], stored?.terms ?? namesOf(terms));
+    const storedTerms = stored?.terms ?? [];
+    const terms = missingTerms(blocks, storedTerms);
+    const rows = stored?.rows ?? [...indexRows(blocks).keys()];
+    const written = summarize(blocks, rows, [...storedTerms, ...namesOf(terms)]);
     writes.push({ key, blocks, completed: { written, terms } });
   }
   return { writes, next: keys[INDEXED_AT_ONCE] };
+}
+
+/** Returns the index rows that a write lacks, because the version that made it knew fewer kinds of term, or none. */
+function missingTerms(blocks: readonly HistoryBlock[], stored: NonNullable<Written['terms']>): readonly SpanTerms[] {
+  const known = new Set(stored.flatMap(([span, terms]) => terms.map((term) => `${span} ${term}`)));
+  return termsOfBlocks(blocks)
+    .map(({ span, places }) => ({
+      span,
+      places: new Map([...places].filter(([term]) => !known.has(`${span} ${term}`))),
+    }))
+    .filter(({ places }) => places.size > 0);
 }
 
 function nextWrite(writes: Tree, start: Buffer): Buffer | undefined {

@@ -61,3 +61,41 @@ def test_merging_the_jobs_of_two_handlers_warns(any_client: synod.Client) -> Non
     with pytest.warns(synod.SynodWarning, match="reindex will not run"):
         any_client.submit(recount.job(2, unique_key="shop", on_duplicate="replace"))
     any_client.cancel(first)
+
+
+def test_jobs_are_found_by_their_unique_key(any_client: synod.Client) -> None:
+    first = any_client.submit(reindex.job(1, unique_key="own:1"))
+    any_client.cancel(first)
+    second, other = any_client.submit_many([reindex.job(2, unique_key="own:1"), reindex.job(3, unique_key="own:2")])
+    assert [job.job_id for job in any_client.list(unique_key="own:1")] == [second, first]
+    any_client.cancel(second)
+    any_client.cancel(other)
+
+
+@pytest.mark.parametrize("key", [None, ""])
+def test_a_filter_without_its_key_is_refused(any_client: synod.Client, key: str) -> None:
+    with pytest.raises(synod.InvalidArgumentError, match="unique_key is empty or None"):
+        any_client.list(unique_key=key)
+    with pytest.raises(synod.InvalidArgumentError, match="unique_key is empty or None"):
+        any_client.delete_many(queue="default", unique_key=key)
+
+
+def test_drop_adds_no_job_during_a_run_and_one_afterwards() -> None:
+    runs: list[int] = []
+
+    @synod.handler("scan", unique_key="library", on_duplicate="drop")
+    def scan(number: int) -> None:
+        assert client.submit(scan.job(0)).duplicate
+        runs.append(number)
+
+    client = TestClient(scan)
+    client.run(scan.job(1))
+    client.run(scan.job(2))
+    assert runs == [1, 2]
+
+
+def test_an_idempotency_key_matches_from_a_second_trace(any_client: synod.Client) -> None:
+    jobs = [recount.job(1, labels={"traceparent": f"00-{digit * 32}-{digit * 16}-01"}) for digit in "ab"]
+    first, second = (any_client.submit(job, idempotency_key="traced") for job in jobs)
+    assert first == second
+    any_client.cancel(first)

@@ -38,7 +38,7 @@ export const UNIQUE_JOB_MUTANTS = [
     id: 'p22-merged-into-started-job',
     title: 'a submission during a run is merged into the running job, and is lost',
     quietBecause: 'nothing is submitted during a run',
-    edits: [edit(DUPLICATES, 'unique.pending(shared.spec)', 'unique.holder(shared.spec)')],
+    edits: [edit(DUPLICATES, 'unique.mergeTarget(shared.spec)', 'unique.holder(shared.spec)')],
     ...IN_STATE,
   }),
   mutant({

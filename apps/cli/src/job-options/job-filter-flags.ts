@@ -2,6 +2,7 @@ import type { JobSetFilter, JobState } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { checked, keyValue, words } from '../flags/flags.js';
 import { pastTimeFlag } from '../flags/time-flags.js';
+import { parseUniqueKey } from './unique-options.js';
 
 const STATES = ['waiting', 'ready', 'assigned', 'running', 'succeeded', 'failed', 'cancelled', 'expired'] as const;
 const state = option.choice({ summary: '', choices: STATES });
@@ -10,6 +11,7 @@ export interface FilterFlags {
   readonly state?: readonly JobState[];
   readonly queue?: string;
   readonly label?: Record<string, string>;
+  readonly uniqueKey?: string;
   readonly schedule?: string;
   readonly date?: string;
   readonly worker?: string;
@@ -26,6 +28,7 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
     .option('--state <state,…>', `only jobs in these states: ${STATES.join(', ')}`, parseStates)
     .option('--queue <name>', 'only jobs of this queue')
     .option('--label <key=value>', 'only jobs with this label; if repeated, all labels must match', keyValue('--label'))
+    .option('--unique-key <key>', 'only jobs with this unique key, finished or not', parseUniqueKey)
     .option('--schedule <id>', 'only jobs that this schedule submitted')
     .option('--date <day>', 'only jobs whose run is for this day, such as 2026-12-20, whenever it ran')
     .option('--worker <id>', 'only jobs that were assigned to this worker, even if they finished elsewhere')
@@ -48,6 +51,7 @@ export function filterOf(flags: FilterFlags): JobSetFilter {
     state: states,
     queue,
     label: labels,
+    uniqueKey,
     schedule,
     date,
     worker,
@@ -61,6 +65,7 @@ export function filterOf(flags: FilterFlags): JobSetFilter {
     states,
     queue,
     labels,
+    uniqueKey,
     schedule,
     date,
     worker,

@@ -12,10 +12,10 @@ export function addUniqueFlags(command: Command): void {
     new Option(
       '--unique-key <key>',
       "of a queue's jobs with this key, at most one runs and at most one waits",
-    ).argParser(uniqueKey),
+    ).argParser(parseUniqueKey),
     new Option(
       '--on-duplicate <policy>',
-      'what happens to the waiting job with the same key; replace with --delay is a debounce (default keep)',
+      'keep or replace the waiting job with the same key, or drop the submission even while that job runs; replace with --delay is a debounce (default keep)',
     ).choices(Object.keys(ENUM_NAMES.DuplicatePolicy)),
     new Option(
       '--max-delay <duration>',
@@ -26,7 +26,7 @@ export function addUniqueFlags(command: Command): void {
 }
 
 /** An empty key usually comes from an unset shell variable, and the cluster would read it as no key. */
-function uniqueKey(text: string): string {
+export function parseUniqueKey(text: string): string {
   if (text === '') throw new InvalidArgumentError('Give a key, or leave the flag out.');
   return text;
 }

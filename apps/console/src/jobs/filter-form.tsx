@@ -42,6 +42,7 @@ export function FilterForm({ filter, cluster }: { filter: JobFilter; cluster: Cl
       {isOpen && (
         <div class="fields">
           <Field label="Queue" {...bind('queue')} />
+          <Field label="Unique key" {...bind('uniqueKey')} />
           <Field label="Schedule" {...bind('schedule')} />
           <Field label="For the day" type="date" {...bind('date')} />
           <Field label="Worker" {...bind('worker')} />

@@ -10,6 +10,7 @@ export function filterOf(parameters: URLSearchParams) {
     labels: parameters.getAll('labels'),
     text: one('text'),
     queue: one('queue'),
+    uniqueKey: one('uniqueKey'),
     schedule: one('schedule'),
     date: one('date'),
     worker: one('worker'),
@@ -35,12 +36,13 @@ function parseTime(text: string): number {
 }
 
 /** Converts a filter to the form that the body of a bulk request uses. */
-export function filterBody({ labels, since, until, childJobs, date, ...others }: JobFilter): object {
+export function filterBody({ labels, since, until, childJobs, date, uniqueKey, ...others }: JobFilter): object {
   const timeMs = (text: string) => (text === '' ? undefined : String(Date.parse(text)));
   const pairs = labels.map((label) => label.split('=')).map(([key = '', ...value]) => [key, value.join('=')] as const);
   return {
     ...others,
     date: date || undefined,
+    uniqueKey: uniqueKey || undefined,
     childJobs: childJobs !== '',
     labels: Object.fromEntries(pairs),
     sinceMs: timeMs(since),

@@ -50,6 +50,19 @@ const MESSAGES_WITH_OPTIONAL_ENTRIES: ReadonlySet<string> = new Set([
   'WorkflowTask',
 ]);
 
+const FILTER_MESSAGES: ReadonlySet<string> = new Set(['JobFilter', 'ListJobsRequest']);
+
+/**
+ * Refuses a filter that names `uniqueKey` without a value. The caller means one job, and would get or cancel all.
+ * @throws SynodClientError `invalidArgument`
+ */
+export function checkKeyFilter(filter: object, path = ''): void {
+  if (!isObject(filter) || !('uniqueKey' in filter)) return;
+  if (isUnset(filter.uniqueKey) || filter.uniqueKey === '') {
+    throw invalid(`${path}uniqueKey`, 'is empty or undefined: give a key, or leave it out');
+  }
+}
+
 /**
  * Validates `given` against a proto message. Rejects unknown fields, fractional integers and unknown enum values, which
  * serialization would silently drop or change. Value ranges are left to the coordinator. Returns a deep copy, so that
@@ -57,6 +70,7 @@ const MESSAGES_WITH_OPTIONAL_ENTRIES: ReadonlySet<string> = new Set([
  * @throws SynodClientError `invalidArgument`
  */
 export function checked<Given extends object>(message: string, given: Given, path = ''): Given {
+  if (FILTER_MESSAGES.has(message)) checkKeyFilter(given, path);
   const known = checksOf(message);
   const fields = isPlainObject(given) ? given : withGetters(given, known.keys());
   const copy: Record<string, unknown> = {};

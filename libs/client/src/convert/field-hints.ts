@@ -7,11 +7,11 @@ const RETRY = 'write retry: { maxAttempts }, which counts the first attempt too'
 const JOB_HINTS: ReadonlyMap<string, string> = new Map([
   ['idempotencyKey', SECOND_ARGUMENT],
   ['idempotencyKeyLifetimeMs', SECOND_ARGUMENT],
-  ['jobId', 'the cluster assigns ids; against duplicates, use client.submit(spec, { idempotencyKey })'],
+  ['jobId', "the cluster assigns ids; for an id of your own, write uniqueKey and onDuplicate: 'drop'"],
   ['timeout', 'write startToCloseTimeoutMs, in milliseconds'],
   ['timeoutMs', 'write startToCloseTimeoutMs'],
   ['startWithin', 'write scheduleToStartTimeoutMs, in milliseconds'],
-  ['deduplication', 'write uniqueKey'],
+  ['deduplication', "write uniqueKey and onDuplicate: 'drop'"],
   ['debounce', "write uniqueKey, onDuplicate: 'replace' and delayMs"],
   ['retries', RETRY],
   ['attempts', RETRY],

@@ -81,11 +81,13 @@ export type DiskState = 'ok' | 'low' | 'full' | 'slow' | 'unknown';
 export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 
 /**
- * What happens to a submission whose unique key has a job that has not started.
+ * What happens to a submission whose unique key has an unfinished job.
  * - `keep`: The job stays as it is, and the submission is dropped.
  * - `replace`: The job keeps its id and gets the submission's spec. Its delay starts again.
+ * - `drop`: Like `keep`, but the submission is also dropped while the key's job has started, unless that job is
+ * being cancelled. Needs feature level 13.
  */
-export type DuplicatePolicy = 'keep' | 'replace';
+export type DuplicatePolicy = 'keep' | 'replace' | 'drop';
 
 /**
  * What happens to an attempt whose worker is unreachable.
@@ -502,6 +504,11 @@ export interface JobFilter {
   readonly awaitingSignal?: boolean;
   /** Only jobs whose run is for this day, such as 2026-12-20. See Job.date. */
   readonly date?: string;
+  /**
+   * Only jobs with this unique key, whether or not they have finished. Without `queue`, it matches in all queues.
+   * An empty key is refused.
+   */
+  readonly uniqueKey?: string;
 }
 
 /** Describes how, where and when a job runs. */
@@ -609,7 +616,10 @@ export interface JobOptions {
    * characters. Not for steps, `onFailure` jobs or schedules. Needs feature level 11.
    */
   readonly uniqueKey?: string;
-  /** What happens if this submission is a duplicate. Defaults to `keep`. `replace` with a delay is a debounce. */
+  /**
+   * What happens if this submission is a duplicate. Defaults to `keep`. `replace` with a delay is a debounce.
+   * With `drop`, it is also a duplicate of a job that has started.
+   */
   readonly onDuplicate?: DuplicatePolicy;
   /**
    * A replacement delays the job until at most this many milliseconds after the job's first submission. At most

@@ -12,12 +12,11 @@ import {
   type WireRunInputs,
 } from '@synod/wire';
 import { unlessAborted } from '../calls.js';
-import { invalid } from '../convert/checks.js';
+import { checkKeyFilter, invalid } from '../convert/checks.js';
 import { jobFromWire } from '../convert/job.js';
 import { specsToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
-import type { BulkResult, Job, JobFilter, LogChunk } from '../generated/api-types.js';
-import type { JobSelection } from '../job-sets.js';
+import type { Job, JobFilter, LogChunk } from '../generated/api-types.js';
 import { warnOfHandlerConflict } from '../submit/handler-conflict.js';
 import type { SubmitResult } from '../submit/submit-results.js';
 import { systemTime } from '../system-time.js';
@@ -83,7 +82,9 @@ export class TestJobs {
     return recordOf(this.find(jobId).job);
   }
 
-  *list({ states, queue, labels = {}, awaitingSignal, date }: JobFilter): Generator<Job, void, undefined> {
+  *list(filter: JobFilter): Generator<Job, void, undefined> {
+    checkKeyFilter(filter);
+    const { states, queue, labels = {}, uniqueKey, awaitingSignal, date } = filter;
     // Only the steps of a workflow wait for signals, and there are no workflows here.
     if (awaitingSignal) return;
     for (const jobId of [...this.jobs.keys()].reverse()) {
@@ -91,6 +92,7 @@ export class TestJobs {
       const job = this.get(jobId);
       if (states !== undefined && !states.includes(job.state)) continue;
       if (queue !== undefined && job.spec.queue !== queue) continue;
+      if (uniqueKey !== undefined && job.spec.uniqueKey !== uniqueKey) continue;
       if (date !== undefined && job.date !== date) continue;
       if (Object.entries(labels).every(([name, value]) => job.spec.labels?.[name] === value)) yield job;
     }
@@ -113,24 +115,6 @@ export class TestJobs {
       throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
     }
     this.jobs.delete(jobId);
-  }
-
-  deleteMany({ jobIds, filter = {}, dryRun = false }: JobSelection): BulkResult {
-    const { states = [], queue = '', labels = {}, ...others } = filter;
-    // Ignoring a condition would delete too much.
-    const [unsupported] = Object.entries(others).find(([, value]) => value !== undefined) ?? [];
-    if (unsupported !== undefined)
-      throw clientError('unimplemented', `a TestClient can't select jobs by ${unsupported}: use synod dev`);
-    const isAll = jobIds === undefined && states.length === 0 && queue === '' && Object.keys(labels).length === 0;
-    if (isAll && !dryRun) throw invalid('filter', 'is missing: say which jobs, by their ids or by a filter');
-    const matching = [...this.list({ labels, ...(states.length > 0 && { states }), ...(queue !== '' && { queue }) })];
-    const finishedIds = matching.filter(({ state }) => isFinal(state)).map(({ jobId }) => jobId);
-    const chosen = jobIds?.filter((jobId) => finishedIds.includes(jobId)) ?? finishedIds;
-    const skipped = (jobIds ?? [])
-      .filter((jobId) => !chosen.includes(jobId))
-      .map((jobId) => ({ jobId, reason: 'it is not a finished job that matches the filter' }));
-    if (!dryRun) for (const jobId of chosen) this.jobs.delete(jobId);
-    return { jobIds: chosen, skipped, more: false };
   }
 
   async wait(jobId: string, options: WaitOptions): Promise<Job> {
@@ -177,8 +161,16 @@ export class TestJobs {
     );
   }
 
+  /** Returns the job that the spec is a duplicate of. */
+  private mergeTarget(spec: WireJobSpec): TestJob | undefined {
+    const unfinished = this.withKeyOf(spec);
+    const pending = unfinished.find(({ job }) => job.attempts.length === 0);
+    if (pending !== undefined || spec.onDuplicate !== 'DUPLICATE_POLICY_DROP') return pending;
+    return unfinished.find(({ job }) => !job.cancelRequested);
+  }
+
   private addOrMerge(spec: WireJobSpec): SubmitResult {
-    const pending = this.withKeyOf(spec).find(({ job }) => job.attempts.length === 0);
+    const pending = this.mergeTarget(spec);
     if (pending === undefined) return { jobId: this.add(spec), replayed: false };
     const replaced = spec.onDuplicate === 'DUPLICATE_POLICY_REPLACE';
     const handler = spec.handler?.handler ?? '';

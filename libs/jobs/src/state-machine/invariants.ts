@@ -81,8 +81,8 @@ function checkJobs(state: JobsState): void {
 }
 
 function checkIndex({ jobs }: JobsState): void {
-  const { queues, schedules, workers, begun, children } = jobs.index;
-  const expected = { queues: 0, schedules: 0, workers: 0, begun: 0, children: 0 };
+  const { queues, schedules, workers, uniqueKeys, begun, children } = jobs.index;
+  const expected = { queues: 0, schedules: 0, workers: 0, uniqueKeys: 0, begun: 0, children: 0 };
   for (const job of jobs.values()) {
     const isChild = job.part !== undefined;
     assert(children.has(job.handle) === isChild, 'J13 child jobs are apart', () => job.jobId);
@@ -95,6 +95,10 @@ function checkIndex({ jobs }: JobsState): void {
     assert(isFound(queues.of(spec.queue)), 'J13 a job is found by its queue', () => jobId);
     assert(scheduleId === undefined || isFound(schedules.of(scheduleId)), 'J13 and by its schedule', () => jobId);
     for (const workerId of workerIds) assert(isFound(workers.of(workerId)), 'J13 and by its workers', () => jobId);
+    if (spec.uniqueKey !== undefined) {
+      assert([...uniqueKeys.candidates(spec.uniqueKey)].includes(job.handle), 'J13 and by its unique key', () => jobId);
+      expected.uniqueKeys += 1;
+    }
     const hasBegun = state !== 'waiting' && state !== 'ready';
     assert(isFound(begun) === hasBegun, 'J13 those that have begun are apart', () => jobId);
     expected.queues += 1;
@@ -106,6 +110,7 @@ function checkIndex({ jobs }: JobsState): void {
     queues: queues.count,
     schedules: schedules.count,
     workers: workers.count,
+    uniqueKeys: uniqueKeys.size,
     begun: begun.size,
     children: children.size,
   };

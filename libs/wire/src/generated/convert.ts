@@ -2362,6 +2362,7 @@ export interface GivenJobFilter {
   readonly childJobs?: boolean | undefined;
   readonly awaitingSignal?: boolean | undefined;
   readonly date?: string | undefined;
+  readonly uniqueKey?: string | undefined;
 }
 
 export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
@@ -2377,6 +2378,7 @@ export function writeJobFilter(given: GivenJobFilter): WireJobFilterInput {
     childJobs: given.childJobs,
     awaitingSignal: given.awaitingSignal,
     date: given.date,
+    uniqueKey: given.uniqueKey,
   };
 }
 
@@ -2832,6 +2834,7 @@ export interface GivenListJobsRequest {
   readonly childJobs?: boolean | undefined;
   readonly awaitingSignal?: boolean | undefined;
   readonly date?: string | undefined;
+  readonly uniqueKey?: string | undefined;
 }
 
 export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsRequestInput {
@@ -2851,6 +2854,7 @@ export function writeListJobsRequest(given: GivenListJobsRequest): WireListJobsR
     childJobs: given.childJobs,
     awaitingSignal: given.awaitingSignal,
     date: given.date,
+    uniqueKey: given.uniqueKey,
   };
 }
 

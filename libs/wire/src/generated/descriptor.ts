@@ -2004,7 +2004,8 @@ const schema: unknown = {
               "values": {
                 "DUPLICATE_POLICY_UNSPECIFIED": 0,
                 "DUPLICATE_POLICY_KEEP": 1,
-                "DUPLICATE_POLICY_REPLACE": 2
+                "DUPLICATE_POLICY_REPLACE": 2,
+                "DUPLICATE_POLICY_DROP": 3
               }
             },
             "WaitReason": {
@@ -5108,6 +5109,11 @@ const schema: unknown = {
                   "oneof": [
                     "date"
                   ]
+                },
+                "_uniqueKey": {
+                  "oneof": [
+                    "uniqueKey"
+                  ]
                 }
               },
               "fields": {
@@ -5178,6 +5184,13 @@ const schema: unknown = {
                 "date": {
                   "type": "string",
                   "id": 130,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "uniqueKey": {
+                  "type": "string",
+                  "id": 131,
                   "options": {
                     "proto3_optional": true
                   }
@@ -6155,6 +6168,11 @@ const schema: unknown = {
                   "oneof": [
                     "date"
                   ]
+                },
+                "_uniqueKey": {
+                  "oneof": [
+                    "uniqueKey"
+                  ]
                 }
               },
               "fields": {
@@ -6209,6 +6227,13 @@ const schema: unknown = {
                 "date": {
                   "type": "string",
                   "id": 130,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "uniqueKey": {
+                  "type": "string",
+                  "id": 131,
                   "options": {
                     "proto3_optional": true
                   }

@@ -73,6 +73,7 @@ export const ENUM_NAMES = {
   DuplicatePolicy: {
     keep: 'DUPLICATE_POLICY_KEEP',
     replace: 'DUPLICATE_POLICY_REPLACE',
+    drop: 'DUPLICATE_POLICY_DROP',
   },
   WaitReason: {
     delay: 'WAIT_REASON_DELAY',

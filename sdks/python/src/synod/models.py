@@ -98,10 +98,12 @@ ParameterType: TypeAlias = Literal["string", "integer", "number", "boolean", "da
 - `date`: A day of the calendar, such as `2026-12-20`."""
 
 
-DuplicatePolicy: TypeAlias = Literal["keep", "replace"]
-"""What happens to a submission whose unique key has a job that has not started.
+DuplicatePolicy: TypeAlias = Literal["keep", "replace", "drop"]
+"""What happens to a submission whose unique key has an unfinished job.
 - `keep`: The job stays as it is, and the submission is dropped.
-- `replace`: The job keeps its id and gets the submission's spec. Its delay starts again."""
+- `replace`: The job keeps its id and gets the submission's spec. Its delay starts again.
+- `drop`: Like KEEP, but the submission is also dropped while the key's job has started, unless that
+job is being cancelled. Needs feature level 13."""
 
 
 JobState: TypeAlias = Literal["waiting", "ready", "assigned", "running", "succeeded", "failed", "cancelled", "expired"]
@@ -333,7 +335,8 @@ class JobSpec(TypedDict, total=False):
     submission is a duplicate if the key has a job that has not started, and is answered with that job's
     id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
     on_duplicate: DuplicatePolicy
-    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce."""
+    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
+    With DROP, it is also a duplicate of a job that has started."""
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
@@ -730,7 +733,8 @@ class JobOptions(TypedDict, total=False):
     submission is a duplicate if the key has a job that has not started, and is answered with that job's
     id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
     on_duplicate: DuplicatePolicy
-    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce."""
+    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
+    With DROP, it is also a duplicate of a job that has started."""
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
@@ -836,7 +840,8 @@ class WorkflowOptions(TypedDict, total=False):
     submission is a duplicate if the key has a job that has not started, and is answered with that job's
     id. At most 256 characters. Not for steps, on_failure jobs or schedules. Needs feature level 11."""
     on_duplicate: DuplicatePolicy
-    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce."""
+    """What happens if this submission is a duplicate. Defaults to KEEP. REPLACE with a delay is a debounce.
+    With DROP, it is also a duplicate of a job that has started."""
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
@@ -868,6 +873,9 @@ class JobFilter(TypedDict, total=False):
     """If true, selects only the workflow steps that are waiting for a signal."""
     date: str
     """Only jobs whose run is for this day, such as 2026-12-20. See Job.date."""
+    unique_key: str
+    """Only jobs with this unique key, whether or not they have finished. Without `queue`, it matches in all
+    queues. An empty key is refused."""
 
 
 class ListOptions(TypedDict, total=False):
@@ -904,6 +912,9 @@ class ListOptions(TypedDict, total=False):
     """If true, selects only the workflow steps that are waiting for a signal."""
     date: str
     """Only jobs whose run is for this day, such as 2026-12-20. See Job.date."""
+    unique_key: str
+    """Only jobs with this unique key, whether or not they have finished. Without `queue`, it matches in all
+    queues. An empty key is refused."""
 
 
 class CancelOptions(TypedDict, total=False):

@@ -5,6 +5,7 @@ export const FILTER_FIELDS = [
   'states',
   'queue',
   'labels',
+  'uniqueKey',
   'schedule',
   'date',
   'worker',

@@ -1,7 +1,14 @@
 import { randomUUID } from 'node:crypto';
 import type { Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
-import { hasUniqueKey, SpecsHasher, STAGING_LEVEL } from '@synod/jobs';
+import {
+  hasTraceContext,
+  hasUniqueKey,
+  SpecsHasher,
+  STAGING_LEVEL,
+  UNTRACED_KEYS_LEVEL,
+  withoutTraceContext,
+} from '@synod/jobs';
 import type { Command, CommandReply, JobId, JobSpec, JobsView, SpecsHash, SubmitJobs } from '@synod/jobs';
 import { ConcurrencyLimiter, invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -106,6 +113,8 @@ export class Submissions {
     const pacer = pacing.begin();
     const stagingId = randomUUID();
     const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
+    const isTraced = view.featureLevel >= UNTRACED_KEYS_LEVEL && specs.some(hasTraceContext);
+    const untraced = isTraced && { untracedHash: await hashInSlices(specs, pacer, withoutTraceContext) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;
     // Write the batches of jobs to the log one at a time. Concurrent writes would be merged into one large log entry.
@@ -117,7 +126,7 @@ export class Submissions {
       untilMs = laterEndMs;
       if (clock.monotonicMs() >= untilMs || (!hasKey && call.cancelled)) throw overloaded();
     }
-    return this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged }, call, untilMs);
+    return this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged, ...untraced }, call, untilMs);
   }
 
   /**
@@ -149,11 +158,15 @@ function refuseUniqueKeys(specs: readonly JobSpec[]): void {
   throw invalidArgument([{ field: `specs[${index}].unique_key`, description }]);
 }
 
-async function hashInSlices(specs: readonly JobSpec[], pacer: Pacer): Promise<SpecsHash> {
+async function hashInSlices(
+  specs: readonly JobSpec[],
+  pacer: Pacer,
+  prepare = (spec: JobSpec) => spec,
+): Promise<SpecsHash> {
   const hasher = new SpecsHasher();
   for (const [index, spec] of specs.entries()) {
     if (index % MAX_UNSTAGED_JOBS === 0) await pacer.rest();
-    hasher.add(spec);
+    hasher.add(prepare(spec));
   }
   return hasher.finish();
 }

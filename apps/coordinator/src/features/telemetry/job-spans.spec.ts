@@ -1,4 +1,5 @@
 import type { JobRecord } from '@synod/jobs';
+import { aFinishedJob, aSpec } from '../../testing/basics.spec-support.js';
 import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { spansOf } from './job-spans.js';
 
@@ -25,4 +26,30 @@ describe('the trace of a workflow', () => {
     expect(task).toMatchObject({ name: 'array task', traceId: workflow?.traceId, parentSpanId: step?.spanId });
     expect(workflow?.traceId === TRACE).toBe('traceparent' in labels);
   });
+});
+
+describe('the span of a job with trace labels', () => {
+  const traceId = 'a'.repeat(32);
+  const parentSpanId = 'b'.repeat(16);
+  const spansWith = (traceparent: string) =>
+    spansOf(aFinishedJob(1, { spec: aSpec({ labels: { traceparent, tracestate: 'vendor=1' } }) }), () => undefined);
+
+  it.each([
+    `00-${traceId}-${parentSpanId}-01`,
+    `00-${traceId}-${parentSpanId}-03`,
+    `01-${traceId}-${parentSpanId}-01-more`,
+  ])('joins the trace %s, and keeps its state', (traceparent) => {
+    expect(spansWith(traceparent)).toMatchObject([{ traceId, parentSpanId, traceState: 'vendor=1' }]);
+  });
+
+  it.each(['00', '02'])('is not sent if the flags %s say that the trace is not sampled', (flags) => {
+    expect(spansWith(`00-${traceId}-${parentSpanId}-${flags}`)).toEqual([]);
+  });
+
+  it.each([`00-${'0'.repeat(32)}-${parentSpanId}-01`, `ff-${traceId}-${parentSpanId}-01`, 'nonsense'])(
+    'starts a trace of its own if the context %s is invalid',
+    (traceparent) => {
+      expect(spansWith(traceparent)).toMatchObject([{ parentSpanId: undefined, traceState: undefined }]);
+    },
+  );
 });

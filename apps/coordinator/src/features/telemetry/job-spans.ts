@@ -4,7 +4,8 @@ import type { JobId, JobRecord } from '@synod/jobs';
 
 // Converts a finished job to trace spans in OTLP's JSON format.
 
-const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
+/** W3C Trace Context: version, trace id, parent id and flags. Ids aren't all zeros, and later versions may add fields. */
+const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})([0-9a-f]{32})-(?!0{16})([0-9a-f]{16})-([0-9a-f]{2})(?:$|-)/;
 const KINDS = { internal: 1, consumer: 5 };
 const STATUS_ERROR = 2;
 
@@ -17,12 +18,13 @@ type FindRecord = (jobId: JobId) => JobRecord | undefined;
  */
 export function spansOf(job: JobRecord, findJob: FindRecord): readonly object[] {
   const { jobId, spec, state, firing, submittedAtMs, retriedAtMs: fromMs = submittedAtMs, finishedAtMs = fromMs } = job;
-  const { traceId, spanId, parentSpanId, isSampled } = contextOf(job, findJob);
+  const { traceId, traceState, spanId, parentSpanId, isSampled } = contextOf(job, findJob);
   if (!isSampled) return [];
   const attempts = job.attempts.filter(({ assignedAtMs }) => assignedAtMs >= fromMs);
   return [
     {
       traceId,
+      traceState,
       spanId,
       parentSpanId,
       name: nameOf(job),
@@ -39,6 +41,7 @@ export function spansOf(job: JobRecord, findJob: FindRecord): readonly object[] 
     },
     ...attempts.map(({ attempt, workerId, assignedAtMs, startedAtMs = assignedAtMs, end, ...record }) => ({
       traceId,
+      traceState,
       spanId: idOf(`${jobId} attempt ${attempt}`, 16),
       parentSpanId: spanId,
       name: 'attempt',
@@ -55,6 +58,7 @@ export function spansOf(job: JobRecord, findJob: FindRecord): readonly object[] 
 
 interface SpanContext {
   readonly traceId: string;
+  readonly traceState: string | undefined;
   readonly spanId: string;
   readonly parentSpanId: string | undefined;
   readonly isSampled: boolean;
@@ -63,7 +67,7 @@ interface SpanContext {
 function contextOf(job: JobRecord, findJob: FindRecord): SpanContext {
   const { jobId, spec, part, submittedAtMs, retriedAtMs: fromMs = submittedAtMs } = job;
   const spanId = idOf(`${jobId} from ${fromMs}`, 16);
-  const { traceparent } = spec.labels;
+  const { traceparent, tracestate } = spec.labels;
   const parent = part && findJob(part.parent);
   // A step with a `traceparent` of its own belongs to that trace instead.
   if (parent !== undefined && parent.spec.labels['traceparent'] === traceparent) {
@@ -71,7 +75,8 @@ function contextOf(job: JobRecord, findJob: FindRecord): SpanContext {
     return { ...around, spanId, parentSpanId: around.spanId };
   }
   const [, traceId = idOf(jobId, 32), parentSpanId, flags = '01'] = TRACEPARENT.exec(traceparent ?? '') ?? [];
-  return { traceId, spanId, parentSpanId, isSampled: (Number.parseInt(flags, 16) & 1) === 1 };
+  const traceState = parentSpanId === undefined ? undefined : tracestate;
+  return { traceId, traceState, spanId, parentSpanId, isSampled: (Number.parseInt(flags, 16) & 1) === 1 };
 }
 
 function nameOf({ part, firing, spec }: JobRecord): string {

@@ -17,7 +17,7 @@ const FOUND_BY_INDEX = 2_000;
 const SCANNED_AT_ONCE = 100;
 
 export interface SearchedHistory {
-  readonly store: Pick<HistoryStore, 'jobsBelow' | 'jobsWith' | 'isIndexed'>;
+  readonly store: Pick<HistoryStore, 'jobsBelow' | 'jobsWith' | 'isIndexed' | 'isGrouped'>;
   readonly idOf: (place: JobPlace) => JobId;
   /**
    * Returns the record of a finished job; the latest one if the job finished more than once. `block` is the storage
@@ -51,7 +51,8 @@ export async function searchHistory(
   const { store, idOf, recordOf } = history;
   const before = beforeJobId === undefined ? undefined : parseJobId(beforeJobId);
   const below = filter.untilMs === undefined ? before : await belowTime(history, filter.untilMs, before);
-  const terms = termsOfFilter(filter);
+  // Version 0.2 stored no terms for unique keys. Its jobs get them in the same pass that puts them into groups.
+  const terms = termsOfFilter(filter, store.isGrouped);
   const places = terms.length > 0 && store.isIndexed ? placesWith(store, terms, below) : allPlaces(store, below);
   const records: JobRecord[] = [];
   let bytes = 0;

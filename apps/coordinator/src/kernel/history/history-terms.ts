@@ -1,18 +1,24 @@
 import type { JobFilter, JobRecord } from '@synod/jobs';
-import { childGroupOf, scheduleIdOf } from '@synod/jobs';
+import { childGroupOf, isTraceLabel, scheduleIdOf } from '@synod/jobs';
 import type { JobTerms } from '@synod/storage';
 
 // The fields by which finished jobs can be searched. The search index stores a short hash of each field and value,
 // called a term. Hashing keeps the index small even if every job has unique labels. But different values can have the
-// same hash, so a search must check each job that it finds.
+// same hash, so a search must check each job that it finds. Trace labels have no terms, because nearly every job would
+// add an index row of its own.
 
-const FIELDS = ['state', 'queue', 'schedule', 'worker', 'label', 'partGroup'] as const;
+const FIELDS = ['state', 'queue', 'schedule', 'worker', 'label', 'partGroup', 'keyLow', 'keyHigh'] as const;
 const TERMS_PER_FIELD = 1_024;
 
+/**
+ * A unique key has two terms, `keyLow` and `keyHigh`, from different bits of its hash. Among a million keys, one term
+ * alone would find a thousand other jobs, whose blocks would all be decoded. Both terms together find about one.
+ */
 function termOf(field: (typeof FIELDS)[number], value: string): number {
   let hash = 0x811c9dc5;
   for (let at = 0; at < value.length; at += 1) hash = Math.imul(hash ^ value.charCodeAt(at), 0x01000193);
-  return FIELDS.indexOf(field) * TERMS_PER_FIELD + ((hash ^ (hash >>> 15)) & (TERMS_PER_FIELD - 1));
+  const bits = field === 'keyHigh' ? Math.imul(hash, 0x9e3779b1) >>> 22 : hash ^ (hash >>> 15);
+  return FIELDS.indexOf(field) * TERMS_PER_FIELD + (bits & (TERMS_PER_FIELD - 1));
 }
 
 /**
@@ -34,18 +40,26 @@ export function termsOf(records: readonly JobRecord[]): ReadonlyMap<number, read
     const scheduleId = scheduleIdOf({ firing, part });
     if (scheduleId !== undefined) add('schedule', scheduleId);
     for (const { workerId } of attempts) add('worker', workerId);
-    for (const label in spec.labels) add('label', labelText(label, spec.labels[label]));
+    for (const label in spec.labels) if (!isTraceLabel(label)) add('label', labelText(label, spec.labels[label]));
+    if (spec.uniqueKey !== undefined) {
+      add('keyLow', spec.uniqueKey);
+      add('keyHigh', spec.uniqueKey);
+    }
   }
   return terms;
 }
 
 /**
  * Converts a filter to lists of index terms. A matching job has at least one term from each list. Returns no lists if
- * the filter uses no indexed field.
+ * the filter uses no indexed field. `hasKeyTerms` says whether all stored jobs have the terms of their unique keys.
  */
-export function termsOfFilter(filter: JobFilter): JobTerms {
-  const { states, queue, schedule = '', worker = '', labels = {}, parent, partGroup } = filter;
-  const terms = Object.entries(labels).map(([name, value]) => [termOf('label', labelText(name, value))]);
+export function termsOfFilter(filter: JobFilter, hasKeyTerms: boolean): JobTerms {
+  const { states, queue, schedule = '', worker = '', labels = {}, uniqueKey, parent, partGroup } = filter;
+  const terms: number[][] = [];
+  if (uniqueKey !== undefined && hasKeyTerms) terms.push([termOf('keyLow', uniqueKey)], [termOf('keyHigh', uniqueKey)]);
+  for (const [name, value] of Object.entries(labels)) {
+    if (!isTraceLabel(name)) terms.push([termOf('label', labelText(name, value))]);
+  }
   if (partGroup !== undefined) terms.push([termOf('partGroup', `${parent} ${partGroup}`)]);
   if (schedule !== '') terms.push([termOf('schedule', schedule)]);
   if (worker !== '') terms.push([termOf('worker', worker)]);

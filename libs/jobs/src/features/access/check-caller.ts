@@ -58,7 +58,9 @@ function queuesOf(state: JobsState, command: Command): readonly (string | undefi
   if (command.type === 'deleteJob') return command.queues;
   const specs: readonly (JobSpec | undefined)[] = [
     ...('specs' in command ? command.specs : []),
-    ...('specs' in command ? command.specs.filter(hasUniqueKey).map((it) => state.jobs.unique.pending(it)?.spec) : []),
+    ...('specs' in command
+      ? command.specs.filter(hasUniqueKey).map((it) => state.jobs.unique.mergeTarget(it)?.spec)
+      : []),
     'spec' in command ? command.spec.job : undefined,
     'jobId' in command ? state.jobs.find(command.jobId)?.spec : undefined,
     'ended' in command ? command.ended?.spec : undefined,

@@ -101,7 +101,7 @@ export function submissionGrowth(state: JobsState, specs: readonly JobSpec[]): n
     if (spec.uniqueKey !== undefined) {
       const key = scopedKey(spec.queue, spec.uniqueKey);
       pendingByKey ??= new Map();
-      const pending = pendingByKey.get(key) ?? state.jobs.unique.pending(spec)?.spec;
+      const pending = pendingByKey.get(key) ?? state.jobs.unique.mergeTarget(spec)?.spec;
       if (pending !== undefined && spec.onDuplicate !== 'replace') continue;
       if (pending !== undefined) growth -= specCharge(pending);
       pendingByKey.set(key, spec);

@@ -4,13 +4,12 @@ import { refuseOverBudget, refuseOverJobLimit, submissionGrowth } from '../backl
 import { refuseOverMemory } from '../backlog/memory-limits.js';
 import { refuseSubmittedBundles } from '../bundles/check-bundles.js';
 import { rememberKey } from '../idempotency-keys/remember-key.js';
+import { hashSubmission, matchesSubmission } from '../idempotency-keys/submission-hashes.js';
+import type { SubmissionHashes } from '../idempotency-keys/submission-hashes.js';
 import { poolKindOf } from '../../model/records/idempotency-key.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import type { EntryContext } from '../../model/entry-context.js';
-import { SETTLED_JOBS_LEAVE_LEVEL } from '../../model/records/feature-levels.js';
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
-import { SpecsHasher } from '../../model/records/specs-hash.js';
-import type { SpecsHash } from '../../model/records/specs-hash.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
@@ -36,13 +35,13 @@ export function submitJobs(
   if (command.specs.length > state.options.maxJobsPerCommand) return tooManyJobs(state.options.maxJobsPerCommand);
   const slices = staged === undefined ? [] : state.staged.unclaimed(staged.stagingId);
   const own = command.specs.map((spec) => state.specs.share(spec));
-  const { specsHashA, specsHashB } = staged ?? hashOf(state, own);
+  const hashes = hashSubmission(state.featureLevel, command, own);
   const count = own.length + (staged?.jobCount ?? 0);
   const isWhole = slices.reduce((sum, { specs }) => sum + specs.length, own.length) === count;
   const newSpecs = withoutDuplicates(state, command.specs);
   const newCount = newSpecs.length + (staged?.jobCount ?? 0);
   const answer =
-    answerOfKey(state, entry, idempotencyKey, { specsHashA, specsHashB, count }) ??
+    answerOfKey(state, entry, idempotencyKey, hashes, count) ??
     refuseSubmittedBundles(state, command, { caller }) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
     refusalByBudget(state, command.specs, slices) ??
@@ -64,6 +63,7 @@ export function submitJobs(
     entry.nextJobIndex += slice.specs.length;
   }
   if (idempotencyKey !== '') {
+    const { specsHashA, specsHashB } = hashes.stored;
     rememberKey(state, {
       key: idempotencyKey,
       kind: poolKindOf(idempotencyKey, lifetimeMs),
@@ -108,13 +108,12 @@ function answerOfKey(
   state: JobsState,
   entry: EntryContext,
   idempotencyKey: string,
-  { specsHashA, specsHashB, count }: SpecsHash & { readonly count: number },
+  hashes: SubmissionHashes,
+  count: number,
 ): StoredReply | undefined {
   const known = idempotencyKey === '' ? undefined : state.keys.find(idempotencyKey, entry.timeMs);
   if (known === undefined) return undefined;
-  const isFromBefore = known.specsHashA === 0 && known.specsHashB === 0;
-  const isEqual = isFromBefore || (known.specsHashA === specsHashA && known.specsHashB === specsHashB);
-  if (!isEqual || known.count !== count) {
+  if (!matchesSubmission(known, hashes) || known.count !== count) {
     return { type: 'refused', refusal: { code: 'idempotencyKeyReused', idempotencyKey } };
   }
   const { slot, firstIndex, duplicates } = known;
@@ -148,13 +147,6 @@ function refusalByCaps(
 ): StoredReply | undefined {
   if (!state.queues.hasCaps) return undefined;
   return refuseOverCaps(state, [...newSpecs, ...slices.flatMap(({ specs }) => specs)]);
-}
-
-function hashOf({ featureLevel }: JobsState, specs: readonly SharedSpec[]): SpecsHash {
-  if (featureLevel < SETTLED_JOBS_LEAVE_LEVEL) return { specsHashA: 0, specsHashB: 0 };
-  const hasher = new SpecsHasher();
-  for (const { hashA, hashB } of specs) hasher.addHashed(hashA, hashB);
-  return hasher.finish();
 }
 
 function tooManyJobs(limit: number): StoredReply {

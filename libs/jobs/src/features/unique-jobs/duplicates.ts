@@ -16,19 +16,19 @@ import { waitProperties } from '../../model/records/wait-reasons.js';
 /** Returns the specs for which {@link createOrMergeJobs} would create a job. Only these count against limits. */
 export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): readonly JobSpec[] {
   if (!specs.some(hasUniqueKey)) return specs;
-  const seen = new Set<string>();
+  const addedKeys = new Set<string>();
   return specs.filter((spec) => {
     if (spec.uniqueKey === undefined) return true;
     const key = scopedKey(spec.queue, spec.uniqueKey);
-    const isFirst = !seen.has(key);
-    seen.add(key);
-    return isFirst && state.jobs.unique.pending(spec) === undefined;
+    if (addedKeys.has(key) || state.jobs.unique.mergeTarget(spec) !== undefined) return false;
+    addedKeys.add(key);
+    return true;
   });
 }
 
 /**
- * Creates the jobs of a submission, in order. A spec whose unique key has a pending job is a duplicate: it is dropped,
- * or replaces that job. Returns the duplicates, or undefined if there were none.
+ * Creates the jobs of a submission, in order. A spec whose unique key has a job to merge into is a duplicate: it is
+ * dropped, or replaces that job. Returns the duplicates, or undefined if there were none.
  */
 export function createOrMergeJobs(
   state: JobsState,
@@ -51,16 +51,16 @@ function mergeJobs(
   const created = new Set<JobEntry>();
   const replaced = new Set<JobEntry>();
   for (const [position, shared] of specs.entries()) {
-    const pending = state.jobs.unique.pending(shared.spec);
-    if (pending === undefined) {
+    const target = state.jobs.unique.mergeTarget(shared.spec);
+    if (target === undefined) {
       created.add(createJob(state, entry, shared, origin));
       continue;
     }
     duplicates ??= {};
-    duplicates[position] = pending.jobId;
+    duplicates[position] = target.jobId;
     if (shared.spec.onDuplicate !== 'replace') continue;
-    replaceJob(state, entry, pending, shared.spec, origin);
-    if (!created.has(pending)) replaced.add(pending);
+    replaceJob(state, entry, target, shared.spec, origin);
+    if (!created.has(target)) replaced.add(target);
   }
   // Jobs begin only now. Otherwise a workflow would start before its duplicates in the same submission were merged.
   for (const job of created) beginJob(state, entry, job);

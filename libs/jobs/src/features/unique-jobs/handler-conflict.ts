@@ -15,8 +15,8 @@ export function findHandlerConflict(state: JobsState, specs: readonly JobSpec[])
     const { uniqueKey } = spec;
     if (uniqueKey === undefined) continue;
     const key = scopedKey(spec.queue, uniqueKey);
-    const pending = earlierSpecs.get(key) ?? state.jobs.unique.pending(spec)?.spec;
-    earlierSpecs.set(key, spec);
+    const pending = earlierSpecs.get(key) ?? state.jobs.unique.mergeTarget(spec)?.spec;
+    if (pending === undefined) earlierSpecs.set(key, spec);
     if (pending === undefined || handlerOf(pending) === handlerOf(spec)) continue;
     const replaced = spec.onDuplicate === 'replace';
     return { uniqueKey, handler: handlerOf(spec), pendingHandler: handlerOf(pending), replaced };

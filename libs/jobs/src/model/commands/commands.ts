@@ -61,6 +61,8 @@ const submitJobs = record({
   isCopy: optional(since(10, only(true))),
   /** Set if the only job is the copy of a schedule's run. It becomes a run of the schedule that its inputs name. */
   isRun: added(since(13, only(true))),
+  /** Set with `staged` if the jobs have trace context. It hashes all jobs of the submission without that context. */
+  untracedHash: added(since(13, record({ specsHashA: integer, specsHashB: integer }))),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;
 

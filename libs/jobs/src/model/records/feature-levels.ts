@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, and recovery before a slot',
+      'work bounded in bytes, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, and recovery before a slot',
   },
 ];
 
@@ -139,6 +139,9 @@ export const RUN_ALERTS_LEVEL = 13;
 
 /** The feature level from which the leader puts the voters' memory limits into the log. */
 export const MEMORY_LIMITS_LEVEL = 13;
+
+/** The feature level from which trace context doesn't count when a repeated idempotency key is compared. */
+export const UNTRACED_KEYS_LEVEL = 13;
 
 /** The feature level from which the reply to a submission says if a unique key merged the jobs of two handlers. */
 export const HANDLER_CONFLICTS_LEVEL = 13;

@@ -32,6 +32,12 @@ describe('a text search', () => {
     expect(specs.map((spec) => finds('pin', spec))).toEqual([false, false, false]);
   });
 
+  it('finds a job by its whole trace id, and not by some digits of it', () => {
+    const traceId = '42'.repeat(16);
+    const labels = { traceparent: `00-${traceId}-${'b'.repeat(16)}-01` };
+    expect([finds(traceId, { labels }), finds('42', { labels })]).toEqual([true, false]);
+  });
+
   it('finds a workflow by the name, an item or a label of a step', () => {
     expect(finds('needle', aWorkflow(aStep('needle')))).toBe(true);
     expect(finds('needle', aWorkflow(aStep('a', {}, { items: ['needle.csv'] })))).toBe(true);

@@ -9,6 +9,8 @@ export interface JobFilter {
   readonly queue: string;
   /** Labels that the job must have, with exactly these values. */
   readonly labels?: Readonly<Record<string, string>>;
+  /** Matches jobs with this unique key. */
+  readonly uniqueKey?: string;
   /** Matches jobs whose task, schedule id or label values contain this text. The text must be in lower case. */
   readonly text?: string;
   /** Matches jobs submitted by this schedule. Empty or absent matches any job. */
@@ -41,7 +43,7 @@ export interface JobFilter {
 
 /** The fields of a job that filters read. */
 export interface FilteredJob extends Pick<JobRecord, 'state' | 'submittedAtMs'> {
-  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task' | 'inputs'>;
+  readonly spec: Pick<JobRecord['spec'], 'queue' | 'labels' | 'task' | 'inputs' | 'uniqueKey'>;
   readonly firing?: { readonly scheduleId: string; readonly date?: string | undefined } | undefined;
   readonly part?: JobRecord['part'] | undefined;
   readonly parts?: object | undefined;
@@ -60,6 +62,7 @@ export function matchesFilter(job: FilteredJob, filter: JobFilter): boolean {
   if (schedule !== '' && scheduleIdOf(job) !== schedule) return false;
   if (worker !== '' && !job.attempts.some(({ workerId }) => workerId === worker)) return false;
   if (queue !== '' && queue !== job.spec.queue) return false;
+  if (filter.uniqueKey !== undefined && filter.uniqueKey !== job.spec.uniqueKey) return false;
   for (const label in labels) {
     const own = job.spec.labels;
     if (!Object.hasOwn(own, label) || own[label] !== labels[label]) return false;

@@ -1,5 +1,6 @@
 import type { FilteredJob } from './job-filter.js';
 import type { Base64, Step, Task } from './job.js';
+import { isTraceLabel } from './trace-context.js';
 
 // Text search. It never reads a value that is marked as secret, because a match would reveal that value bit by bit.
 
@@ -9,14 +10,21 @@ declare const atob: (base64: string) => string;
 /** Searching this many base64 digits of a payload takes about as long as checking one job. */
 const PAYLOAD_DIGITS_PER_JOB = 256;
 
-/** Whether the job's schedule, step name, labels or task contain `text`, which must be in lower case. */
+const TRACE_ID = /[0-9a-f]{32}/;
+
+/**
+ * Whether the job's schedule, step name, labels or task contain `text`, which must be in lower case. Trace labels are
+ * searched only for a whole trace id, because their random digits would match a short text such as `42`.
+ */
 export function containsText({ spec, firing, part }: FilteredJob, text: string): boolean {
   const contains = (value = ''): boolean => value.toLowerCase().includes(text);
+  const labelsContain = (labels: Readonly<Record<string, string>>): boolean =>
+    Object.keys(labels).some((name) => contains(labels[name]) && (!isTraceLabel(name) || TRACE_ID.test(text)));
   const taskContains = (task: Task): boolean =>
     task.kind === 'workflow' ? task.steps.some(stepContains) : textsOf(task).some(contains);
   const stepContains = ({ name, items = [], job }: Step): boolean =>
-    contains(name) || items.some(contains) || Object.values(job.labels).some(contains) || taskContains(job.task);
-  return [firing?.scheduleId, part?.step, ...Object.values(spec.labels)].some(contains) || taskContains(spec.task);
+    contains(name) || items.some(contains) || labelsContain(job.labels) || taskContains(job.task);
+  return [firing?.scheduleId, part?.step].some(contains) || labelsContain(spec.labels) || taskContains(spec.task);
 }
 
 /** Estimates the work of searching a task's text, as a number of ordinary jobs. Scans use it to yield in time. */

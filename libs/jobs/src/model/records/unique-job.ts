@@ -1,9 +1,13 @@
 import { flag, labels, text, word } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { sinceWords } from '../../record-declarations/since.js';
 
-/** Whether a duplicate is dropped, or replaces the job with its key that has never started. */
-export const duplicatePolicy = word('keep', 'replace');
+/**
+ * With `keep`, a duplicate of the job that has never started is dropped, and with `replace` it replaces that job. With
+ * `drop`, a duplicate of the started job is dropped too.
+ */
+export const duplicatePolicy = sinceWords({ drop: 13 }, word('keep', 'replace', 'drop'));
 
 export const duplicateJobs = labels;
 /** Maps the position of each duplicate in a submission to the id of the job that it was merged into. */

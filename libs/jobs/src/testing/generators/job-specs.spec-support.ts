@@ -192,6 +192,7 @@ function someUniqueness(situation: Situation): Partial<JobSpec> {
   const { dice } = situation;
   if (!uses(situation, 11, 0.3)) return {};
   const uniqueKey = dice.pick(['u', 'v']);
+  if (uses(situation, 13, 0.25)) return { uniqueKey, onDuplicate: 'drop' };
   return dice.pick<Partial<JobSpec>>([
     { uniqueKey },
     { uniqueKey, onDuplicate: 'replace' },

@@ -105,7 +105,9 @@ function completeUpload(situation: Situation, command: SubmitJobs, stagingId: st
   const specs = [someSpec(situation)];
   const hasher = new SpecsHasher();
   for (const spec of [...specs, ...uploaded]) hasher.add(spec);
-  return { ...command, specs, staged: { stagingId, jobCount: uploaded.length, ...hasher.finish() } };
+  const staged = { stagingId, jobCount: uploaded.length, ...hasher.finish() };
+  const untracedHash = { specsHashA: 1, specsHashB: uploaded.length };
+  return { ...command, specs, staged, ...(uses(situation, 13, 0.3) && { untracedHash }) };
 }
 
 /** Picks a job as the history returns it, which is the record with which the job last left the state. */

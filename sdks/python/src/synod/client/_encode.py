@@ -14,6 +14,7 @@ from synod.models import EPOCH
 from synod.serialization import Difference, JsonCodec, warn_of
 
 _MILLISECOND = timedelta(milliseconds=1)
+_FILTER_MODELS = ("JobFilter", "ListOptions")
 _UNTYPED_CODEC: JsonCodec[object] = JsonCodec(Any)
 _invalid = InvalidArgumentError.for_field
 
@@ -34,6 +35,9 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
         item_path = f"{path}.{name}" if path else str(name)
         if name not in fields:
             raise _invalid(item_path, f"is not known here: {_suggest(str(name), fields)}")
+        if name == "unique_key" and model in _FILTER_MODELS and item in (None, ""):
+            # The caller means one job, and would get or cancel all.
+            raise _invalid(item_path, "is empty or None: give a key, or leave it out")
         if item is not None:
             encoded[fields[name].json_name] = _encode_field(fields[name], item, item_path)
     if model == "JobSpec" and encoded.get("placementKey"):

@@ -14,7 +14,7 @@ ENUMS: dict[str, list[str]] = {
     "ExecutionMode": ["oneLiveHolder", "atLeastOnce", "atMostOnce"],
     "Backoff": ["fixed", "linear", "exponential"],
     "ParameterType": ["string", "integer", "number", "boolean", "date"],
-    "DuplicatePolicy": ["keep", "replace"],
+    "DuplicatePolicy": ["keep", "replace", "drop"],
     "JobState": ["waiting", "ready", "assigned", "running", "succeeded", "failed", "cancelled", "expired"],
     "JobView": ["full", "summary"],
     "LogStream": ["stdout", "stderr"],
@@ -270,6 +270,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "child_jobs": Field("childJobs", "bool"),
         "awaiting_signal": Field("awaitingSignal", "bool"),
         "date": Field("date", "string", has_presence=True),
+        "unique_key": Field("uniqueKey", "string", has_presence=True),
     },
     "ListOptions": {
         "page_size": Field("pageSize", "int32"),
@@ -286,6 +287,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "child_jobs": Field("childJobs", "bool"),
         "awaiting_signal": Field("awaitingSignal", "bool"),
         "date": Field("date", "string", has_presence=True),
+        "unique_key": Field("uniqueKey", "string", has_presence=True),
     },
     "CancelOptions": {
         "reason": Field("reason", "string"),

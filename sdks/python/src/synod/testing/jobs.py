@@ -33,10 +33,11 @@ from synod.models import (
 )
 from synod.serialization import parse_number
 from synod.testing.snooze import with_snooze
+from synod.testing.trace_context import without_trace_context
 from synod.worker.child import errors
 
 _DEFAULT_MAX_ATTEMPTS = 3
-_SUPPORTED_FILTERS = {"states", "queue", "labels", "page_size", "view"}
+_SUPPORTED_FILTERS = {"states", "queue", "labels", "unique_key", "page_size", "view"}
 _PARAMETER_TYPES: Mapping[str, Callable[[str], int | float | bool]] = {
     "integer": int,
     "number": parse_number,
@@ -80,7 +81,7 @@ class InMemoryJobs:
         specs = [_checked_spec(job) for job in jobs]
         with self._lock:
             earlier = self._submissions.get(key or "")
-            if earlier and earlier.specs != specs:
+            if earlier and without_trace_context(earlier.specs) != without_trace_context(specs):
                 raise ConflictError(f"the idempotency key {key!r} was used for a different submission")
             ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
@@ -221,8 +222,9 @@ class InMemoryJobs:
 
     def _add_or_merge(self, spec: JobSpec) -> JobId[Any]:
         others = self._with_key_of(spec)
-        for job in others:
-            if job.state != "running" and not job.attempts:
+        for job in reversed(others):
+            is_pending = job.state != "running" and not job.attempts
+            if is_pending or (spec.get("on_duplicate") == "drop" and not job.cancel_requested):
                 if spec.get("on_duplicate") == "replace":
                     self._update(job.job_id, spec=spec)
                 warn_of_handler_conflict(_handler_conflict(spec, job.spec))
@@ -291,6 +293,8 @@ def _matches(job: Job, options: ListOptions) -> bool:
     if (states := options.get("states")) and job.state not in states:
         return False
     if (queue := options.get("queue")) and job.spec["queue"] != queue:
+        return False
+    if "unique_key" in options and job.spec.get("unique_key") != options["unique_key"]:
         return False
     return (options.get("labels") or {}).items() <= job.spec.get("labels", {}).items()
 

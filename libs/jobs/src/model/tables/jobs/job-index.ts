@@ -3,13 +3,14 @@ import { parseJobId } from '../../records/job-id.js';
 import type { JobId, JobRecord, JobState } from '../../records/job.js';
 import type { JobFilter } from '../../records/job-filter.js';
 import { textSearchCost } from '../../records/text-search.js';
-import type { JobHandles } from '../../storage/job-handles.js';
+import type { JobHandle, JobHandles } from '../../storage/job-handles.js';
 import { JobList, keyOfId } from '../../storage/job-list.js';
 import type { JobPack } from '../../storage/job-pack.js';
 import type { JobStore } from '../../storage/job-store.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { isOlder } from '../../storage/ordered-jobs.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
+import { JobsByUniqueKey } from './jobs-by-unique-key.js';
 
 /** One page of matching jobs. To get the next page, pass `next` as `beforeJobId`. It is undefined on the last page. */
 export interface FoundJobs {
@@ -52,15 +53,16 @@ const UNPACK_SCAN_COST = 100;
 const BYTES_PER_SCAN = 1_024;
 
 /**
- * Indexes of jobs by queue, schedule and worker, so that listing jobs needs no full scan. They are derived from the
- * jobs and never affect what a command does. They need little memory: a job that is waiting to run usually costs just
- * one handle, in the list for its queue.
+ * Indexes of jobs by queue, schedule, worker and unique key, so that listing jobs needs no full scan. They are derived
+ * from the jobs and never affect what a command does. They need little memory: a job that is waiting to run usually
+ * costs just one handle, in the list for its queue.
  */
 export class JobIndex {
   readonly queues: JobsByWord;
   readonly schedules: JobsByWord;
   /** For each worker id, the jobs whose record lists an attempt on that worker. */
   readonly workers: JobsByWord;
+  readonly uniqueKeys: JobsByUniqueKey;
   /** The jobs that have been assigned to a worker, are running or have finished. */
   readonly begun: JobList;
   /** The jobs of `wait` steps. */
@@ -76,6 +78,7 @@ export class JobIndex {
     this.queues = new JobsByWord(store.handles);
     this.schedules = new JobsByWord(store.handles);
     this.workers = new JobsByWord(store.handles);
+    this.uniqueKeys = new JobsByUniqueKey(store.handles);
     this.begun = new JobList(store.handles);
     this.waitSteps = new JobList(store.handles);
     this.children = new JobList(store.handles);
@@ -85,6 +88,7 @@ export class JobIndex {
     if (job.part !== undefined) this.children.insert(job.handle);
     if (!isIndexed(job)) return;
     this.queues.add(job.terms.queue, job);
+    this.uniqueKeys.add(job);
     const scheduleId = scheduleIdOf(job);
     if (scheduleId !== undefined) this.schedules.add(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.add(workerId, job);
@@ -96,6 +100,7 @@ export class JobIndex {
     if (job.part !== undefined) this.children.remove(job.handle);
     if (!isIndexed(job)) return;
     this.queues.remove(job.terms.queue, job);
+    this.uniqueKeys.remove(job);
     const scheduleId = scheduleIdOf(job);
     if (scheduleId !== undefined) this.schedules.remove(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.remove(workerId, job);
@@ -118,8 +123,7 @@ export class JobIndex {
     if (limit <= 0 || (beforeJobId !== undefined && before === undefined)) return { jobs: found, next: undefined };
     let scanned = 0;
     let lastPack: JobPack | undefined;
-    const end = this.endOf(filter, before);
-    for (const handle of this.shortest(filter).descending(end && keyOfId(end))) {
+    for (const handle of this.candidates(filter, this.endOf(filter, before))) {
       const job = filter.text === undefined ? this.store.fieldsOf(handle) : this.store.peek(handle);
       if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
       if (matchesFilter(job, filter)) found.push(this.store.peek(handle).toRecord());
@@ -132,6 +136,12 @@ export class JobIndex {
       if (found.length >= limit || scanned >= maxScanned) return { jobs: found, next: this.store.idOf(handle) };
     }
     return { jobs: found, next: undefined };
+  }
+
+  /** Returns the jobs to scan for this filter that are older than `end`, newest first. */
+  private candidates(filter: JobFilter, end: JobOrder | undefined): Iterable<JobHandle> {
+    if (filter.uniqueKey !== undefined) return this.uniqueKeys.candidates(filter.uniqueKey, end);
+    return this.shortest(filter).descending(end && keyOfId(end));
   }
 
   /**

@@ -230,8 +230,10 @@ export class JobTable {
     // The lists of finished jobs track the size of their jobs' text, which changes here.
     const list = this.leaving.includes(job) ? undefined : this.finishedOf(job);
     list?.remove(job);
+    this.index.uniqueKeys.remove(job);
     job.redefine(shared, origin);
     job.parts = parts;
+    this.index.uniqueKeys.add(job);
     list?.add(job);
   }
 

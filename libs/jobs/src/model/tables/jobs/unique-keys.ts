@@ -60,6 +60,17 @@ export class UniqueKeys {
     return this.started(key) ?? this.pending(key);
   }
 
+  /**
+   * Returns the job that a submission would be merged into, or undefined if it would add a job. A started job that is
+   * being cancelled takes no duplicates, because their work would never be done.
+   */
+  mergeTarget(spec: JobSpec): JobEntry | undefined {
+    const pending = this.pending(spec);
+    if (pending !== undefined || spec.onDuplicate !== 'drop') return pending;
+    const started = this.started(spec);
+    return started?.cancelRequested === true ? undefined : started;
+  }
+
   /** Whether another job with this job's key has started and is unfinished. */
   isBlocked(job: JobEntry): boolean {
     const started = this.started(job.terms);

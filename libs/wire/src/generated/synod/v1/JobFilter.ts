@@ -15,9 +15,11 @@ export interface JobFilter {
   'childJobs'?: (boolean) | undefined;
   'awaitingSignal'?: (boolean) | undefined;
   'date'?: (string) | undefined;
+  'uniqueKey'?: (string) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
+  '_uniqueKey'?: "uniqueKey" | undefined;
 }
 
 export interface JobFilter__Output {
@@ -32,7 +34,9 @@ export interface JobFilter__Output {
   'childJobs': (boolean);
   'awaitingSignal': (boolean);
   'date'?: (string);
+  'uniqueKey'?: (string);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";
+  '_uniqueKey'?: "uniqueKey";
 }

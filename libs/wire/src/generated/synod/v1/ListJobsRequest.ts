@@ -20,9 +20,11 @@ export interface ListJobsRequest {
   'childJobs'?: (boolean) | undefined;
   'awaitingSignal'?: (boolean) | undefined;
   'date'?: (string) | undefined;
+  'uniqueKey'?: (string) | undefined;
   '_sinceMs'?: "sinceMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_date'?: "date" | undefined;
+  '_uniqueKey'?: "uniqueKey" | undefined;
 }
 
 export interface ListJobsRequest__Output {
@@ -41,7 +43,9 @@ export interface ListJobsRequest__Output {
   'childJobs': (boolean);
   'awaitingSignal': (boolean);
   'date'?: (string);
+  'uniqueKey'?: (string);
   '_sinceMs'?: "sinceMs";
   '_untilMs'?: "untilMs";
   '_date'?: "date";
+  '_uniqueKey'?: "uniqueKey";
 }

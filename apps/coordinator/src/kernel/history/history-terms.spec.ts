@@ -1,0 +1,46 @@
+import { MemoryHistoryStore } from '@synod/storage';
+import type { JobRecord } from '@synod/jobs';
+import { mintJobId } from '@synod/jobs';
+import { aFinishedJob, aSpec } from '../../testing/basics.spec-support.js';
+import { toBlocks } from './history-blocks.js';
+import { searchHistory } from './history-search.js';
+import { termsOf } from './history-terms.js';
+
+const ALL = { states: [], queue: '' };
+
+/** Stores `indexed`, and returns a search of `records` that counts the records it reads. */
+async function historyOf(records: readonly JobRecord[], indexed = records) {
+  const store = new MemoryHistoryStore(() => Promise.resolve());
+  await store.write(toBlocks(100_000, indexed), (extent) => extent);
+  const byId = new Map(records.map((record) => [record.jobId, record]));
+  const recordOf = jest.fn((jobId: string) => byId.get(jobId));
+  const idOf = ({ slot, index }: { slot: number; index: number }) => mintJobId(0, slot, index);
+  return { store, idOf, recordOf };
+}
+
+describe('the search terms of finished jobs', () => {
+  it('find a unique key among thousands by reading one record', async () => {
+    const records = Array.from({ length: 4_000 }, (_, at) =>
+      aFinishedJob(at, { spec: aSpec({ uniqueKey: `k${at}` }) }),
+    );
+    const history = await historyOf(records);
+    const page = await searchHistory(history, { ...ALL, uniqueKey: 'k77' }, undefined, 10);
+    expect(page.records).toEqual([records[77]]);
+    expect(history.recordOf).toHaveBeenCalledTimes(1);
+  });
+
+  it('are not trusted for a unique key until the jobs of an older version have been indexed', async () => {
+    const record = aFinishedJob(1, { spec: aSpec({ uniqueKey: 'k' }) });
+    const history = await historyOf([record], [aFinishedJob(1)]);
+    Object.assign(history.store, { isGrouped: false });
+    expect((await searchHistory(history, { ...ALL, uniqueKey: 'k' }, undefined, 10)).records).toEqual([record]);
+  });
+
+  it('leave out trace labels, by which a job is still found', async () => {
+    const labels = { traceparent: `00-${'a'.repeat(32)}-${'b'.repeat(16)}-01` };
+    const record = aFinishedJob(1, { spec: aSpec({ labels }) });
+    expect(termsOf([record])).toEqual(termsOf([aFinishedJob(1)]));
+    const history = await historyOf([record, aFinishedJob(2)]);
+    expect((await searchHistory(history, { ...ALL, labels }, undefined, 10)).records).toEqual([record]);
+  });
+});
