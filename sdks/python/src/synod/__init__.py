@@ -3,6 +3,8 @@
 import importlib
 from typing import TYPE_CHECKING
 
+from synod._current_context import current_context
+from synod._default_client import default_client, set_default_client
 from synod._warnings import SynodWarning
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.errors import (
@@ -21,6 +23,7 @@ from synod.errors import (
 )
 from synod.handlers import Handler, HandlerDefinition, HandlerJob, handler, remote_handler
 from synod.serialization import InvalidPayload, InvalidResult
+from synod.tasks import ITEM, Task, TaskWithOptions, task
 
 if TYPE_CHECKING:
     from synod import models
@@ -39,6 +42,7 @@ else:
 
 
 __all__ = [
+    "ITEM",
     "AsyncClient",
     "AsyncStream",
     "CancelReason",
@@ -63,13 +67,19 @@ __all__ = [
     "Stream",
     "SynodError",
     "SynodWarning",
+    "Task",
+    "TaskWithOptions",
     "UnauthenticatedError",
     "UnavailableError",
     "WaitTimeoutError",
     "WebhookDelivery",
     "Workflow",
+    "current_context",
+    "default_client",
     "handler",
     "models",
     "remote_handler",
+    "set_default_client",
+    "task",
     "wait_for_signal",
 ]

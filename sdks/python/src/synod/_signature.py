@@ -7,7 +7,7 @@ import inspect
 import re
 import sys
 from collections import abc
-from collections.abc import Callable
+from collections.abc import Callable, Mapping
 from inspect import Parameter
 from types import SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
@@ -46,7 +46,7 @@ class HandlerSignature:
         if any(other.default is other.empty and other is not self._context for other in self._others):
             raise TypeError(
                 f"handler {name!r} must take (payload, context: Context), (payload) or nothing, not {signature}: "
-                "put several values into one dataclass"
+                "use @synod.task, or put several values into one dataclass"
             )
 
     @property
@@ -130,15 +130,18 @@ class HandlerSignature:
             return re.search(r"\bContext\b", text) is not None
         return any(map(_is_context_class, classes))
 
-    def _resolve(self, annotation: Any) -> Any:
-        """Resolves one annotation, because the others may name what is imported for type checkers alone."""
+    def _resolve(self, annotation: Any, hidden: Mapping[str, Any] | None = None) -> Any:
+        """Resolves one annotation, because the others may name what is imported for type checkers alone.
+
+        `hidden` has the values of names that the function's module lacks.
+        """
         if annotation is Parameter.empty:
             return Any
         innermost = layers_of(self._function)[-1]
         type_variables = {variable.__name__: variable for variable in getattr(innermost, "__type_params__", ())}
         holder = SimpleNamespace(__annotations__={"value": annotation})
         namespace = getattr(innermost, "__globals__", {})
-        return get_type_hints(holder, namespace, type_variables, include_extras=True)["value"]
+        return get_type_hints(holder, namespace, {**(hidden or {}), **type_variables}, include_extras=True)["value"]
 
 
 def _is_named_context(parameter: Parameter) -> bool:

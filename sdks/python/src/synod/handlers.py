@@ -66,12 +66,13 @@ class HandlerDefinition(Generic[Payload, Result]):
 
     _is_remote = True
     """Whether another program implements the handler, perhaps in another language."""
+    _signature_class = HandlerSignature
 
     def __init__(self, name: str, function: Callable[..., Any], options: JobOptions) -> None:
         self.name = name
         self.options = snapshot(options)
         self.function = function
-        self._signature = HandlerSignature(name, function)
+        self._signature = self._signature_class(name, function)
         self.__doc__ = function.__doc__
 
     def __repr__(self) -> str:
@@ -287,7 +288,7 @@ def _handlers_in(source: str | ModuleType | Handler[Any, Any]) -> list[Handler[A
         return [source]
     module = importlib.import_module(source) if isinstance(source, str) else source
     if not isinstance(module, ModuleType):
-        raise TypeError(f"{source!r} is neither a module nor a function decorated with @synod.handler")
+        raise TypeError(f"{source!r} is neither a module nor a function decorated with @synod.task or @synod.handler")
     # isinstance would evaluate lazy proxies, such as Django's settings.
     return [value for value in vars(module).values() if issubclass(type(value), Handler)]
 

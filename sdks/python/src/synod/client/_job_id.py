@@ -4,10 +4,11 @@ from __future__ import annotations
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass, field
-from typing import Any, Generic, Protocol
+from typing import TYPE_CHECKING, Any, Generic, Protocol
 
 from typing_extensions import TypeVar
 
+from synod._celery_habits import RESULT_ATTRIBUTES, missing_attribute
 from synod._warnings import warn_once
 from synod.client._workflow import Workflow
 from synod.models import HasSpec
@@ -77,6 +78,11 @@ class JobId(str, Generic[Result_co]):
 
     def __reduce__(self) -> tuple[type[str], tuple[str]]:
         return str, (str(self),)
+
+    if not TYPE_CHECKING:
+
+        def __getattr__(self, name):
+            raise missing_attribute(self, name, RESULT_ATTRIBUTES)
 
     def step(self, name: str) -> JobId[Any]:
         """Return the id of one of this workflow's steps, `ID.name`."""

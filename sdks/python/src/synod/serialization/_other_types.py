@@ -5,7 +5,7 @@ from __future__ import annotations
 import ipaddress
 import sys
 from collections import Counter, OrderedDict, deque
-from collections.abc import Callable, Mapping
+from collections.abc import Callable, Iterable, Mapping
 from datetime import date, datetime, time, timedelta
 from decimal import Decimal
 from pathlib import PurePath
@@ -53,6 +53,13 @@ def encode_other(value: Any) -> object:
             return encode(value)
     if plain_type := plain_type_of_numpy(cls):
         return plain_type(value)
+    if _is_django(value, "django.utils.functional", "Promise"):
+        # A lazy translation is sent in the language that is active now.
+        return str(value)
+    if _is_django(value, "django.db.models", "Model"):
+        raise TypeError(f"a {value.__class__.__name__} is a database row: pass its `pk`, and load it in the worker")
+    if _is_django(value, "django.db.models", "QuerySet"):
+        raise TypeError('a QuerySet has no JSON form: pass list(queryset.values_list("pk", flat=True))')
     if is_secret(value):
         raise TypeError(f"{cls.__name__} would be written as asterisks: send a plain value, with secret_payload=True")
     if has_pydantic_schema(cls):
@@ -65,6 +72,9 @@ def decode_other(annotation: Any, value: object) -> object:
     cls, arguments = get_origin(annotation) or annotation, get_args(annotation)
     if cls is object:
         return value
+    if cls is Iterable:
+        items: Any = GenericAlias(list, arguments or Any)
+        return msgspec.json.decode(msgspec.json.encode(value), type=items, dec_hook=decode_other)
     if has_pydantic_schema(cls):
         return pydantic_codec_of(cls).decode(msgspec.json.encode(value))
     plain_type = _plain_type_of(cls, arguments)
@@ -84,6 +94,11 @@ def plain_type_of_numpy(cls: Any) -> type | None:
 def is_secret(value: object) -> bool:
     """Whether a value is a `SecretStr` or one of its kin."""
     return hasattr(type(value), "get_secret_value")
+
+
+def _is_django(value: object, module: str, class_name: str) -> bool:
+    """Whether a value is an instance of one of Django's classes. Django is not imported for that."""
+    return isinstance(value, getattr(sys.modules.get(module), class_name, ()))
 
 
 def _plain_type_of(cls: Any, arguments: tuple[Any, ...]) -> Any:

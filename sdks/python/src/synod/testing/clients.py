@@ -12,6 +12,7 @@ from typing import Any
 from typing_extensions import TypeVar, Unpack
 
 from synod import models
+from synod._default_client import submitting_to
 from synod.client import AsyncClient, Client, JobId, Workflow
 from synod.client._async.calls import AsyncCalls
 from synod.client._async.queues import AsyncQueues
@@ -68,7 +69,7 @@ class TestClient(Client):
 
     def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
         while self._jobs.get(job_id).finished_at is None:
-            with self._jobs.attempt(job_id) as attempt:
+            with self._jobs.attempt(job_id) as attempt, submitting_to(self):
                 attempt.result = run_encoded(attempt.handler, attempt.payload, attempt.context)
         return self._jobs.get(job_id)
 
@@ -134,7 +135,7 @@ class AsyncTestClient(AsyncClient):
 
     async def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
         while self._jobs.get(job_id).finished_at is None:
-            with self._jobs.attempt(job_id) as attempt:
+            with self._jobs.attempt(job_id) as attempt, submitting_to(self):
                 attempt.result = await run_encoded_async(attempt.handler, attempt.payload, attempt.context)
         return self._jobs.get(job_id)
 
@@ -167,6 +168,12 @@ class AsyncTestClient(AsyncClient):
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
         return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
+
+    def _blocking_twin(self) -> TestClient:
+        """Returns a client with the same jobs, for `.delay`."""
+        twin = TestClient()
+        twin._jobs = self._jobs
+        return twin
 
 
 class _NoCalls(Calls):

@@ -32,6 +32,7 @@ from synod.models import (
     SkippedJob,
 )
 from synod.serialization import parse_number
+from synod.tasks import tasks_in
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
 from synod.worker.child import errors
@@ -69,7 +70,7 @@ class InMemoryJobs:
     """Stores jobs and decides their states. The test clients call the handlers."""
 
     def __init__(self, handlers: Mapping[str, Handler[Any, Any]]) -> None:
-        self._handlers = handlers
+        self._handlers = dict(handlers)
         self._jobs: dict[str, Job] = {}
         self._numbers = itertools.count(1)
         self._submissions: dict[str, _Submission] = {}
@@ -80,6 +81,8 @@ class InMemoryJobs:
         jobs = [snapshot(job) for job in jobs]
         specs = [_checked_spec(job) for job in jobs]
         with self._lock:
+            for task in tasks_in(jobs):
+                self._handlers.setdefault(task.name, task)
             earlier = self._submissions.get(key or "")
             if earlier and without_trace_context(earlier.specs) != without_trace_context(specs):
                 raise ConflictError(f"the idempotency key {key!r} was used for a different submission")

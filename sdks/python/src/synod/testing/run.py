@@ -5,31 +5,62 @@ from __future__ import annotations
 import asyncio
 import inspect
 from collections.abc import Awaitable
-from typing import Any, TypeVar
+from typing import Any, TypeVar, overload
 
+from synod._current_context import running_in
 from synod.context import Cancelled, Context
-from synod.handlers import Handler
+from synod.handlers import Handler, HandlerJob
 from synod.models import JobSpec
+from synod.tasks import Task
 from synod.testing.jobs import max_tries_of
 
 Payload = TypeVar("Payload")
 Result = TypeVar("Result")
 
 
-def run_handler(handler: Handler[Payload, Result], payload: Payload, context: Context | None = None) -> Result:
-    """Calls a handler once. Payload and result pass through JSON, and the handler's exceptions reach the caller."""
-    spec = handler.job(payload).spec
+@overload
+def run_handler(handler: HandlerJob[Result], *, context: Context | None = None) -> Result: ...
+
+
+@overload
+def run_handler(handler: Handler[Payload, Result], payload: Payload, context: Context | None = None) -> Result: ...
+
+
+def run_handler(handler: Any, payload: Any = None, context: Context | None = None) -> Any:
+    """Calls a handler once. Payload and result pass through JSON, and the handler's exceptions reach the caller.
+
+    Takes a job, as in `run_handler(resize.job(7))`, or a handler and its payload. A task's payload is a dict of its
+    arguments by name.
+    """
+    handler, spec = _handler_and_spec(handler, payload)
     data = spec["handler"]["payload"]
     return handler.decode_result(run_encoded(handler, data, context or _first_context(spec)))
 
 
+@overload
+async def run_handler_async(handler: HandlerJob[Result], *, context: Context | None = None) -> Result: ...
+
+
+@overload
 async def run_handler_async(
     handler: Handler[Payload, Result], payload: Payload, context: Context | None = None
-) -> Result:
+) -> Result: ...
+
+
+async def run_handler_async(handler: Any, payload: Any = None, context: Context | None = None) -> Any:
     """Like `run_handler`, for async tests. An `async def` handler runs in the test's event loop."""
-    spec = handler.job(payload).spec
+    handler, spec = _handler_and_spec(handler, payload)
     data = spec["handler"]["payload"]
     return handler.decode_result(await run_encoded_async(handler, data, context or _first_context(spec)))
+
+
+def _handler_and_spec(subject: Any, payload: Any) -> tuple[Any, JobSpec]:
+    if not isinstance(subject, HandlerJob):
+        job = subject.job_by_name(payload) if isinstance(subject, Task) else subject.job(payload)
+        return subject, job.spec
+    if payload is not None:
+        raise TypeError("a job has its payload already: pass a context as `context=…`")
+    return subject.handler, subject.spec
 
 
 def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
@@ -65,12 +96,14 @@ def _invoke(handler: Handler[Any, Any], payload: bytes, context: Context) -> Any
     # A test may pass a stand-in of its own, which need not accept new attributes.
     if isinstance(context, Context):
         context.payload_text = payload.decode(errors="replace")
-    return handler.invoke(handler.decode_payload(payload), context)
+    with running_in(context):
+        return handler.invoke(handler.decode_payload(payload), context)
 
 
 async def _await_unless_cancelled(awaitable: Awaitable[Any], context: Context) -> Any:
     """Cancelling the context cancels the handler's task, as it does in a worker."""
-    task = asyncio.ensure_future(awaitable)
+    with running_in(context):
+        task = asyncio.ensure_future(awaitable)
     unsubscribe = context.on_cancel(lambda: task.get_loop().call_soon_threadsafe(task.cancel))
     try:
         return await task

@@ -18,6 +18,8 @@ class Load(NamedTuple):
     modules: list[str]
     concurrency: int
     log_level: str
+    connection: dict[str, Any]
+    """The arguments of the default client."""
     reload: bool
 
 

@@ -36,6 +36,7 @@ class WorkerOptions:
     log_level: str
     addresses: list[str]
     token: str | None = field(repr=False)
+    submit_token: str | None = field(repr=False)
     tls_ca: str | None
     tls_cert: str | None
     tls_key: str | None
@@ -53,6 +54,18 @@ class WorkerOptions:
     @property
     def uses_tls(self) -> bool:
         return bool(self.tls_ca or self.tls_cert or self.tls_key)
+
+    @property
+    def client_arguments(self) -> dict[str, Any]:
+        """The arguments of a `Client` for the worker's cluster. None would let a variable fill in another value."""
+        files = {"tls_ca": self.tls_ca, "tls_cert": self.tls_cert, "tls_key": self.tls_key}
+        return {
+            "address": self.addresses,
+            "token": self.submit_token or self.token or "",
+            "insecure": self.insecure,
+            # A handler may change the working directory before the client reads the files.
+            **{name: os.path.abspath(path) if path else "" for name, path in files.items()},
+        }
 
 
 def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> WorkerOptions:
@@ -168,6 +181,13 @@ def _add_connection_options(parser: argparse.ArgumentParser, environment: Mappin
         type=_token,
         default=environment.get("SYNOD_TOKEN") or None,
         help="a token with the role worker; other users can see flags, so prefer SYNOD_TOKEN",
+    )
+    add(
+        "--submit-token",
+        type=_token,
+        metavar="TOKEN",
+        default=environment.get("SYNOD_SUBMIT_TOKEN") or None,
+        help="a token with the role submitter, for tasks that call .delay (default: --token)",
     )
     add("--tls-ca", metavar="FILE", default=environment.get("SYNOD_TLS_CA"), help="the cluster's CA certificate")
     add("--tls-cert", metavar="FILE", default=environment.get("SYNOD_TLS_CERT"), help="this worker's certificate")

@@ -182,7 +182,9 @@ class Supervisor:
 
     def _spawn(self) -> ChildProcess:
         options = self._options
-        load = messages.Load(options.modules, options.concurrency, options.log_level, options.reload)
+        load = messages.Load(
+            options.modules, options.concurrency, options.log_level, options.client_arguments, options.reload
+        )
         return ChildProcess(
             load,
             self._child_environment,
@@ -314,7 +316,9 @@ class Supervisor:
 def _offered_handlers(queue_by_handler: Mapping[str, str], options: WorkerOptions) -> list[str]:
     if not queue_by_handler:
         modules = ", ".join(options.modules)
-        raise WorkerError(f'There are no handlers in {modules}. Decorate a function with @synod.handler("name").')
+        raise WorkerError(
+            f"There are no handlers in {modules}. Decorate a function with @synod.task or @synod.handler."
+        )
     declared = sorted(set(queue_by_handler.values()))
     for queue in options.queues:
         if queue not in declared:

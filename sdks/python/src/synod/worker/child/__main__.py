@@ -6,7 +6,9 @@ import os
 import sys
 from typing import Any
 
-from synod.handlers import Handler, find_handlers
+from synod._default_client import connect_as_worker
+from synod.handlers import Handler
+from synod.tasks import import_handlers
 from synod.worker import messages, process_tree
 from synod.worker.child import errors, hooks, sources
 from synod.worker.child.executor import Executor
@@ -34,6 +36,7 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     if not isinstance(load, messages.Load):
         return
 
+    connect_as_worker(load.connection)
     output = Output(link, is_shared=load.concurrency > 1)
     # Modules may create clients that bind to the current event loop when they are imported.
     loop = asyncio.new_event_loop()
@@ -60,7 +63,7 @@ def _import_handlers(load: messages.Load, link: Link) -> dict[str, Handler[Any, 
     modules = load.modules
     try:
         try:
-            handlers = find_handlers(modules)
+            handlers = import_handlers(modules)
         finally:
             if load.reload:
                 link.send(messages.Sources(sources.source_roots()))

@@ -17,6 +17,7 @@ from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from synod import _wait_observer
+from synod._current_context import running_context
 from synod._wrappers import layers_of
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.handlers import Handler
@@ -228,6 +229,7 @@ class Executor:
     def _invoke(self, call: _Call) -> Any:
         run, context = call.run, call.context
         current_key.set(run.key)
+        running_context.set(context)
         self._tracker.enter(call.work)
         context.raise_if_cancelled()
         handler = self._handlers.get(run.handler)
