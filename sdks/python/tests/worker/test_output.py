@@ -5,7 +5,9 @@ from .harness import Harness, exit_status
 
 
 @pytest.mark.parametrize("concurrency", [1, 2])
-def test_job_logs_shows_prints_logging_progress_and_the_traceback(harness: Harness, concurrency: int) -> None:
+def test_job_logs_and_the_workers_output_show_prints_logging_progress_and_the_traceback_once(
+    harness: Harness, concurrency: int, capfd: pytest.CaptureFixture[str]
+) -> None:
     harness.start(f"--concurrency={concurrency}")
     job = harness.wait(harness.submit(tasks.chatter.job({})))
 
@@ -15,6 +17,9 @@ def test_job_logs_shows_prints_logging_progress_and_the_traceback(harness: Harne
         assert logs.count(text) == 1
     assert "executor.py" not in logs
     assert job.attempts[0].message == "KeyError: 'missing'"
+    lines = harness.stop_and_read(capfd).splitlines()
+    for text in ["printed", "INFO shop: logged", "from a program", "[progress 50%] half", "KeyError: 'missing'"]:
+        assert [line for line in lines if line.endswith(text) and "ended:" not in line] == [f"[{job.job_id}] {text}"]
 
 
 def test_a_modules_own_logging_setup_is_kept(harness: Harness) -> None:

@@ -25,19 +25,10 @@ logging.getLogger().addHandler(logging.handlers.QueueHandler(records))
 """
 
 
-@pytest.mark.parametrize("concurrency", [1, 2])
-def test_each_line_appears_once_with_its_jobs_id(
-    harness: Harness, concurrency: int, capfd: pytest.CaptureFixture[str]
-) -> None:
-    harness.start(f"--concurrency={concurrency}")
-    job_id = harness.wait(harness.submit(tasks.chatter.job({}))).job_id
-    lines = harness.stop_and_read(capfd).splitlines()
-    for text in ["printed", "INFO shop: logged", "from a program", "[progress 50%] half", "KeyError: 'missing'"]:
-        assert lines.count(f"[{job_id}] {text}") == 1
-
-
 @pytest.mark.parametrize(
-    "setup", ["logging.getLogger().addHandler(handler)", "logging.getLogger('shop').addHandler(handler)"]
+    "setup",
+    ["logging.getLogger().addHandler(handler)", "logging.getLogger('shop').addHandler(handler)", THROUGH_A_QUEUE],
+    ids=["root", "own logger", "queue"],
 )
 def test_an_applications_json_lines_stay_json_and_appear_once(
     harness: Harness, setup: str, capfd: pytest.CaptureFixture[str]
@@ -47,16 +38,6 @@ def test_an_applications_json_lines_stay_json_and_appear_once(
     job_id = harness.wait(harness.submit(tasks.chatter.job({}))).job_id
     [line] = [line for line in harness.stop_and_read(capfd).splitlines() if "logged" in line]
     assert json.loads(line) == {"message": "logged", "jobId": job_id, "attempt": 1}
-
-
-def test_a_record_that_is_printed_through_a_queue_is_not_repeated(
-    harness: Harness, capfd: pytest.CaptureFixture[str]
-) -> None:
-    (harness.directory / "settings.py").write_text(JSON_LOGGING + THROUGH_A_QUEUE)
-    harness.start("settings")
-    harness.wait(harness.submit(tasks.chatter.job({})))
-    harness.await_output('"logged"')
-    assert harness.stop_and_read(capfd).count("logged") == 1
 
 
 @pytest.mark.parametrize("flag", ["--processes=2", "--concurrency=2"])

@@ -245,6 +245,7 @@ class Executor:
             self._exit_fork(call, error)
         key, context, work = call.run.key, call.context, call.work
         is_exposed = work.has_interrupted_program or (error is not None and self._is_exposed_to_signals(work))
+        self._output.await_queued_records()
         self._output.flush()
         with self._lock:
             del self._contexts[key]

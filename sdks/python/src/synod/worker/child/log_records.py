@@ -3,6 +3,7 @@
 import logging
 import os
 import threading
+import time
 from collections.abc import Iterator
 from contextlib import suppress
 from logging.handlers import QueueHandler, QueueListener
@@ -11,6 +12,8 @@ from typing import Any, TextIO
 from synod.worker.child.hooks import Function, wrap
 
 _LOG_FORMAT = "%(levelname)s %(name)s: %(message)s"
+_QUEUE_TIMEOUT_SECONDS = 1
+_QUEUE_POLL_SECONDS = 0.001
 
 
 class _ThreadState(threading.local):
@@ -53,6 +56,25 @@ def capture_logging(stdout: TextIO, stderr: TextIO, default_level: str) -> None:
     root.addHandler(fallback)
 
 
+def printing_queues() -> list[Any]:
+    """The queues from which a running `QueueListener` prints records."""
+    return [listener.queue for listener in _listeners() if any(map(_prints, listener.handlers))]
+
+
+def await_printed(queues: list[Any]) -> None:
+    """Waits briefly for the listeners, so that an attempt's last records don't count as those of the next job."""
+    deadline = time.monotonic() + _QUEUE_TIMEOUT_SECONDS
+    while any(map(_has_records, queues)) and time.monotonic() < deadline:
+        time.sleep(_QUEUE_POLL_SECONDS)
+
+
+def _has_records(queue: Any) -> bool:
+    """Only `queue.Queue` also counts the record that its listener is printing."""
+    with suppress(Exception):
+        return bool(getattr(queue, "unfinished_tasks", 0)) or not queue.empty()
+    return False
+
+
 def _handlers_below_root(name: str) -> Iterator[logging.Handler]:
     logger = logging.root.manager.loggerDict.get(name)
     while isinstance(logger, logging.Logger) and logger is not logging.root:
@@ -63,16 +85,21 @@ def _handlers_below_root(name: str) -> Iterator[logging.Handler]:
 def _prints(handler: logging.Handler) -> bool:
     """Whether the handler writes to the process's stdout or stderr, also through a queue or /dev/stdout."""
     if isinstance(handler, QueueHandler):
-        return any(_prints(inner) for listener in _listeners_of(handler) for inner in listener.handlers)
+        return any(
+            _prints(inner)
+            for listener in _listeners()
+            if listener.queue is handler.queue
+            for inner in listener.handlers
+        )
     stream: Any = getattr(handler, "stream", None)
     with suppress(AttributeError, OSError, TypeError, ValueError):
         return any(os.path.sameopenfile(stream.fileno(), fd) for fd in (1, 2))
     return False
 
 
-def _listeners_of(handler: QueueHandler) -> Iterator[QueueListener]:
+def _listeners() -> Iterator[QueueListener]:
     """Only the thread of a listener leads to it, unless `dictConfig` has created it."""
     for thread in threading.enumerate():
         owner = getattr(getattr(thread, "_target", None), "__self__", None)
-        if isinstance(owner, QueueListener) and owner.queue is handler.queue:
+        if isinstance(owner, QueueListener):
             yield owner

@@ -24,11 +24,19 @@ class Output:
     def __init__(self, link: Link, *, is_shared: bool) -> None:
         self._link = link
         self._is_shared = is_shared
+        self._log_queues: list[Any] = []
         sys.stdout = self._stdout = self._open(_STDOUT_FD)
         sys.stderr = self._stderr = self._open(_STDERR_FD)
 
     def capture_logging(self, default_level: str) -> None:
         log_records.capture_logging(self._stdout, self._stderr, default_level)
+        # In a shared process, the wait would block other attempts.
+        if not self._is_shared:
+            self._log_queues = log_records.printing_queues()
+
+    def await_queued_records(self) -> None:
+        if self._log_queues:
+            log_records.await_printed(self._log_queues)
 
     def write_line(self, key: int, text: str, *, is_stderr: bool = False) -> None:
         self.flush()
