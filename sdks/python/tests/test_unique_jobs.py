@@ -74,9 +74,9 @@ def test_jobs_are_found_by_their_unique_key(any_client: synod.Client) -> None:
 
 @pytest.mark.parametrize("key", [None, ""])
 def test_a_filter_without_its_key_is_refused(any_client: synod.Client, key: str) -> None:
-    with pytest.raises(synod.InvalidArgumentError, match="unique_key is empty or None"):
+    with pytest.raises(synod.InvalidArgumentError, match="unique_key: is empty or None"):
         any_client.list(unique_key=key)
-    with pytest.raises(synod.InvalidArgumentError, match="unique_key is empty or None"):
+    with pytest.raises(synod.InvalidArgumentError, match="unique_key: is empty or None"):
         any_client.delete_many(queue="default", unique_key=key)
 
 
