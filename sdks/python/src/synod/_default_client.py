@@ -2,8 +2,9 @@
 
 from __future__ import annotations
 
+import asyncio
 import inspect
-from collections.abc import Callable, Iterator, Mapping
+from collections.abc import Awaitable, Callable, Iterator, Mapping
 from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any
@@ -14,6 +15,9 @@ if TYPE_CHECKING:
 
 worker_connection: dict[str, Any] = {}
 """In a worker's process, the arguments with which a `Client` reaches the worker's cluster. Empty elsewhere."""
+
+run_blocking: Callable[..., Awaitable[Any]] = asyncio.to_thread
+"""How `.adelay` calls the default client. `synod.django` replaces it, to choose the thread of eager tasks."""
 
 
 class _LazyClient:

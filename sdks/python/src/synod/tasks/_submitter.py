@@ -2,11 +2,11 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Coroutine, Mapping
 from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypeVar, overload
 
+from synod import _default_client
 from synod._celery_habits import TASK_ATTRIBUTES, missing_attribute, refuse_celery_options
 from synod._default_client import default_client, worker_connection
 from synod._options import with_defaults
@@ -98,7 +98,8 @@ class TaskWithOptions(Generic[Parameters, Returned]):
 
     async def adelay(self, /, *args: Any, **kwargs: Any) -> JobId[Any]:
         """Like `delay`, without blocking the event loop. If the call is cancelled, the job may still be submitted."""
-        return await asyncio.to_thread(self._submit, self._single_job(args, kwargs))
+        job_id: JobId[Any] = await _default_client.run_blocking(self._submit, self._single_job(args, kwargs))
+        return job_id
 
     def delay_on_commit(self, /, *args: Parameters.args, **kwargs: Parameters.kwargs) -> None:
         """Submits a job when Django's transaction commits, and not if it is rolled back. Checks the job at once."""

@@ -24,7 +24,7 @@ from synod.client._sync.calls import Calls
 from synod.client._sync.queues import Queues
 from synod.client._sync.schedules import Schedules
 from synod.handlers import Handler, find_handlers
-from synod.testing.jobs import InMemoryJobs, needs_cluster
+from synod.testing.jobs import InMemoryJobs, RunningAttempt, needs_cluster
 from synod.testing.run import run_encoded, run_encoded_async
 
 Result = TypeVar("Result", default=Any)
@@ -70,7 +70,7 @@ class TestClient(Client):
     def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
         while self._jobs.get(job_id).finished_at is None:
             with self._jobs.attempt(job_id) as attempt, submitting_to(self):
-                attempt.result = run_encoded(attempt.handler, attempt.payload, attempt.context)
+                attempt.result = self._run_attempt(attempt)
         return self._jobs.get(job_id)
 
     def drain(self) -> None:
@@ -101,6 +101,9 @@ class TestClient(Client):
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
         return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
+
+    def _run_attempt(self, attempt: RunningAttempt) -> bytes:
+        return run_encoded(attempt.handler, attempt.payload, attempt.context)
 
 
 class AsyncTestClient(AsyncClient):
