@@ -199,4 +199,5 @@ export type { AccessClient } from './access.js';
 export type { SignalOptions } from './signals.js';
 export { waitForSignal, workflow } from './workflow.js';
 export type { StepOptions, WorkflowOptions, Workflow } from './workflow.js';
+export { Retry, RetryRefused, UnrecoverableError } from './worker/retries.js';
 export { Snoozed } from './worker/snooze.js';

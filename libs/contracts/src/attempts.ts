@@ -27,6 +27,7 @@ import {
   REPORTS_MAX,
   RESULT_MAX_BYTES,
 } from '@synod/wire';
+import { readRetryAdvice } from './retry-advice.js';
 import { JOB_ID_RULE } from './rules.js';
 import { runInputsToWire, withScheduledTime } from './run-inputs.js';
 import { Violations } from './violations.js';
@@ -95,6 +96,7 @@ function readReport(wire: WireAttemptReport, prefix: string, violations: Violati
     // A malformed digest is left out, because refusing the report would lose the attempt's outcome.
     ...(isImageDigest(wire.imageDigest) ? { imageDigest: wire.imageDigest } : {}),
     ...(wire.causedByHost ? { causedByHost: true } : {}),
+    ...(wire.end?.retryAdvice ? { retryAdvice: readRetryAdvice(wire.end.retryAdvice) } : {}),
   };
 }
 
@@ -158,9 +160,9 @@ export interface AssignedAttempt extends AttemptRef {
 /**
  * Converts an assignment to its wire form. `before` is the previous assignment in the same message. If both are child
  * jobs with the same parent, step and spec, the shared data is not sent again: the spec is omitted, and the input holds
- * only `index` and `item`.
+ * only `index` and `item`. `acceptsRetryAdvice` says whether the cluster's feature level allows such advice.
  */
-export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAttempt): WireAssignmentInput {
+export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAttempt, acceptsRetryAdvice = false): WireAssignmentInput {
   const { spec, input, gpus, failedAttempts = 0 } = assigned;
   const isAlike =
     input !== undefined &&
@@ -180,6 +182,12 @@ export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAtt
   if (gpus !== undefined) wire.gpus = gpus;
   if (assigned.prefetched) wire.prefetched = true;
   if (failedAttempts > 0) wire.failedAttempts = failedAttempts;
+  if (spec.task.kind !== 'handler') return wire;
+  if (acceptsRetryAdvice) wire.acceptsRetryAdvice = true;
+  if (spec.retry !== undefined) {
+    wire.hasRetryPolicy = true;
+    wire.notRetriedErrors = spec.retry.notRetriedErrors;
+  }
   return wire;
 }
 

@@ -105,6 +105,25 @@ export const RESULT_CASES = {
     },
   },
 
+  retry: {
+    claim: 'a requested retry waits for its delay and uses up a try, and a final error leaves tries unused',
+    async check(fixture) {
+      const hourMs = 3_600_000;
+      const busy = { state: 'failed', errorType: 'ConformanceError' };
+      const jobId = await fixture.submit(handlerJob('retry', [0, hourMs, 0], { retry: { maxAttempts: 3 } }));
+      const { waitsUntilMs = 0, submittedAtMs } = await fixture.untilJob(jobId, 'waiting');
+      expect(waitsUntilMs - submittedAtMs).toBeGreaterThanOrEqual(hourMs);
+      await fixture.client.retry(jobId);
+      expect(await fixture.finished(jobId)).toMatchObject({ state: 'failed', attempts: [busy, busy, busy] });
+
+      const withoutPolicy = await fixture.run(handlerJob('retry', [0, 0, 0, 0]));
+      expect(withoutPolicy).toMatchObject({ state: 'failed', attempts: [busy, busy, busy, busy] });
+
+      const final = await fixture.run(handlerJob('retry', ['final'], { retry: { maxAttempts: 3 } }));
+      expect(final).toMatchObject({ state: 'failed', failedAttempts: 1 });
+    },
+  },
+
   largeResult: {
     claim: 'a result above the limit fails its attempt, and one at the limit does not',
     async check(fixture) {

@@ -60,6 +60,14 @@ def snooze(delays_ms: list[int], context: synod.Context) -> None:
         context.snooze(timedelta(milliseconds=delays_ms[context.attempt - 1]))
 
 
+@synod.handler("retry", retry_for=(ConformanceError,))
+def retry(delays_ms: list[int | str], context: synod.Context) -> None:
+    delay_ms = delays_ms[context.attempt - 1]
+    if isinstance(delay_ms, str):
+        raise ValueError("hopeless")
+    context.retry(timedelta(milliseconds=delay_ms), ConformanceError("busy"))
+
+
 @synod.handler("describe")
 def describe(_payload: Any, context: synod.Context) -> dict[str, Any]:
     return {

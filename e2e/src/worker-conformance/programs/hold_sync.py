@@ -17,7 +17,8 @@ def hold(payload: dict[str, Any], context: synod.Context) -> None:
     with socket.create_connection(("127.0.0.1", payload["port"])) as connection:
         connection.sendall(f"{context.attempt}\n".encode())
         while not select.select([connection], [], [], POLL_SECONDS)[0]:
-            if not payload["stubborn"]:
+            # The worker doesn't interrupt a handler that looks for its cancellation, even if it then ignores it.
+            if context.cancelled and not payload["stubborn"]:
                 context.raise_if_cancelled()
 
 

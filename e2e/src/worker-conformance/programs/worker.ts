@@ -3,7 +3,7 @@ import { execFile, execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { promisify } from 'node:util';
-import { defineHandler, SynodWorker } from '@synod/client';
+import { defineHandler, SynodWorker, UnrecoverableError } from '@synod/client';
 
 class ConformanceError extends Error {
   override readonly name = 'ConformanceError';
@@ -34,6 +34,12 @@ const tries = defineHandler('tries').handler((context) => {
 const snooze = defineHandler<number[]>('snooze').handler((context) => {
   const delayMs = context.payload[context.attempt - 1];
   if (delayMs !== undefined) context.snooze(delayMs);
+});
+
+const retry = defineHandler<(number | 'final')[]>('retry').handler((context) => {
+  const delayMs = context.payload[context.attempt - 1];
+  if (delayMs === 'final') throw new UnrecoverableError('hopeless');
+  context.retry(delayMs, new ConformanceError('busy'));
 });
 
 const describe = defineHandler('describe').handler((context) => ({
@@ -83,7 +89,7 @@ const program = defineHandler<{ command: string[]; action: string }>('program').
 const worker = new SynodWorker({
   workerId: process.env['WORKER_ID'] ?? '',
   capacity: 2,
-  handlers: [echo, fail, throwing, tries, snooze, describe, hold, program],
+  handlers: [echo, fail, throwing, tries, snooze, retry, describe, hold, program],
 });
 process.once('SIGTERM', () => {
   process.once('SIGTERM', () => void worker.stop({ graceMs: 0 }));

@@ -1541,7 +1541,7 @@ export interface Job {
   readonly drainedAttempts: number;
   /**
    * The number of failed attempts since the job was last retried manually. Counted only for jobs with a retry
-   * policy.
+   * policy, and for those that their handler has retried.
    */
   readonly failedAttempts: number;
   /** Why the job is waiting. Unset if it is not waiting. */

@@ -243,7 +243,10 @@ export class TestJobs {
       prefetched: false,
       inputs: inputsOf(spec),
       failedAttempts,
-      triesLeft: maxTriesOf(spec) - failedAttempts,
+      triesLeft: Math.max(1, maxTriesOf(spec) - failedAttempts),
+      acceptsRetryAdvice: true,
+      hasRetryPolicy: Boolean(spec.retry),
+      notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
     });
   }
 
@@ -251,7 +254,7 @@ export class TestJobs {
     const { spec, job } = this.find(jobId);
     const attempt = job.attempts.at(-1);
     if (!end || attempt === undefined) return;
-    const { outcome, ...rest } = end;
+    const { outcome, retryAdvice, ...rest } = end;
     Object.assign(attempt, { ...rest, state: outcome, startedAtMs, finishedAtMs });
     this.runner.acknowledged(String(fencingToken));
     const snoozes = job.snoozedAttempts ?? 0;
@@ -262,7 +265,8 @@ export class TestJobs {
     }
     if (outcome === 'ATTEMPT_STATE_SUCCEEDED') this.finish(jobId, 'JOB_STATE_SUCCEEDED');
     else if (outcome === 'ATTEMPT_STATE_CANCELLED') this.finish(jobId, 'JOB_STATE_CANCELLED');
-    else if (isTriedAgain(spec, attempt, job.attempts.length - snoozes)) this.start(jobId);
+    else if (retryAdvice?.isFinal) this.finish(jobId, 'JOB_STATE_FAILED');
+    else if (retryAdvice?.isRequested || isTriedAgain(spec, attempt, job.attempts.length - snoozes)) this.start(jobId);
     else this.finish(jobId, 'JOB_STATE_FAILED');
   }
 

@@ -12,6 +12,7 @@ import { abortInScope, type AttemptScope } from './attempt-scope.js';
 import { parseEarlierResults } from './earlier-results.js';
 import { guardedController } from './guarded-signal.js';
 import { typedValue } from './parameters.js';
+import { AttemptRetries, type Retry } from './retries.js';
 import { checkedSnoozeMs, Snoozed } from './snooze.js';
 import { logText } from './thrown.js';
 
@@ -102,6 +103,14 @@ export interface HandlerContext {
    * `atMostOnce` fails instead.
    */
   readonly snooze: (delayMs: number) => never;
+  /**
+   * Fails the attempt with `error`, and runs the job again after `delayMs`, or else after the retry policy's wait. This
+   * uses up a try, and a job without a policy has four. It throws {@link Retry} to leave the handler, and the job is
+   * retried even if the handler catches that. If the job can't be retried, it throws `error`, or {@link RetryRefused}.
+   */
+  readonly retry: (delayMs?: number, error?: unknown) => never;
+  /** Whether the job runs again if the handler throws `error`. Middleware can use it to report only final failures. */
+  readonly willRetry: (error: unknown) => boolean;
 }
 
 const NO_PAYLOAD = new Uint8Array(0);
@@ -157,6 +166,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   private controller: AbortController | undefined;
   private earlier: HandlerContext['results'] | undefined;
   private lines: AttemptLog | undefined;
+  private knownRetries: AttemptRetries | undefined;
 
   constructor(
     private readonly assignment: WireAssignment,
@@ -266,10 +276,36 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   get snooze(): HandlerContext['snooze'] {
     return (delayMs) => {
+      if (this.retryRequest !== undefined) throw this.retryRequest;
       // The first call counts, so that a `catch` block that snoozes after any error doesn't replace the delay.
       this.snoozeMs ??= checkedSnoozeMs(delayMs);
       throw new Snoozed(this.snoozeMs);
     };
+  }
+
+  get retry(): HandlerContext['retry'] {
+    return (delayMs, error) => {
+      // A `catch` block that retries after any error must not turn a snooze into a failure.
+      if (this.snoozeMs !== undefined) throw new Snoozed(this.snoozeMs);
+      throw this.retries.ask(delayMs, error);
+    };
+  }
+
+  get willRetry(): HandlerContext['willRetry'] {
+    return (error) => {
+      if (this.snoozeMs !== undefined && this.spec.mode !== 'atMostOnce') return true;
+      return this.retries.willRetry(error);
+    };
+  }
+
+  get retries(): AttemptRetries {
+    this.knownRetries ??= new AttemptRetries(this.assignment);
+    return this.knownRetries;
+  }
+
+  /** Set once the handler has asked for a retry that the job can have. */
+  get retryRequest(): Retry | undefined {
+    return this.knownRetries?.request;
   }
 
   /** Returns the attempt's log, and creates it on first use. */

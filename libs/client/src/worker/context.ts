@@ -44,6 +44,8 @@ export function contextOf<Payload>(source: HandlerContext, payload: Payload): Co
     log: source.log,
     progress: source.progress,
     snooze: source.snooze,
+    retry: source.retry,
+    willRetry: source.willRetry,
   };
   Object.defineProperty(context, SOURCE, { value: source });
   for (const { name, descriptor } of LAZY_PROPERTIES) Object.defineProperty(context, name, descriptor);

@@ -23,6 +23,7 @@ function validStart(text: string, maxCharacters: number): string {
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
   if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
   if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
+  if (attempt.retryRequest !== undefined) return endOfError(attempt, attempt.retryRequest);
   // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
   // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
   if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
@@ -44,13 +45,15 @@ export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEnd
   if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
   if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
-  const { name, message, stack } = describeThrown(error);
+  const { retryRequest } = attempt;
+  const { name, message, stack } = describeThrown(retryRequest ? (retryRequest.cause ?? retryRequest) : error);
   const end = failed(message);
   // The error's name becomes the attempt's error type. A job is not retried if its retry policy lists that type in
   // `notRetriedErrors`.
   if (name !== undefined) end.errorType = validStart(name, ERROR_TYPE_MAX_CHARACTERS);
   // The stack goes to stderr, as it would for a process that dies of an uncaught error.
   if (stack !== undefined) end.stderrTail = encoder.encode(`${stack}\n`);
+  attempt.retries.advise(end, error);
   return end;
 }
 

@@ -1,11 +1,12 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
-import type { AttemptEnd, AttemptOutcome, JobState } from '../model/records/job.js';
+import type { AttemptEnd, AttemptOutcome, JobState, RetryAdvice, RetryPolicy } from '../model/records/job.js';
 import type { WaitReason } from '../model/records/wait-reasons.js';
 import {
   CLEAN_RETRIES_LEVEL,
   LOSS_BACK_OFF_LEVEL,
+  RETRY_ADVICE_LEVEL,
   UNSENT_REQUESTS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../model/records/feature-levels.js';
@@ -227,29 +228,30 @@ export function finishAttempt(
   job: JobEntry,
   end: AttemptEnd,
   finishedAtMs: number | undefined,
+  advice?: RetryAdvice,
 ): void {
   closeActiveAttempt(state, entry, job, end, finishedAtMs ?? entry.timeMs);
   if (end.outcome === 'failed' || end.outcome === 'timedOut') {
-    if (isRetried(job, end)) return retryAfterFailure(state, entry, job);
+    const retry = job.spec.retry ?? advice?.defaultPolicy;
+    // A job without a policy counts its failures only once its handler has had it retried.
+    const isCounting = state.featureLevel >= RETRY_ADVICE_LEVEL && job.failedAttempts > 0;
+    if (retry !== undefined || isCounting) job.failedAttempts += 1;
+    if (retry !== undefined && isRetried(job, retry, end, advice)) {
+      return runAgain(state, entry, job, advice?.delayMs ?? backOffMs(retry, job.failedAttempts, job));
+    }
   }
   finishJob(state, entry, job, finalStateAfter(end.outcome, job.cancelRequested));
 }
 
-/** Counts the failure, and returns whether the job's retry policy allows another attempt. */
-function isRetried(job: JobEntry, end: AttemptEnd): boolean {
-  const { retry, mode } = job.spec;
-  if (retry === undefined) return false;
-  job.failedAttempts += 1;
+/** Whether the job gets another attempt after a failure, which has already been counted. */
+function isRetried(job: JobEntry, retry: RetryPolicy, end: AttemptEnd, advice: RetryAdvice | undefined): boolean {
+  const { mode } = job.spec;
   if (job.cancelRequested || mode === 'atMostOnce' || job.failedAttempts >= retry.maxAttempts) return false;
+  if (advice?.isFinal) return false;
+  if (advice?.isRequested) return true;
   if (end.exitCode !== undefined && retry.notRetriedExitCodes.includes(end.exitCode)) return false;
   const errorType = end.outcome === 'timedOut' ? 'timedOut' : end.errorType;
   return errorType === undefined || !retry.notRetriedErrors.includes(errorType);
-}
-
-function retryAfterFailure(state: JobsState, entry: EntryContext, job: JobEntry): void {
-  const { retry } = job.spec;
-  assert(retry !== undefined, 'a job without a policy is not retried', () => job.jobId);
-  runAgain(state, entry, job, backOffMs(retry, job.failedAttempts, job));
 }
 
 function runAgain(state: JobsState, entry: EntryContext, job: JobEntry, waitMs: number): void {

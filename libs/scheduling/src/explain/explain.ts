@@ -119,7 +119,7 @@ function waiting(view: JobsView, job: JobRecord): PendingReason {
       ? 'it was submitted with a delay, or for a later time'
       : attempts.at(-1)?.state === 'lost'
         ? `it waits after ${lostAttempts} lost attempts, the longer the more there are`
-        : `it waits after ${failedAttempts} failed attempt${failedAttempts === 1 ? '' : 's'}, as its retry policy says`;
+        : `it waits after ${failedAttempts} failed attempt${failedAttempts === 1 ? '' : 's'}, as its retry policy or its handler says`;
   return { code, message, remedy: `synod job retry ${jobId}`, untilMs: waitsUntilMs };
 }
 

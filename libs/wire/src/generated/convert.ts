@@ -100,6 +100,7 @@ import type {
   WireRemoteFile,
   WireRemoteFileInput,
   WireRemoveMemberResponse,
+  WireRetryAdviceInput,
   WireRetryJobResponse,
   WireRetryPlan,
   WireRetryPolicy,
@@ -3420,6 +3421,7 @@ export interface GivenAttemptEnd {
   readonly stderrTail?: Uint8Array | string | undefined;
   readonly errorType?: string | undefined;
   readonly snoozeMs?: number | string | undefined;
+  readonly retryAdvice?: GivenRetryAdvice | null | undefined;
 }
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
@@ -3433,6 +3435,24 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
     stderrTail: bytes(given.stderrTail),
     errorType: given.errorType,
     snoozeMs: given.snoozeMs,
+    retryAdvice: given.retryAdvice && writeRetryAdvice(given.retryAdvice),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenRetryAdvice {
+  readonly isFinal?: boolean | undefined;
+  readonly isRequested?: boolean | undefined;
+  readonly delayMs?: number | string | undefined;
+  readonly defaultPolicy?: GivenRetryPolicy | null | undefined;
+}
+
+export function writeRetryAdvice(given: GivenRetryAdvice): WireRetryAdviceInput {
+  return {
+    isFinal: given.isFinal,
+    isRequested: given.isRequested,
+    delayMs: given.delayMs,
+    defaultPolicy: given.defaultPolicy && writeRetryPolicy(given.defaultPolicy),
   };
 }
 

@@ -4357,6 +4357,40 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "retryAdvice": {
+                  "type": "RetryAdvice",
+                  "id": 130
+                }
+              }
+            },
+            "RetryAdvice": {
+              "oneofs": {
+                "_delayMs": {
+                  "oneof": [
+                    "delayMs"
+                  ]
+                }
+              },
+              "fields": {
+                "isFinal": {
+                  "type": "bool",
+                  "id": 1
+                },
+                "isRequested": {
+                  "type": "bool",
+                  "id": 2
+                },
+                "delayMs": {
+                  "type": "uint64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "defaultPolicy": {
+                  "type": "RetryPolicy",
+                  "id": 4
                 }
               }
             },
@@ -4507,6 +4541,19 @@ const schema: unknown = {
                 "triesLeft": {
                   "type": "uint32",
                   "id": 131
+                },
+                "acceptsRetryAdvice": {
+                  "type": "bool",
+                  "id": 132
+                },
+                "hasRetryPolicy": {
+                  "type": "bool",
+                  "id": 133
+                },
+                "notRetriedErrors": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 134
                 }
               }
             },

@@ -148,6 +148,7 @@ export type { Hello as WireHelloInput, Hello__Output as WireHello } from './syno
 export type { Reports as WireReportsInput, Reports__Output as WireReports } from './synod/v1/Reports.js';
 export type { AttemptReport as WireAttemptReportInput, AttemptReport__Output as WireAttemptReport } from './synod/v1/AttemptReport.js';
 export type { AttemptEnd as WireAttemptEndInput, AttemptEnd__Output as WireAttemptEnd } from './synod/v1/AttemptEnd.js';
+export type { RetryAdvice as WireRetryAdviceInput, RetryAdvice__Output as WireRetryAdvice } from './synod/v1/RetryAdvice.js';
 export type { Goodbye as WireGoodbyeInput, Goodbye__Output as WireGoodbye } from './synod/v1/Goodbye.js';
 export type { Draining as WireDrainingInput, Draining__Output as WireDraining } from './synod/v1/Draining.js';
 export type { Ready as WireReadyInput, Ready__Output as WireReady } from './synod/v1/Ready.js';

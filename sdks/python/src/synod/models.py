@@ -1289,7 +1289,7 @@ class Job:
     don't count towards the job's max_lost_attempts."""
     failed_attempts: int = 0
     """The number of failed attempts since the job was last retried manually. Counted only for jobs with a
-    retry policy."""
+    retry policy, and for those that their handler has retried."""
     wait_reason: WaitReason | None = None
     """Why the job is waiting. Unset if it is not waiting."""
     waits_until: dt.datetime | None = None

@@ -521,7 +521,7 @@ describe('session messages', () => {
   });
 
   const messagesOf = (attempts: readonly ActiveAttempt[]) => [
-    ...assignmentMessages(attempts, { partInput: ({ parent }) => ({ parent }) }, jest.fn()),
+    ...assignmentMessages(attempts, { featureLevel: 3, partInput: ({ parent }) => ({ parent }) }, jest.fn()),
   ];
 
   it('a thousand small assignments are one message', () => {

@@ -1,6 +1,7 @@
 import { splitBySize } from '@synod/base';
 import { assignmentToWire } from '@synod/contracts';
 import type { AssignedAttempt } from '@synod/contracts';
+import { RETRY_ADVICE_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptReport, JobId, JobsView } from '@synod/jobs';
 import { messageBytes, REPLY_ITEM_MAX_BYTES } from '@synod/wire';
 import type { WireAssignmentInput, WireSessionResponseInput } from '@synod/wire';
@@ -13,6 +14,8 @@ const ASSIGNMENT_FRAME_BYTES = 5;
 const MAX_REPORT_BYTES = 2 * 1024 * 1024;
 /** The estimated size in the log of an attempt report's fixed parts: its field names, ids and numbers. */
 const REPORT_FRAME_BYTES = 400;
+/** The estimated size in the log of a handler's advice on a retry, with its default policy. */
+const RETRY_ADVICE_BYTES = 300;
 /** The most bytes that one UTF-16 code unit takes when it is escaped in JSON. */
 const ESCAPED_BYTES = 6;
 
@@ -22,9 +25,10 @@ const ESCAPED_BYTES = 6;
  */
 export function* assignmentMessages(
   attempts: Iterable<ActiveAttempt>,
-  view: Pick<JobsView, 'partInput'>,
+  view: Pick<JobsView, 'partInput' | 'featureLevel'>,
   leftOut: (jobId: JobId, error: unknown) => void,
 ): Generator<WireSessionResponseInput, void, undefined> {
+  const acceptsRetryAdvice = view.featureLevel >= RETRY_ADVICE_LEVEL;
   let assignments: WireAssignmentInput[] = [];
   let bytes = 0;
   let before: AssignedAttempt | undefined;
@@ -33,7 +37,7 @@ export function* assignmentMessages(
     let wire: WireAssignmentInput;
     try {
       attempt = withInput(active, view);
-      wire = assignmentToWire(attempt, before);
+      wire = assignmentToWire(attempt, before, acceptsRetryAdvice);
       bytes += sizeOf(wire);
     } catch (error) {
       leftOut(active.jobId, error);
@@ -45,7 +49,7 @@ export function* assignmentMessages(
     if (assignments.length > 0 && bytes > maxBytes) {
       yield { assignments: { assignments } };
       assignments = [];
-      if (wire.spec === null) wire = assignmentToWire(attempt);
+      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice);
       bytes = sizeOf(wire);
     }
     assignments.push(wire);
@@ -69,9 +73,10 @@ export function reportChunks(reports: readonly AttemptReport[]): (readonly Attem
   return [...splitBySize(reports, MAX_REPORT_BYTES, reportBytesBound)];
 }
 
-function reportBytesBound({ end }: AttemptReport): number {
+function reportBytesBound({ end, retryAdvice }: AttemptReport): number {
   if (end === undefined) return REPORT_FRAME_BYTES;
   const base64 = end.result.length + end.stdoutTail.length + end.stderrTail.length;
   const text = end.message.length + end.signal.length + (end.errorType?.length ?? 0);
-  return REPORT_FRAME_BYTES + base64 + ESCAPED_BYTES * text;
+  const advice = retryAdvice === undefined ? 0 : RETRY_ADVICE_BYTES;
+  return REPORT_FRAME_BYTES + advice + base64 + ESCAPED_BYTES * text;
 }

@@ -1,4 +1,4 @@
-import { HOST_LOSSES_LEVEL, SHARING_LEVEL } from '@synod/jobs';
+import { HOST_LOSSES_LEVEL, RETRY_ADVICE_LEVEL, SHARING_LEVEL } from '@synod/jobs';
 import { DELAY_MAX_MS } from '@synod/wire';
 import { endOf, reports, TestCoordinator } from './agent-session.spec-support.js';
 
@@ -33,4 +33,21 @@ it.each([
   await coordinator.applyNext();
   expect(stream.acknowledged).toEqual(['1']);
   expect(coordinator.state.machine.job(jobId)).toMatchObject({ state: 'ready', lostAttempts });
+});
+
+it.each([
+  [RETRY_ADVICE_LEVEL, 2, { state: 'waiting', failedAttempts: 1 }],
+  [RETRY_ADVICE_LEVEL, 5_000, { state: 'failed' }],
+  [RETRY_ADVICE_LEVEL - 1, 2, { state: 'failed', attempts: [{ end: { message: expect.stringContaining('level') } }] }],
+])('at feature level %d, a request for one of %d tries is acknowledged', async (level, maxAttempts, expected) => {
+  const coordinator = new TestCoordinator();
+  coordinator.apply({ type: 'setFeatureLevel', level });
+  const { stream, session } = await coordinator.open();
+  const [jobId = ''] = coordinator.state.submit(1);
+  coordinator.assign(jobId);
+  const retryAdvice = { isRequested: true, delayMs: '18446744073709551615', defaultPolicy: { maxAttempts } };
+  await session.receive(reports(1, [endOf(coordinator.state, jobId, { outcome: 'ATTEMPT_STATE_FAILED', retryAdvice })]));
+  await coordinator.applyNext();
+  expect(stream.acknowledged).toEqual(['1']);
+  expect(coordinator.state.machine.job(jobId)).toMatchObject(expected);
 });

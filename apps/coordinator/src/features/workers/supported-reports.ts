@@ -1,4 +1,4 @@
-import { HOST_LOSSES_LEVEL, SHARING_LEVEL } from '@synod/jobs';
+import { HOST_LOSSES_LEVEL, RETRY_ADVICE_LEVEL, SHARING_LEVEL } from '@synod/jobs';
 import type { AttemptReport } from '@synod/jobs';
 
 /**
@@ -6,9 +6,18 @@ import type { AttemptReport } from '@synod/jobs';
  * worker resend it forever. Without its `snoozeMs`, a snooze is the failure that an older coordinator would record.
  */
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
-  if (featureLevel >= HOST_LOSSES_LEVEL) return reports;
-  const withoutCauses = reports.map(withoutCause);
-  return featureLevel >= SHARING_LEVEL ? withoutCauses : withoutCauses.map(withoutSnooze);
+  let supported = reports;
+  if (featureLevel < RETRY_ADVICE_LEVEL) supported = supported.map(withoutAdvice);
+  if (featureLevel < HOST_LOSSES_LEVEL) supported = supported.map(withoutCause);
+  if (featureLevel < SHARING_LEVEL) supported = supported.map(withoutSnooze);
+  return supported;
+}
+
+function withoutAdvice(report: AttemptReport): AttemptReport {
+  if (report.retryAdvice === undefined || report.end === undefined) return report;
+  const { retryAdvice: _, ...rest } = report;
+  const message = `${report.end.message} (the handler's advice on a retry needs feature level ${RETRY_ADVICE_LEVEL})`;
+  return { ...rest, end: { ...report.end, message } };
 }
 
 function withoutCause(report: AttemptReport): AttemptReport {

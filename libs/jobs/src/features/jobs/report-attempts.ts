@@ -79,7 +79,7 @@ function applyToActive(
   } else if (asksToSnooze(end)) {
     snoozeAttempt(state, entry, job, end, finishedAtMs);
   } else {
-    finishAttempt(state, entry, job, end, finishedAtMs);
+    finishAttempt(state, entry, job, end, finishedAtMs, report.retryAdvice);
   }
   return 'applied';
 }

@@ -2,7 +2,7 @@ import { accessMode, commandCaller, newToken } from '../records/tokens.js';
 import { commitBundleCommand, stageBundleCommand } from '../records/bundle.js';
 import { confirmPurgeCommand, deleteJobCommand, forgetDeletionsCommand } from '../records/deletion.js';
 import { applyTerms } from '../records/definition.js';
-import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec } from '../records/job.js';
+import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec, retryAdvice } from '../records/job.js';
 import { NOTIFICATION_COMMANDS } from './notification-commands.js';
 import { workerChoice } from '../records/placement.js';
 import { queueSettings } from '../records/queue.js';
@@ -250,6 +250,8 @@ const attemptReport = record({
   imageDigest: added(since(10, text)),
   /** Set if the attempt is lost because its host or container engine stopped it, or couldn't start it. */
   causedByHost: added(since(13, only(true))),
+  /** Applies only if the attempt has failed or timed out. */
+  retryAdvice: added(since(13, retryAdvice)),
 });
 /**
  * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single

@@ -239,6 +239,19 @@ const retryPolicy = record({
  */
 export type RetryPolicy = ValueOf<typeof retryPolicy>;
 
+export const retryAdvice = record({
+  /** Fails the job, even if it has tries left. */
+  isFinal: flag,
+  /** True if the handler has asked for the retry. The policy's `notRetriedErrors` then doesn't apply. */
+  isRequested: flag,
+  /** How long the job waits instead of the policy's back-off. */
+  delayMs: orUndefined(count),
+  /** The policy to follow if the job has none. */
+  defaultPolicy: orUndefined(retryPolicy),
+});
+/** What a handler says about the retry of its failed attempt. It is not stored with the job. */
+export type RetryAdvice = ValueOf<typeof retryAdvice>;
+
 const releasedSpec = record({
   task: choice('kind', STEP_TASKS),
   queue: text,

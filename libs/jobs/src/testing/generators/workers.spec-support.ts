@@ -1,4 +1,4 @@
-import type { AttemptEnd } from '../../model/records/job.js';
+import type { AttemptEnd, RetryAdvice, RetryPolicy } from '../../model/records/job.js';
 import { SECRETS_LABELS } from '../../model/records/secrets.js';
 import { offerLabels } from '../../model/records/resources.js';
 import { featureLabels } from '../../features/placement/worker-features.js';
@@ -162,6 +162,25 @@ function someReport(situation: Situation, ref: AttemptRef): AttemptReport {
     end: dice.chance(0.75) ? someEnd(situation) : undefined,
     ...(uses(situation, 10, 0.1) && { imageDigest: `sha256:${'c'.repeat(64)}` }),
     ...(uses(situation, 13, 0.3) && { causedByHost: true }),
+    ...(uses(situation, 13, 0.3) && { retryAdvice: someRetryAdvice(situation) }),
+  };
+}
+
+function someRetryAdvice({ dice }: Situation): RetryAdvice {
+  const policy: RetryPolicy = {
+    maxAttempts: dice.integer(1, 3),
+    backoff: 'fixed',
+    initialMs: 50,
+    maxMs: 100,
+    jitterPercent: 20,
+    notRetriedExitCodes: [],
+    notRetriedErrors: [],
+  };
+  return {
+    isFinal: dice.chance(0.2),
+    isRequested: dice.chance(0.5),
+    delayMs: dice.pick([undefined, 0, 100]),
+    defaultPolicy: dice.pick([undefined, policy]),
   };
 }
 

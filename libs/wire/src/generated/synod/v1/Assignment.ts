@@ -16,6 +16,9 @@ export interface Assignment {
   'inputs'?: (_synod_v1_RunInputs | null) | undefined;
   'failedAttempts'?: (number) | undefined;
   'triesLeft'?: (number) | undefined;
+  'acceptsRetryAdvice'?: (boolean) | undefined;
+  'hasRetryPolicy'?: (boolean) | undefined;
+  'notRetriedErrors'?: readonly (string)[] | undefined;
 }
 
 export interface Assignment__Output {
@@ -29,4 +32,7 @@ export interface Assignment__Output {
   'inputs': (_synod_v1_RunInputs__Output | null);
   'failedAttempts': (number);
   'triesLeft': (number);
+  'acceptsRetryAdvice': (boolean);
+  'hasRetryPolicy': (boolean);
+  'notRetriedErrors': (string)[];
 }

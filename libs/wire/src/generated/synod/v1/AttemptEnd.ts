@@ -1,6 +1,7 @@
 // Original file: synod/v1/agent_service.proto
 
 import type { AttemptState as _synod_v1_AttemptState, AttemptState__Output as _synod_v1_AttemptState__Output } from '../../synod/v1/AttemptState.js';
+import type { RetryAdvice as _synod_v1_RetryAdvice, RetryAdvice__Output as _synod_v1_RetryAdvice__Output } from '../../synod/v1/RetryAdvice.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AttemptEnd {
@@ -13,6 +14,7 @@ export interface AttemptEnd {
   'stderrTail'?: (Buffer | Uint8Array | string) | undefined;
   'errorType'?: (string) | undefined;
   'snoozeMs'?: (number | string | Long) | undefined;
+  'retryAdvice'?: (_synod_v1_RetryAdvice | null) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
 }
@@ -27,6 +29,7 @@ export interface AttemptEnd__Output {
   'stderrTail': (Buffer);
   'errorType': (string);
   'snoozeMs'?: (string);
+  'retryAdvice': (_synod_v1_RetryAdvice__Output | null);
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
 }

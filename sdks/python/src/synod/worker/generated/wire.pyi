@@ -27,7 +27,10 @@ class Assignment(Message):
     inputs: RunInputs
     failed_attempts: int
     tries_left: int
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ...) -> None: ...
+    accepts_retry_advice: bool
+    has_retry_policy: bool
+    not_retried_errors: Sequence[str]
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]
@@ -43,7 +46,8 @@ class AttemptEnd(Message):
     stderr_tail: bytes
     error_type: str
     snooze_ms: int
-    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ...) -> None: ...
+    retry_advice: RetryAdvice
+    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ...) -> None: ...
 
 class AttemptRef(Message):
     job_id: str
@@ -303,6 +307,13 @@ class Reports(Message):
 class ReportsAcknowledged(Message):
     sequences: Sequence[int]
     def __init__(self, *, sequences: Sequence[int] | None = ...) -> None: ...
+
+class RetryAdvice(Message):
+    is_final: bool
+    is_requested: bool
+    delay_ms: int
+    default_policy: RetryPolicy
+    def __init__(self, *, is_final: bool | None = ..., is_requested: bool | None = ..., delay_ms: int | None = ..., default_policy: RetryPolicy | None = ...) -> None: ...
 
 class RetryPolicy(Message):
     max_attempts: int
