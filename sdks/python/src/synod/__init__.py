@@ -5,6 +5,7 @@ from typing import TYPE_CHECKING
 
 from synod._current_context import current_context
 from synod._default_client import default_client, set_default_client
+from synod._retries import Retry, RetryRefused, SoftTimeout
 from synod._warnings import SynodWarning
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.errors import (
@@ -63,7 +64,10 @@ __all__ = [
     "OutOfRangeError",
     "PermissionDeniedError",
     "ResourceExhaustedError",
+    "Retry",
+    "RetryRefused",
     "Snoozed",
+    "SoftTimeout",
     "Stream",
     "SynodError",
     "SynodWarning",

@@ -5,9 +5,10 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
-from typing import TYPE_CHECKING, NamedTuple
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 if TYPE_CHECKING:
+    from synod.handlers import Handler
     from synod.models import RetryPolicy
 
 ErrorClasses = tuple[type[BaseException], ...]
@@ -18,6 +19,7 @@ _POLICY_OF_LAST_RESORT: RetryPolicy = {"max_attempts": 4}
 """Applies if neither the job nor its handler has a policy. Celery's default is three retries too."""
 
 NEEDS_UPGRADE = "that needs feature level 13: upgrade all coordinators"
+NO_TRY_LEFT = "the job has no try left"
 
 
 class Retry(BaseException):
@@ -64,6 +66,10 @@ class RetryRules:
     retry_for: ErrorClasses | None = None
     handler_policy: RetryPolicy | None = None
 
+    @classmethod
+    def of_handler(cls, handler: Handler[Any, Any] | None, job: JobTries) -> RetryRules:
+        return cls(job) if handler is None else cls(job, handler.retry_for, handler.options.get("retry"))
+
     @property
     def default_policy(self) -> RetryPolicy | None:
         """The policy for `retry_for` and `Context.retry`, if the job has none of its own."""
@@ -78,7 +84,7 @@ class RetryRules:
             return "mode atMostOnce forbids running the job again"
         if not self.job.accepts_advice:
             return NEEDS_UPGRADE
-        return None if self._tries_left() > 1 else "the job has no try left"
+        return None if self._tries_left() > 1 else NO_TRY_LEFT
 
     @property
     def is_last_try(self) -> bool | None:

@@ -6,12 +6,14 @@ import contextlib
 import datetime
 import math
 import re
+import sys
 import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
 from typing import TYPE_CHECKING, Any, Literal, NoReturn
 
+from synod._retries import JobTries, Retry, RetryRefused, RetryRules
 from synod.serialization import parse_result
 
 if TYPE_CHECKING:
@@ -20,7 +22,7 @@ if TYPE_CHECKING:
 CancelReason = Literal["cancelled", "timed_out", "lease_lapsed", "outdated", "stopped"]
 """Why an attempt is asked to stop before its handler has returned."""
 
-_MAX_SNOOZE = datetime.timedelta(days=366)
+_MAX_DELAY = datetime.timedelta(days=366)
 
 
 class Cancelled(BaseException):
@@ -86,11 +88,17 @@ class Context:
     """Set by the worker: receives each line of the log, without a line break at its end."""
     load_spec: Callable[[], JobSpec] | None = field(default=None, repr=False)
     """Set by the worker: converts the job's spec, which most handlers never read."""
+    retry_rules: RetryRules | None = field(default=None, repr=False)
+    """Set by the worker: decides which failures are retried. Without it, `is_last_try` decides."""
 
     def __post_init__(self) -> None:
         self._cancel_reason: CancelReason | None = None
         self._cancel_callbacks: list[Callable[[], object]] = []
         self._snoozed_for: datetime.timedelta | None = None
+        self._retry_request: Retry | None = None
+        self._was_retry_refused = False
+        self._is_watched = False
+        """Whether the handler has looked for its cancellation. The worker then doesn't interrupt it at a timeout."""
         self._lock = threading.RLock()
 
     @cached_property
@@ -121,14 +129,51 @@ class Context:
         Raises `Snoozed` to leave the handler. The job snoozes even if the handler catches that exception, and the
         first call sets the delay. A job in the mode `atMostOnce` fails instead.
         """
-        if not isinstance(delay, datetime.timedelta):
-            raise TypeError(f"delay must be a timedelta, such as timedelta(seconds=5), not {delay!r}")
-        if delay > _MAX_SNOOZE:
-            raise ValueError(f"a job can snooze for at most {_MAX_SNOOZE.days} days, not {delay}")
+        delay = _checked_delay(delay)
         with self._lock:
+            if self._retry_request is not None:
+                raise self._retry_request
             if self._snoozed_for is None:
-                self._snoozed_for = max(delay, datetime.timedelta(0))
+                self._snoozed_for = delay
             raise Snoozed(self._snoozed_for)
+
+    def retry(self, delay: datetime.timedelta | None = None, error: BaseException | None = None) -> NoReturn:
+        """Fails the attempt, and runs the job again after `delay`, or else after the retry policy's wait.
+
+        This uses up a try. `error` is recorded as the failure, and defaults to the exception that is being handled.
+        Raises `Retry` to leave the handler, and the job is retried even if the handler catches that exception. If the
+        job can't be retried, raises `error` instead, or `RetryRefused` if there is none.
+        """
+        delay = None if delay is None else _checked_delay(delay)
+        if error is None:
+            error = sys.exc_info()[1]
+        elif not isinstance(error, BaseException):
+            raise TypeError(f"error must be an exception, not {error!r}")
+        with self._lock:
+            if self._snoozed_for is not None:
+                raise Snoozed(self._snoozed_for)
+            refusal = self._rules().refusal
+            if refusal is None:
+                self._retry_request = self._retry_request or Retry(delay, error)
+                raise self._retry_request
+            if error is None:
+                raise RetryRefused(f"the handler asked for a retry, but {refusal}")
+            self._was_retry_refused = True
+            raise error
+
+    def will_retry(self, error: BaseException) -> bool:
+        """Whether the job runs again if the handler raises `error`. Middleware can report only final failures."""
+        if self._snoozed_for is not None and not self._rules().job.is_at_most_once:
+            return True
+        return self._retry_request is not None or self._rules().retries(error)
+
+    @property
+    def retry_request(self) -> Retry | None:
+        """What `retry` has raised to ask for a retry, or None if it hasn't."""
+        return self._retry_request
+
+    def _rules(self) -> RetryRules:
+        return self.retry_rules or RetryRules(JobTries(self.failures or 0, 1 if self.is_last_try else 2, True))
 
     @property
     def snoozed_for(self) -> datetime.timedelta | None:
@@ -138,15 +183,16 @@ class Context:
     @property
     def cancelled(self) -> bool:
         """Whether the handler should stop: the job was cancelled or timed out, or the worker is stopping."""
-        return self._cancel_reason is not None
+        return self.cancel_reason is not None
 
     @property
     def cancel_reason(self) -> CancelReason | None:
+        self._is_watched = True
         return self._cancel_reason
 
     def raise_if_cancelled(self) -> None:
         """Raises `Cancelled` if the handler should stop."""
-        if self._cancel_reason is not None:
+        if self.cancelled:
             raise Cancelled(self._cancel_reason)
 
     def wait_cancelled(self, timeout: datetime.timedelta | None = None) -> bool:
@@ -184,7 +230,7 @@ class Context:
     def request_cancel(self, reason: CancelReason = "cancelled") -> None:
         """Asks the handler to stop. Workers and tests call this. Only the first reason is recorded."""
         with self._lock:
-            if self.cancelled:
+            if self._cancel_reason is not None:
                 return
             self._cancel_reason = reason
             callbacks, self._cancel_callbacks = self._cancel_callbacks, []
@@ -193,3 +239,12 @@ class Context:
                 callback()
             except Exception as error:
                 self.log(f"an on_cancel callback raised {error!r}")
+
+
+def _checked_delay(delay: object) -> datetime.timedelta:
+    """A negative delay, a time in the past, is no wait."""
+    if not isinstance(delay, datetime.timedelta):
+        raise TypeError(f"delay must be a timedelta, such as timedelta(seconds=5), not {delay!r}")
+    if delay > _MAX_DELAY:
+        raise ValueError(f"a job can wait for at most {_MAX_DELAY.days} days, not {delay}")
+    return max(delay, datetime.timedelta(0))

@@ -11,6 +11,7 @@ from datetime import datetime, timezone
 from typing import Any, cast
 
 from synod._options import snapshot
+from synod._retries import DEFAULT_MAX_ATTEMPTS, JobTries, Retry, RetryRules
 from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._handler_conflict import warn_of_handler_conflict
@@ -37,7 +38,6 @@ from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
 from synod.worker.child import errors
 
-_DEFAULT_MAX_ATTEMPTS = 3
 _SUPPORTED_FILTERS = {"states", "queue", "labels", "unique_key", "page_size", "view"}
 _PARAMETER_TYPES: Mapping[str, Callable[[str], int | float | bool]] = {
     "integer": int,
@@ -157,14 +157,22 @@ class InMemoryJobs:
         running = self._start(job_id, log.append)
         number = running.context.attempt
         record = Attempt(attempt=number, fencing_token=number, worker_id="test", state="lost", started_at=_now())
+        is_retried = False
         try:
             yield running
+            if running.context.retry_request is not None:
+                raise running.context.retry_request
             record = replace(record, state="succeeded", result=running.result)
         except BaseException as error:
-            # A task group wraps `Snoozed` in a BaseExceptionGroup.
-            has_snoozed = running.context.snoozed_for is not None and not isinstance(error, KeyboardInterrupt)
-            if not (has_snoozed or isinstance(error, Exception | Cancelled | Snoozed | SystemExit)):
+            # A task group wraps `Snoozed` and `Retry` in a BaseExceptionGroup.
+            request = running.context.retry_request
+            has_left = request is not None or running.context.snoozed_for is not None
+            is_outcome = has_left or isinstance(error, Exception | Cancelled | Snoozed | Retry | SystemExit)
+            if not is_outcome or isinstance(error, KeyboardInterrupt):
                 raise
+            if request is not None:
+                error = request if request.error is None else request.error
+            is_retried = running.context.will_retry(error)
             record = replace(
                 record,
                 state="cancelled" if running.context.cancelled else "failed",
@@ -174,7 +182,7 @@ class InMemoryJobs:
             )
         finally:
             output = "".join(f"{line}\n" for line in log).encode(errors="replace")
-            self._end(job_id, replace(record, stdout_tail=output, finished_at=_now()))
+            self._end(job_id, replace(record, stdout_tail=output, finished_at=_now()), is_retried=is_retried)
 
     def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
         with self._lock:
@@ -188,16 +196,18 @@ class InMemoryJobs:
             call = job.spec["handler"]
             if call["handler"] not in self._handlers:
                 raise LookupError(f"the test client has no handler {call['handler']!r}: pass it or its module")
-            self._running[job_id] = _context_of(job, write_log)
+            self._running[job_id] = _context_of(job, self._handlers[call["handler"]], write_log)
             self._update(job_id, state="running")
             return RunningAttempt(self._handlers[call["handler"]], call.get("payload", b""), self._running[job_id])
 
-    def _end(self, job_id: str, attempt: Attempt) -> None:
+    def _end(self, job_id: str, attempt: Attempt, *, is_retried: bool) -> None:
         with self._lock:
             context = self._running.pop(job_id)
             job = self.get(job_id)
             if context.snoozed_for is not None:
                 attempt = with_snooze(job, attempt, context.snoozed_for)
+                # A refused snooze is an ordinary failure.
+                is_retried = _is_retried(job.spec, job.failed_attempts + 1, attempt.error_type)
             if attempt.state == "snoozed":
                 self._update(job_id, snoozed_attempts=(job.snoozed_attempts or 0) + 1)
             failures = job.failed_attempts + (attempt.state == "failed")
@@ -206,7 +216,7 @@ class InMemoryJobs:
                 self._finish(job_id, "succeeded")
             elif job.cancel_requested:
                 self._finish(job_id, "cancelled")
-            elif attempt.state == "failed" and not _is_retried(job.spec, failures, attempt.error_type):
+            elif attempt.state == "failed" and not is_retried:
                 self._finish(job_id, "failed")
                 if "on_failure" in job.spec:
                     follow_up = _checked_spec(job.spec["on_failure"])
@@ -256,7 +266,7 @@ def _checked_spec(job: JobSpec | HasSpec) -> JobSpec:
     """Converts a job to the API's JSON and back, which applies the checks of the real client."""
     encoded = encode("JobSpec", job)
     if "retry" in encoded:
-        encoded["retry"].setdefault("maxAttempts", _DEFAULT_MAX_ATTEMPTS)
+        encoded["retry"].setdefault("maxAttempts", DEFAULT_MAX_ATTEMPTS)
     spec = decode(JobSpec, encoded)
     spec.setdefault("queue", "default")
     return spec
@@ -285,7 +295,18 @@ def _handler_of(spec: JobSpec) -> str:
 def max_tries_of(spec: JobSpec) -> int:
     if "retry" not in spec or spec.get("mode") == "atMostOnce":
         return 1
-    return spec["retry"].get("max_attempts") or _DEFAULT_MAX_ATTEMPTS
+    return spec["retry"].get("max_attempts") or DEFAULT_MAX_ATTEMPTS
+
+
+def retry_rules_of(handler: Handler[Any, Any], spec: JobSpec, failures: int) -> RetryRules:
+    tries = JobTries(
+        failures=failures,
+        tries_left=max(1, max_tries_of(spec) - failures),
+        has_policy=spec.get("retry") is not None,
+        not_retried_errors=(spec.get("retry") or {}).get("not_retried_errors") or (),
+        is_at_most_once=spec.get("mode") == "atMostOnce",
+    )
+    return RetryRules.of_handler(handler, tries)
 
 
 def _is_retried(spec: JobSpec, failures: int, error_type: str) -> bool:
@@ -302,7 +323,7 @@ def _matches(job: Job, options: ListOptions) -> bool:
     return (options.get("labels") or {}).items() <= job.spec.get("labels", {}).items()
 
 
-def _context_of(job: Job, write_log: Callable[[str], object]) -> Context:
+def _context_of(job: Job, handler: Handler[Any, Any], write_log: Callable[[str], object]) -> Context:
     texts: dict[str, str] = {}
     values: dict[str, str | int | float | bool] = {}
     for parameter in job.spec.get("params", ()):
@@ -312,11 +333,13 @@ def _context_of(job: Job, write_log: Callable[[str], object]) -> Context:
             texts[name] = str(given)
             values[name] = _PARAMETER_TYPES.get(parameter.get("type", "string"), str)(texts[name])
     number = len(job.attempts) + 1
+    rules = retry_rules_of(handler, job.spec, job.failed_attempts)
     return Context(
         job_id=job.job_id,
         attempt=number,
         failures=job.failed_attempts,
-        is_last_try=job.failed_attempts + 1 >= max_tries_of(job.spec),
+        is_last_try=rules.is_last_try,
+        retry_rules=rules,
         fencing_token=number,
         params=values,
         param_texts=texts,

@@ -12,7 +12,7 @@ from synod.context import Cancelled, Context
 from synod.handlers import Handler, HandlerJob
 from synod.models import JobSpec
 from synod.tasks import Task
-from synod.testing.jobs import max_tries_of
+from synod.testing.jobs import retry_rules_of
 
 Payload = TypeVar("Payload")
 Result = TypeVar("Result")
@@ -34,7 +34,7 @@ def run_handler(handler: Any, payload: Any = None, context: Context | None = Non
     """
     handler, spec = _handler_and_spec(handler, payload)
     data = spec["handler"]["payload"]
-    return handler.decode_result(run_encoded(handler, data, context or _first_context(spec)))
+    return handler.decode_result(run_encoded(handler, data, context or _first_context(handler, spec)))
 
 
 @overload
@@ -51,7 +51,7 @@ async def run_handler_async(handler: Any, payload: Any = None, context: Context 
     """Like `run_handler`, for async tests. An `async def` handler runs in the test's event loop."""
     handler, spec = _handler_and_spec(handler, payload)
     data = spec["handler"]["payload"]
-    return handler.decode_result(await run_encoded_async(handler, data, context or _first_context(spec)))
+    return handler.decode_result(await run_encoded_async(handler, data, context or _first_context(handler, spec)))
 
 
 def _handler_and_spec(subject: Any, payload: Any) -> tuple[Any, JobSpec]:
@@ -88,8 +88,9 @@ async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context:
     return handler.encode_result(value) or b""
 
 
-def _first_context(spec: JobSpec) -> Context:
-    return Context(job_id="test", is_last_try=max_tries_of(spec) == 1)
+def _first_context(handler: Handler[Any, Any], spec: JobSpec) -> Context:
+    rules = retry_rules_of(handler, spec, failures=0)
+    return Context(job_id="test", is_last_try=rules.is_last_try, retry_rules=rules)
 
 
 def _invoke(handler: Handler[Any, Any], payload: bytes, context: Context) -> Any:

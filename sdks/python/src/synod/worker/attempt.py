@@ -5,6 +5,7 @@ import time
 from functools import cached_property
 from typing import Any, Literal
 
+from synod._retries import JobTries
 from synod.context import CancelReason
 from synod.serialization import parse_number
 from synod.worker.attempt_log import AttemptLog
@@ -90,7 +91,9 @@ class Attempt:
             self.timeout_at = time.monotonic() + spec.start_to_close_timeout_ms / 1000
         task = spec.handler
         context = _context_arguments(self.assignment)
-        return Run(key, task.handler, task.payload, task.secret_payload, spec.SerializeToString(), context)
+        tries = tuple(_tries_of(self.assignment))
+        encoded_spec = spec.SerializeToString()
+        return Run(key, task.handler, task.payload, task.secret_payload, encoded_spec, context, tries, self.grace_seconds)
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:
         return wire.AttemptReport(
@@ -111,14 +114,24 @@ def fill_in_array_task(assignment: wire.Assignment, previous: wire.Assignment) -
     assignment.part.MergeFrom(wire.PartInput(parent=part.parent, step=part.step, size=part.size, results=part.results))
 
 
+def _tries_of(assignment: wire.Assignment) -> JobTries:
+    return JobTries(
+        failures=assignment.failed_attempts,
+        tries_left=assignment.tries_left,
+        has_policy=assignment.has_retry_policy,
+        not_retried_errors=tuple(assignment.not_retried_errors),
+        is_at_most_once=assignment.spec.mode == wire.EXECUTION_MODE_AT_MOST_ONCE,
+        accepts_advice=assignment.accepts_retry_advice,
+    )
+
+
 def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
     arguments: dict[str, Any] = {
         "job_id": assignment.job_id,
         "attempt": assignment.attempt,
         "fencing_token": assignment.fencing_token,
-        # A coordinator before version 0.3 sends neither number.
+        # A coordinator before version 0.3 doesn't send this number.
         "failures": assignment.failed_attempts if assignment.tries_left else None,
-        "is_last_try": assignment.tries_left == 1 if assignment.tries_left else None,
     }
     if assignment.gpus:
         arguments["gpus"] = tuple(assignment.gpus)

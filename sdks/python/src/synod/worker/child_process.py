@@ -78,6 +78,7 @@ class ChildProcess:
         self._pid = 0
         self._handlers: Collection[str] = ()
         self._async_handlers: set[str] = set()
+        self._handlers_with_retry_for: frozenset[str] = frozenset()
         self._has_sync_handlers = True
         self._concurrency = load.concurrency
         self._lease = lease
@@ -287,6 +288,7 @@ class ChildProcess:
                     self._handlers = message.queue_by_handler.keys()
                     self._shared.loop_ran_at = time.monotonic()
                     self._async_handlers = message.async_handlers
+                    self._handlers_with_retry_for = message.handlers_with_retry_for
                     self._has_sync_handlers = len(message.async_handlers) < len(message.queue_by_handler)
                     self._on_ready(message)
 
@@ -322,6 +324,11 @@ class ChildProcess:
         # This comes first, because `on_end` hands out the next attempt.
         if excess := self._limits.job_excess(self._last_key) or self._limits.memory_excess(self._pid):
             self.replace(excess)
+        self._report(attempt, end)
+
+    def _report(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
+        if attempt.assignment.spec.handler.handler in self._handlers_with_retry_for:
+            outcome.apply_retry_for(end, attempt.assignment)
         self._on_end(attempt, end)
 
     def _retire_requested(self, request: messages.Retire) -> None:
@@ -411,7 +418,7 @@ class ChildProcess:
             else:
                 # Nothing shows which of the attempts caused the crash, so none of them is blamed.
                 end = outcome.lost(f"the process that {len(started)} attempts shared {process_exit}")
-            self._on_end(attempt, end)
+            self._report(attempt, end)
 
 
 def _socket_pair() -> tuple[int, int]:

@@ -34,6 +34,7 @@ class Ready(NamedTuple):
     queue_by_handler: dict[str, str]
     async_handlers: set[str]
     pid: int
+    handlers_with_retry_for: frozenset[str] = frozenset()
 
 
 class LoadFailed(NamedTuple):
@@ -49,6 +50,9 @@ class Run(NamedTuple):
     spec: bytes
     context: dict[str, Any]
     """The arguments of `Context`, with the webhook as a dict."""
+    tries: tuple[Any, ...]
+    """The fields of `JobTries`."""
+    grace_seconds: float
 
 
 class Stop(NamedTuple):
@@ -81,6 +85,8 @@ class Finished(NamedTuple):
     """A signal to all processes of the worker could have caused the error, or has ended one of its programs."""
     is_disturbed: bool = False
     """The error is probably due to the cancellation of a task that another attempt had left."""
+    retry_advice: bytes | None = None
+    """An encoded `RetryAdvice`, if the handler wants its failure to be retried."""
 
 
 class Cleared(NamedTuple):

@@ -3,11 +3,14 @@
 import signal
 from dataclasses import dataclass
 
+from synod._retries import NEEDS_UPGRADE
 from synod.worker.attempt import StopCause
 from synod.worker.generated import wire
 from synod.worker.messages import Finished
 
 _MAX_QUOTED_CHARACTERS = 500
+# Leaves room for a note within the cluster's limit on a message.
+_MAX_ANNOTATED_CHARACTERS = 1_700
 _LOSS_MESSAGES = {
     "lease_lapsed": "no coordinator acknowledged a heartbeat in time",
     "outdated": "the cluster has given the attempt up",
@@ -49,9 +52,23 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
         return lost("it awaited a task that was cancelled because another attempt had left it")
     if has_failed:
         return wire.AttemptEnd(
-            outcome=wire.ATTEMPT_STATE_FAILED, error_type=finished.error_type, message=finished.error_message
+            outcome=wire.ATTEMPT_STATE_FAILED,
+            error_type=finished.error_type,
+            message=finished.error_message,
+            retry_advice=None if finished.retry_advice is None else wire.RetryAdvice.FromString(finished.retry_advice),
         )
     return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_SUCCEEDED, result=finished.result)
+
+
+def apply_retry_for(end: wire.AttemptEnd, assignment: wire.Assignment) -> None:
+    """Makes a failure final unless the child has advised a retry. So a timeout or a crash is always final."""
+    has_failed = end.outcome in (wire.ATTEMPT_STATE_FAILED, wire.ATTEMPT_STATE_TIMED_OUT)
+    if not has_failed or end.HasField("snooze_ms") or end.HasField("retry_advice"):
+        return
+    if assignment.accepts_retry_advice:
+        end.retry_advice.is_final = True
+    elif NEEDS_UPGRADE not in end.message:
+        end.message = f"{end.message[:_MAX_ANNOTATED_CHARACTERS]} (the handler has retry_for, but {NEEDS_UPGRADE})".lstrip()
 
 
 def _of_snooze(snooze_ms: int) -> wire.AttemptEnd:

@@ -10,7 +10,7 @@ from synod._default_client import connect_as_worker
 from synod.handlers import Handler
 from synod.tasks import import_handlers
 from synod.worker import messages, process_tree
-from synod.worker.child import errors, hooks, sources
+from synod.worker.child import errors, hooks, interrupts, sources
 from synod.worker.child.executor import Executor
 from synod.worker.child.link import Link
 from synod.worker.child.output import Output
@@ -30,6 +30,7 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     shared = SharedState(shared_fd)
     os.close(shared_fd)
     signals = StopSignals(shared)
+    interrupts.install()
     link = Link(work_fd)
     stops = Link(stop_fd)
     load = link.receive()
@@ -55,7 +56,8 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     queues = {
         str.__str__(name): str.__str__(handler.options.get("queue") or "default") for name, handler in handlers.items()
     }
-    link.send(messages.Ready(queues, {name for name in queues if handlers[name].is_async}, os.getpid()))
+    with_retry_for = frozenset(name for name in queues if handlers[name].retry_for is not None)
+    link.send(messages.Ready(queues, {name for name in queues if handlers[name].is_async}, os.getpid(), with_retry_for))
     executor.serve(load.concurrency, stops)
 
 

@@ -6,6 +6,8 @@ from contextlib import suppress
 from itertools import islice
 from types import TracebackType
 
+from synod._retries import is_group as is_group
+
 _INTERNAL_PACKAGES = ("synod", "asyncio", "importlib")
 _MAX_MESSAGE_CHARACTERS = 2_000
 _MAX_TYPE_CHARACTERS = 128
@@ -45,11 +47,6 @@ def traceback_of(error: BaseException) -> str:
         with suppress(BaseException):
             chunks = ["Traceback (most recent call last):\n", *traceback.format_tb(frames), *chunks]
     return "".join(map(_excerpt_of, chunks)).rstrip("\n")
-
-
-def is_group(error: BaseException) -> bool:
-    """Also recognizes the backport of exception groups that libraries use on Python 3.10."""
-    return any(base.__name__ == "BaseExceptionGroup" for base in type(error).__mro__)
 
 
 def _summary_of(error: BaseException) -> str:

@@ -18,14 +18,17 @@ from typing import TYPE_CHECKING, Any
 
 from synod import _wait_observer
 from synod._current_context import running_context
+from synod._retries import JobTries, Retry, RetryRules
 from synod._wrappers import layers_of
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.handlers import Handler
 from synod.worker.child import errors, event_loop
+from synod.worker.child.interrupts import Interrupts
 from synod.worker.child.leftovers import Leftovers
 from synod.worker.child.link import Link
 from synod.worker.child.output import Output, current_key
 from synod.worker.child.process_state import ProcessState
+from synod.worker.child.retry_advice import with_retry_advice
 from synod.worker.child.signals import StopSignals
 from synod.worker.child.work import Tracker, Work
 from synod.worker.messages import Exit, Finished, Message, Retire, Run, Stop, Waiting
@@ -179,8 +182,11 @@ class Executor:
             os._exit(1)
         webhook = run.context.pop("webhook", None)
         nominal_ms = run.context.pop("nominal_ms", None)
+        rules = RetryRules.of_handler(self._handlers.get(run.handler), JobTries(*run.tries))
         context = Context(
             **run.context,
+            is_last_try=rules.is_last_try,
+            retry_rules=rules,
             nominal=None if nominal_ms is None else datetime.fromtimestamp(nominal_ms / 1000, timezone.utc),
             payload_text=run.payload.decode(errors="replace"),
             webhook=webhook and WebhookDelivery(**webhook),
@@ -235,7 +241,8 @@ class Executor:
         handler = self._handlers.get(run.handler)
         if handler is None:
             raise LookupError(f"the worker's modules no longer have the handler {run.handler}: restart the worker")
-        return handler.invoke(handler.decode_payload(run.payload, secret=run.secret_payload), context)
+        payload = handler.decode_payload(run.payload, secret=run.secret_payload)
+        return Interrupts(context, run.grace_seconds).invoke(handler, payload, context)
 
     def _encode(self, run: Run, value: object) -> bytes | None:
         return self._handlers[run.handler].encode_result(value)
@@ -256,7 +263,7 @@ class Executor:
         if changed_setting:
             self._link.send(Retire(key, f"ended with a change to {changed_setting}"))
 
-        if error is None and finished.snooze_ms is None and not finished.saw_stop:
+        if finished.error_type is None and finished.snooze_ms is None and not finished.saw_stop:
             work.state = "succeeded"
             self._tracker.forget(work)
             self._link.send(finished._replace(may_have_background_work=work.has_activities or work.has_programs))
@@ -276,14 +283,19 @@ class Executor:
             self._log_traceback(key, error)
         if context.snoozed_for is not None:
             return Finished(key, snooze_ms=math.ceil(context.snoozed_for / timedelta(milliseconds=1)))
+        if request := context.retry_request:
+            error = request if request.error is None else request.error
+            if error is not request:
+                self._log_traceback(key, error)
         if error is None:
             return Finished(key, result)
-        return Finished(
+        failure = Finished(
             key,
             error_type=errors.type_of(error),
             error_message=errors.message_of(error),
             is_disturbed=call.work.is_disturbed and isinstance(error, asyncio.CancelledError),
         )
+        return with_retry_advice(failure, context, error)
 
     def _is_exposed_to_signals(self, work: Work) -> bool:
         # A program that the modules or an earlier attempt have started may have served this attempt.
@@ -306,11 +318,13 @@ class Executor:
 
 
 def _is_requested_exit(error: BaseException, context: Context) -> bool:
-    """Whether the exception only carries out a snooze or a request to stop. A task group may have wrapped it."""
+    """Whether the exception only carries out a snooze, a retry or a request to stop. A task group may have wrapped it."""
     if errors.is_group(error):
         return all(_is_requested_exit(inner, context) for inner in getattr(error, "exceptions", ()))
     if isinstance(error, Snoozed):
         return context.snoozed_for is not None
+    if isinstance(error, Retry):
+        return context.retry_request is not None
     return context.cancelled and isinstance(error, Cancelled | asyncio.CancelledError)
 
 

@@ -1,0 +1,58 @@
+import shutil
+from datetime import timedelta
+from pathlib import Path
+
+import synod
+from synod.worker.child.interrupts import Interrupts
+
+from . import slow_tasks
+from .harness import HANG_LIMIT, Harness
+
+
+def start(harness: Harness, *arguments: str) -> None:
+    shutil.copy(Path(slow_tasks.__file__), harness.directory)
+    harness.start("slow_tasks", *arguments)
+
+
+def test_a_soft_timeout_ends_blocking_calls_and_the_handler_can_return_a_result(harness: Harness) -> None:
+    start(harness)
+    assert harness.run(slow_tasks.block_softly.job("sleep")) == "partial"
+    assert harness.run(slow_tasks.block_softly.job("socket")) == "partial"
+    assert harness.run(slow_tasks.await_softly.job()) == "partial"
+
+
+def test_a_soft_timeout_reaches_threads_and_tasks_in_a_shared_process(harness: Harness) -> None:
+    start(harness, "--concurrency=2")
+    assert harness.run(slow_tasks.block_softly.job("loop")) == "partial"
+    assert harness.run(slow_tasks.await_softly.job()) == "partial"
+
+
+def test_a_timeout_lets_finally_run_and_is_not_retried_under_retry_for(harness: Harness) -> None:
+    start(harness)
+    job = slow_tasks.oversleep.job(timeout=timedelta(seconds=1), kill_grace=timedelta(seconds=4), retry={})
+    assert harness.outcomes(harness.submit(job)) == ["timedOut"]
+    assert (harness.directory / "cleaned").exists()
+
+
+def test_a_handler_that_looks_for_its_cancellation_is_not_interrupted() -> None:
+    @synod.handler("tidy")
+    def tidy(_: None, context: synod.Context) -> str:
+        assert not context.cancelled
+        context.request_cancel("timed_out")
+        [timer] = interrupts._timers
+        timer.join(HANG_LIMIT.total_seconds())
+        return "tidied up"
+
+    context = synod.Context(job_id="j1")
+    interrupts = Interrupts(context, grace_seconds=0)
+    assert interrupts.invoke(tidy, None, context) == "tidied up"
+
+
+def test_retry_for_applies_to_jobs_by_name_and_makes_other_failures_final(harness: Harness) -> None:
+    start(harness)
+    by_name = harness.wait(harness.client.submit({"handler": {"handler": "flaky", "payload": b'"connection"'}}))
+    assert [attempt.message for attempt in by_name.attempts] == [
+        f"ConnectionError: {is_last_try}" for is_last_try in (False, False, True)
+    ]
+    assert harness.outcomes(harness.submit(slow_tasks.flaky.job("other"))) == ["failed"]
+    assert harness.outcomes(harness.submit(slow_tasks.flaky.job("crash"))) == ["failed"]
