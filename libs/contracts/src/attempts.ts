@@ -162,7 +162,11 @@ export interface AssignedAttempt extends AttemptRef {
  * jobs with the same parent, step and spec, the shared data is not sent again: the spec is omitted, and the input holds
  * only `index` and `item`. `acceptsRetryAdvice` says whether the cluster's feature level allows such advice.
  */
-export function assignmentToWire(assigned: AssignedAttempt, before?: AssignedAttempt, acceptsRetryAdvice = false): WireAssignmentInput {
+export function assignmentToWire(
+  assigned: AssignedAttempt,
+  before?: AssignedAttempt,
+  acceptsRetryAdvice = false,
+): WireAssignmentInput {
   const { spec, input, gpus, failedAttempts = 0 } = assigned;
   const isAlike =
     input !== undefined &&

@@ -85,7 +85,9 @@ def test_retry_for_alone_retries_only_its_classes_even_in_a_job_by_name(kind: st
     assert len(job.attempts) == tries
 
 
-@pytest.mark.parametrize(("kind", "not_retried", "tries"), [("subclass", "", 5), ("other", "", 1), ("subclass", "ConnectionError", 1)])
+@pytest.mark.parametrize(
+    ("kind", "not_retried", "tries"), [("subclass", "", 5), ("other", "", 1), ("subclass", "ConnectionError", 1)]
+)
 def test_retry_for_narrows_the_policy_of_a_job(kind: str, not_retried: str, tries: int) -> None:
     job = finished(picky.job(kind, retry={"max_attempts": 5, "not_retried_errors": [not_retried or "KeyError"]}))
     assert len(job.attempts) == tries
@@ -93,7 +95,12 @@ def test_retry_for_narrows_the_policy_of_a_job(kind: str, not_retried: str, trie
 
 @pytest.mark.parametrize(
     "options",
-    [{"retry_for": "OSError"}, {"retry_for": (OSError(),)}, {"soft_timeout": 5}, {"soft_timeout": MINUTE, "timeout": MINUTE}],
+    [
+        {"retry_for": "OSError"},
+        {"retry_for": (OSError(),)},
+        {"soft_timeout": 5},
+        {"soft_timeout": MINUTE, "timeout": MINUTE},
+    ],
 )
 def test_an_invalid_option_is_refused_where_the_handler_is_defined(options: Any) -> None:
     with pytest.raises((TypeError, ValueError), match=next(iter(options))):

@@ -46,7 +46,9 @@ it.each([
   const [jobId = ''] = coordinator.state.submit(1);
   coordinator.assign(jobId);
   const retryAdvice = { isRequested: true, delayMs: '18446744073709551615', defaultPolicy: { maxAttempts } };
-  await session.receive(reports(1, [endOf(coordinator.state, jobId, { outcome: 'ATTEMPT_STATE_FAILED', retryAdvice })]));
+  await session.receive(
+    reports(1, [endOf(coordinator.state, jobId, { outcome: 'ATTEMPT_STATE_FAILED', retryAdvice })]),
+  );
   await coordinator.applyNext();
   expect(stream.acknowledged).toEqual(['1']);
   expect(coordinator.state.machine.job(jobId)).toMatchObject(expected);

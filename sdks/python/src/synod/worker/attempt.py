@@ -93,7 +93,9 @@ class Attempt:
         context = _context_arguments(self.assignment)
         tries = tuple(_tries_of(self.assignment))
         encoded_spec = spec.SerializeToString()
-        return Run(key, task.handler, task.payload, task.secret_payload, encoded_spec, context, tries, self.grace_seconds)
+        return Run(
+            key, task.handler, task.payload, task.secret_payload, encoded_spec, context, tries, self.grace_seconds
+        )
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:
         return wire.AttemptReport(

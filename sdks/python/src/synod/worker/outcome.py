@@ -68,7 +68,9 @@ def apply_retry_for(end: wire.AttemptEnd, assignment: wire.Assignment) -> None:
     if assignment.accepts_retry_advice:
         end.retry_advice.is_final = True
     elif NEEDS_UPGRADE not in end.message:
-        end.message = f"{end.message[:_MAX_ANNOTATED_CHARACTERS]} (the handler has retry_for, but {NEEDS_UPGRADE})".lstrip()
+        end.message = (
+            f"{end.message[:_MAX_ANNOTATED_CHARACTERS]} (the handler has retry_for, but {NEEDS_UPGRADE})".lstrip()
+        )
 
 
 def _of_snooze(snooze_ms: int) -> wire.AttemptEnd:

@@ -318,7 +318,7 @@ class Executor:
 
 
 def _is_requested_exit(error: BaseException, context: Context) -> bool:
-    """Whether the exception only carries out a snooze, a retry or a request to stop. A task group may have wrapped it."""
+    """Whether the exception only carries out a snooze, a retry or a request to stop. A task group may wrap it."""
     if errors.is_group(error):
         return all(_is_requested_exit(inner, context) for inner in getattr(error, "exceptions", ()))
     if isinstance(error, Snoozed):
