@@ -29,6 +29,8 @@ const INPUTS = {
   TriggerOptions: { from: ['TriggerScheduleRequest'], omit: ['scheduleId'] },
   BackfillOptions: { from: ['BackfillScheduleRequest'], omit: ['scheduleId'] },
   PreviewOptions: { from: ['PreviewScheduleRequest'] },
+  StatsOptions: { from: ['GetStatsRequest'] },
+  Definition: {},
 };
 
 /** The Python names of the messages that the client returns. They become dataclasses, with the messages in them. */
@@ -55,6 +57,10 @@ const RESULTS = {
   PreviewScheduleResponse: 'SchedulePreview',
   Worker: 'Worker',
   GetClusterStatusResponse: 'ClusterStatus',
+  GetStatsResponse: 'JobStats',
+  DefinitionChange: 'DefinitionChange',
+  ApplyDefinitionResponse: 'AppliedDefinition',
+  PruneDefinitionResponse: 'PrunedDefinition',
 };
 
 /** Enums that only the parameters of methods use. */

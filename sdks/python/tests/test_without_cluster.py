@@ -135,9 +135,9 @@ def test_what_cannot_run_here_is_refused_at_once(client: TestClient) -> None:
     with pytest.raises(LookupError, match="no handler 'echo'"):
         TestClient().run(echo.job(1))
     with pytest.raises(NotImplementedError):
-        client.run(synod.Workflow().step("one", echo.job(1)))
+        client.run(synod.Workflow().step("one", {"exec": {"command": "true"}}))
     with pytest.raises(NotImplementedError):
-        client.schedules.get("nightly")
+        client.queues.get("mail")
     with pytest.raises(NotImplementedError):
         next(client.events())
 

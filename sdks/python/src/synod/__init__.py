@@ -28,7 +28,18 @@ from synod.tasks import ITEM, Task, TaskWithOptions, task
 
 if TYPE_CHECKING:
     from synod import models
-    from synod.client import AsyncClient, AsyncStream, Client, JobId, Stream, Workflow, wait_for_signal
+    from synod.client import (
+        AsyncClient,
+        AsyncStream,
+        Client,
+        Group,
+        JobId,
+        Progress,
+        Stream,
+        Workflow,
+        group,
+        wait_for_signal,
+    )
 else:
     # The client is imported on first use, so that a worker's processes start quickly.
     def __getattr__(name):
@@ -52,6 +63,7 @@ __all__ = [
     "ClientClosedError",
     "ConflictError",
     "Context",
+    "Group",
     "Handler",
     "HandlerDefinition",
     "HandlerJob",
@@ -63,6 +75,7 @@ __all__ = [
     "NotFoundError",
     "OutOfRangeError",
     "PermissionDeniedError",
+    "Progress",
     "ResourceExhaustedError",
     "Retry",
     "RetryRefused",
@@ -80,6 +93,7 @@ __all__ = [
     "Workflow",
     "current_context",
     "default_client",
+    "group",
     "handler",
     "models",
     "remote_handler",

@@ -11,13 +11,19 @@ import threading
 from collections.abc import Callable, Mapping, Sequence
 from dataclasses import dataclass, field
 from functools import cached_property
-from typing import TYPE_CHECKING, Any, Literal, NoReturn
+from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, overload
 
 from synod._retries import JobTries, Retry, RetryRefused, RetryRules
 from synod.serialization import parse_result
 
 if TYPE_CHECKING:
+    from synod.handlers import HandlerDefinition
     from synod.models import JobSpec
+
+Result = TypeVar("Result")
+
+GROUP_MEMBER_PREFIX = "member-"
+"""In a group, a member's step is named by this prefix and its index."""
 
 CancelReason = Literal["cancelled", "timed_out", "lease_lapsed", "outdated", "stopped"]
 """Why an attempt is asked to stop before its handler has returned."""
@@ -110,6 +116,22 @@ class Context:
     def results(self) -> Mapping[str, Any]:
         """In a workflow, the results of the earlier successful steps by name. JSON is parsed, and other text is not."""
         return {name: parse_result(text) for name, text in self.result_texts.items()}
+
+    @overload
+    def group_results(self) -> list[Any]: ...
+
+    @overload
+    def group_results(self, of: HandlerDefinition[Any, Result]) -> list[Result]: ...
+
+    def group_results(self, of: HandlerDefinition[Any, Any] | None = None) -> list[Any]:
+        """In the callback of a `synod.group`, returns the members' results in the members' order.
+
+        They are plain JSON values. If the members call the task or handler `of`, they get its return type instead.
+        """
+        texts: list[str] = []
+        while (name := f"{GROUP_MEMBER_PREFIX}{len(texts)}") in self.result_texts:
+            texts.append(self.result_texts[name])
+        return [parse_result(text) if of is None else of.decode_result(text.encode()) for text in texts]
 
     def log(self, message: object) -> None:
         """Appends a line to the attempt's log, which `synod job logs` and the console show."""

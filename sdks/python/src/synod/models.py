@@ -1265,6 +1265,70 @@ class PreviewOptions(TypedDict, total=False):
     out."""
 
 
+class StatsOptions(TypedDict, total=False):
+    """Selects the period and queue for job statistics."""
+
+    since: dt.datetime
+    """The start of the period, at most 24 hours ago. Defaults to one hour ago."""
+    step: dt.timedelta
+    """The interval between data points: a whole number of minutes, up to 24 hours. The default (0) is one
+    minute."""
+    queue: str
+    """Only jobs in this queue. Defaults to all queues."""
+    child_jobs: bool
+    """By default, a workflow or an array counts as one job. If true, its steps or array tasks count in its
+    place."""
+
+
+class Definition(TypedDict, total=False):
+    """A named schedule, queue, set of working days or notification."""
+
+    name: str
+    schedule: ScheduleSpec
+    queue: QueueSettings
+    workdays: WorkdaysSpec
+    notification: NotificationSpec
+    set: str
+    """The set that the definition belongs to. In a request, empty leaves an existing definition in its set."""
+    paused: bool
+    """If true, a schedule or queue starts paused when it is created. It has no effect on one that already
+    exists."""
+    file: str
+    """The file that holds the definition. Stored with a schedule and its jobs, for information only."""
+
+
+class WorkdaysSpec(TypedDict, total=False):
+    """Says which days are working days."""
+
+    weekdays: Sequence[str]
+    """The days of the week that are working days: `mon`, `tue`, `wed`, `thu`, `fri`, `sat` or `sun`.
+    Defaults to Monday to Friday."""
+    except_: Sequence[str]
+    """Dates that are not working days, such as 2026-12-25. At most 1,000."""
+    also: Sequence[str]
+    """Dates that are working days, whatever their day of the week. At most 1,000."""
+
+
+class NotificationSpec(TypedDict, total=False):
+    """The fields of the message NotificationSpec."""
+
+    to: Sequence[str]
+    """From 1 to 16 receivers: `mailto:ops@example.org`, a webhook URL, or the URL of a chat's incoming
+    webhook after `slack:`, `teams:`, `discord:` or `mattermost:`."""
+    on: Sequence[str]
+    """The kinds of alert to send: `failed`, `late`, `workerLost`, `cluster` or `signal`. The default is the
+    first four. If `queue`, `schedule` or `labels` is set, the default is only `failed` and `late`."""
+    queue: str
+    """Only alerts for jobs and schedules in this queue."""
+    schedule: str
+    """Only alerts for this schedule and its jobs."""
+    labels: Mapping[str, str]
+    """Only alerts for jobs and schedules with these labels."""
+    signing_key: str
+    """The key that signs webhooks: `whsec_` followed by 24 to 64 bytes in base64. If empty, the
+    notification keeps its current key. If it has no key yet, one is generated."""
+
+
 @dataclasses.dataclass(frozen=True, kw_only=True)
 class Job:
     """A submitted job, with its current state and its recent attempts."""
@@ -2362,3 +2426,106 @@ class HistoryStatus:
 
     not_kept: NotKept | None = None
     """Unset if the history has not dropped any job."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class JobStats:
+    """Statistics about finished jobs over a period."""
+
+    points: Sequence[StatsPoint] = dataclasses.field(default_factory=list)
+    """One data point for each interval, oldest first. The last interval is still in progress."""
+    total: StatsPoint | None = None
+    """The statistics for the whole period."""
+    last_failed_job_id: str = ""
+    """The most recent job that failed or expired in the period. Empty if there is none."""
+    partial: bool = False
+    """True if the older data points are missing some jobs. This happens after a restart, until the
+    coordinator has read its job history. It also happens if there are too many queues to keep a day of
+    data for each."""
+    not_kept: NotKept | None = None
+    """Set if the older data points may lack jobs that were no longer kept when the coordinator read its job
+    history."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class StatsPoint:
+    """Statistics about the jobs that finished in one interval."""
+
+    start: dt.datetime = EPOCH
+    succeeded: int = 0
+    failed: int = 0
+    cancelled: int = 0
+    expired: int = 0
+    wait: Durations | None = None
+    """How long the jobs waited between becoming ready and being assigned to a worker. Unset if no job was
+    assigned."""
+    duration: Durations | None = None
+    """The duration of each job's last attempt, and of each workflow or array as a whole."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Durations:
+    """A summary of durations, in milliseconds. Percentiles are accurate to within 10%."""
+
+    mean: dt.timedelta = dt.timedelta(0)
+    p50: dt.timedelta = dt.timedelta(0)
+    p95: dt.timedelta = dt.timedelta(0)
+    max: dt.timedelta = dt.timedelta(0)
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class DefinitionChange:
+    """What applying or pruning one definition would do."""
+
+    kind: str = ""
+    """`workdays`, `queue`, `notification` or `schedule`."""
+    name: str = ""
+    action: str = ""
+    """`create`, `update`, `delete` or `none`. The action `adopt` leaves the definition as it is, and only
+    records it as applied, so that later changes by other calls are noticed."""
+    revision: int = 0
+    """Pass this as if_revision when carrying out the change. It counts separately from the revisions of
+    schedules and queues. Compare it only for equality."""
+    before: Definition = dataclasses.field(default_factory=lambda: Definition())
+    """The definition in the cluster, with defaults filled in and secrets masked. Set for `update` and
+    `delete`, unless the response would get too large."""
+    after: Definition = dataclasses.field(default_factory=lambda: Definition())
+    """The new definition, in the same form. Set for `create` and `update`, unless the response would get
+    too large."""
+    secret_changes: bool = False
+    """True if a secret value changes. Secrets are compared only for a caller who may change the definition."""
+    conflict: str = ""
+    """Why the change needs `force`, or empty: `edited` if another call changed the definition after it was
+    applied, `notApplied` if it was created by another call, and `otherSet` if it belongs to another set."""
+    conflict_message: str = ""
+    """The conflict, explained for a person."""
+    denial: str = ""
+    """Why the caller may not make this change. Empty if the caller may."""
+    problem: str = ""
+    """Why the cluster would refuse this change to any caller. Empty if it would not."""
+    warnings: Sequence[str] = dataclasses.field(default_factory=list)
+    """Consequences that a person should know about."""
+    missing_bundles: Sequence[str] = dataclasses.field(default_factory=list)
+    """The ids of the bundles that the caller has to upload before applying the definition."""
+    replaced_files: Mapping[str, str] = dataclasses.field(default_factory=dict)
+    """The files in the bundles that an update takes from a schedule. Each path has a short fingerprint of
+    the file, which a client can compare with its own files. Empty if the response would get too large."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class AppliedDefinition:
+    """The fields of the message ApplyDefinitionResponse."""
+
+    change: str = ""
+    """What the call did: `created`, `updated`, `adopted` or `unchanged`."""
+    generated_key: str = ""
+    """The key that this call generated for the definition's webhooks, or empty. The key is returned only
+    once."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class PrunedDefinition:
+    """The fields of the message PruneDefinitionResponse."""
+
+    change: str = ""
+    """`deleted`, or `unchanged` if there is no such definition."""

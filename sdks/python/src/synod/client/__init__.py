@@ -6,9 +6,22 @@ it. Only the connection pools, `_async_io` and `_sync_io`, are written for each.
 
 from synod.client._async.client import AsyncClient
 from synod.client._async.stream import AsyncStream
+from synod.client._group import Group, group
 from synod.client._job_id import JobId
+from synod.client._progress import Progress
 from synod.client._sync.client import Client
 from synod.client._sync.stream import Stream
 from synod.client._workflow import Workflow, wait_for_signal
 
-__all__ = ["AsyncClient", "AsyncStream", "Client", "JobId", "Stream", "Workflow", "wait_for_signal"]
+__all__ = [
+    "AsyncClient",
+    "AsyncStream",
+    "Client",
+    "Group",
+    "JobId",
+    "Progress",
+    "Stream",
+    "Workflow",
+    "group",
+    "wait_for_signal",
+]

@@ -4,6 +4,7 @@ import asyncio
 import os
 import ssl
 from asyncio import sleep
+from asyncio import to_thread as run_blocking
 from collections.abc import AsyncGenerator, AsyncIterator
 from contextlib import asynccontextmanager
 
@@ -12,7 +13,7 @@ import httpx
 
 from synod.errors import UnavailableError
 
-__all__ = ["AsyncConnection", "AsyncPool", "sleep"]
+__all__ = ["AsyncConnection", "AsyncPool", "run_blocking", "sleep"]
 
 # Further calls wait for their turn, so that thousands of tasks don't open thousands of sockets. Long polls have their
 # own limit, so that waiting for jobs never delays other calls.

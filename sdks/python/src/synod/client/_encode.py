@@ -42,6 +42,9 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
             encoded[fields[name].json_name] = _encode_field(fields[name], item, item_path)
     if model == "JobSpec" and encoded.get("placementKey"):
         encoded.setdefault("placement", "consistentHash")
+    # The cluster can't tell an empty list from a missing one, and would take it for Monday to Friday.
+    if model == "WorkdaysSpec" and encoded.get("weekdays") == []:
+        raise _invalid(f"{path}.weekdays", "is empty: name at least one day")
     return encoded
 
 

@@ -38,11 +38,13 @@ class ResultDecoder:
 
     decode: Callable[[bytes], Any] = _decode_untyped
     steps: Mapping[str, ResultDecoder] = field(default_factory=dict)
+    combine: Callable[[dict[str, Any]], Any] = dict
+    """Creates the result of a workflow from those of its steps."""
 
     @classmethod
     def for_job(cls, job: object) -> ResultDecoder:
         if isinstance(job, Workflow):
-            return cls(steps={name: cls.for_job(step) for name, step in job.jobs.items()})
+            return cls(steps={name: cls.for_job(step) for name, step in job.jobs.items()}, combine=job.result_from)
         return cls(getattr(job, "decode_result", _decode_untyped))
 
     def for_step(self, name: str) -> ResultDecoder:

@@ -11,7 +11,7 @@ from urllib.parse import quote
 
 import httpx
 
-from synod.client._encode import to_milliseconds
+from synod.client._encode import encode, to_milliseconds
 from synod.client._settings import header_value
 from synod.errors import InvalidArgumentError
 
@@ -27,6 +27,9 @@ _ANSWER_MARGIN_SECONDS = 0.25
 _LONGEST_SOCKET_TIMEOUT_SECONDS = 24 * 86_400
 """A socket refuses a timeout beyond 2^31 - 1 ms, or lets it end early."""
 
+_SLOWEST_BYTES_PER_SECOND = 250_000
+"""The slowest connection over which an archive is sent without a try timing out."""
+
 _OWN_KEY_PREFIX = "synod-auto-"
 """Marks the keys that this library generates, so that they can't displace the keys of users."""
 
@@ -40,6 +43,8 @@ class Request:
     body: Mapping[str, Any] | None = None
     query: Mapping[str, Any] = field(default_factory=dict)
     headers: Mapping[str, str] = field(default_factory=dict)
+    content: bytes | None = None
+    """A body that is not JSON. `headers` names its type."""
     idempotency_key: str | None = None
     """The key in the headers or the body, to report if the outcome is unknown."""
     is_repeatable: bool = True
@@ -55,7 +60,7 @@ class Request:
         headers = {"Prefer": f"wait={math.ceil(try_seconds)}", "User-Agent": _USER_AGENT, **self.headers}
         if token:
             headers["Authorization"] = f"Bearer {token}"
-        content = None
+        content = self.content
         if self.body is not None:
             headers["Content-Type"] = "application/json"
             content = json.dumps(_without_none(self.body), separators=(",", ":")).encode()
@@ -77,6 +82,19 @@ def id_list(job_ids: Iterable[str] | None) -> list[str] | None:
     if isinstance(job_ids, str):
         raise InvalidArgumentError("job_ids must be a list of ids, not one str")
     return None if job_ids is None else list(job_ids)
+
+
+def bulk_action(action: str, job_ids: Iterable[str] | None, conditions: object, **fields: object) -> Request:
+    """Create the request that applies an action, such as `cancel`, to many jobs."""
+    body = {"jobIds": id_list(job_ids), "filter": encode("JobFilter", conditions), **fields}
+    return Request("POST", f"/v1/jobs:{action}", body)
+
+
+def upload(archive: bytes) -> Request:
+    """Create the request that stores a gzipped tar as a bundle."""
+    try_seconds = PATIENT_TRY_SECONDS + len(archive) / _SLOWEST_BYTES_PER_SECOND
+    headers = {"Content-Type": "application/gzip"}
+    return Request("POST", "/v1/bundles", headers=headers, content=archive, min_try_seconds=try_seconds)
 
 
 def path_of(collection: str, name: object, suffix: str = "") -> str:

@@ -4,14 +4,23 @@ import os
 import ssl
 import weakref
 from collections import deque
+from collections.abc import Callable
 from contextlib import AbstractContextManager, nullcontext, suppress
 from time import sleep
+from typing import TypeVar
 
 import httpx
 
-__all__ = ["Connection", "Pool", "sleep"]
+__all__ = ["Connection", "Pool", "run_blocking", "sleep"]
+
+Result = TypeVar("Result")
 
 _MAX_IDLE_CONNECTIONS = 64
+
+
+def run_blocking(function: Callable[[], Result]) -> Result:
+    """Call a function that the asyncio client would run in a thread."""
+    return function()
 
 
 class Connection(httpx.HTTPTransport):

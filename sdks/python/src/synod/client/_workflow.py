@@ -76,6 +76,10 @@ class Workflow:
         self._steps[name] = step
         return self
 
+    def result_from(self, step_results: dict[str, Any]) -> Any:
+        """Return the workflow's result, given that of each step."""
+        return step_results
+
     @property
     def jobs(self) -> Mapping[str, JobSpec | HasSpec]:
         """The job of each step, by the step's name."""

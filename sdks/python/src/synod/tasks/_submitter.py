@@ -3,14 +3,12 @@
 from __future__ import annotations
 
 from collections.abc import Coroutine, Mapping
-from importlib.util import find_spec
 from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypeVar, overload
 
 from synod import _default_client
 from synod._celery_habits import TASK_ATTRIBUTES, missing_attribute, refuse_celery_options
-from synod._default_client import default_client, worker_connection
+from synod._delay import submit_after_commit, submit_now
 from synod._options import with_defaults
-from synod.errors import PermissionDeniedError
 from synod.handlers import HandlerJob
 from synod.tasks._arguments import ITEM
 
@@ -103,15 +101,7 @@ class TaskWithOptions(Generic[Parameters, Returned]):
 
     def delay_on_commit(self, /, *args: Parameters.args, **kwargs: Parameters.kwargs) -> None:
         """Submits a job when Django's transaction commits, and not if it is rolled back. Checks the job at once."""
-        job = self._single_job(args, kwargs)
-        if find_spec("django") is None:
-            raise ImportError("delay_on_commit waits for a transaction of Django, which is not installed: use `delay`")
-        from synod.client._encode import encode
-        from synod.django import submit_on_commit  # type: ignore[import-not-found, unused-ignore]
-
-        # An invalid option must fail while the transaction can still be rolled back.
-        encode("JobSpec", job)
-        submit_on_commit(job, idempotency_key=self._idempotency_key)
+        submit_after_commit(self._single_job(args, kwargs), self._idempotency_key)
 
     if not TYPE_CHECKING:
 
@@ -132,10 +122,4 @@ class TaskWithOptions(Generic[Parameters, Returned]):
         return self._job(args, kwargs)
 
     def _submit(self, job: HandlerJob[Result]) -> JobId[Result]:
-        try:
-            return default_client().submit(job, idempotency_key=self._idempotency_key)
-        except PermissionDeniedError as error:
-            if worker_connection:
-                advice = "set the worker's SYNOD_SUBMIT_TOKEN to a token with the role submitter"
-                error.args = (f"{error} (to submit jobs from a task, {advice})",)
-            raise
+        return submit_now(job, self._idempotency_key)

@@ -13,19 +13,22 @@ from typing_extensions import TypeVar, Unpack
 
 from synod import models
 from synod._default_client import submitting_to
-from synod.client import AsyncClient, Client, JobId, Workflow
+from synod.client import AsyncClient, Client, JobId, Progress, Workflow
 from synod.client._async.calls import AsyncCalls
+from synod.client._async.definitions import AsyncDefinitions
 from synod.client._async.queues import AsyncQueues
-from synod.client._async.schedules import AsyncSchedules
 from synod.client._job_id import TypedJob
-from synod.client._request import id_list
+from synod.client._request import Request, id_list
 from synod.client._settings import Settings
 from synod.client._sync.calls import Calls
+from synod.client._sync.definitions import Definitions
 from synod.client._sync.queues import Queues
-from synod.client._sync.schedules import Schedules
 from synod.handlers import Handler, find_handlers
-from synod.testing.jobs import InMemoryJobs, RunningAttempt, needs_cluster
+from synod.testing.jobs import RunningAttempt, needs_cluster
+from synod.testing.queries import cancel_jobs, count_jobs, progress_of
 from synod.testing.run import run_encoded, run_encoded_async
+from synod.testing.schedules import AsyncRecordedSchedules, InMemorySchedules, RecordedSchedules
+from synod.testing.workflows import InMemoryWorkflows
 
 Result = TypeVar("Result", default=Any)
 
@@ -36,18 +39,20 @@ class TestClient(Client):
     """A client that keeps jobs in memory, and runs the given handlers, or those of the given modules, itself.
 
     A job runs in the caller's thread when it is waited for, or in `drain`. Payloads, results, errors, retries and
-    idempotency keys behave as with a cluster. Delays, timeouts and queue limits have no effect. Jobs of other kinds are
-    stored for `get` and `list`. Whatever needs a cluster raises NotImplementedError.
+    idempotency keys behave as with a cluster. So do groups, workflows and arrays of handler jobs. Delays, timeouts and
+    queue limits have no effect, and a schedule fires only when it is triggered. Jobs of other kinds are stored for
+    `get` and `list`. Whatever needs a cluster raises NotImplementedError.
     """
 
     __test__ = False  # Keeps pytest from collecting this class.
 
     def __init__(self, *handlers: str | ModuleType | Handler[Any, Any]) -> None:
-        self._jobs = InMemoryJobs(find_handlers(handlers))
-        self._calls = _NoCalls(_NO_CLUSTER, deadline_seconds=1, connect_deadline_seconds=1)
+        self._jobs = InMemoryWorkflows(find_handlers(handlers))
+        self._calls = _NoCalls(InMemorySchedules(self._jobs))
         self._submitter = ""
-        self.schedules = Schedules(self._calls, self._submitter)
+        self.schedules = RecordedSchedules(self._calls, self._jobs)
         self.queues = Queues(self._calls)
+        self.definitions = Definitions(self._calls, self._submitter)
 
     def submit(
         self,
@@ -68,8 +73,8 @@ class TestClient(Client):
         return self._jobs.submit(jobs, idempotency_key)
 
     def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
-        while self._jobs.get(job_id).finished_at is None:
-            with self._jobs.attempt(job_id) as attempt, submitting_to(self):
+        for next_id in self._jobs.to_finish(job_id):
+            with self._jobs.attempt(next_id) as attempt, submitting_to(self):
                 attempt.result = self._run_attempt(attempt)
         return self._jobs.get(job_id)
 
@@ -102,6 +107,27 @@ class TestClient(Client):
     ) -> models.BulkResult:
         return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
 
+    def cancel_many(
+        self,
+        job_ids: Iterable[str] | None = None,
+        *,
+        reason: str = "",
+        dry_run: bool = False,
+        cursor: str | None = None,
+        **conditions: Unpack[models.JobFilter],
+    ) -> models.BulkResult:
+        return cancel_jobs(self._jobs, id_list(job_ids), conditions, reason, dry_run=dry_run)
+
+    def count(
+        self, *, group_by: models.JobGrouping | None = None, **conditions: Unpack[models.JobFilter]
+    ) -> models.JobCounts:
+        return count_jobs(self._jobs, conditions, group_by)
+
+    def progress(self, job_id: str, *, follow: bool = True) -> Iterator[Progress]:
+        if follow:
+            self.wait(job_id)
+        yield from progress_of(self._jobs, job_id, all_attempts=follow)
+
     def _run_attempt(self, attempt: RunningAttempt) -> bytes:
         return run_encoded(attempt.handler, attempt.payload, attempt.context)
 
@@ -112,11 +138,13 @@ class AsyncTestClient(AsyncClient):
     __test__ = False  # Keeps pytest from collecting this class.
 
     def __init__(self, *handlers: str | ModuleType | Handler[Any, Any]) -> None:
-        self._jobs = InMemoryJobs(find_handlers(handlers))
-        self._calls = _AsyncNoCalls(_NO_CLUSTER, deadline_seconds=1, connect_deadline_seconds=1)
+        self._jobs = InMemoryWorkflows(find_handlers(handlers))
+        self._stored_schedules = InMemorySchedules(self._jobs)
+        self._calls = _AsyncNoCalls(self._stored_schedules)
         self._submitter = ""
-        self.schedules = AsyncSchedules(self._calls, self._submitter)
+        self.schedules = AsyncRecordedSchedules(self._calls, self._jobs)
         self.queues = AsyncQueues(self._calls)
+        self.definitions = AsyncDefinitions(self._calls, self._submitter)
 
     async def submit(
         self,
@@ -137,8 +165,8 @@ class AsyncTestClient(AsyncClient):
         return self._jobs.submit(jobs, idempotency_key)
 
     async def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
-        while self._jobs.get(job_id).finished_at is None:
-            with self._jobs.attempt(job_id) as attempt, submitting_to(self):
+        for next_id in self._jobs.to_finish(job_id):
+            with self._jobs.attempt(next_id) as attempt, submitting_to(self):
                 attempt.result = await run_encoded_async(attempt.handler, attempt.payload, attempt.context)
         return self._jobs.get(job_id)
 
@@ -176,16 +204,53 @@ class AsyncTestClient(AsyncClient):
         """Returns a client with the same jobs, for `.delay`."""
         twin = TestClient()
         twin._jobs = self._jobs
+        twin.schedules = RecordedSchedules(_NoCalls(self._stored_schedules), self._jobs)
         return twin
+
+    async def cancel_many(
+        self,
+        job_ids: Iterable[str] | None = None,
+        *,
+        reason: str = "",
+        dry_run: bool = False,
+        cursor: str | None = None,
+        **conditions: Unpack[models.JobFilter],
+    ) -> models.BulkResult:
+        return cancel_jobs(self._jobs, id_list(job_ids), conditions, reason, dry_run=dry_run)
+
+    async def count(
+        self, *, group_by: models.JobGrouping | None = None, **conditions: Unpack[models.JobFilter]
+    ) -> models.JobCounts:
+        return count_jobs(self._jobs, conditions, group_by)
+
+    async def progress(self, job_id: str, *, follow: bool = True) -> AsyncIterator[Progress]:
+        if follow:
+            await self.wait(job_id)
+        for update in progress_of(self._jobs, job_id, all_attempts=follow):
+            yield update
 
 
 class _NoCalls(Calls):
-    """Refuses every request, so that an inherited method can never reach a real cluster."""
+    """Answers requests about schedules and refuses all others, so that no method can reach a real cluster."""
+
+    def __init__(self, schedules: InMemorySchedules) -> None:
+        super().__init__(_NO_CLUSTER, deadline_seconds=1, connect_deadline_seconds=1)
+        self._schedules = schedules
+
+    def send(self, request: Request, deadline_seconds: float | None = None) -> dict[str, Any]:
+        return self._schedules.answer(request)
 
     def check_open(self) -> None:
         raise needs_cluster("this method")
 
 
 class _AsyncNoCalls(AsyncCalls):
+    def __init__(self, schedules: InMemorySchedules) -> None:
+        super().__init__(_NO_CLUSTER, deadline_seconds=1, connect_deadline_seconds=1)
+        self._schedules = schedules
+
+    async def send(self, request: Request, deadline_seconds: float | None = None) -> dict[str, Any]:
+        return self._schedules.answer(request)
+
     def check_open(self) -> None:
         raise needs_cluster("this method")

@@ -17,7 +17,7 @@ from synod.client._encode import encode
 from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder
 from synod.context import Cancelled, Context, Snoozed
-from synod.errors import ConflictError, InvalidArgumentError, JobFailedError, NotFoundError
+from synod.errors import ConflictError, InvalidArgumentError, NotFoundError
 from synod.handlers import Handler
 from synod.models import (
     Attempt,
@@ -81,8 +81,7 @@ class InMemoryJobs:
         jobs = [snapshot(job) for job in jobs]
         specs = [_checked_spec(job) for job in jobs]
         with self._lock:
-            for task in tasks_in(jobs):
-                self._handlers.setdefault(task.name, task)
+            self.learn_tasks(jobs)
             earlier = self._submissions.get(key or "")
             if earlier and without_trace_context(earlier.specs) != without_trace_context(specs):
                 raise ConflictError(f"the idempotency key {key!r} was used for a different submission")
@@ -93,6 +92,11 @@ class InMemoryJobs:
             JobId(job_id, replayed=bool(earlier), duplicate=job_id.duplicate, decoder=ResultDecoder.for_job(job))
             for job_id, job in zip(ids, jobs, strict=True)
         ]
+
+    def learn_tasks(self, jobs: object) -> None:
+        """Adds the tasks that the jobs call to the handlers, so that a test needn't name their modules."""
+        for task in tasks_in(jobs):
+            self._handlers.setdefault(task.name, task)
 
     def get(self, job_id: str) -> Job:
         if job_id not in self._jobs:
@@ -140,16 +144,6 @@ class InMemoryJobs:
         skipped = [SkippedJob(job_id=job_id, reason=reason) for job_id in job_ids or () if job_id not in chosen]
         return BulkResult(job_ids=chosen, skipped=skipped)
 
-    def to_drain(self) -> Iterator[str]:
-        """Yields the ids of runnable jobs, oldest first, until none is left. Then raises the first failure."""
-        drained: list[str] = []
-        while ids := [job.job_id for job in self._jobs.copy().values() if job.state == "ready" and _is_call(job.spec)]:
-            yield from ids
-            drained += ids
-        for job in map(self._jobs.get, drained):
-            if job is not None and job.state == "failed":
-                raise JobFailedError(job)
-
     @contextmanager
     def attempt(self, job_id: str) -> Iterator[RunningAttempt]:
         """Starts an attempt, and records the result or the exception of the `with` block as its outcome."""
@@ -187,8 +181,6 @@ class InMemoryJobs:
     def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
         with self._lock:
             job = self.get(job_id)
-            if not _is_call(job.spec):
-                raise needs_cluster("running a command, a request, a workflow or an array")
             if job_id in self._running:
                 raise needs_cluster("waiting for one job in two places at once")
             if job.wait_reason == "uniqueKey":
@@ -218,13 +210,16 @@ class InMemoryJobs:
                 self._finish(job_id, "cancelled")
             elif attempt.state == "failed" and not is_retried:
                 self._finish(job_id, "failed")
-                if "on_failure" in job.spec:
-                    follow_up = _checked_spec(job.spec["on_failure"])
-                    follow_up["labels"] = {**follow_up.get("labels", {}), "synod.failed-job": job.job_id}
-                    if "params" in job.spec:
-                        follow_up["params"] = job.spec["params"]
-                        follow_up["param_values"] = job.spec.get("param_values", {})
-                    self._add(follow_up)
+                self._submit_on_failure(job)
+
+    def _submit_on_failure(self, job: Job) -> None:
+        if "on_failure" in job.spec:
+            follow_up = _checked_spec(job.spec["on_failure"])
+            follow_up["labels"] = {**follow_up.get("labels", {}), "synod.failed-job": job.job_id}
+            if "params" in job.spec:
+                follow_up["params"] = job.spec["params"]
+                follow_up["param_values"] = job.spec.get("param_values", {})
+            self._add(follow_up)
 
     def _with_key_of(self, spec: JobSpec) -> list[Job]:
         """Returns the unfinished jobs that have the spec's queue and unique key."""
@@ -270,10 +265,6 @@ def _checked_spec(job: JobSpec | HasSpec) -> JobSpec:
     spec = decode(JobSpec, encoded)
     spec.setdefault("queue", "default")
     return spec
-
-
-def _is_call(spec: JobSpec) -> bool:
-    return "handler" in spec and "array" not in spec and not spec.get("broadcast")
 
 
 def _handler_conflict(duplicate: JobSpec, pending: JobSpec) -> dict[str, Any] | None:

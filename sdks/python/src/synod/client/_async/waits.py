@@ -2,6 +2,7 @@
 
 import math
 import time
+from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
 from datetime import timedelta
 from typing import Any
@@ -22,6 +23,9 @@ from synod.errors import (
     WaitTimeoutError,
 )
 from synod.models import Job
+
+ListJobs = Callable[..., AsyncIterator[Job]]
+"""A client's method `list`."""
 
 _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
 
@@ -74,11 +78,11 @@ async def wait_for_job(calls: AsyncCalls, job_id: str, timeout_seconds: float) -
     return decode(Job, job)
 
 
-async def result_of(calls: AsyncCalls, job: Job, decoder: ResultDecoder) -> Any:
+async def result_of(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
     """Return the result of a finished job, or raise `JobFailedError`."""
     if not job.skipped and job.state != "succeeded":
-        raise JobFailedError(job, await _failed_child(calls, job))
-    return await _collect(calls, job, decoder)
+        raise JobFailedError(job, await _failed_child(list_jobs, job))
+    return await _collect(list_jobs, job, decoder)
 
 
 async def _report_wait(calls: AsyncCalls, job: dict[str, Any], waited_seconds: float) -> None:
@@ -111,7 +115,7 @@ def _long_poll(path: str, seconds_left: float) -> Request:
     return Request("GET", path, query={"wait": f"{math.ceil(hold_seconds * 1000)}ms"}, hold_seconds=hold_seconds)
 
 
-async def _collect(calls: AsyncCalls, job: Job, decoder: ResultDecoder) -> Any:
+async def _collect(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
     if job.skipped or job.state != "succeeded":
         return None
     if job.signal is not None:
@@ -122,23 +126,20 @@ async def _collect(calls: AsyncCalls, job: Job, decoder: ResultDecoder) -> Any:
     if job.parts is None:
         return decoder.decode(job.attempts[-1].result) if job.attempts else None
 
-    listing = Request("GET", "/v1/jobs", query={"parent": job.job_id})
-    children = (decode(Job, child) async for child in calls.paginate(listing, "jobs"))
+    children = list_jobs(parent=job.job_id)
     if not job.parts.steps:
-        return [await _collect(calls, child, decoder) async for child in children]
+        return [await _collect(list_jobs, child, decoder) async for child in children]
     results = dict.fromkeys(step.name for step in job.parts.steps)
     async for child in children:
         name = child.part or ""
-        results[name] = await _collect(calls, child, decoder.for_step(name))
-    return results
+        results[name] = await _collect(list_jobs, child, decoder.for_step(name))
+    return decoder.combine(results)
 
 
-async def _failed_child(calls: AsyncCalls, job: Job) -> Job | None:
+async def _failed_child(list_jobs: ListJobs, job: Job) -> Job | None:
     """Find a failed step or task, whose traceback explains why its workflow or array failed."""
     if job.parts is None or job.state != "failed":
         return None
-    listing = Request("GET", "/v1/jobs", query={"parent": job.job_id, "states": "failed"})
-    async for item in calls.paginate(listing, "jobs"):
-        child = decode(Job, item)
-        return await _failed_child(calls, child) or child
+    async for child in list_jobs(parent=job.job_id, states=["failed"]):
+        return await _failed_child(list_jobs, child) or child
     return None

@@ -14,15 +14,20 @@ from typing_extensions import Self, TypeVar, Unpack
 
 from synod import models
 from synod.client._sync.calls import Calls
+from synod.client._sync.definitions import Definitions
 from synod.client._sync.queues import Queues
 from synod.client._sync.schedules import Schedules
 from synod.client._sync.stream import Stream
 from synod.client._sync.waits import result_of, timeout_seconds_of, wait_for_job
+from synod.client._sync_io import run_blocking
 from synod.client._decode import decode
 from synod.client._encode import encode, encode_query, json_text, to_seconds
+from synod.client._files.notices import warn_of_files
+from synod.client._files.pack import pack_files, path_list
 from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
-from synod.client._request import Request, id_list, key_or_random, path_of, submission
+from synod.client._progress import Progress, ProgressReader
+from synod.client._request import Request, bulk_action, key_or_random, path_of, submission, upload
 from synod.client._settings import header_value, resolve_settings
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
@@ -61,6 +66,7 @@ class Client:
     Attributes:
         schedules: The methods for schedules.
         queues: The methods for queues.
+        definitions: The methods that apply schedules, queues, working days and notifications.
     """
 
     def __init__(
@@ -85,6 +91,7 @@ class Client:
         self._submitter = header_value(submitter, "submitter")
         self.schedules = Schedules(self._calls, submitter)
         self.queues = Queues(self._calls)
+        self.definitions = Definitions(self._calls, submitter)
 
     def __enter__(self) -> Self:
         return self
@@ -175,14 +182,14 @@ class Client:
 
         For an id from `submit`, the result has the handler's return type. For a plain string, it is parsed JSON.
         An array, or a step with `for_each`, gives a list. A workflow gives a dict by step name, with None for a step
-        that was skipped or didn't succeed.
+        that was skipped or didn't succeed. A group gives its callback's result, or else a list.
 
         Raises:
             JobFailedError: The job failed, was cancelled or expired. The error shows the handler's traceback.
             NotFoundError: The job, or the result of one of its steps or tasks, is no longer kept.
             WaitTimeoutError: The job has not finished within `timeout`. It is not cancelled.
         """
-        return result_of(self._calls, self.wait(job_id, timeout=timeout), decoder_of(job_id))
+        return result_of(self.list, self.wait(job_id, timeout=timeout), decoder_of(job_id))
 
     def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
         """Wait until a job has finished, with any outcome, and return its record.
@@ -271,9 +278,71 @@ class Client:
             dry_run: Only return the ids of the jobs that would be deleted.
             cursor: The previous result's `next_cursor`, which is set if more jobs meet the conditions.
         """
-        body = {"jobIds": id_list(job_ids), "filter": encode("JobFilter", conditions), "dryRun": dry_run}
-        request = Request("POST", "/v1/jobs:delete", {**body, "cursor": cursor})
+        request = bulk_action("delete", job_ids, conditions, dryRun=dry_run, cursor=cursor)
         return decode(models.BulkResult, self._calls.send_once(request))
+
+    def cancel_many(
+        self,
+        job_ids: Iterable[str] | None = None,
+        *,
+        reason: str = "",
+        dry_run: bool = False,
+        cursor: str | None = None,
+        **conditions: Unpack[models.JobFilter],
+    ) -> models.BulkResult:
+        """Cancel up to 10,000 jobs, as in `cancel_many(queue="mail")`. It selects them as `delete_many` does."""
+        request = bulk_action("cancel", job_ids, conditions, dryRun=dry_run, cursor=cursor, reason=reason)
+        return decode(models.BulkResult, self._calls.send_once(request))
+
+    def retry_many(
+        self,
+        job_ids: Iterable[str] | None = None,
+        *,
+        dry_run: bool = False,
+        cursor: str | None = None,
+        **conditions: Unpack[models.JobFilter],
+    ) -> models.BulkResult:
+        """Retry up to 10,000 failed or expired jobs, or those in `states`. It selects them as `delete_many` does."""
+        request = bulk_action("retry", job_ids, conditions, dryRun=dry_run, cursor=cursor)
+        return decode(models.BulkResult, self._calls.send_once(request))
+
+    def change_many(
+        self,
+        job_ids: Iterable[str] | None = None,
+        *,
+        new_priority: int | None = None,
+        new_queue: str | None = None,
+        dry_run: bool = False,
+        cursor: str | None = None,
+        **conditions: Unpack[models.JobFilter],
+    ) -> models.BulkResult:
+        """Change up to 10,000 jobs that no worker has, as in `change_many(queue="mail", new_queue="slow")`.
+
+        It selects them as `delete_many` does.
+        """
+        changes = encode("ChangeOptions", {"priority": new_priority, "queue": new_queue})
+        request = bulk_action("change", job_ids, conditions, dryRun=dry_run, cursor=cursor, **changes)
+        return decode(models.BulkResult, self._calls.send_once(request))
+
+    def stats(self, **options: Unpack[models.StatsOptions]) -> models.JobStats:
+        """Return the outcomes, wait times and durations of the jobs that finished within the last 24 hours."""
+        request = Request("GET", "/v1/stats", query=encode_query("StatsOptions", options))
+        return decode(models.JobStats, self._calls.send_patiently(request))
+
+    def upload_files(self, paths: Iterable[FilePath], *, cwd: FilePath = ".") -> builtins.list[models.Bundle]:
+        """Upload files and directories, and return the value for `files`, which any number of commands can use.
+
+        The files keep their paths relative to `cwd`, and their executable bits. Inside a directory, `.gitignore` is
+        heeded and `.git` is left out.
+
+        Raises:
+            InvalidArgumentError: A path is missing or leads out of `cwd`, or the files are too large.
+        """
+        names = path_list(paths)
+        packed = run_blocking(lambda: pack_files(names, cwd))
+        warn_of_files(packed.heads)
+        answer = self._calls.send(upload(packed.archive))
+        return [{"sha256": answer["sha256"], "paths": names}]
 
     def signal(
         self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]
@@ -323,6 +392,18 @@ class Client:
         request = Request("GET", path_of("jobs", job_id, "/lines"), query=encode_query("LinesOptions", options))
         return decode(models.JobLines, self._calls.send_patiently(request))
 
+    def progress(self, job_id: str, *, follow: bool = True) -> Iterator[Progress]:
+        """Iterate over a job's progress updates, through all its attempts, until it has finished.
+
+        With `follow=False`, end after the updates that the latest attempt has made so far. A workflow or an array
+        gives the updates of its child jobs, which `part` names.
+        """
+        reader = ProgressReader()
+        with self.logs(job_id, follow=follow) as chunks:
+            for chunk in chunks:
+                for update in reader.feed(chunk):
+                    yield update
+
     def events(self, **options: Unpack[models.EventOptions]) -> Stream[models.JobEvent]:
         """Stream changes to jobs, workers, queues and schedules, from now or from after a `cursor`.
 
@@ -343,6 +424,10 @@ class Client:
         """Return the cluster's agents and handler workers."""
         request = Request("GET", "/v1/workers", query={"includeGone": include_gone})
         return [decode(models.Worker, worker) for worker in self._calls.whole_list(request, "workers")]
+
+    def worker(self, worker_id: str) -> models.Worker:
+        """Return an agent or a handler worker, or raise `NotFoundError`."""
+        return decode(models.Worker, self._calls.send(Request("GET", path_of("workers", worker_id))))
 
     def cluster_status(self) -> models.ClusterStatus:
         """Return the leader and the state of each coordinator."""

@@ -5,6 +5,7 @@
 
 import math
 import time
+from collections.abc import Iterator, Callable
 from contextlib import suppress
 from datetime import timedelta
 from typing import Any
@@ -25,6 +26,9 @@ from synod.errors import (
     WaitTimeoutError,
 )
 from synod.models import Job
+
+ListJobs = Callable[..., Iterator[Job]]
+"""A client's method `list`."""
 
 _FINAL_STATES = frozenset({"succeeded", "failed", "cancelled", "expired"})
 
@@ -77,11 +81,11 @@ def wait_for_job(calls: Calls, job_id: str, timeout_seconds: float) -> Job:
     return decode(Job, job)
 
 
-def result_of(calls: Calls, job: Job, decoder: ResultDecoder) -> Any:
+def result_of(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
     """Return the result of a finished job, or raise `JobFailedError`."""
     if not job.skipped and job.state != "succeeded":
-        raise JobFailedError(job, _failed_child(calls, job))
-    return _collect(calls, job, decoder)
+        raise JobFailedError(job, _failed_child(list_jobs, job))
+    return _collect(list_jobs, job, decoder)
 
 
 def _report_wait(calls: Calls, job: dict[str, Any], waited_seconds: float) -> None:
@@ -114,7 +118,7 @@ def _long_poll(path: str, seconds_left: float) -> Request:
     return Request("GET", path, query={"wait": f"{math.ceil(hold_seconds * 1000)}ms"}, hold_seconds=hold_seconds)
 
 
-def _collect(calls: Calls, job: Job, decoder: ResultDecoder) -> Any:
+def _collect(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
     if job.skipped or job.state != "succeeded":
         return None
     if job.signal is not None:
@@ -125,23 +129,20 @@ def _collect(calls: Calls, job: Job, decoder: ResultDecoder) -> Any:
     if job.parts is None:
         return decoder.decode(job.attempts[-1].result) if job.attempts else None
 
-    listing = Request("GET", "/v1/jobs", query={"parent": job.job_id})
-    children = (decode(Job, child) for child in calls.paginate(listing, "jobs"))
+    children = list_jobs(parent=job.job_id)
     if not job.parts.steps:
-        return [_collect(calls, child, decoder) for child in children]
+        return [_collect(list_jobs, child, decoder) for child in children]
     results = dict.fromkeys(step.name for step in job.parts.steps)
     for child in children:
         name = child.part or ""
-        results[name] = _collect(calls, child, decoder.for_step(name))
-    return results
+        results[name] = _collect(list_jobs, child, decoder.for_step(name))
+    return decoder.combine(results)
 
 
-def _failed_child(calls: Calls, job: Job) -> Job | None:
+def _failed_child(list_jobs: ListJobs, job: Job) -> Job | None:
     """Find a failed step or task, whose traceback explains why its workflow or array failed."""
     if job.parts is None or job.state != "failed":
         return None
-    listing = Request("GET", "/v1/jobs", query={"parent": job.job_id, "states": "failed"})
-    for item in calls.paginate(listing, "jobs"):
-        child = decode(Job, item)
-        return _failed_child(calls, child) or child
+    for child in list_jobs(parent=job.job_id, states=["failed"]):
+        return _failed_child(list_jobs, child) or child
     return None

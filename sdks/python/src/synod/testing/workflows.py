@@ -1,0 +1,377 @@
+"""Adds workflows and arrays to the jobs of a test client."""
+
+from __future__ import annotations
+
+import json
+from collections import Counter, deque
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
+from dataclasses import dataclass, field, replace
+from datetime import datetime, timezone
+from typing import Any, cast
+
+from synod._options import snapshot
+from synod._warnings import warn_once
+from synod.client._job_id import JobId
+from synod.errors import JobFailedError
+from synod.handlers import Handler
+from synod.models import (
+    CancelResult,
+    DeleteResult,
+    HasSpec,
+    Job,
+    JobSpec,
+    JobState,
+    ListOptions,
+    Parts,
+    PartState,
+    Step,
+    StepStatus,
+)
+from synod.testing import steps
+from synod.testing.jobs import InMemoryJobs, RunningAttempt, _checked_spec, needs_cluster
+
+_MAX_RESULT_CHARACTERS = 2 * 2**20
+"""How much a workflow keeps of the results that later steps get."""
+_MAX_REASON_CHARACTERS = 200
+_OPTIONS_OF_WHOLE_ARRAY = {"array", "on_failure", "delay", "run_at", "unique_key", "on_duplicate", "max_delay"}
+
+
+@dataclass
+class _Children:
+    """The progress of a workflow or an array. A child is known by its step's name or by its index."""
+
+    names: Sequence[str]
+    steps: Mapping[str, Step] = field(default_factory=dict)
+    needs: Mapping[str, Mapping[str, str]] = field(default_factory=dict)
+    items: Sequence[str] = ()
+    dependents: dict[str, list[str]] = field(default_factory=dict)
+    unfinished_needs: Counter[str] = field(default_factory=Counter)
+    due: deque[str] = field(default_factory=deque)
+    """The steps whose needs have all finished, and that are not decided yet."""
+    outcomes: dict[str, PartState] = field(default_factory=dict)
+    results: dict[str, str] = field(default_factory=dict)
+    kept_characters: int = 0
+    failed: int = 0
+    failure: str = ""
+
+
+class InMemoryWorkflows(InMemoryJobs):
+    """Runs workflows and arrays of handler jobs. A child job's id is `PARENT.NAME`.
+
+    A workflow or an array starts when it, or one of its children, is first waited for or looked at.
+    """
+
+    def __init__(self, handlers: Mapping[str, Handler[Any, Any]]) -> None:
+        super().__init__(handlers)
+        self._children: dict[str, _Children] = {}
+        self._ready: dict[str, deque[str]] = {}
+        """For each outermost parent, the ids of the jobs that call a handler, in the order in which they got ready."""
+        self._dates: dict[str, str] = {}
+
+    def submit(self, jobs: Iterable[JobSpec | HasSpec], key: str | None) -> list[JobId[Any]]:
+        jobs = [snapshot(job) for job in jobs]
+        for spec in map(_checked_spec, jobs):
+            if "workflow" in spec:
+                steps.check_workflow(spec)
+        return super().submit(jobs, key)
+
+    def submit_run(self, spec: JobSpec, schedule_id: str, date: str) -> str:
+        """Submits a job as a run of a schedule."""
+        with self._lock:
+            job_id = self._add(_checked_spec(spec))
+            self._update(job_id, schedule_id=schedule_id, nominal=datetime.now(timezone.utc))
+            self._dates[job_id] = date
+        return job_id
+
+    def get(self, job_id: str) -> Job:
+        with self._lock:
+            if "." in job_id:
+                self._begin(_root_of(job_id))
+            job = super().get(job_id)
+            return replace(job, parts=self._parts_of(job_id)) if job_id in self._children else job
+
+    def matching(self, options: ListOptions) -> list[Job]:
+        """As in a cluster, child jobs are listed only by their `parent`, and then in their order."""
+        parent, schedule = options.get("parent"), options.get("schedule")
+        others = cast(ListOptions, {**options, "parent": None, "schedule": None})
+        with self._lock:
+            if parent:
+                self._begin(_root_of(parent))
+            found = [job for job in super().matching(others) if job.parent == (parent or None)]
+            found = [self.get(job.job_id) for job in found if not schedule or job.schedule_id == schedule]
+        return found[::-1] if parent else found
+
+    def cancel(self, job_id: str, reason: str) -> CancelResult:
+        with self._lock:
+            job = self.get(job_id)
+            if job.parent is None and "delay" not in job.spec and "run_at" not in job.spec:
+                self._begin(job_id)
+            if job_id not in self._children or self._jobs[job_id].finished_at is not None:
+                return super().cancel(job_id, reason)
+            self._update(job_id, cancel_requested=True, cancel_reason=reason)
+            self._cancel_children(job_id, f"{job_id} was cancelled")
+        return CancelResult()
+
+    def delete(self, job_id: str) -> DeleteResult:
+        if self.get(job_id).parent is not None:
+            raise needs_cluster("deleting a child job")
+        return super().delete(job_id)
+
+    def to_finish(self, job_id: str) -> Iterator[str]:
+        """Yields the id of the job that gets the next attempt, until the job `job_id` has finished."""
+        root = _root_of(job_id)
+        while True:
+            with self._lock:
+                self._begin(root)
+                if root not in self._ready and self._jobs[root].finished_at is None:
+                    next_id = root
+                elif super().get(job_id).finished_at is None:
+                    next_id = self._next_ready(root)
+                else:
+                    return
+            yield next_id
+
+    def to_drain(self) -> Iterator[str]:
+        """Yields the ids of runnable jobs, oldest first, until none is left. Then raises the first failure."""
+        drained: list[str] = []
+        while ids := [job.job_id for job in self._jobs.copy().values() if self._is_drained(job)]:
+            yield from ids
+            drained += ids
+        for job_id in drained:
+            if job_id in self._jobs and self._jobs[job_id].state == "failed":
+                raise JobFailedError(self.get(job_id), self._failed_descendant(job_id))
+
+    def _is_drained(self, job: Job) -> bool:
+        if job.parent is not None or job.finished_at is not None:
+            return False
+        if job.job_id in self._ready:
+            return not any(_root_of(job_id) == job.job_id for job_id in self._running.copy())
+        obstacle = steps.find_obstacle(job.spec)
+        specs = [job.spec, *map(steps.job_of, steps.steps_of(job.spec))]
+        if obstacle and any("handler" in spec for spec in specs):
+            message = f"drain leaves job {job.job_id} unfinished: {needs_cluster(obstacle)}"
+            warn_once(message, message)
+        return job.state == "ready" and obstacle is None
+
+    def _failed_descendant(self, job_id: str) -> Job | None:
+        failed = self.matching({"parent": job_id, "states": ["failed"]})
+        return self._failed_descendant(failed[0].job_id) or failed[0] if failed else None
+
+    def _next_ready(self, root: str) -> str:
+        ready = self._ready[root]
+        while ready and self._jobs[ready[0]].finished_at is not None:
+            ready.popleft()
+        for job_id in ready:
+            if self._jobs[job_id].state == "ready":
+                return job_id
+        raise needs_cluster("waiting for one job in two places at once")
+
+    def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
+        with self._lock:
+            job = self.get(job_id)
+            if obstacle := steps.find_obstacle(job.spec):
+                raise needs_cluster(obstacle)
+            running = super()._start(job_id, write_log)
+            context = running.context
+            root = self._jobs[_root_of(job_id)]
+            if root.schedule_id:
+                context.schedule_id, context.nominal = root.schedule_id, root.nominal
+                context.date = self._dates[root.job_id]
+            while job.parent is not None and job.part is not None:
+                children = self._children[job.parent]
+                if children.steps:
+                    earlier = steps.steps_before(job.part, children.needs)
+                    results = children.results
+                    context.result_texts = {name: results[name] for name in earlier if name in results}
+                else:
+                    context.array_index, context.array_size = int(job.part), len(children.names)
+                    context.item = children.items[int(job.part)] if children.items else None
+                job = self._jobs[job.parent]
+            return running
+
+    def _begin(self, root: str) -> None:
+        """Starts a workflow or an array, if it is ready and can run here. Raises NotFoundError."""
+        job = super().get(root)
+        is_parent = "workflow" in job.spec or "array" in job.spec
+        if not is_parent or job.state != "ready" or steps.find_obstacle(job.spec):
+            return
+        self._ready[root] = deque()
+        if "workflow" in job.spec:
+            self._begin_workflow(job)
+        else:
+            self._begin_array(job, steps.array_of(job.spec).get("size", 0))
+
+    def _begin_workflow(self, job: Job) -> None:
+        by_name = {step["name"]: step for step in steps.steps_of(job.spec)}
+        children = _Children(list(by_name), by_name, steps.needs_of(list(by_name.values())))
+        self._children[job.job_id] = children
+        self._update(job.job_id, state="running")
+        for name, step in by_name.items():
+            self._add_child(job, name, _spec_of_step(job.spec, step), "waiting")
+            children.unfinished_needs[name] = len(children.needs[name])
+            for needed in children.needs[name]:
+                children.dependents.setdefault(needed, []).append(name)
+            if not children.needs[name]:
+                children.due.append(name)
+        self._advance(job.job_id)
+
+    def _begin_array(self, job: Job, size: int, items: Sequence[str] = ()) -> None:
+        children = _Children([str(index) for index in range(size)], items=items)
+        self._children[job.job_id] = children
+        self._update(job.job_id, state="running")
+        spec = cast(JobSpec, {name: value for name, value in job.spec.items() if name not in _OPTIONS_OF_WHOLE_ARRAY})
+        self._ready[_root_of(job.job_id)] += [self._add_child(job, name, spec, "ready") for name in children.names]
+        self._advance(job.job_id)
+
+    def _add_child(self, parent: Job, name: str, spec: JobSpec, state: JobState) -> str:
+        job_id = f"{parent.job_id}.{name}"
+        self._jobs[job_id] = Job(
+            job_id=job_id,
+            spec=spec,
+            state=state,
+            revision=1,
+            submitted_at=parent.submitted_at,
+            parent=parent.job_id,
+            part=name,
+        )
+        return job_id
+
+    def _decide_step(self, parent_id: str, name: str) -> None:
+        children = self._children[parent_id]
+        step, job = children.steps[name], self._jobs[f"{parent_id}.{name}"]
+        decision = steps.decide_by_needs(children.needs[name], children.outcomes) or self._items_of(parent_id, step)
+        if isinstance(decision, steps.NotRun):
+            self._update(job.job_id, cancel_reason=decision.reason, skipped=decision.state == "skipped" or None)
+            self._record_end(job.job_id, "failed" if decision.state == "failed" else "cancelled")
+        elif decision is not None:
+            self._begin_array(job, len(decision), decision)
+        elif "array" in job.spec:
+            self._begin_array(job, steps.array_of(job.spec).get("size", 0))
+        else:
+            self._update(job.job_id, state="ready")
+            self._ready[parent_id].append(job.job_id)
+
+    def _items_of(self, parent_id: str, step: Step) -> Sequence[str] | steps.NotRun | None:
+        if "for_each" not in step:
+            return step.get("items")
+        spec, children = self._jobs[parent_id].spec, self._children[parent_id]
+        defaults = {each["name"]: each["default"] for each in spec.get("params", ()) if "default" in each}
+        values = {**defaults, **spec.get("param_values", {})}
+        params = {} if "params" in children.steps else {"params": json.dumps(values)}
+        return steps.read_items(step["for_each"], params | children.results)
+
+    def _finish(self, job_id: str, state: JobState) -> None:
+        self._record_end(job_id, state)
+        if (parent_id := self._jobs[job_id].parent) is not None:
+            self._advance(parent_id)
+
+    def _record_end(self, job_id: str, state: JobState) -> None:
+        """Finishes a job, and notes its outcome in its parent."""
+        job = self._jobs[job_id]
+        if job.parent is not None and job.part is not None:
+            children = self._children[job.parent]
+            if state == "succeeded" and not self._keep_result(job, job.part, children):
+                state = "failed"
+            children.outcomes[job.part] = "skipped" if job.skipped else cast(PartState, state)
+            children.failed += state == "failed"
+            for name in children.dependents.get(job.part, ()):
+                children.unfinished_needs[name] -= 1
+                if children.unfinished_needs[name] == 0:
+                    children.due.append(name)
+        super()._finish(job_id, state)
+
+    def _keep_result(self, job: Job, name: str, children: _Children) -> bool:
+        """Stores a child's result for later steps. Returns False if the workflow has no room for it."""
+        if tasks := self._children.get(job.job_id):
+            result = f"[{','.join(tasks.results[index] or 'null' for index in tasks.names)}]"
+        else:
+            result = job.attempts[-1].result.decode()
+        if name in children.dependents:
+            if children.kept_characters + len(result) > _MAX_RESULT_CHARACTERS:
+                reason = (
+                    f"the results of its workflow would pass {_MAX_RESULT_CHARACTERS} characters: "
+                    "keep large data in a store, and pass its address"
+                )
+                self._update(job.job_id, cancel_reason=reason)
+                return False
+            children.kept_characters += len(result)
+        children.results[name] = result
+        return True
+
+    def _advance(self, job_id: str) -> None:
+        """Decides the steps that are due, and finishes the parent once all of its children have finished."""
+        children = self._children[job_id]
+        while children.due:
+            name = children.due.popleft()
+            if name not in children.outcomes:
+                self._decide_step(job_id, name)
+        max_failed = steps.array_of(self._jobs[job_id].spec).get("max_failed")
+        if max_failed and children.failed >= max_failed and not children.failure:
+            children.failure = f"{max_failed} failed, which is its maxFailed"
+            self._cancel_children(job_id, f"{job_id} has failed: {children.failure}")
+
+        job = self._jobs[job_id]
+        if job.finished_at is not None or len(children.outcomes) < len(children.names):
+            return
+        if not {"failed", "cancelled"} & set(children.outcomes.values()):
+            self._finish(job_id, "succeeded")
+        elif job.cancel_requested:
+            self._finish(job_id, "cancelled")
+        else:
+            children.failure = children.failure or self._failure_of(job_id)
+            self._finish(job_id, "failed")
+            self._submit_on_failure(job)
+
+    def _cancel_children(self, job_id: str, reason: str) -> None:
+        children = self._children[job_id]
+        for name in children.names:
+            if not children.steps.get(name, {}).get("always"):
+                self.cancel(f"{job_id}.{name}", reason)
+
+    def _failure_of(self, job_id: str) -> str:
+        children = self._children[job_id]
+        worst = "failed" if children.failed else "cancelled"
+        names = [name for name in children.names if children.outcomes[name] == worst]
+        if not children.steps:
+            return f"{len(names)} of {len(children.names)} {worst}"
+        reason = self._reason_of(f"{job_id}.{names[0]}")
+        return f"step {names[0]} {worst}: {reason}" if reason else f"step {names[0]} {worst}"
+
+    def _reason_of(self, job_id: str) -> str:
+        """Says why a finished child job didn't succeed."""
+        job = self._jobs[job_id]
+        if job.finished_at is None or job.state == "succeeded":
+            return ""
+        failure = self._children[job_id].failure if job_id in self._children else ""
+        message = job.attempts[-1].message if job.attempts else ""
+        return (job.cancel_reason or failure or message)[:_MAX_REASON_CHARACTERS]
+
+    def _parts_of(self, job_id: str) -> Parts:
+        children = self._children[job_id]
+        states = {
+            name: children.outcomes.get(name) or cast(PartState, self._jobs[f"{job_id}.{name}"].state)
+            for name in children.names
+        }
+        statuses = [
+            StepStatus(
+                name=name,
+                state=states[name],
+                needs=children.needs[name],
+                job_id=f"{job_id}.{name}",
+                reason=self._reason_of(f"{job_id}.{name}"),
+            )
+            for name in children.steps
+        ]
+        counts = cast("Mapping[str, Any]", Counter(states.values()))
+        return Parts(size=len(states), failure=children.failure, steps=statuses, **counts)
+
+
+def _root_of(job_id: str) -> str:
+    return job_id.partition(".")[0]
+
+
+def _spec_of_step(workflow: JobSpec, step: Step) -> JobSpec:
+    job = steps.job_of(step)
+    inherited = {name: workflow.get(name) for name in ("queue", "priority", "params", "param_values")}
+    labels = {**workflow.get("labels", {}), **job.get("labels", {})}
+    return _checked_spec(cast(JobSpec, {**inherited, **job, "labels": labels}))

@@ -1,0 +1,247 @@
+"""Each claim holds for a real cluster and for the test client."""
+
+import importlib
+from collections.abc import Iterator
+from datetime import date, timedelta
+from pathlib import Path
+from typing import Any
+
+import pytest
+
+import synod
+from synod.testing import AsyncTestClient, LocalCluster, TestClient
+
+with pytest.MonkeyPatch.context() as patch:
+    patch.syspath_prepend(Path(__file__).parent)
+    tasks = importlib.import_module("group_tasks")
+
+INVALID_DAY = 0
+
+
+@pytest.fixture(scope="module")
+def real_client(synod_cluster: LocalCluster) -> Iterator[synod.Client]:
+    with pytest.MonkeyPatch.context() as patch:
+        patch.syspath_prepend(Path(__file__).parent)
+        with synod_cluster.worker("group_tasks", args=["--concurrency", "8"]), synod_cluster.client() as client:
+            yield client
+
+
+@pytest.fixture(params=["cluster", "test client"])
+def client(request: pytest.FixtureRequest) -> synod.Client:
+    client: synod.Client = request.getfixturevalue("real_client") if request.param == "cluster" else TestClient(tasks)
+    return client
+
+
+def steps_of(job: synod.models.Job) -> dict[str, tuple[str, str]]:
+    assert job.parts is not None
+    return {step.name: (step.state, step.reason) for step in job.parts.steps}
+
+
+def test_a_group_returns_its_members_results_in_order_and_with_their_types(client: synod.Client) -> None:
+    members = [tasks.day.job(2), tasks.nothing.job(), tasks.day.job(1)]
+    assert client.run(synod.group(members)) == [date(1, 1, 2), None, date(1, 1, 1)]
+    assert client.run(synod.group(members, then=tasks.collect.job())) == ["0001-01-02", None, "0001-01-01"]
+
+
+def test_the_callback_of_a_large_group_gets_all_results_in_order(client: synod.Client) -> None:
+    # A step gets the results of only 100 indirect needs, which must not limit a group.
+    numbers = list(range(150, 0, -1))
+    assert client.run(synod.group(map(tasks.day.job, numbers), then=tasks.ordinals.job())) == numbers
+
+
+def test_a_group_may_be_empty(client: synod.Client) -> None:
+    assert client.run(synod.group([])) == []
+    assert client.run(synod.group([], then=tasks.echo.job("called"))) == "called"
+    assert client.run(synod.group([], then=tasks.collect.job())) == []
+
+
+def test_a_group_that_is_too_large_is_refused_with_its_size() -> None:
+    with pytest.raises(synod.InvalidArgumentError, match="are 10,000"):
+        synod.group([tasks.nothing.job()] * 10_000, then=tasks.nothing.job())
+
+
+def test_a_failed_member_cancels_the_callback_but_not_the_other_members(client: synod.Client) -> None:
+    members = [tasks.day.job(INVALID_DAY), tasks.day.job(1)]
+    job_id = client.submit(synod.group(members, then=tasks.collect.job(), on_failure=tasks.echo.job("alarm")))
+    with pytest.raises(synod.JobFailedError, match="step member-0 failed: ValueError") as raised:
+        client.result(job_id)
+    assert raised.value.error_type == "ValueError"
+    steps = steps_of(raised.value.job)
+    assert steps["member-1"] == ("succeeded", "")
+    assert steps["then"] == ("cancelled", "it needs member-0, which failed")
+    [alarm] = client.list(labels={"synod.failed-job": job_id})
+    assert client.result(alarm.job_id) == "alarm"
+
+
+def test_results_that_do_not_fit_into_the_workflow_fail_their_members(client: synod.Client) -> None:
+    flow = synod.group([tasks.echo.job("x" * 60_000)] * 35, then=tasks.nothing.job())
+    job = client.wait(client.submit(flow))
+    assert job.parts is not None
+    assert (job.parts.succeeded, job.parts.failed, job.parts.cancelled) == (34, 1, 1)
+    assert "keep large data in a store" in job.parts.failure
+
+
+def test_a_steps_needs_decide_whether_it_runs(client: synod.Client) -> None:
+    flow = (
+        synod.Workflow()
+        .step("good", tasks.nothing.job())
+        .step("bad", tasks.day.job(INVALID_DAY))
+        .step("alert", tasks.nothing.job(), needs={"bad": "failed"})
+        .step("no-alert", tasks.nothing.job(), needs={"good": "failed"})
+        .step("branch", tasks.nothing.job(), needs={"no-alert": "ran"})
+        .step("join", tasks.nothing.job(), needs=["no-alert"])
+        .step("blocked", tasks.nothing.job(), needs=["bad"])
+        .step("later", tasks.nothing.job(), needs=["blocked"])
+        .step("tidy", tasks.nothing.job(), needs={"later": "finished"})
+    )
+    job = client.wait(client.submit(flow))
+    steps = steps_of(job)
+    assert (job.state, steps.pop("bad")[0]) == ("failed", "failed")
+    assert steps == {
+        "good": ("succeeded", ""),
+        "alert": ("succeeded", ""),
+        "no-alert": ("skipped", "good did not fail"),
+        "branch": ("skipped", "no-alert was skipped"),
+        "join": ("succeeded", ""),
+        "blocked": ("cancelled", "it needs bad, which failed"),
+        "later": ("cancelled", "it needs blocked, which was cancelled"),
+        "tidy": ("succeeded", ""),
+    }
+
+
+def test_loops_and_arrays_get_their_items_and_earlier_results(client: synod.Client) -> None:
+    found = {"files": ["a", {"b": 1}], "none": []}
+    flow = (
+        synod.Workflow()
+        .step("find", tasks.echo.job(found))
+        .step("each", tasks.inputs.job(), for_each="find.files")
+        .step("empty", tasks.inputs.job(), for_each="find.none")
+        .step("last", tasks.inputs.job(), needs=["empty"])
+    )
+    job_id = client.submit(flow)
+    assert client.result(job_id.step("last")) == {"results": {"find": found, "empty": []}}
+    assert client.result(job_id)["each"] == [
+        {"results": {"find": found}, "item": "a", "index": 0, "size": 2},
+        {"results": {"find": found}, "item": '{"b":1}', "index": 1, "size": 2},
+    ]
+    assert client.run(tasks.inputs.job(array=2)) == [{"index": 0, "size": 2}, {"index": 1, "size": 2}]
+    with pytest.raises(synod.JobFailedError, match="2 of 2 failed"):
+        client.run(tasks.day.job(INVALID_DAY, array=2))
+
+
+def test_cancelling_a_workflow_runs_only_its_clean_up(client: synod.Client) -> None:
+    flow = (
+        synod.Workflow()
+        .step("work", tasks.nothing.job(delay=timedelta(days=1)))
+        .step("next", tasks.nothing.job(), needs={"work": "finished"})
+        .step("tidy", tasks.nothing.job(), needs=["work"], always=True)
+    )
+    job_id = client.submit(flow)
+    client.cancel(job_id)
+    job = client.wait(job_id)
+    assert job.state == "cancelled"
+    assert [state for state, _ in steps_of(job).values()] == ["cancelled", "cancelled", "succeeded"]
+
+
+@pytest.mark.parametrize(
+    "flow",
+    [
+        synod.Workflow(),
+        synod.Workflow().step("a", tasks.nothing.job(), needs=["typo"]),
+        synod.Workflow().step("a", tasks.nothing.job(), needs=["b"]).step("b", tasks.nothing.job(), needs=["a"]),
+        synod.group([synod.group([tasks.nothing.job()])]),
+        synod.group([tasks.nothing.job(on_failure=tasks.nothing.job())]),
+        synod.group([tasks.nothing.job()], retry={"max_attempts": 2}),
+    ],
+)
+def test_an_invalid_workflow_is_refused_at_submission(client: synod.Client, flow: synod.Workflow) -> None:
+    with pytest.raises(synod.InvalidArgumentError):
+        client.submit(flow)
+
+
+def test_progress_is_followed_or_read_as_it_is(client: synod.Client) -> None:
+    job_id = client.submit(tasks.day.job(7))
+    for follow in (True, False):
+        updates = client.progress(job_id, follow=follow)
+        assert [(update.fraction, update.text, update.attempt) for update in updates] == [(0.5, "day 7", 1)]
+    group_id = client.submit(synod.group([tasks.day.job(1), tasks.day.job(2)]))
+    assert {update.part: update.text for update in client.progress(group_id)} == {
+        "member-0": "day 1",
+        "member-1": "day 2",
+    }
+
+
+def test_a_schedule_is_recorded_and_can_be_triggered(client: synod.Client, name: str) -> None:
+    schedules = client.schedules
+    spec: Any = {"cron": "0 0 1 1 *", "time_zone": "UTC", "job": tasks.inputs.job()}
+    with pytest.raises(synod.InvalidArgumentError, match="default"):
+        schedules.set(name, params=[{"name": "region"}], **spec)
+    spec["params"] = [{"name": "region", "default": "us"}]
+    assert [schedules.set(name, paused=True, **spec).change for _ in range(2)] == ["created", "unchanged"]
+    stored = schedules.get(name)
+    assert stored.paused
+    assert stored.spec["timing"]["cron"]["expression"] == "0 0 1 1 *"
+    assert name in [schedule.schedule_id for schedule in schedules.list()]
+
+    with pytest.raises(synod.InvalidArgumentError, match="typo"):
+        schedules.trigger(name, params={"typo": "eu"})
+    fired = schedules.trigger(name, params={"region": "eu"}, date="2026-05-31")
+    assert client.result(fired.job_id) == {"params": {"region": "eu"}, "schedule": name, "date": "2026-05-31"}
+    assert [job.job_id for job in client.list(schedule=name)] == [fired.job_id]
+
+    with pytest.raises(synod.ConflictError):
+        schedules.delete(name, if_revision=stored.revision + 1000)
+    schedules.delete(name)
+    with pytest.raises(synod.NotFoundError):
+        schedules.get(name)
+
+
+def test_many_jobs_are_counted_and_cancelled(client: synod.Client, name: str) -> None:
+    job_ids = client.submit_many([tasks.nothing.job(queue=name, delay=timedelta(days=1))] * 3)
+    with pytest.raises(synod.InvalidArgumentError):
+        client.cancel_many()
+    assert client.cancel_many([], queue=name).job_ids == []
+    assert client.cancel_many(job_ids[:1]).job_ids == job_ids[:1]
+    assert sorted(client.cancel_many(queue=name, dry_run=True).job_ids) == job_ids[1:]
+    assert sorted(client.cancel_many(queue=name, reason="not needed").job_ids) == job_ids[1:]
+    assert client.get(job_ids[2]).cancel_reason == "not needed"
+    assert client.count(queue=name, group_by="state").groups == [synod.models.JobCount(key="cancelled", count=3)]
+
+
+def test_tasks_run_in_a_group_and_from_a_schedule_without_naming_their_module(synod_test_client: TestClient) -> None:
+    @synod.task(name="groups.count")
+    def count(text: str) -> int:
+        return len(text.split())
+
+    @synod.task(name="groups.report")
+    def report(title: str) -> str:
+        return f"{title}: {synod.current_context().group_results(count)}"
+
+    synod_test_client.schedules.set("hourly", every=timedelta(hours=1), job=count.job("one"))
+    assert synod_test_client.result(synod_test_client.schedules.trigger("hourly").job_id) == 1
+    job_id = synod.group((count.job(text) for text in ["a b", "c"]), then=report.job("Words")).delay()
+    assert synod_test_client.result(job_id) == "Words: [2, 1]"
+
+
+def test_the_test_client_runs_no_step_of_a_workflow_that_it_cannot_finish() -> None:
+    client = TestClient(tasks)
+    flow = synod.Workflow().step("a", tasks.echo.job(1)).step("b", tasks.nothing.job(), when="a > 0")
+    job_id = client.submit(flow)
+    with pytest.raises(NotImplementedError, match="`when`, as in the step 'b'"):
+        client.wait(job_id.step("a"))
+    with pytest.warns(synod.SynodWarning, match="needs a real cluster"):
+        client.drain()
+    assert client.get(job_id).state == "ready"
+
+
+@pytest.mark.anyio
+async def test_the_async_test_client_drains_groups_and_records_schedules() -> None:
+    client = AsyncTestClient(tasks)
+    job_id = await client.submit(synod.group([tasks.day.job(3)], then=tasks.ordinals.job()))
+    await client.schedules.set("broken", every=timedelta(hours=1), job=synod.group([tasks.day.job(INVALID_DAY)]))
+    assert [(await client.schedules.trigger("broken")).outcome for _ in range(2)] == ["fired", "skipped"]
+    with pytest.raises(synod.JobFailedError) as raised:
+        await client.drain()
+    assert raised.value.error_type == "ValueError"
+    assert [job.state async for job in client.list()] == ["failed", "succeeded"]
+    assert await client.result(job_id) == [3]
