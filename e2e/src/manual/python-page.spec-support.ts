@@ -43,12 +43,13 @@ export function followPythonPage(sourceName: string, createSource: () => Promise
           SYNOD_ADDRESS: address,
           SYNOD_TEST_COMMAND: `node ${JSON.stringify(join(ROOT, 'apps/cli/bin/synod.cjs'))}`,
         },
+        prelude: 'synod() { eval "$SYNOD_TEST_COMMAND" \'"$@"\'; }',
         placeholders: { SOURCE: await createSource() },
       });
-      await expect(run.follow(PAGE)).resolves.toBe(5);
+      await expect(run.follow(PAGE)).resolves.toBe(6);
 
       const mypy = ['-m', 'mypy', '--strict', '--no-color-output', '--python-executable', '.venv/bin/python'];
-      const { stdout } = spawnSync(PYTHON, [...mypy, 'app.py', 'flow.py', 'remote.py'], {
+      const { stdout } = spawnSync(PYTHON, [...mypy, 'app.py', 'flow.py', 'handlers.py', 'remote.py'], {
         cwd: directory,
         encoding: 'utf8',
       });

@@ -1,5 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { defineHandler } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { closedCluster } from '../harness/closed-cluster.js';
 import { Authority, until } from '../index.js';
@@ -16,6 +17,10 @@ import synod
 @synod.handler("write")
 def write() -> None:
     print("x" * ${OUTPUT_BYTES}, end="")
+
+@synod.task
+def greet(name: str, greeting: str = "hello") -> str:
+    return f"{greeting} {name}"
 `;
 
 const python = findPython();
@@ -44,7 +49,7 @@ const python = findPython();
     return (await closed.cluster.client.access.createToken({ role, name })).token;
   }
 
-  it('runs a job and uploads its output', async () => {
+  it('runs a job and uploads its output, and runs a task that TypeScript calls', async () => {
     const { client } = closed.cluster;
     await start('trusted', await createToken('worker', 'trusted')).worker.untilRegistered(client);
 
@@ -54,6 +59,9 @@ const python = findPython();
     let bytes = 0;
     for await (const chunk of client.logs(jobId)) bytes += chunk.data.length;
     expect(bytes).toBe(OUTPUT_BYTES);
+
+    const greet = defineHandler<{ name: string }, string>('tasks.greet');
+    expect(await client.run(greet.job({ name: 'ann' }))).toBe('hello ann');
   });
 
   it.each(['missing', 'reader'])('exits and says which token it needs (token: %s)', async (kind) => {

@@ -17,6 +17,7 @@ from synod.client import AsyncClient, Client
 from synod.models import JobSpec
 from synod.testing.cluster import LocalCluster
 from synod.testing.process import BackgroundProcess
+from synod.worker.options import parse_options
 
 COORDINATOR = Path(__file__).resolve().parents[4] / "dist/apps/coordinator/main.cjs"
 LATER: JobSpec = {"exec": {"command": "true"}, "delay": timedelta(hours=1)}
@@ -102,6 +103,16 @@ def test_a_missing_client_certificate_is_reported(tls_env: dict[str, str]) -> No
         Client(address, tls_ca=ca).get("j1")
     with pytest.raises(errors.UnauthenticatedError):
         asyncio.run(AsyncClient(address, tls_ca=ca).get("j1"))
+
+
+def test_a_workers_tls_flags_serve_its_default_client_in_any_directory(
+    tls_env: dict[str, str], tmp_path: Path, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    flags = [f"--tls-{name}={os.path.relpath(tls_env[f'SYNOD_TLS_{name.upper()}'])}" for name in ("ca", "cert", "key")]
+    arguments = parse_options(["worker", "tasks", "--address", tls_env["SYNOD_ADDRESS"], *flags], {}).client_arguments
+    monkeypatch.chdir(tmp_path)
+    with Client(**arguments) as client:
+        assert client.get(client.submit(LATER)).state == "waiting"
 
 
 def test_tokens_are_sent_with_calls_and_streams(monkeypatch: pytest.MonkeyPatch) -> None:

@@ -15,8 +15,13 @@ def resize(image_id: int, *, width: int = 200) -> str:
 
 
 @synod.task(queue="mail")
-async def send(address: str, data: dict[str, Any] | None = None) -> int:
+async def send(address: str) -> int:
     return len(address)
+
+
+@synod.task
+async def store(key: str, data: dict[str, Any]) -> None:
+    pass
 
 
 def test_mypy_knows_the_results(synod_test_client: TestClient) -> None:
@@ -46,6 +51,6 @@ async def test_mypy_refuses_the_wrong_arguments_that_fail_at_run_time(synod_test
     with pytest.raises(synod.InvalidArgumentError):
         resize.with_options(qeue="slow").delay(7)  # type: ignore[call-arg]
     with pytest.raises(synod.InvalidPayload):
-        send.delay(7, {})  # type: ignore[call-overload]
+        store.delay(7, {})  # type: ignore[call-overload]
     with pytest.raises(AttributeError):
         resize.apply_async((7,))  # type: ignore[attr-defined]
