@@ -86,7 +86,7 @@ export function attemptReportsFromWire(
 
 function readReport(wire: WireAttemptReport, prefix: string, violations: Violations): AttemptReport {
   const { jobId, attempt, fencingToken } = readRef(wire, prefix, violations);
-  return {
+  const report: AttemptReport = {
     jobId,
     attempt,
     fencingToken,
@@ -96,8 +96,9 @@ function readReport(wire: WireAttemptReport, prefix: string, violations: Violati
     // A malformed digest is left out, because refusing the report would lose the attempt's outcome.
     ...(isImageDigest(wire.imageDigest) ? { imageDigest: wire.imageDigest } : {}),
     ...(wire.causedByHost ? { causedByHost: true } : {}),
-    ...(wire.end?.retryAdvice ? { retryAdvice: readRetryAdvice(wire.end.retryAdvice) } : {}),
   };
+  const advice = wire.end?.retryAdvice;
+  return advice && report.end ? Object.assign(report, readRetryAdvice(advice, report.end)) : report;
 }
 
 function optionalTime(

@@ -1,20 +1,23 @@
-import type { RetryAdvice, RetryPolicy } from '@synod/jobs';
-import { DELAY_MAX_MS } from '@synod/wire';
+import type { AttemptEnd, AttemptReport, RetryPolicy } from '@synod/jobs';
+import { DELAY_MAX_MS, MESSAGE_MAX_CHARACTERS } from '@synod/wire';
 import type { WireRetryAdvice } from '@synod/wire';
 import { readRetryPolicy } from './retry-policy.js';
 import { Violations } from './violations.js';
 
+const INVALID_POLICY_NOTE = " (the handler's retry policy was ignored, because one of its values is out of range)";
+
 /**
  * Reads a worker's advice on a retry. Nothing in it is refused, because refusing the report would lose the attempt's
- * outcome: a delay that is too long is shortened, and an invalid policy is left out.
+ * outcome: a delay that is too long is shortened, and an invalid policy is left out, with a note in the message.
  */
-export function readRetryAdvice({ isFinal, isRequested, delayMs, defaultPolicy }: WireRetryAdvice): RetryAdvice {
-  return {
-    isFinal,
-    isRequested,
-    delayMs: delayMs === undefined ? undefined : Math.min(Number(delayMs), DELAY_MAX_MS),
-    defaultPolicy: defaultPolicy ? readDefaultPolicy(defaultPolicy) : undefined,
-  };
+export function readRetryAdvice(wire: WireRetryAdvice, end: AttemptEnd): Pick<AttemptReport, 'end' | 'retryAdvice'> {
+  const { isFinal, isRequested } = wire;
+  const delayMs = wire.delayMs === undefined ? undefined : Math.min(Number(wire.delayMs), DELAY_MAX_MS);
+  const defaultPolicy = wire.defaultPolicy ? readDefaultPolicy(wire.defaultPolicy) : undefined;
+  const retryAdvice = { isFinal, isRequested, delayMs, defaultPolicy };
+  if (!wire.defaultPolicy || defaultPolicy !== undefined) return { end, retryAdvice };
+  const message = end.message.slice(0, MESSAGE_MAX_CHARACTERS - INVALID_POLICY_NOTE.length) + INVALID_POLICY_NOTE;
+  return { end: { ...end, message }, retryAdvice };
 }
 
 function readDefaultPolicy(wire: NonNullable<WireRetryAdvice['defaultPolicy']>): RetryPolicy | undefined {

@@ -24,6 +24,8 @@ function context(payload: string | Uint8Array): HandlerContext {
     log: () => undefined,
     progress: () => undefined,
     snooze: jest.fn<never, [number]>(),
+    retry: jest.fn<never, []>(),
+    willRetry: () => false,
   };
 }
 

@@ -5,11 +5,10 @@ import os
 import socket
 import time
 from datetime import timedelta
-from pathlib import Path
 
 import synod
 
-SOON = timedelta(milliseconds=200)
+SOON = timedelta(milliseconds=500)
 FOREVER_SECONDS = 3_600
 
 
@@ -40,10 +39,7 @@ async def await_softly() -> str:
 
 @synod.handler("oversleep", retry_for=(OSError,))
 def oversleep() -> None:
-    try:
-        time.sleep(FOREVER_SECONDS)
-    finally:
-        Path("cleaned").touch()
+    time.sleep(FOREVER_SECONDS)
 
 
 @synod.handler("flaky", retry_for=(OSError,), retry={"max_attempts": 3, "initial": timedelta(0)})

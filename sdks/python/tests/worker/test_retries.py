@@ -1,9 +1,12 @@
 import shutil
+import time
 from datetime import timedelta
 from pathlib import Path
 
+import pytest
+
 import synod
-from synod.worker.child.interrupts import Interrupts
+from synod.worker.child.interrupts import Interrupts, install
 
 from . import slow_tasks
 from .harness import HANG_LIMIT, Harness
@@ -27,11 +30,22 @@ def test_a_soft_timeout_reaches_threads_and_tasks_in_a_shared_process(harness: H
     assert harness.run(slow_tasks.await_softly.job()) == "partial"
 
 
-def test_a_timeout_lets_finally_run_and_is_not_retried_under_retry_for(harness: Harness) -> None:
-    start(harness)
-    job = slow_tasks.oversleep.job(timeout=timedelta(seconds=1), kill_grace=timedelta(seconds=4), retry={})
-    assert harness.outcomes(harness.submit(job)) == ["timedOut"]
-    assert (harness.directory / "cleaned").exists()
+def test_a_timeout_interrupts_a_sleeping_handler_so_that_finally_runs() -> None:
+    cleaned = []
+
+    @synod.handler("sleepy")
+    def sleepy(_: None, context: synod.Context) -> None:
+        try:
+            context.request_cancel("timed_out")
+            time.sleep(HANG_LIMIT.total_seconds())
+        finally:
+            cleaned.append(True)
+
+    install()
+    context = synod.Context(job_id="j1")
+    with pytest.raises(synod.Cancelled):
+        Interrupts(context, grace_seconds=0.1).invoke(sleepy, None, context)
+    assert cleaned == [True]
 
 
 def test_a_handler_that_looks_for_its_cancellation_is_not_interrupted() -> None:
@@ -56,3 +70,5 @@ def test_retry_for_applies_to_jobs_by_name_and_makes_other_failures_final(harnes
     ]
     assert harness.outcomes(harness.submit(slow_tasks.flaky.job("other"))) == ["failed"]
     assert harness.outcomes(harness.submit(slow_tasks.flaky.job("crash"))) == ["failed"]
+    slow = slow_tasks.oversleep.job(timeout=timedelta(milliseconds=100), kill_grace=timedelta(seconds=1), retry={})
+    assert harness.outcomes(harness.submit(slow)) == ["timedOut"]

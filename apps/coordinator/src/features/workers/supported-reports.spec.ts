@@ -37,7 +37,7 @@ it.each([
 
 it.each([
   [RETRY_ADVICE_LEVEL, 2, { state: 'waiting', failedAttempts: 1 }],
-  [RETRY_ADVICE_LEVEL, 5_000, { state: 'failed' }],
+  [RETRY_ADVICE_LEVEL, 5_000, { state: 'failed', attempts: [{ end: { message: expect.stringContaining('range') } }] }],
   [RETRY_ADVICE_LEVEL - 1, 2, { state: 'failed', attempts: [{ end: { message: expect.stringContaining('level') } }] }],
 ])('at feature level %d, a request for one of %d tries is acknowledged', async (level, maxAttempts, expected) => {
   const coordinator = new TestCoordinator();
