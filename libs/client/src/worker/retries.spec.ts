@@ -51,7 +51,8 @@ describe('context.retry', () => {
 
   it('fails an atMostOnce job, and says why', async () => {
     const { attempts } = await finished(({ retry }) => retry(1, BUSY), { mode: 'atMostOnce' });
-    expect(attempts).toMatchObject([{ errorType: 'TypeError', message: expect.stringContaining('atMostOnce') }]);
+    expect(attempts).toMatchObject([{ errorType: 'TypeError' }]);
+    expect(attempts[0]?.message).toContain('atMostOnce');
   });
 
   it.each([NaN, 1_800_000_000_000, BUSY])('fails the attempt if its delay is %s', async (given) => {
@@ -83,5 +84,6 @@ it.each([BUSY, new Declined('no')])('below feature level 13, the message of %s a
   if (error === BUSY) retries.ask(500, error);
   const end: WireAttemptEndInput = { message: error.message };
   retries.advise(end, error);
-  expect(end).toEqual({ message: expect.stringContaining('feature level 13') });
+  expect(end.retryAdvice).toBeUndefined();
+  expect(end.message).toContain('feature level 13');
 });

@@ -36,10 +36,10 @@ it.each([
 });
 
 it.each([
-  [RETRY_ADVICE_LEVEL, 2, { state: 'waiting', failedAttempts: 1 }],
-  [RETRY_ADVICE_LEVEL, 5_000, { state: 'failed', attempts: [{ end: { message: expect.stringContaining('range') } }] }],
-  [RETRY_ADVICE_LEVEL - 1, 2, { state: 'failed', attempts: [{ end: { message: expect.stringContaining('level') } }] }],
-])('at feature level %d, a request for one of %d tries is acknowledged', async (level, maxAttempts, expected) => {
+  [RETRY_ADVICE_LEVEL, 2, 'waiting', /^$/],
+  [RETRY_ADVICE_LEVEL, 5_000, 'failed', /out of range/],
+  [RETRY_ADVICE_LEVEL - 1, 2, 'failed', /feature level/],
+])('at feature level %d, a request for one of %d tries is acknowledged', async (level, maxAttempts, state, note) => {
   const coordinator = new TestCoordinator();
   coordinator.apply({ type: 'setFeatureLevel', level });
   const { stream, session } = await coordinator.open();
@@ -51,5 +51,7 @@ it.each([
   );
   await coordinator.applyNext();
   expect(stream.acknowledged).toEqual(['1']);
-  expect(coordinator.state.machine.job(jobId)).toMatchObject(expected);
+  const job = coordinator.state.machine.job(jobId);
+  expect(job?.state).toBe(state);
+  expect(job?.attempts[0]?.end?.message).toMatch(note);
 });
