@@ -218,6 +218,11 @@ describe('import crontab', () => {
     expect(io.stderr.text).toContain('MAILTO: no mail server is set');
   });
 
+  it('says that RANDOM_DELAY has no effect, and names the option that replaces it', async () => {
+    await imported('web', '@daily a\nRANDOM_DELAY=45\n@daily b');
+    expect(io.stderr.text).toMatch(/from line 3 on, RANDOM_DELAY delays nothing.* --jitter 45m/);
+  });
+
   it('replaces an earlier import’s mail job with one working notification, which a line leaves when its MAILTO goes', async () => {
     await imported('web', '@daily a');
     const set = cluster.known.get('web.a');

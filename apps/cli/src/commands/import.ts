@@ -231,6 +231,13 @@ function notesOf(
       `line ${zoned.line} runs by the clock of ${zone}, as CRON_TZ says: cronie heeds that, Debian's cron does not`,
     );
   }
+  const delayed = crontab.entries.find(({ settings }) => Number(settings['RANDOM_DELAY']) > 0);
+  if (delayed !== undefined) {
+    const minutes = Number(delayed.settings['RANDOM_DELAY']);
+    notes.push(
+      `from line ${delayed.line} on, RANDOM_DELAY delays nothing; to spread the runs: synod schedule edit ID --jitter ${minutes}m`,
+    );
+  }
   if (problems.length > 0)
     notes.push(`keep the lines that can't be imported in the crontab: ${counted(problems.length, 'line', 'lines')}`);
   if (flags.dryRun === true) notes.push('nothing was changed: this was a dry run');
