@@ -6,6 +6,7 @@ from pathlib import Path
 import pytest
 
 from synod._warnings import forget_warnings
+from synod.hooks import registry
 
 REPOSITORY = Path(__file__).resolve().parents[3]
 
@@ -20,6 +21,13 @@ def anyio_backend() -> str:
 @pytest.fixture(autouse=True)
 def _forget_warnings() -> None:
     forget_warnings()
+
+
+@pytest.fixture
+def own_hooks(monkeypatch: pytest.MonkeyPatch) -> None:
+    """Starts the test without middleware or hooks, and removes those that it registers."""
+    for hooks in registry._LISTS:
+        monkeypatch.setattr(hooks, "entries", ())
 
 
 def pytest_addoption(parser: pytest.Parser) -> None:

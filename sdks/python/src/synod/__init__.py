@@ -23,6 +23,17 @@ from synod.errors import (
     WaitTimeoutError,
 )
 from synod.handlers import Handler, HandlerDefinition, HandlerJob, handler, remote_handler
+from synod.hooks import (
+    AttemptEvent,
+    MiddlewareError,
+    Submission,
+    middleware,
+    on_attempt,
+    on_process_start,
+    on_process_stop,
+    remove_hook,
+    submit_middleware,
+)
 from synod.serialization import InvalidPayload, InvalidResult
 from synod.tasks import ITEM, Task, TaskWithOptions, task
 
@@ -57,6 +68,7 @@ __all__ = [
     "ITEM",
     "AsyncClient",
     "AsyncStream",
+    "AttemptEvent",
     "CancelReason",
     "Cancelled",
     "Client",
@@ -72,6 +84,7 @@ __all__ = [
     "InvalidResult",
     "JobFailedError",
     "JobId",
+    "MiddlewareError",
     "NotFoundError",
     "OutOfRangeError",
     "PermissionDeniedError",
@@ -82,6 +95,7 @@ __all__ = [
     "Snoozed",
     "SoftTimeout",
     "Stream",
+    "Submission",
     "SynodError",
     "SynodWarning",
     "Task",
@@ -95,9 +109,15 @@ __all__ = [
     "default_client",
     "group",
     "handler",
+    "middleware",
     "models",
+    "on_attempt",
+    "on_process_start",
+    "on_process_stop",
     "remote_handler",
+    "remove_hook",
     "set_default_client",
+    "submit_middleware",
     "task",
     "wait_for_signal",
 ]

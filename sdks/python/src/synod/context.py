@@ -58,6 +58,8 @@ class Context:
     """A handler's second argument. Its methods may be called from any thread."""
 
     job_id: str
+    handler: str = ""
+    """The name of the handler or task."""
     attempt: int = 1
     """The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries."""
     failures: int | None = 0
@@ -111,6 +113,11 @@ class Context:
     def spec(self) -> JobSpec:
         """The job's spec, with its queue, labels and other options."""
         return self.load_spec() if self.load_spec else {}
+
+    @cached_property
+    def payload(self) -> Any:
+        """The payload as plain JSON values, for middleware. For a task, it is a dict of the arguments by name."""
+        return parse_result(self.payload_text)
 
     @cached_property
     def results(self) -> Mapping[str, Any]:

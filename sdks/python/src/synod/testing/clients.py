@@ -24,6 +24,7 @@ from synod.client._sync.calls import Calls
 from synod.client._sync.definitions import Definitions
 from synod.client._sync.queues import Queues
 from synod.handlers import Handler, find_handlers
+from synod.hooks.submissions import with_submit_middleware
 from synod.testing.jobs import RunningAttempt, needs_cluster
 from synod.testing.queries import cancel_jobs, count_jobs, progress_of
 from synod.testing.run import run_encoded, run_encoded_async
@@ -54,6 +55,7 @@ class TestClient(Client):
         self.queues = Queues(self._calls)
         self.definitions = Definitions(self._calls, self._submitter)
 
+    @with_submit_middleware
     def submit(
         self,
         job: TypedJob[Result] | Workflow | models.JobSpec,
@@ -63,6 +65,7 @@ class TestClient(Client):
     ) -> JobId[Result]:
         return self._jobs.submit([job], idempotency_key)[0]
 
+    @with_submit_middleware
     def submit_many(
         self,
         jobs: Iterable[TypedJob[Result] | Workflow | models.JobSpec],
@@ -146,6 +149,7 @@ class AsyncTestClient(AsyncClient):
         self.queues = AsyncQueues(self._calls)
         self.definitions = AsyncDefinitions(self._calls, self._submitter)
 
+    @with_submit_middleware
     async def submit(
         self,
         job: TypedJob[Result] | Workflow | models.JobSpec,
@@ -155,6 +159,7 @@ class AsyncTestClient(AsyncClient):
     ) -> JobId[Result]:
         return self._jobs.submit([job], idempotency_key)[0]
 
+    @with_submit_middleware
     async def submit_many(
         self,
         jobs: Iterable[TypedJob[Result] | Workflow | models.JobSpec],

@@ -34,6 +34,7 @@ from synod.models import (
 )
 from synod.serialization import parse_number
 from synod.tasks import tasks_in
+from synod.testing.events import notify_listeners
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
 from synod.worker.child import errors
@@ -176,7 +177,9 @@ class InMemoryJobs:
             )
         finally:
             output = "".join(f"{line}\n" for line in log).encode(errors="replace")
-            self._end(job_id, replace(record, stdout_tail=output, finished_at=_now()), is_retried=is_retried)
+            record = replace(record, stdout_tail=output, finished_at=_now())
+            record = self._end(job_id, record, is_retried=is_retried)
+            notify_listeners(running.context, record, is_retried=is_retried)
 
     def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
         with self._lock:
@@ -192,7 +195,8 @@ class InMemoryJobs:
             self._update(job_id, state="running")
             return RunningAttempt(self._handlers[call["handler"]], call.get("payload", b""), self._running[job_id])
 
-    def _end(self, job_id: str, attempt: Attempt, *, is_retried: bool) -> None:
+    def _end(self, job_id: str, attempt: Attempt, *, is_retried: bool) -> Attempt:
+        """Returns the attempt as it is recorded."""
         with self._lock:
             context = self._running.pop(job_id)
             job = self.get(job_id)
@@ -211,6 +215,7 @@ class InMemoryJobs:
             elif attempt.state == "failed" and not is_retried:
                 self._finish(job_id, "failed")
                 self._submit_on_failure(job)
+        return attempt
 
     def _submit_on_failure(self, job: Job) -> None:
         if "on_failure" in job.spec:

@@ -10,6 +10,8 @@ from typing import Any, TypeVar, overload
 from synod._current_context import running_in
 from synod.context import Cancelled, Context
 from synod.handlers import Handler, HandlerJob
+from synod.hooks.attempts import run_attempt
+from synod.hooks.bridge import Bridge, is_loop_running
 from synod.models import JobSpec
 from synod.tasks import Task
 from synod.testing.jobs import retry_rules_of
@@ -67,7 +69,7 @@ def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context) ->
     """Calls a handler with a JSON payload, and returns its result as JSON."""
     value = _invoke(handler, payload, context)
     if inspect.isawaitable(value):
-        if _is_loop_running():
+        if is_loop_running():
             if inspect.iscoroutine(value):
                 value.close()
             raise RuntimeError(
@@ -82,7 +84,7 @@ async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context:
     if handler.is_async:
         value = _invoke(handler, payload, context)
     else:
-        value = await asyncio.to_thread(_invoke, handler, payload, context)
+        value = await asyncio.to_thread(_invoke, handler, payload, context, asyncio.get_running_loop())
     if inspect.isawaitable(value):
         value = await _await_unless_cancelled(value, context)
     return handler.encode_result(value) or b""
@@ -90,15 +92,20 @@ async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context:
 
 def _first_context(handler: Handler[Any, Any], spec: JobSpec) -> Context:
     rules = retry_rules_of(handler, spec, failures=0)
-    return Context(job_id="test", is_last_try=rules.is_last_try, retry_rules=rules)
+    return Context(job_id="test", is_last_try=rules.is_last_try, retry_rules=rules, load_spec=lambda: spec)
 
 
-def _invoke(handler: Handler[Any, Any], payload: bytes, context: Context) -> Any:
+def _invoke(
+    handler: Handler[Any, Any], payload: bytes, context: Context, loop: asyncio.AbstractEventLoop | None = None
+) -> Any:
     # A test may pass a stand-in of its own, which need not accept new attributes.
     if isinstance(context, Context):
+        context.handler = handler.name
         context.payload_text = payload.decode(errors="replace")
     with running_in(context):
-        return handler.invoke(handler.decode_payload(payload), context)
+        return run_attempt(
+            handler, context, lambda: handler.invoke(handler.decode_payload(payload), context), lambda: Bridge(loop)
+        )
 
 
 async def _await_unless_cancelled(awaitable: Awaitable[Any], context: Context) -> Any:
@@ -114,11 +121,3 @@ async def _await_unless_cancelled(awaitable: Awaitable[Any], context: Context) -
         raise
     finally:
         unsubscribe()
-
-
-def _is_loop_running() -> bool:
-    try:
-        asyncio.get_running_loop()
-    except RuntimeError:
-        return False
-    return True

@@ -18,6 +18,7 @@ from pathlib import Path
 from synod.worker import messages, outcome, process_tree, shared_state
 from synod.worker.attempt import Attempt, StopCause
 from synod.worker.cluster.lease import Lease
+from synod.worker.events import Events, Recipient
 from synod.worker.generated import wire
 from synod.worker.outcome import ProcessExit
 from synod.worker.output_relay import OutputRelay
@@ -54,6 +55,7 @@ class ChildProcess:
         lease: Lease,
         limits: ProcessLimits,
         relay: OutputRelay,
+        events: Events,
         *,
         on_sources: Callable[[list[str]], None],
         on_ready: Callable[[messages.Ready], None],
@@ -92,6 +94,8 @@ class ChildProcess:
         self._last_key = 0
         self._received = bytearray()
         self._spawn(environment)
+        self._events = events
+        self._recipient = Recipient(self._stops.write, lambda: not self._is_ending)
         self._work.write(messages.encode(load))
 
     @property
@@ -219,6 +223,7 @@ class ChildProcess:
             resource.close()
         for attempt in (*self.attempts.values(), None):
             self._relay.end_lines_of(attempt)
+        self._events.remove_recipient(self._recipient, has_crashed=not was_asked and not self.retired.is_set())
         self._end_remaining(process_exit, was_asked)
         return process_exit
 
@@ -273,6 +278,8 @@ class ChildProcess:
                     self._on_wait(self.attempts[message.key], message)
                 case messages.Output():
                     self._log(self.attempts.get(message.key), message.data, message.is_stderr, message.key)
+                case messages.Notified():
+                    self._events.acknowledged(self._recipient)
                 case messages.Sources():
                     self._on_sources(message.roots)
                 case messages.LoadFailed():
@@ -290,6 +297,7 @@ class ChildProcess:
                     self._async_handlers = message.async_handlers
                     self._handlers_with_retry_for = message.handlers_with_retry_for
                     self._has_sync_handlers = len(message.async_handlers) < len(message.queue_by_handler)
+                    self._events.add_recipient(self._recipient, message.observed_outcomes)
                     self._on_ready(message)
 
     def _finished(self, finished: messages.Finished) -> None:

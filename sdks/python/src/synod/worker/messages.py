@@ -34,6 +34,8 @@ class Ready(NamedTuple):
     queue_by_handler: dict[str, str]
     async_handlers: set[str]
     pid: int
+    observed_outcomes: set[str]
+    """The outcomes of attempts for which the application has listeners."""
     handlers_with_retry_for: frozenset[str] = frozenset()
 
 
@@ -60,6 +62,17 @@ class Stop(NamedTuple):
 
     key: int
     reason: CancelReason
+
+
+class Notify(NamedTuple):
+    """An event for the application's listeners. It travels with `Stop`, and `Notified` answers it."""
+
+    fields: dict[str, Any]
+    """The arguments of `AttemptEvent`, with `duration_ms` for the duration."""
+
+
+class Notified(NamedTuple):
+    """The listeners of the oldest unanswered `Notify` have returned."""
 
 
 class Output(NamedTuple):
@@ -125,9 +138,39 @@ class Exit(NamedTuple):
     """How long daemon threads count as background work."""
 
 
-Message = Load | Sources | Ready | LoadFailed | Run | Stop | Output | Finished | Cleared | Retire | Waiting | Exit
+Message = (
+    Load
+    | Sources
+    | Ready
+    | LoadFailed
+    | Run
+    | Stop
+    | Output
+    | Finished
+    | Cleared
+    | Retire
+    | Waiting
+    | Exit
+    | Notify
+    | Notified
+)
 
-_TYPES = (Load, Sources, Ready, LoadFailed, Run, Stop, Output, Finished, Cleared, Retire, Waiting, Exit)
+_TYPES = (
+    Load,
+    Sources,
+    Ready,
+    LoadFailed,
+    Run,
+    Stop,
+    Output,
+    Finished,
+    Cleared,
+    Retire,
+    Waiting,
+    Exit,
+    Notify,
+    Notified,
+)
 _HEADER = struct.Struct("<BI")
 READ_BYTES = 64 * 1024
 

@@ -12,6 +12,7 @@ from synod.worker.attempt import Attempt, StopCause, fill_in_array_task
 from synod.worker.attempt_log import AttemptLog, RecentLogs
 from synod.worker.cluster.lease import Lease
 from synod.worker.cluster.outbox import Outbox
+from synod.worker.events import Events
 from synod.worker.generated import wire
 from synod.worker.pool import Pool
 from synod.worker.suspect_failures import SuspectFailures
@@ -23,10 +24,11 @@ _MAX_HANDOVERS = 3
 
 
 class Runner:
-    def __init__(self, pool: Pool, lease: Lease, outbox: Outbox, capacity: int) -> None:
+    def __init__(self, pool: Pool, lease: Lease, outbox: Outbox, events: Events, capacity: int) -> None:
         self._pool = pool
         self._lease = lease
         self._outbox = outbox
+        self._events = events
         self._capacity = capacity
         self._waiting: deque[Attempt] = deque()
         """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
@@ -200,7 +202,10 @@ class Runner:
         report = attempt.report(end)
         if attempt.started_at_ms is None and end.outcome == wire.ATTEMPT_STATE_LOST:
             report.end.error_type = "notStarted"
+        if attempt.stop_cause == "outdated":
+            end = outcome.of_stop("outdated")
         _log_end(attempt, end)
+        self._events.attempt_ended(attempt, end)
         if log := attempt.log:
             log.close()
             report.end.stdout_tail = log.stdout.tail()
@@ -212,8 +217,6 @@ class Runner:
 
 def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:
     number, job_id = attempt.assignment.attempt, attempt.assignment.job_id
-    if attempt.stop_cause == "outdated":
-        end = outcome.of_stop("outdated")
     if end.outcome == wire.ATTEMPT_STATE_LOST and attempt.started_at_ms is None:
         # Giving back a prefetched attempt is routine, and costs its job nothing.
         level = logging.INFO if attempt.assignment.prefetched else logging.WARNING

@@ -20,6 +20,7 @@ from synod.worker.cluster.log_pusher import LogPusher
 from synod.worker.cluster.outbox import Outbox
 from synod.worker.cluster.session import Session
 from synod.worker.errors import WorkerError
+from synod.worker.events import Events
 from synod.worker.generated import wire
 from synod.worker.options import WorkerOptions
 from synod.worker.output_relay import OutputRelay
@@ -40,6 +41,8 @@ _SWEEP_INTERVAL_SECONDS = 0.05
 # How long a drained worker tries to deliver its last reports: normally, and when it was told to hurry.
 _DELIVERY_TIMEOUT_SECONDS = 60
 _HURRIED_DELIVERY_TIMEOUT_SECONDS = 3
+# How long it then waits for the listeners of the last events, for which a process may first have to start.
+_LISTENER_TIMEOUT_SECONDS = 30
 
 
 class _Urgency(enum.IntEnum):
@@ -65,7 +68,8 @@ class Supervisor:
         """With `--reload`, whether the worker has no usable code and waits for the next change."""
         self._shown_load_error: str | None = None
         self._pool = Pool(self._load_failed if options.reload else None)
-        self._runner = Runner(self._pool, self._lease, self._outbox, options.capacity)
+        self._events = Events()
+        self._runner = Runner(self._pool, self._lease, self._outbox, self._events, options.capacity)
         connector = Connector(options)
         self._session = Session(connector, self._outbox, self)
         self._log_pusher = LogPusher(connector)
@@ -102,9 +106,11 @@ class Supervisor:
                 self._run_pool(), self._run_session(), self._heartbeats.run(), self._sweep(), self._drain(), *watching
             )
         finally:
-            self._is_closing = True
             self._runner.give_back_waiting("the worker stopped")
+            await self._deliver_last_events()
+            self._is_closing = True
             await self._pool.close()
+            self._events.log_missed()
             # One more Ctrl-C during the exit would only print a traceback.
             signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
             for number in STOP_SIGNALS:
@@ -166,6 +172,14 @@ class Supervisor:
     def session_closed(self) -> None:
         self._log_pusher.cancel_all()
 
+    async def _deliver_last_events(self) -> None:
+        """Another signal ends the wait. Attempts that still run have no heartbeats, so they can't wait either."""
+        urgency = self._urgency
+        if urgency == _Urgency.KILL or self._has_lost_pool or self._is_broken or any(self._runner.attempts()):
+            return
+        deadline = time.monotonic() + _LISTENER_TIMEOUT_SECONDS
+        await self._events.wait_until_delivered(lambda: self._urgency != urgency or time.monotonic() >= deadline)
+
     async def _run_pool(self) -> None:
         try:
             await self._pool.run(self._options.processes, self._spawn)
@@ -191,6 +205,7 @@ class Supervisor:
             self._lease,
             self._limits,
             OutputRelay(self._output),
+            self._events,
             on_sources=self._watcher.watch,
             on_ready=self._child_ready,
             on_wait=self._waiting_handlers.record,

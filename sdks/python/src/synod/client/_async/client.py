@@ -28,6 +28,7 @@ from synod.client._request import Request, bulk_action, key_or_random, path_of, 
 from synod.client._settings import header_value, resolve_settings
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
+from synod.hooks.submissions import with_submit_middleware
 
 Result = TypeVar("Result", default=Any)
 
@@ -100,6 +101,7 @@ class AsyncClient:
         """Close this process's connections. Later calls raise `ClientClosedError`. Jobs are not affected."""
         await self._calls.pool.aclose()
 
+    @with_submit_middleware
     async def submit(
         self,
         job: TypedJob[Result] | Workflow | models.JobSpec,
@@ -125,6 +127,7 @@ class AsyncClient:
             decoder=ResultDecoder.for_job(job),
         )
 
+    @with_submit_middleware
     async def submit_many(
         self,
         jobs: Iterable[TypedJob[Result] | Workflow | models.JobSpec],

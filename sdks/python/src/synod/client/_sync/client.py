@@ -31,6 +31,7 @@ from synod.client._request import Request, bulk_action, key_or_random, path_of, 
 from synod.client._settings import header_value, resolve_settings
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
+from synod.hooks.submissions import with_submit_middleware
 
 Result = TypeVar("Result", default=Any)
 
@@ -103,6 +104,7 @@ class Client:
         """Close this process's connections. Later calls raise `ClientClosedError`. Jobs are not affected."""
         self._calls.pool.close()
 
+    @with_submit_middleware
     def submit(
         self,
         job: TypedJob[Result] | Workflow | models.JobSpec,
@@ -128,6 +130,7 @@ class Client:
             decoder=ResultDecoder.for_job(job),
         )
 
+    @with_submit_middleware
     def submit_many(
         self,
         jobs: Iterable[TypedJob[Result] | Workflow | models.JobSpec],

@@ -8,10 +8,12 @@ from typing import Any
 
 from synod._default_client import connect_as_worker
 from synod.handlers import Handler
+from synod.hooks.events import observed_outcomes
 from synod.tasks import import_handlers
 from synod.worker import messages, process_tree
 from synod.worker.child import errors, hooks, interrupts, sources
 from synod.worker.child.executor import Executor
+from synod.worker.child.lifecycle import run_start_hooks
 from synod.worker.child.link import Link
 from synod.worker.child.output import Output
 from synod.worker.child.signals import StopSignals
@@ -48,8 +50,9 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     if load.reload:
         sources.distrust_fresh_bytecode()
     handlers = _import_handlers(load, link)
-    tracker.modules_loaded()
     output.capture_logging(load.log_level)
+    _start_process(tracker, link)
+    tracker.modules_loaded()
     output.flush()
     executor = Executor(handlers, link, output, shared, tracker, signals)
     # Names may be members of a string enum, and messages take only plain strings.
@@ -57,7 +60,15 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
         str.__str__(name): str.__str__(handler.options.get("queue") or "default") for name, handler in handlers.items()
     }
     with_retry_for = frozenset(name for name in queues if handlers[name].retry_for is not None)
-    link.send(messages.Ready(queues, {name for name in queues if handlers[name].is_async}, os.getpid(), with_retry_for))
+    link.send(
+        messages.Ready(
+            queues,
+            {name for name in queues if handlers[name].is_async},
+            os.getpid(),
+            observed_outcomes(),
+            with_retry_for,
+        )
+    )
     executor.serve(load.concurrency, stops)
 
 
@@ -76,6 +87,14 @@ def _import_handlers(load: messages.Load, link: Link) -> dict[str, Handler[Any, 
         if isinstance(error, ModuleNotFoundError) and any(f"{name}.".startswith(f"{error.name}.") for name in modules):
             message += f"\nStart the worker in the directory that contains it (not {os.getcwd()}), or set PYTHONPATH."
         link.send(messages.LoadFailed(message))
+        sys.exit(1)
+
+
+def _start_process(tracker: Tracker, link: Link) -> None:
+    try:
+        run_start_hooks(tracker)
+    except Exception as error:
+        link.send(messages.LoadFailed(f"A hook of on_process_start has failed.\n{errors.traceback_of(error)}"))
         sys.exit(1)
 
 

@@ -74,6 +74,14 @@ def _related_to(error: BaseException, seen: set[int]) -> Iterator[tuple[str, Bas
 def _user_frames(frames: TracebackType | None) -> TracebackType | None:
     while frames and str(frames.tb_frame.f_globals.get("__package__")).partition(".")[0] in _INTERNAL_PACKAGES:
         frames = frames.tb_next
+    # The calls between one middleware and the next would fill the end of the log, which the job's record keeps.
+    kept = []
+    while frames:
+        if frames.tb_frame.f_globals.get("__package__") != "synod.hooks":
+            kept.append(frames)
+        frames = frames.tb_next
+    for entry in reversed(kept):
+        frames = TracebackType(frames, entry.tb_frame, entry.tb_lasti, entry.tb_lineno or 0)
     return frames
 
 

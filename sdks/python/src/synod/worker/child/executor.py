@@ -22,16 +22,20 @@ from synod._retries import JobTries, Retry, RetryRules
 from synod._wrappers import layers_of
 from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
 from synod.handlers import Handler
+from synod.hooks import registry
+from synod.hooks.attempts import needs_no_thread, run_attempt
+from synod.hooks.bridge import Bridge
 from synod.worker.child import errors, event_loop
 from synod.worker.child.interrupts import Interrupts
 from synod.worker.child.leftovers import Leftovers
+from synod.worker.child.lifecycle import Listeners, run_stop_hooks
 from synod.worker.child.link import Link
 from synod.worker.child.output import Output, current_key
 from synod.worker.child.process_state import ProcessState
 from synod.worker.child.retry_advice import with_retry_advice
 from synod.worker.child.signals import StopSignals
 from synod.worker.child.work import Tracker, Work
-from synod.worker.messages import Exit, Finished, Message, Retire, Run, Stop, Waiting
+from synod.worker.messages import Exit, Finished, Message, Notify, Retire, Run, Stop, Waiting
 from synod.worker.shared_state import SharedState
 
 if TYPE_CHECKING:
@@ -68,7 +72,10 @@ class Executor:
         self._tracker = tracker
         self._signals = signals
         self._loop = tracker.loop
-        layers = (layer for handler in handlers.values() for layer in layers_of(handler.function))
+        self._listeners = Listeners(link)
+        middleware = [*registry.around_attempts.hooks(), *registry.around_attempts.hooks(around_async=True)]
+        functions = [handler.function for handler in handlers.values()] + [hook.function for hook in middleware]
+        layers = (layer for function in functions for layer in layers_of(function))
         self._process_state = ProcessState(self._loop, {it.__code__ for it in layers if hasattr(it, "__code__")})
         self._may_change_while_idle = False
         """Whether attempts have left threads or garbage behind, which can change the process between two jobs."""
@@ -89,6 +96,8 @@ class Executor:
         last_message = self._serve_in_parallel(concurrency) if self._is_shared else self._serve_in_main_thread()
         if isinstance(last_message, Exit) and last_message.after_background_work:
             self._await_background_work(last_message.daemon_seconds)
+        self._listeners.close()
+        run_stop_hooks(self._loop)
         if self._tracker.active():
             # A normal exit would wait for the threads that an abandoned attempt has left. The `atexit` functions still
             # run, because an error tracker may have started one of those threads to report the attempt's failure.
@@ -153,7 +162,10 @@ class Executor:
             event_loop.run_until_done(self._loop, self._loop.create_task(coroutine))
 
     def _receive_stops(self, stops: Link) -> None:
-        while isinstance(stop := stops.receive(), Stop):
+        while isinstance(stop := stops.receive(), Stop | Notify):
+            if isinstance(stop, Notify):
+                self._listeners.add(stop)
+                continue
             with self._lock:
                 context = self._contexts.get(stop.key)
                 if stop.key > self._shared.started_key:
@@ -174,7 +186,7 @@ class Executor:
             self._link.send(Waiting(key, seconds, job_id, sorted(handlers)))
 
     def _is_async(self, run: Run) -> bool:
-        return run.handler in self._handlers and self._handlers[run.handler].is_async
+        return run.handler in self._handlers and needs_no_thread(self._handlers[run.handler])
 
     def _accept(self, run: Run) -> _Call:
         if time.monotonic() >= self._shared.deadline:
@@ -185,6 +197,7 @@ class Executor:
         rules = RetryRules.of_handler(self._handlers.get(run.handler), JobTries(*run.tries))
         context = Context(
             **run.context,
+            handler=run.handler,
             is_last_try=rules.is_last_try,
             retry_rules=rules,
             nominal=None if nominal_ms is None else datetime.fromtimestamp(nominal_ms / 1000, timezone.utc),
@@ -241,8 +254,15 @@ class Executor:
         handler = self._handlers.get(run.handler)
         if handler is None:
             raise LookupError(f"the worker's modules no longer have the handler {run.handler}: restart the worker")
-        payload = handler.decode_payload(run.payload, secret=run.secret_payload)
-        return Interrupts(context, run.grace_seconds).invoke(handler, payload, context)
+
+        def invoke() -> Any:
+            payload = handler.decode_payload(run.payload, secret=run.secret_payload)
+            return Interrupts(context, run.grace_seconds).invoke(handler, payload, context)
+
+        return run_attempt(handler, context, invoke, self._create_bridge)
+
+    def _create_bridge(self) -> Bridge:
+        return Bridge(self._loop, None if self._is_shared else partial(event_loop.run_until_done, self._loop))
 
     def _encode(self, run: Run, value: object) -> bytes | None:
         return self._handlers[run.handler].encode_result(value)

@@ -16,6 +16,7 @@ from multiprocessing.process import BaseProcess
 from types import ModuleType
 from typing import Any
 
+from synod.hooks.attempts import is_in_middleware
 from synod.worker.child.work import Tracker, Work, acting_for
 from synod.worker.shared_state import SharedState
 
@@ -53,7 +54,9 @@ def _track_threads(tracker: Tracker) -> None:
 
     def start(original: Function, thread: threading.Thread) -> None:
         work = tracker.current()
-        if work is not None and not getattr(starting_pool, "is_set", False):
+        # Error trackers and exporters start such a thread on first use, and it serves all later attempts.
+        is_service = thread.daemon and is_in_middleware.get()
+        if work is not None and not is_service and not getattr(starting_pool, "is_set", False):
             tracker.claim(thread, work)
         original(thread)
 

@@ -14,6 +14,9 @@ from synod.worker.child.link import Link
 current_key: ContextVar[int | None] = ContextVar("synod_attempt", default=None)
 """The attempt that the current thread or task runs."""
 
+NO_ATTEMPT = 0
+"""The key of code whose output must not reach the log of an attempt that happens to be running."""
+
 _STDOUT_FD = 1
 _STDERR_FD = 2
 
@@ -45,7 +48,7 @@ class Output:
     def write(self, key: int | None, data: bytes, fd: int) -> None:
         for start in range(0, len(data), messages.READ_BYTES):
             chunk = data[start : start + messages.READ_BYTES]
-            if self._is_shared and key is not None and not self._link.is_inherited:
+            if (key == NO_ATTEMPT or (self._is_shared and key is not None)) and not self._link.is_inherited:
                 self._link.send(messages.Output(key, chunk, fd == _STDERR_FD))
                 continue
             while chunk:
@@ -59,7 +62,7 @@ class Output:
 
     def _open(self, fd: int) -> io.TextIOWrapper:
         # A buffer would mix the output of attempts that share the process.
-        binary = _AttemptWriter(self, fd) if self._is_shared else _LastingBuffer(io.FileIO(fd, "w", closefd=False))
+        binary = _AttemptWriter(self, fd) if self._is_shared else _LastingBuffer(self, fd)
         return _LastingStream(binary, "utf-8", "backslashreplace", line_buffering=True, write_through=True)
 
 
@@ -78,6 +81,17 @@ class _LastingStream(io.TextIOWrapper):
 
 
 class _LastingBuffer(io.BufferedWriter):
+    def __init__(self, output: Output, fd: int) -> None:
+        super().__init__(io.FileIO(fd, "w", closefd=False))
+        self._output = output
+
+    def write(self, buffer: Any, /) -> int:
+        if current_key.get() != NO_ATTEMPT:
+            return super().write(buffer)
+        data = bytes(buffer)
+        self._output.write(NO_ATTEMPT, data, self.fileno())
+        return len(data)
+
     def close(self) -> None:
         self.flush()
 

@@ -1,0 +1,105 @@
+"""Runs an attempt inside the registered middleware, for the worker and for the test helpers."""
+
+from __future__ import annotations
+
+import asyncio
+import inspect
+from collections.abc import Callable, Iterator
+from contextlib import contextmanager
+from contextvars import ContextVar
+from typing import TYPE_CHECKING, Any
+
+from synod.context import Cancelled, Context
+from synod.hooks.bridge import Bridge, is_loop_running
+from synod.hooks.chain import Chain
+from synod.hooks.registry import Hook, around_attempts
+
+if TYPE_CHECKING:
+    from synod.handlers import Handler
+
+is_in_middleware: ContextVar[bool] = ContextVar("synod_is_in_middleware", default=False)
+"""Whether the running code belongs to an attempt's middleware, and not to its handler."""
+
+
+def needs_no_thread(handler: Handler[Any, Any]) -> bool:
+    """Whether a handler and all of its middleware run on an event loop."""
+    return handler.is_async and all(entry.for_async.is_async for entry in around_attempts.entries)
+
+
+def run_attempt(
+    handler: Handler[Any, Any], context: Context, invoke: Callable[[], Any], create_bridge: Callable[[], Bridge]
+) -> Any:
+    """Calls `invoke`, which decodes the payload and invokes the handler, inside the middleware.
+
+    Like `Handler.invoke`, it may return an awaitable, and it always does for an async handler on an event loop.
+    """
+    if not around_attempts.entries:
+        return invoke()
+    attempt = _Attempt(handler, context, invoke)
+    return attempt.run_async() if handler.is_async and is_loop_running() else attempt.run(create_bridge())
+
+
+class _Attempt:
+    def __init__(self, handler: Handler[Any, Any], context: Context, invoke: Callable[[], Any]) -> None:
+        self._handler = handler
+        self._context = context
+        self._invoke = invoke
+        self._layers = around_attempts.hooks(around_async=handler.is_async)
+        self._handler_error: BaseException | None = None
+
+    def run(self, bridge: Bridge) -> Any:
+        call = self._call_async if self._handler.is_async else lambda: self._call(bridge)
+        unsubscribe = self._context.on_cancel(bridge.cancel)
+        try:
+            with self._in_middleware():
+                return Chain(self._layers, self._context, Hook(call, self._handler.is_async)).run(bridge)
+        except asyncio.CancelledError:
+            if self._context.cancelled:
+                raise Cancelled(self._context.cancel_reason) from None
+            raise
+        finally:
+            unsubscribe()
+
+    async def run_async(self) -> Any:
+        with self._in_middleware():
+            return await Chain(self._layers, self._context, Hook(self._call_async, is_async=True)).run_async()
+
+    def _call(self, bridge: Bridge) -> Any:
+        with self._in_handler():
+            value = self._invoke()
+            # A lambda or a decorator may have hidden an `async def`.
+            return self._checked(bridge.wait_for(lambda: value) if inspect.isawaitable(value) else value)
+
+    async def _call_async(self) -> Any:
+        with self._in_handler():
+            return self._checked(await self._invoke())
+
+    def _checked(self, value: Any) -> Any:
+        """Lets middleware see an invalid result. It is encoded again at the end, since middleware may change it."""
+        if not isinstance(value, Iterator):
+            self._handler.encode_result(value)
+        return value
+
+    @contextmanager
+    def _in_middleware(self) -> Iterator[None]:
+        token = is_in_middleware.set(True)
+        try:
+            yield
+        finally:
+            is_in_middleware.reset(token)
+        # Middleware may handle an error, but a handler that was stopped or has snoozed has not done its work.
+        error = self._handler_error
+        if error is not None and (self._context.cancelled or not isinstance(error, Exception | asyncio.CancelledError)):
+            raise error
+
+    @contextmanager
+    def _in_handler(self) -> Iterator[None]:
+        token = is_in_middleware.set(False)
+        try:
+            self._context.raise_if_cancelled()
+            yield
+        except BaseException as error:
+            self._handler_error = error
+            raise
+        finally:
+            is_in_middleware.reset(token)

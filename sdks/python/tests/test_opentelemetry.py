@@ -1,0 +1,67 @@
+import json
+from collections.abc import Iterator
+from datetime import timedelta
+
+import pytest
+from opentelemetry import baggage, context, trace
+from opentelemetry.sdk.trace import TracerProvider
+from opentelemetry.sdk.trace.export import SimpleSpanProcessor
+from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanExporter
+
+import synod
+import synod.opentelemetry
+from synod.client._encode import encode
+from synod.testing import TestClient
+
+
+@pytest.fixture
+def spans(own_hooks: None) -> Iterator[InMemorySpanExporter]:
+    exporter, provider = InMemorySpanExporter(), TracerProvider(shutdown_on_exit=False)
+    provider.add_span_processor(SimpleSpanProcessor(exporter))
+    synod.opentelemetry.instrument(provider)
+    yield exporter
+    synod.opentelemetry.uninstrument()
+
+
+@synod.handler("traced")
+async def traced(how: str, attempt: synod.Context) -> str:
+    if how == "snooze" and attempt.attempt == 1:
+        attempt.snooze(timedelta(hours=1))
+    if how == "raise":
+        raise KeyError(how)
+    return str(baggage.get_baggage("tenant"))
+
+
+def test_a_failure_is_an_error_and_a_snooze_is_not(spans: InMemorySpanExporter) -> None:
+    client = TestClient(traced)
+    for how in ["snooze", "raise"]:
+        client.wait(client.submit(traced.job(how)))
+    attempts = [span for span in spans.get_finished_spans() if span.kind == trace.SpanKind.CONSUMER]
+    assert [span.status.is_ok for span in attempts] == [True, True, False]
+
+
+def test_baggage_reaches_the_handler_without_the_entries_that_do_not_fit(spans: InMemorySpanExporter) -> None:
+    client = TestClient(traced)
+    token = context.attach(baggage.set_baggage("tenant", "a", baggage.set_baggage("long", "x" * 300)))
+    try:
+        job_id = client.submit(traced.job(""))
+    finally:
+        context.detach(token)
+    assert client.get(job_id).spec["labels"]["baggage"] == "tenant=a"
+    assert client.result(job_id) == "a"
+
+
+def test_a_job_keeps_its_own_trace_and_a_full_job_gets_none(spans: InMemorySpanExporter) -> None:
+    client = TestClient(traced)
+    own = {"traceparent": f"00-{'a' * 32}-{'b' * 16}-01"}
+    full = {f"label-{index}": "" for index in range(64)}
+    flow = synod.Workflow().step("full", traced.job("", labels=full))
+    job_ids = client.submit_many([traced.job("", labels=own), traced.job("", labels=full), flow])
+    assert [client.get(job_id).spec.get("labels", {}) for job_id in job_ids] == [own, full, {}]
+
+
+def test_optional_labels_do_not_push_a_batch_over_the_size_of_a_request() -> None:
+    submission = synod.Submission([{"exec": {"command": "x" * 4000}} for _ in range(1000)])
+    submission.add_optional_labels({"small": "x", "large": "x" * 256})
+    assert submission.jobs[0]["labels"] == {"small": "x"}
+    assert len(json.dumps([encode("JobSpec", job) for job in submission.jobs])) < 4 * 1024 * 1024
