@@ -35,6 +35,11 @@ def lines(harness: Harness, name: str) -> list[str]:
     return file.read_text().splitlines() if file.exists() else []
 
 
+def events_of(harness: Harness, job_id: str) -> list[str]:
+    """An event is repeated if its process dies just after the listener has returned."""
+    return list(dict.fromkeys(lines(harness, f"events-{job_id}")))
+
+
 def copy_examples(harness: Harness) -> None:
     for name, code in re.findall(r"```python file=(\S+)\n(.*?)```", MANUAL.read_text(), re.DOTALL):
         (harness.directory / name).write_text(code)
@@ -76,14 +81,14 @@ def test_listeners_learn_of_attempts_whose_process_is_gone(harness: Harness, cap
         job_id = harness.submit(options)
         expected[job_id] = events
         # The listener's crash must not hit a later job.
-        until(lambda: all(lines(harness, f"events-{it}") == wanted for it, wanted in expected.items()))
+        until(lambda: all(events_of(harness, it) == wanted for it, wanted in expected.items()))
 
     # The only process is killed while the worker stops, so another has to start for the event.
     job_id = harness.submit_and_await_start(tasks.hold.job("stubborn", kill_grace=timedelta(milliseconds=1)))
     worker.send_signal(signal.SIGTERM)
     worker.send_signal(signal.SIGINT)
     assert exit_status(worker) == 0
-    assert lines(harness, f"events-{job_id}") == ["lost"]
+    assert events_of(harness, job_id) == ["lost"]
     assert lines(harness, "lifecycle") == ["start"] * 4 + ["stop"]
     assert "the listener speaks" in capfd.readouterr().out.splitlines()
 
@@ -192,6 +197,7 @@ def test_the_manuals_recipe_gives_sentry_one_event_for_each_failure(
     assert harness.run(tasks.pid.job()) == pid, "Sentry's thread is no leftover of the failed attempt"
     crashed = finish(job("def", "crash"))
     timed_out = finish(job("async", "wait", timeout=timedelta(milliseconds=50)))
+    until(lambda: timed_out in [event["tags"]["job_id"] for event in sentry_events])
     worker.terminate()
     assert exit_status(worker) == 0
 
