@@ -98,12 +98,14 @@ class HookList:
 
 def _is_same(first: object, second: object) -> bool:
     """A module that is imported under two names defines each of its functions twice."""
-    if isinstance(first, FunctionType) and isinstance(second, FunctionType) and "<" not in first.__qualname__:
-        return _place_of(first) == _place_of(second)
-    return first == second
+    place = _place_of(first)
+    return first == second or (place is not None and place == _place_of(second))
 
 
-def _place_of(function: FunctionType) -> tuple[str, str, int]:
+def _place_of(function: object) -> tuple[str, str, int] | None:
+    """Returns None for lambdas, inner functions and wrappers, because one place can define many of those."""
+    if not isinstance(function, FunctionType) or "<" in function.__qualname__ or function.__closure__:
+        return None
     return function.__qualname__, function.__code__.co_filename, function.__code__.co_firstlineno
 
 
