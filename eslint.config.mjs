@@ -25,7 +25,7 @@ const boundaries = ({ forTests = false, allow = [] } = {}) => ({
 
 const NODE_GLOBALS = Object.fromEntries(
   ['process', 'console', 'Buffer', 'URL', 'setTimeout', 'clearTimeout', 'setInterval', 'clearInterval', 'fetch']
-    .concat(['setImmediate', 'AbortSignal', 'AbortController', 'performance', 'TextDecoder', 'TextEncoder'])
+    .concat(['setImmediate', 'AbortSignal', 'AbortController', 'performance', 'TextDecoder', 'TextEncoder', 'Response'])
     .map((name) => [name, 'readonly']),
 );
 

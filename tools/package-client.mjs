@@ -20,6 +20,7 @@ rmSync(staging, { recursive: true, force: true });
 mkdirSync(target, { recursive: true });
 try {
   const metafile = await bundleCode();
+  await buildOpenTelemetry();
   bundleTypes();
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
   writeFileSync(join(target, 'THIRD_PARTY_LICENSES.txt'), licencesOf(metafile));
@@ -49,7 +50,14 @@ function manifest() {
     engines: { node: engines.node ?? readJson(join(ROOT, 'package.json')).engines.node },
     main: './index.cjs',
     types: './index.d.ts',
-    exports: { '.': entry('index'), './testing': entry('testing'), './package.json': './package.json' },
+    exports: {
+      '.': entry('index'),
+      './testing': entry('testing'),
+      './opentelemetry': entry('opentelemetry'),
+      './package.json': './package.json',
+    },
+    peerDependencies: { '@opentelemetry/api': '^1.4.0' },
+    peerDependenciesMeta: { '@opentelemetry/api': { optional: true } },
   };
 }
 
@@ -96,6 +104,36 @@ async function bundleCode() {
   return metafile;
 }
 
+/**
+ * Builds the `opentelemetry` entry point apart from the rest, so that only its users need `@opentelemetry/api`. That
+ * package is not bundled, because spans must go through the program's own copy.
+ */
+async function buildOpenTelemetry() {
+  for (const [format, end] of [
+    ['esm', 'js'],
+    ['cjs', 'cjs'],
+  ]) {
+    const mainEntryPoint = {
+      name: 'main-entry-point',
+      setup(build) {
+        build.onResolve({ filter: /^\.\/index\.js$/ }, () => ({ path: `./index.${end}`, external: true }));
+      },
+    };
+    await build({
+      entryPoints: [join(source, 'src/opentelemetry.ts')],
+      outfile: join(target, `opentelemetry.${end}`),
+      absWorkingDir: ROOT,
+      bundle: true,
+      platform: 'node',
+      format,
+      target: 'node20',
+      external: ['@opentelemetry/api'],
+      plugins: [mainEntryPoint],
+      logLevel: 'warning',
+    });
+  }
+}
+
 /** The names that a CommonJS module exports when Node loads it. */
 function exportsOf(file) {
   const code = `process.stdout.write(JSON.stringify(Object.keys(require(${JSON.stringify(file)}))))`;
@@ -123,9 +161,13 @@ function bundleTypes() {
       outDir: emitted,
       rootDir: join(ROOT, 'libs'),
     },
-    files: ['client/src/testing.ts', 'client/src/index.ts', 'base/src/index.ts', 'rpc/src/index.ts'].map((file) =>
-      join(ROOT, 'libs', file),
-    ),
+    files: [
+      'client/src/testing.ts',
+      'client/src/opentelemetry.ts',
+      'client/src/index.ts',
+      'base/src/index.ts',
+      'rpc/src/index.ts',
+    ].map((file) => join(ROOT, 'libs', file)),
   });
   node('@typescript/native/bin/tsc', '-p', emitConfig);
   const declared = (lib) => join(emitted, lib, 'src/index.d.ts');
@@ -171,14 +213,16 @@ function bundleTypes() {
     process.exit(1);
   }
   copyFileSync(out, join(target, 'index.d.cts'));
-  // The declarations of the package's `testing` entry point must import their types from the main entry point. If both
-  // declared a class, TypeScript would treat the two as incompatible types.
-  const testing = readFileSync(join(emitted, 'client/src/testing.d.ts'), 'utf8');
-  for (const [end, index] of [
-    ['ts', './index.js'],
-    ['cts', './index.cjs'],
-  ])
-    writeFileSync(join(target, `testing.d.${end}`), testing.replace(/ from '\..*'/g, ` from '${index}'`));
+  // The declarations of the other entry points must import their types from the main one. If two files declared a
+  // class, TypeScript would treat the two as incompatible types.
+  for (const name of ['testing', 'opentelemetry']) {
+    const declarations = readFileSync(join(emitted, `client/src/${name}.d.ts`), 'utf8');
+    for (const [end, index] of [
+      ['ts', './index.js'],
+      ['cts', './index.cjs'],
+    ])
+      writeFileSync(join(target, `${name}.d.${end}`), declarations.replace(/ from '\..*'/g, ` from '${index}'`));
+  }
 }
 
 function node(script, ...args) {

@@ -29,6 +29,7 @@ describe('output in a cluster (3 coordinators) with default settings', () => {
   it('a stopping handler worker waits for the copy of a failed attempt', async () => {
     const worker = new SynodWorker({
       addresses: [cluster.addressOf('c1')],
+      log: false,
       handlers: {
         fail: ({ log }) => {
           log(PRINTED.trimEnd());

@@ -23,6 +23,7 @@ const ARCHIVES = [archive('client'), archive('cli')];
 
 const CONSUMER = `
 import { defineHandler, isFinal, SynodClient, SynodClientError, SynodWorker, typedHandler, type Job, type PayloadSchema } from '@synod/client';
+import { traceAttempts, traceSubmissions } from '@synod/client/opentelemetry';
 import { TestClient } from '@synod/client/testing';
 
 export const client = new SynodClient({ addresses: ['127.0.0.1:7401'], deadlineMs: 1_000 });
@@ -49,6 +50,10 @@ export async function test(schema: PayloadSchema<{ readonly id: number }>): Prom
   defineHandler<number, string>('length').job('text');
   return (await anyClient.run(next.job({ id: 1 }))).id;
 }
+export const traced = new TestClient({ middleware: [traceAttempts], submitMiddleware: [traceSubmissions] });
+traced.on('failed', ({ outcome }): 'failed' | 'timedOut' => outcome);
+// @ts-expect-error there is no such event
+traced.on('completed', () => undefined);
 export const isOurs = (error: unknown): boolean => error instanceof SynodClientError && error.code === 'notFound';
 `;
 

@@ -15,7 +15,6 @@ import {
   writeShowPlacementRequest,
   writeSimulatePlacementRequest,
 } from '@synod/wire';
-import type { WireSubmitJobsResponse } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
 import { AccessClient } from './access.js';
 import { addressesOr, tokenOr } from './addresses.js';
@@ -55,6 +54,8 @@ import type {
 import { JobSets } from './job-sets.js';
 import { checkFence, getJob, listJobs, type ListOptions } from './jobs.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
+import { checkedMiddleware } from './middleware/chain.js';
+import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
 import { keyOf, submitUnderKey } from './own-keys.js';
 import { getLines } from './lines.js';
 import { readLogs } from './logs.js';
@@ -101,6 +102,11 @@ export interface SynodClientOptions {
    * keeps retrying.
    */
   readonly onUnavailable?: (notice: UnavailableNotice) => void;
+  /**
+   * Functions that run around each submission. The first is the outermost. They don't run for jobs that the cluster
+   * creates from a stored spec, as for a schedule or `resubmit`.
+   */
+  readonly submitMiddleware?: readonly SubmitMiddleware[] | undefined;
 }
 
 /** @internal Lets tests replace the clock and the connections. */
@@ -195,12 +201,14 @@ export class SynodClient {
   /** Manages access tokens and reads the audit log. */
   readonly access: AccessClient;
   private readonly submittedBy: string;
+  private readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
 
   constructor(options?: SynodClientOptions);
   /** @internal */
   constructor(options: SynodClientOptions, modules?: SynodClientModules);
   constructor(options: SynodClientOptions = {}, { time = systemTime, channels, minTryMs }: SynodClientModules = {}) {
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
+    this.submitMiddleware = checkedMiddleware('submitMiddleware', options.submitMiddleware);
     this.calls = new Calls(
       channels ?? new Channels(addressesOr(options.addresses), { ...options.security, token: tokenOr(options.token) }),
       {
@@ -228,7 +236,18 @@ export class SynodClient {
    * Submits a job. Resolves when a quorum of coordinators has written the job to disk. Concurrent calls share network
    * messages, but each call succeeds or fails on its own.
    */
-  async submit(
+  submit(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
+    if (this.submitMiddleware === undefined) return this.sendJob(spec, options);
+    return submitWithMiddleware(this.submitMiddleware, {
+      specs: [spec],
+      idempotencyKey: options?.idempotencyKey,
+      send: ([job]) => this.sendJob(job as JobSpec, options),
+      jobIdsOf: ({ jobId }) => [jobId],
+    });
+  }
+
+  /** @internal Submits a job that has passed the middleware. */
+  protected async sendJob(
     spec: JobSpec,
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<SubmitResult> {
@@ -251,25 +270,38 @@ export class SynodClient {
 
   /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */
   async submitMany(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly string[]> {
-    return (await this.submitJobs(specs, options)).jobIds;
+    return jobIdsOf(await this.submitJobs(specs, options));
   }
 
   /** Like {@link submitMany}, but resolves with a result for each job, which says whether it was a duplicate. */
   async submitBatch(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
-    return submitResultsOf(await this.submitJobs(specs, options));
+    return this.submitJobs(specs, options);
   }
 
-  private submitJobs(
+  private submitJobs(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
+    if (this.submitMiddleware === undefined) return this.sendJobs(specs, options);
+    return submitWithMiddleware(this.submitMiddleware, {
+      specs,
+      idempotencyKey: options?.idempotencyKey,
+      send: (jobs) => this.sendJobs(jobs, options),
+      jobIdsOf,
+    });
+  }
+
+  /** @internal Submits jobs that have passed the middleware. */
+  protected async sendJobs(
     specs: readonly JobSpec[],
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
-  ): Promise<WireSubmitJobsResponse> {
+  ): Promise<readonly SubmitResult[]> {
     warnOfJobSettings(options);
     const source = { submitter: this.submittedBy, file };
     const request = { specs: specsToWire(specs), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
     const patient = withSubmitTimeout(specs, options);
     return submitUnderKey(this.calls, request.idempotencyKey, patient, ({ jobs }, once) =>
       callUnary(jobs, 'submitJobs', request, once),
-    ).then(warnOfHandlerConflict);
+    )
+      .then(warnOfHandlerConflict)
+      .then(submitResultsOf);
   }
 
   /**
@@ -300,7 +332,8 @@ export class SynodClient {
 
   /** Creates a {@link Submitter}, which batches submissions on one stream to reach thousands of jobs per second. */
   submitter(options?: SubmitterOptions): Submitter {
-    return new Submitter(this.calls, { ...options, submitter: options?.submitter ?? this.submittedBy });
+    const submitter = options?.submitter ?? this.submittedBy;
+    return new Submitter(this.calls, { ...options, submitter }, this.submitMiddleware);
   }
 
   /**
@@ -642,6 +675,10 @@ export class SynodClient {
     this.waits.close();
     this.calls.channels.close();
   }
+}
+
+function jobIdsOf(results: readonly SubmitResult[]): readonly string[] {
+  return results.map(({ jobId }) => jobId);
 }
 
 function withSubmitTimeout(specs: readonly JobSpec[], options: CallOptions) {

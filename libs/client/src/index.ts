@@ -175,6 +175,11 @@ export type {
   DefinitionKind,
   ShownDefinition,
 } from './definition-types.js';
+export type { Middleware, MiddlewareContext } from './middleware/attempts.js';
+export { AttemptStopped, isFailure } from './middleware/outcome-errors.js';
+export type { Submission, SubmitMiddleware } from './middleware/submissions.js';
+export type { AttemptEvent, AttemptOutcome, WorkerEvents } from './worker/attempt-events.js';
+export type { HandlerLogEntry, LogOutput } from './worker/log-output.js';
 export { readHttpResult } from './http-result.js';
 export { JobFailedError, resultOf } from './job-result.js';
 export { readJsonResult } from './json-result.js';
@@ -182,7 +187,7 @@ export type { HttpResult } from './http-result.js';
 export type { Submitter, SubmitterOptions } from './submitter.js';
 export { isFinal } from './types.js';
 export type { WaitOptions } from './wait.js';
-export type { HandlerContext } from './worker/attempt.js';
+export type { HandlerContext, RetryMethods } from './worker/attempt.js';
 export type { HandlerResult } from './worker/outcome.js';
 export { defineHandler } from './worker/define-handler.js';
 export type { HandlerDefinition, HandlerOptions } from './worker/define-handler.js';

@@ -25,7 +25,7 @@ it.each<[string, object]>([
   });
 });
 
-it('a TestClient, which runs no workflows, has no step that waits', async () => {
+it('a TestClient has no step that waits', async () => {
   await client.submit({ exec: { command: 'true' } });
   expect(await client.list({ awaitingSignal: true }).next()).toMatchObject({ done: true });
   await expect(client.submit(waitForSignal())).rejects.toMatchObject({ code: 'invalidArgument' });

@@ -8,9 +8,11 @@ import type {
 } from '@synod/wire';
 import type { Calls, Outage } from './calls.js';
 import type { Coordinator } from './channels.js';
+import { required } from './convert/checks.js';
 import { specsToWire } from './convert/spec.js';
 import { clientError, type SynodClientError } from './errors.js';
 import { isOverQueueCap, isRetryable, toClientError } from './faults.js';
+import { submitWithMiddleware, type SubmitMiddleware } from './middleware/submissions.js';
 import { generateKey } from './own-keys.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import type { JobSpec } from './types.js';
@@ -113,6 +115,8 @@ export class Submitter {
   /** Resolves when the latest ordered batch has been answered. */
   private lastOrderedCall = Promise.resolve();
   private pendingJobs = 0;
+  /** The jobs that have entered the middleware, and are neither pending nor refused yet. */
+  private jobsInMiddleware = 0;
   private stream: Stream | undefined;
   private connecting = false;
   private planned = false;
@@ -124,6 +128,7 @@ export class Submitter {
   constructor(
     private readonly calls: Calls,
     options: SubmitterOptions = {},
+    private readonly middleware?: readonly SubmitMiddleware[],
   ) {
     this.maxBatchJobs = Math.min(SUBMIT_MAX_JOBS, options.maxBatchJobs ?? 500);
     this.maxInFlightBatches = options.maxInFlightBatches ?? 16;
@@ -139,8 +144,39 @@ export class Submitter {
 
   /** Submits up to 10,000 jobs or 4 MiB atomically. Resolves with the job ids, in the order of `specs`. */
   submitMany(specs: readonly JobSpec[]): Promise<readonly string[]> {
+    if (this.closing) return Promise.reject(clientError('closed', 'this submitter was closed: make a new one'));
+    return this.middleware === undefined ? this.enqueue(specs) : this.enqueueAfter(this.middleware, specs);
+  }
+
+  /** Counts the jobs while a middleware holds them, so that `room` and `close` don't overlook them. */
+  private async enqueueAfter(
+    middleware: readonly SubmitMiddleware[],
+    specs: readonly JobSpec[],
+  ): Promise<readonly string[]> {
+    let held = required(specs, 'specs').length;
+    this.jobsInMiddleware += held;
+    const release = (): void => {
+      this.jobsInMiddleware -= held;
+      held = 0;
+    };
+    const send = (jobs: readonly JobSpec[]): Promise<readonly string[]> => {
+      release();
+      return this.enqueue(jobs);
+    };
+    try {
+      return await submitWithMiddleware(middleware, { specs, send, jobIdsOf: (jobIds) => jobIds });
+    } finally {
+      release();
+      this.proceed();
+    }
+  }
+
+  private get unansweredJobs(): number {
+    return this.pendingJobs + this.jobsInMiddleware;
+  }
+
+  private enqueue(specs: readonly JobSpec[]): Promise<readonly string[]> {
     return new Promise((resolve, reject) => {
-      if (this.closing) throw clientError('closed', 'this submitter was closed: make a new one');
       if (this.pendingJobs + specs.length > this.maxPendingJobs && this.pendingJobs > 0)
         throw clientError('submitterFull', `${this.pendingJobs} jobs are pending: await room() before submitting more`);
       if (specs.length === 0) return resolve([]);
@@ -157,14 +193,14 @@ export class Submitter {
 
   /** Resolves as soon as fewer than half of `maxPendingJobs` jobs are pending. Await it to apply back-pressure. */
   room(): Promise<void> {
-    if (this.pendingJobs * 2 < this.maxPendingJobs) return Promise.resolve();
+    if (this.unansweredJobs * 2 < this.maxPendingJobs) return Promise.resolve();
     return new Promise((resolve) => this.roomWaiters.push(resolve));
   }
 
   /** Stops accepting jobs, and resolves when every pending submission has succeeded or failed. */
   async close(): Promise<void> {
     this.closing = true;
-    while (this.pendingJobs > 0) await new Promise<void>((resolve) => this.roomWaiters.push(resolve));
+    while (this.unansweredJobs > 0) await new Promise<void>((resolve) => this.roomWaiters.push(resolve));
     this.stream?.end();
     this.stream = undefined;
   }
@@ -362,7 +398,7 @@ export class Submitter {
   private proceed(): void {
     if (this.waiting.size > 0) this.plan();
     const limit = this.closing ? 1 : this.maxPendingJobs / 2;
-    if (this.pendingJobs >= limit || this.roomWaiters.length === 0) return;
+    if (this.unansweredJobs >= limit || this.roomWaiters.length === 0) return;
     const waiters = this.roomWaiters;
     this.roomWaiters = [];
     for (const resolve of waiters) resolve();

@@ -4,42 +4,63 @@ import type { SubmitOptions } from './client.js';
 import { warnOfJobSettings } from './convert/field-hints.js';
 import type { Bundle, DeleteResult, Job, JobFilter, LogChunk } from './generated/api-types.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
+import { withMiddleware, type Middleware } from './middleware/attempts.js';
+import type { SubmitMiddleware } from './middleware/submissions.js';
 import type { SubmitResult } from './submit/submit-results.js';
 import type { Submitter } from './submitter.js';
 import { NoChannels } from './testing/no-channels.js';
 import { TestBulk } from './testing/test-bulk.js';
 import { TestJobs } from './testing/test-jobs.js';
+import { TestSchedules } from './testing/test-schedules.js';
 import type { JobSpec, LogOptions } from './types.js';
 import type { WaitOptions } from './wait.js';
-import type { WorkerHandlers } from './worker/handlers.js';
+import type { WorkerEvents } from './worker/attempt-events.js';
+import { handlersByName, type WorkerHandlers } from './worker/handlers.js';
+
+export interface TestClientOptions {
+  readonly handlers?: WorkerHandlers;
+  /** Runs around each attempt, as in a `SynodWorker`. */
+  readonly middleware?: readonly Middleware[] | undefined;
+  /** Runs around each submission, as in a `SynodClient`. */
+  readonly submitMiddleware?: readonly SubmitMiddleware[] | undefined;
+}
 
 /**
  * A client for tests that needs no cluster: it runs the jobs' handlers in this process. Payloads, results, errors, logs
  * and retries behave as they do with a cluster. Delays, snoozes and backoff are skipped, and queue limits have no effect.
- * `exec` and `http` jobs are stored for `get` and `list`, but are not run. Methods that need a cluster reject with
+ * `exec` and `http` jobs are stored for `get` and `list`, but are not run. Workflows and arrays of handlers run, unless
+ * a step has `when`. Schedules are recorded, and run only by `trigger`. Methods that need a cluster reject with
  * `unimplemented`.
  */
 export class TestClient extends SynodClient {
   private readonly jobs: TestJobs;
 
-  constructor({ handlers = {} }: { readonly handlers?: WorkerHandlers } = {}) {
-    super({}, { channels: new NoChannels() });
-    this.jobs = new TestJobs(handlers);
+  constructor({ handlers = {}, middleware, submitMiddleware }: TestClientOptions = {}) {
+    super({ submitMiddleware }, { channels: new NoChannels() });
+    this.jobs = new TestJobs(withMiddleware(handlersByName(handlers), middleware));
+    new TestSchedules(this.jobs).replace(this.schedules);
     const bulk = new TestBulk(this.jobs);
     this.bulk.count = async (filter = {}, { groupBy } = {}) => bulk.count(filter, groupBy);
     this.bulk.cancel = async (selection) => bulk.cancel(selection, selection.reason ?? '');
     this.bulk.delete = async (selection) => bulk.delete(selection);
   }
 
-  override async submit(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
+  /** Calls `listener` whenever an attempt ends in that way, as `SynodWorker.on` does. */
+  on<Name extends keyof WorkerEvents>(name: Name, listener: (event: WorkerEvents[Name]) => unknown): this {
+    this.jobs.events.on(name, listener);
+    return this;
+  }
+
+  /** @internal */
+  protected override async sendJob(spec: JobSpec, options?: SubmitOptions): Promise<SubmitResult> {
     return this.store([spec], options)[0] as SubmitResult;
   }
 
-  override async submitMany(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly string[]> {
-    return this.store(specs, options).map(({ jobId }) => jobId);
-  }
-
-  override async submitBatch(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
+  /** @internal */
+  protected override async sendJobs(
+    specs: readonly JobSpec[],
+    options?: SubmitOptions,
+  ): Promise<readonly SubmitResult[]> {
     return this.store(specs, options);
   }
 

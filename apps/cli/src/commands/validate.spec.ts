@@ -114,8 +114,8 @@ describe('validate', () => {
 
   it('accepts each example without a notice', async () => {
     const examples = join(__dirname, '../../../../examples');
-    const names = readdirSync(examples, { recursive: true, encoding: 'utf8' }).filter((name) =>
-      /\.(yaml|json)$/.test(name),
+    const names = readdirSync(examples, { recursive: true, encoding: 'utf8' }).filter(
+      (name) => /\.(yaml|json)$/.test(name) && !name.startsWith('node-app/'),
     );
     expect(names.length).toBeGreaterThan(30);
     for (const name of names) {

@@ -31,6 +31,7 @@ export class Demo {
       workerId: WORKER_ID,
       capacity: WORKER_CAPACITY,
       handlers: DEMO_HANDLERS,
+      log: false,
     });
     await this.worker.start();
     this.worker.stopped.catch((error: Error) => this.session.note(`worker ${WORKER_ID} has ended: ${error.message}`));

@@ -13,6 +13,7 @@ import { isObject, withoutUnset } from '../values/plain.js';
 import { checked, invalid, required, within } from './checks.js';
 import { givenParameters } from './parameters.js';
 import { givenSpec, withTask } from './spec.js';
+import { withoutTrace } from './trace-labels.js';
 
 /** Converts a schedule to its protobuf form. @throws SynodClientError `invalidArgument` */
 export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): WireScheduleSpecInput {
@@ -21,7 +22,7 @@ export function scheduleSpecToWire(spec: ScheduleDefinition | ScheduleSpec): Wir
     ...rules,
     timing: givenTiming(timing),
     params: params && givenParameters(params),
-    job: required(job, 'job') && within('job', () => givenSpec(job)),
+    job: required(job, 'job') && withoutTrace(within('job', () => givenSpec(job))),
   };
   return writeScheduleSpec(checked('ScheduleSpec', given));
 }

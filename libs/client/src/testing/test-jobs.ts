@@ -7,14 +7,13 @@ import {
   type WireAttemptInput,
   type WireAttemptReportInput,
   type WireGetJobLogsResponseInput,
-  type WireJobInput,
   type WireJobSpec,
-  type WireRunInputs,
+  type WireJobSpecInput,
 } from '@synod/wire';
 import { unlessAborted } from '../calls.js';
 import { checkKeyFilter, invalid } from '../convert/checks.js';
 import { jobFromWire } from '../convert/job.js';
-import { specsToWire } from '../convert/spec.js';
+import { specsToWire, specToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
 import type { Job, JobFilter, LogChunk } from '../generated/api-types.js';
 import { warnOfHandlerConflict } from '../submit/handler-conflict.js';
@@ -22,8 +21,20 @@ import type { SubmitResult } from '../submit/submit-results.js';
 import { systemTime } from '../system-time.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
 import { withWaitLimits, type WaitOptions } from '../wait.js';
-import { AttemptRunner } from '../worker/runner.js';
-import { handlersByName, type WorkerHandlers } from '../worker/handlers.js';
+import { AttemptEvents } from '../worker/attempt-events.js';
+import { AttemptRunner, type Handler } from '../worker/runner.js';
+import { checkChildJobs } from './check-workflow.js';
+import { nameOf, partInputOf } from './child-inputs.js';
+import {
+  hasFinished,
+  hasStarted,
+  inputsOf,
+  isRunnable,
+  type FinalState,
+  type Firing,
+  type TestJob,
+} from './test-job.js';
+import { partsOf, TestParents } from './test-parents.js';
 import { snoozeOutcome } from './test-snooze.js';
 
 /** The default for a retry policy that doesn't set `maxAttempts`. */
@@ -34,24 +45,25 @@ const MAX_CHUNK_BYTES = 64 * 1024;
 /** The job service's serializers. They are loaded lazily, because loading is slow. */
 const methods = () => services.JobService.service;
 
-interface TestJob {
-  spec: WireJobSpec;
-  readonly job: WireJobInput & { jobId: string; attempts: WireAttemptInput[] };
-  readonly ended: Promise<void>;
-  readonly end: () => void;
-}
-
 /** Stores jobs in memory and runs their handlers. All data is serialized and parsed, as it would be with a cluster. */
 export class TestJobs {
+  readonly events = new AttemptEvents(systemTime);
   private readonly jobs = new Map<string, TestJob>();
   private readonly keys = new Map<string, readonly SubmitResult[]>();
   private readonly runner: AttemptRunner;
+  private readonly parents = new TestParents({
+    add: (spec) => this.find(this.add(spec)),
+    start: (jobId) => this.start(jobId),
+    cancel: (jobId, reason) => this.cancel(jobId, reason),
+    finish: (jobId, state) => this.finish(jobId, state),
+  });
   private nextToken = 1;
   private nextJobNumber = 1;
   private stopSweep: (() => void) | undefined;
 
-  constructor(handlers: WorkerHandlers) {
-    this.runner = new AttemptRunner(handlersByName(handlers), {
+  constructor(handlers: ReadonlyMap<string, Handler>) {
+    this.runner = new AttemptRunner(handlers, {
+      events: this.events,
       clock: systemTime,
       lease: { isSure: () => true, hasLapsed: () => false },
       report: (_, report) => this.reported(report),
@@ -62,34 +74,34 @@ export class TestJobs {
   submit(specs: readonly JobSpec[], key?: string): readonly SubmitResult[] {
     const known = key === undefined ? undefined : this.keys.get(key);
     if (known !== undefined) return known.map((result) => ({ ...result, replayed: true }));
-    const checked = specsToWire(specs).map((given) => {
-      const { SubmitJob } = methods();
-      const { spec } = SubmitJob.requestDeserialize(SubmitJob.requestSerialize({ spec: given }));
-      delete spec?.workerLabels[NEEDS_SECRETS_LABEL];
-      delete spec?.workerLabels[NEEDS_PARTS_LABEL];
-      if (spec?.workflow || spec?.array || spec?.broadcast)
-        throw clientError('unimplemented', 'a TestClient runs no workflows, arrays or broadcasts: use synod dev');
-      if (spec?.wait) throw invalid('wait', 'is only for the steps of a workflow: make it a named step');
-      return spec as WireJobSpec;
-    });
+    const checked = specsToWire(specs).map(receivedSpec);
     const results = checked.map((spec) => this.addOrMerge(spec));
     if (key !== undefined) this.keys.set(key, results);
     for (const { jobId } of results) this.begin(jobId);
     return results;
   }
 
+  /** Submits a run of a schedule, and returns the job's id. */
+  fire(spec: JobSpec, firing: Firing): string {
+    const jobId = this.add(receivedSpec(specToWire(spec)));
+    Object.assign(this.find(jobId).job, firing);
+    this.begin(jobId);
+    return jobId;
+  }
+
   get(jobId: string): Job {
-    return recordOf(this.find(jobId).job);
+    return recordOf(this.find(jobId));
   }
 
   *list(filter: JobFilter): Generator<Job, void, undefined> {
     checkKeyFilter(filter);
-    const { states, queue, labels = {}, uniqueKey, awaitingSignal, date } = filter;
-    // Only the steps of a workflow wait for signals, and there are no workflows here.
+    const { states, queue, labels = {}, uniqueKey, awaitingSignal, date, schedule } = filter;
+    // A test client refuses the steps that wait for signals.
     if (awaitingSignal) return;
-    for (const jobId of [...this.jobs.keys()].reverse()) {
-      if (!this.jobs.has(jobId)) continue;
-      const job = this.get(jobId);
+    for (const listed of this.listed(filter)) {
+      if (!this.jobs.has(listed.job.jobId)) continue;
+      const job = recordOf(listed);
+      if (schedule && job.scheduleId !== schedule) continue;
       if (states !== undefined && !states.includes(job.state)) continue;
       if (queue !== undefined && job.spec.queue !== queue) continue;
       if (uniqueKey !== undefined && job.spec.uniqueKey !== uniqueKey) continue;
@@ -98,41 +110,68 @@ export class TestJobs {
     }
   }
 
+  /** A workflow or an array is listed as one job, unless the filter asks for child jobs. */
+  private listed({ parent, childJobs }: JobFilter): readonly TestJob[] {
+    if (parent) return this.find(parent).children ?? [];
+    const newestFirst = [...this.jobs.values()].reverse();
+    return newestFirst.filter(({ place, children }) => (childJobs ? children : place) === undefined);
+  }
+
   cancel(jobId: string, reason: string): boolean {
-    const { job } = this.find(jobId);
-    if (isFinal(this.get(jobId).state)) return true;
+    const found = this.find(jobId);
+    const { job } = found;
+    if (hasFinished(found)) return true;
     Object.assign(job, { cancelRequested: true, cancelReason: reason });
     const attempt = job.attempts.at(-1);
-    if (attempt === undefined) this.finish(jobId, 'JOB_STATE_CANCELLED');
-    else this.runner.cancel({ jobId, ...attempt });
+    if (found.children !== undefined) this.parents.advance(found);
+    else if (attempt === undefined) this.finish(job.jobId, 'JOB_STATE_CANCELLED');
+    else this.runner.cancel({ jobId: job.jobId, ...attempt });
     return false;
   }
 
   delete(jobId: string): void {
+    const { job, place, children = [] } = this.find(jobId);
     const { state } = this.get(jobId);
+    if (place !== undefined && !hasFinished(place.parent)) {
+      const message = `job ${jobId} can't be deleted before its parent has finished: wait for that, or cancel it`;
+      throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
+    }
     if (!isFinal(state)) {
       const message = `job ${jobId} is ${state}, so it can't be deleted yet: wait for it, or cancel it`;
       throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
     }
-    this.jobs.delete(jobId);
+    for (const child of children) if (this.jobs.has(child.job.jobId)) this.delete(child.job.jobId);
+    this.jobs.delete(job.jobId);
   }
 
   async wait(jobId: string, options: WaitOptions): Promise<Job> {
-    const { spec, job, ended } = this.find(jobId);
-    if (!spec.handler && !isFinal(this.get(jobId).state))
+    // A child job that doesn't exist yet is looked up again when its outermost parent has finished.
+    const awaited = this.lookUp(jobId) ?? this.find(jobId.replace(/\..*/, ''));
+    if (!isRunnable(awaited.spec) && !hasFinished(awaited))
       throw clientError('unimplemented', `job ${jobId} has no handler: a TestClient runs nothing else`);
     return withWaitLimits(systemTime, jobId, options, async (signal) => {
-      await unlessAborted(ended, signal);
-      return recordOf(job);
+      await unlessAborted(awaited.ended, signal);
+      return awaited.job.jobId === jobId ? recordOf(awaited) : this.get(jobId);
     });
   }
 
-  async *logs(jobId: string, { attempt, follow = false }: LogOptions): AsyncGenerator<LogChunk, void, undefined> {
-    const { spec, job, ended } = this.find(jobId);
-    // A unique job may not have started yet.
+  async *logs(
+    jobId: string,
+    { attempt, follow = false, children }: LogOptions,
+  ): AsyncGenerator<LogChunk, void, undefined> {
+    const found = this.find(jobId);
+    const { spec, job, ended } = found;
+    if (spec.workflow || spec.array || found.children) {
+      if (children === false) return;
+      throw clientError(
+        'unimplemented',
+        `a TestClient has only the logs of single jobs: name one, as in ${jobId}.STEP`,
+      );
+    }
+    // A unique job or a step may not have started yet.
     if (follow && spec.handler && job.attempts.length === 0) await ended;
     for (let number = attempt ?? (follow ? 1 : job.attempts.length); ; number += 1) {
-      const reading = this.runner.logOf(jobId, number)?.readingFrom(0);
+      const reading = this.runner.logOf(job.jobId, number)?.readingFrom(0);
       while (reading !== undefined) {
         const mayGrow = follow && reading.isActive();
         const chunk = reading.next(MAX_CHUNK_BYTES);
@@ -146,8 +185,16 @@ export class TestJobs {
     }
   }
 
+  /** Also finds a child job by a name such as `j1.convert.0`. */
+  private lookUp(jobId: string): TestJob | undefined {
+    const [outermostId = '', ...names] = String(jobId).split('.');
+    let found = this.jobs.get(outermostId);
+    for (const name of names) found = found?.children?.find((child) => nameOf(child) === name);
+    return found && this.jobs.get(found.job.jobId);
+  }
+
   private find(jobId: string): TestJob {
-    const found = this.jobs.get(jobId);
+    const found = this.lookUp(jobId);
     if (found === undefined) throw clientError('notFound', `there is no job ${jobId}`, { reason: 'JOB_UNKNOWN' });
     return found;
   }
@@ -164,7 +211,7 @@ export class TestJobs {
   /** Returns the job that the spec is a duplicate of. */
   private mergeTarget(spec: WireJobSpec): TestJob | undefined {
     const unfinished = this.withKeyOf(spec);
-    const pending = unfinished.find(({ job }) => job.attempts.length === 0);
+    const pending = unfinished.find((other) => !hasStarted(other));
     if (pending !== undefined || spec.onDuplicate !== 'DUPLICATE_POLICY_DROP') return pending;
     return unfinished.find(({ job }) => !job.cancelRequested);
   }
@@ -210,22 +257,25 @@ export class TestJobs {
     else this.startIfFree(jobId);
   }
 
-  /** Starts a handler job's first attempt, unless another job with its unique key has started. */
+  /** Starts a job, unless another job with its unique key has started. */
   private startIfFree(jobId: string): void {
     if (!this.jobs.has(jobId)) return;
-    const { spec, job } = this.find(jobId);
-    if (!spec.handler || job.attempts.length > 0 || job.finishedAtMs !== undefined) return;
-    if (this.withKeyOf(spec).some((other) => other.job.attempts.length > 0)) {
+    const found = this.find(jobId);
+    const { spec, job } = found;
+    if (!isRunnable(spec) || hasStarted(found) || hasFinished(found)) return;
+    if (this.withKeyOf(spec).some(hasStarted)) {
       job.state = 'JOB_STATE_WAITING';
       job.waitReason = 'WAIT_REASON_UNIQUE_KEY';
     } else {
       delete job.waitReason;
-      this.start(jobId);
+      if (spec.workflow || spec.array) this.parents.start(found);
+      else this.start(jobId);
     }
   }
 
   private start(jobId: string): void {
-    const { spec, job } = this.find(jobId);
+    const found = this.find(jobId);
+    const { spec, job } = found;
     const fencingToken = String(this.nextToken++);
     const attempt = job.attempts.length + 1;
     const failedAttempts = job.attempts.length - (job.snoozedAttempts ?? 0);
@@ -238,10 +288,10 @@ export class TestJobs {
       attempt,
       fencingToken,
       spec,
-      part: null,
+      part: partInputOf(found),
       gpus: [],
       prefetched: false,
-      inputs: inputsOf(spec),
+      inputs: inputsOf(found),
       failedAttempts,
       triesLeft: Math.max(1, maxTriesOf(spec) - failedAttempts),
       acceptsRetryAdvice: true,
@@ -270,8 +320,8 @@ export class TestJobs {
     else this.finish(jobId, 'JOB_STATE_FAILED');
   }
 
-  private finish(jobId: string, state: 'JOB_STATE_SUCCEEDED' | 'JOB_STATE_CANCELLED' | 'JOB_STATE_FAILED'): void {
-    const { spec, job, end } = this.find(jobId);
+  private finish(jobId: string, state: FinalState): void {
+    const { spec, job, end, place } = this.find(jobId);
     Object.assign(job, { state, finishedAtMs: Date.now(), waitReason: undefined });
     end();
     if (this.runner.isEmpty) {
@@ -281,13 +331,36 @@ export class TestJobs {
     const next = state === 'JOB_STATE_FAILED' && spec.onFailure;
     if (next) {
       const labels = { ...next.labels, 'synod.failed-job': jobId };
-      this.begin(this.add({ ...next, labels, params: spec.params, paramValues: spec.paramValues }));
+      const nextId = this.add({ ...next, labels, params: spec.params, paramValues: spec.paramValues });
+      this.find(nextId).failedJob = this.find(jobId);
+      this.begin(nextId);
     }
+    if (place !== undefined) this.parents.advance(place.parent);
     for (const waiting of this.withKeyOf(spec)) this.startIfFree(waiting.job.jobId);
   }
 }
 
-function recordOf(stored: WireJobInput): Job {
+/**
+ * Returns a spec as a coordinator would store it.
+ * @throws SynodClientError `unimplemented` or `invalidArgument`
+ */
+function receivedSpec(given: WireJobSpecInput): WireJobSpec {
+  const { SubmitJob } = methods();
+  const spec = SubmitJob.requestDeserialize(SubmitJob.requestSerialize({ spec: given })).spec as WireJobSpec;
+  if (spec.wait) throw invalid('wait', 'is only for the steps of a workflow: make it a named step');
+  checkChildJobs(spec);
+  const steps = spec.workflow?.steps.map(({ job }) => job as WireJobSpec) ?? [];
+  for (const { workerLabels } of [spec, ...steps]) {
+    delete workerLabels[NEEDS_SECRETS_LABEL];
+    delete workerLabels[NEEDS_PARTS_LABEL];
+  }
+  for (const step of steps) step.queue ||= spec.queue || 'default';
+  spec.queue ||= steps[0]?.queue ?? '';
+  return spec;
+}
+
+function recordOf(found: TestJob): Job {
+  const stored = found.children === undefined ? found.job : { ...found.job, parts: partsOf(found) };
   const { GetJob } = methods();
   return jobFromWire(GetJob.responseDeserialize(GetJob.responseSerialize({ job: stored })).job);
 }
@@ -314,13 +387,4 @@ async function changed(reading: LogReading): Promise<void> {
 function chunkOf(attempt: number, chunk: WireGetJobLogsResponseInput): LogChunk {
   const { GetJobLogs } = methods();
   return readGetJobLogsResponse(GetJobLogs.responseDeserialize(GetJobLogs.responseSerialize({ ...chunk, attempt })));
-}
-
-/** Gives each parameter its value or its default. Only a cluster checks values against their declarations. */
-function inputsOf({ params, paramValues }: WireJobSpec): WireRunInputs {
-  const values = params.flatMap(({ name, type, default: fallback }) => {
-    const value = Object.hasOwn(paramValues, name) ? paramValues[name] : fallback;
-    return value === undefined ? [] : [{ name, type, value }];
-  });
-  return { params: values, date: '', webhook: null, scheduleId: '' };
 }

@@ -11,6 +11,8 @@ import { AttemptLog } from './attempt-log.js';
 import { abortInScope, type AttemptScope } from './attempt-scope.js';
 import { parseEarlierResults } from './earlier-results.js';
 import { guardedController } from './guarded-signal.js';
+import type { LogOutput } from './log-output.js';
+import { maskSecrets } from './mask-secrets.js';
 import { typedValue } from './parameters.js';
 import { AttemptRetries, type Retry } from './retries.js';
 import { checkedSnoozeMs, Snoozed } from './snooze.js';
@@ -31,7 +33,7 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
 };
 
 /** The argument that a handler receives for each attempt. */
-export interface HandlerContext {
+export interface HandlerContext extends Partial<RetryMethods> {
   readonly jobId: string;
   /** The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries. */
   readonly attempt: number;
@@ -92,7 +94,8 @@ export interface HandlerContext {
   readonly signal: AbortSignal;
   /**
    * Appends a line to the attempt's log, which `synod job logs` and `client.logs` show. The worker keeps the last 256
-   * KiB while the attempt runs and for a while afterwards. The job's record keeps the last 4 KiB.
+   * KiB while the attempt runs and for a while afterwards. The job's record keeps the last 4 KiB. The line also goes to
+   * the worker's own output: see the worker's option `log`.
    */
   readonly log: (text: string) => void;
   /** Reports the attempt's progress, from 0 to 1. It writes a log line, which `client.progress` reads. */
@@ -103,6 +106,13 @@ export interface HandlerContext {
    * `atMostOnce` fails instead.
    */
   readonly snooze: (delayMs: number) => never;
+}
+
+/**
+ * The methods of a context that concern retries. Workers always set them. They are optional in {@link HandlerContext}
+ * only so that a test can build a context without them. A function that needs them takes `HandlerContext & RetryMethods`.
+ */
+export interface RetryMethods {
   /**
    * Fails the attempt with `error`, and runs the job again after `delayMs`, or else after the retry policy's wait. This
    * uses up a try, and a job without a policy has four. It throws {@link Retry} to leave the handler, and the job is
@@ -154,6 +164,8 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   promise: Promise<unknown> | undefined;
   /** The outcome that an uncaught error has decided. Set together with the cause `uncaughtError`. */
   uncaughtErrorEnd: WireAttemptEndInput | undefined;
+  /** What has made the attempt fail: the first uncaught error, or else what the handler threw. */
+  error: unknown;
   /** An outcome that is not reported while the attempt's subprocesses run, and until when it waits for them. */
   delayedEnd: { readonly end: WireAttemptEndInput; readonly untilMs: number } | undefined;
   /** The process's working directory when the handler started. */
@@ -172,6 +184,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     private readonly assignment: WireAssignment,
     private readonly clock: Clock,
     readonly onUncaughtError: AttemptScope['onUncaughtError'],
+    private readonly logOutput?: LogOutput,
   ) {
     const { jobId, attempt, fencingToken, spec } = assignment;
     this.jobId = jobId;
@@ -195,6 +208,14 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   get queue(): string {
     return this.assignment.spec?.queue ?? '';
+  }
+
+  get labels(): Readonly<Record<string, string>> {
+    return this.assignment.spec?.labels ?? {};
+  }
+
+  get parentId(): string | undefined {
+    return this.assignment.part?.parent || undefined;
   }
 
   get handlerName(): string {
@@ -267,11 +288,24 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   // Handlers destructure `log`, `progress` and `snooze` from their context, so these must not depend on `this`.
   get log(): HandlerContext['log'] {
-    return (text) => this.readableLog().append(logText(text), this.clock.wallMs());
+    return (value) => {
+      const text = logText(value);
+      this.readableLog().append(text, this.clock.wallMs());
+      if (this.logOutput === undefined) return;
+      const message = this.assignment.spec?.handler?.secretPayload ? maskSecrets(text, this.payload) : text;
+      this.logOutput({
+        jobId: this.jobId,
+        attempt: this.attempt,
+        handler: this.handlerName,
+        queue: this.queue,
+        message,
+      });
+    };
   }
 
   get progress(): HandlerContext['progress'] {
-    return (fraction, text) => this.log(progressLine(fraction, textOf(text ?? '')));
+    return (fraction, text) =>
+      this.readableLog().append(progressLine(fraction, textOf(text ?? '')), this.clock.wallMs());
   }
 
   get snooze(): HandlerContext['snooze'] {
@@ -283,7 +317,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     };
   }
 
-  get retry(): HandlerContext['retry'] {
+  get retry(): RetryMethods['retry'] {
     return (delayMs, error) => {
       // A `catch` block that retries after any error must not turn a snooze into a failure.
       if (this.snoozeMs !== undefined) throw new Snoozed(this.snoozeMs);
@@ -291,10 +325,10 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     };
   }
 
-  get willRetry(): HandlerContext['willRetry'] {
+  get willRetry(): RetryMethods['willRetry'] {
     return (error) => {
       if (this.snoozeMs !== undefined && this.spec.mode !== 'atMostOnce') return true;
-      return this.retries.willRetry(error);
+      return this.retries.willRetry(this.endCause === 'timedOut' ? { name: 'timedOut' } : error);
     };
   }
 

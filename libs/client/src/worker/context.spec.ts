@@ -64,3 +64,30 @@ it('an abort listener that throws causes a warning, and the other listeners stil
   expect(removed).not.toHaveBeenCalled();
   expect(warnings).toEqual([expect.stringMatching(/^SYNOD_CALLBACK_FAILED: an abort listener of .* SyntaxError/)]);
 });
+
+it('a test can call a handler with a context that it builds, without the fields of later versions', () => {
+  const context: HandlerContext = {
+    jobId: 'j1',
+    attempt: 1,
+    fencingToken: '1',
+    payload: Buffer.from('21'),
+    spec: { handler: { handler: 'work' } },
+    results: {},
+    resultTexts: {},
+    arrayIndex: undefined,
+    arraySize: undefined,
+    item: undefined,
+    params: {},
+    paramTexts: {},
+    date: undefined,
+    webhook: undefined,
+    gpus: [],
+    signal: new AbortController().signal,
+    log: () => undefined,
+    progress: () => undefined,
+    snooze: () => {
+      throw new Error('snoozed');
+    },
+  };
+  expect(work.handler(({ payload }) => Number(payload) * 2).run(context)).toEqual(Buffer.from('42'));
+});

@@ -1,10 +1,10 @@
-import type { HandlerContext } from './attempt.js';
+import type { HandlerContext, RetryMethods } from './attempt.js';
 
 /** The fields that are costly to create, and that most handlers never read. */
 const LAZY_FIELDS = ['signal', 'spec', 'results'] as const;
 const SOURCE = Symbol('source');
 
-type Context<Payload> = Omit<HandlerContext, 'payload'> & { readonly payload: Payload };
+type Context<Payload> = Omit<HandlerContext, 'payload'> & RetryMethods & { readonly payload: Payload };
 
 /** All contexts share these getters, which keeps creating a context cheap. */
 const LAZY_PROPERTIES = LAZY_FIELDS.map((name) => ({
@@ -44,8 +44,8 @@ export function contextOf<Payload>(source: HandlerContext, payload: Payload): Co
     log: source.log,
     progress: source.progress,
     snooze: source.snooze,
-    retry: source.retry,
-    willRetry: source.willRetry,
+    retry: source.retry as RetryMethods['retry'],
+    willRetry: source.willRetry as RetryMethods['willRetry'],
   };
   Object.defineProperty(context, SOURCE, { value: source });
   for (const { name, descriptor } of LAZY_PROPERTIES) Object.defineProperty(context, name, descriptor);

@@ -5,7 +5,8 @@ import type { HandlerJob } from '../types.js';
 import { placeInHandler, type Place } from '../values/field-warnings.js';
 import { warnOfDroppedFields, warnOfLastingChanges } from '../values/schema-losses.js';
 import { jsonText, warnOfChanges, writeJson } from '../values/write-json.js';
-import type { NamedHandler } from './runner.js';
+import type { RetryMethods } from './attempt.js';
+import type { Handler, NamedHandler } from './runner.js';
 import { isPromiseLike, whenResolved } from './promises.js';
 import { issuesText, type PayloadSchema } from './schema.js';
 import { typedHandler, type TypedContext } from './typed-handler.js';
@@ -33,8 +34,10 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
     ...given: undefined extends Input ? [payload?: Input, options?: JobOptions] : [payload: Input, options?: JobOptions]
   ): HandlerJob<Result>;
   /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
-  handler(run: (context: TypedContext<Payload>) => Result | PromiseLike<Result>): NamedHandler;
+  handler(run: (context: TypedContext<Payload> & RetryMethods) => Result | PromiseLike<Result>): NamedHandler;
 }
+
+const jsonHandlers = new WeakSet<Handler>();
 
 /** A schema that accepts any value. */
 const ANY: PayloadSchema<never, never> = {
@@ -58,13 +61,19 @@ export function defineHandler<Payload = unknown, Result = unknown, Input = Paylo
       const handler = json === undefined ? { handler: name } : { handler: name, json };
       return Object.assign(mergedOptions(defaults, options), { handler });
     },
-    handler: (run) => ({
-      name,
-      run: typedHandler(schema, (context) =>
-        whenResolved(run(context), (result) => checkedResult(name, resultSchema, result)),
-      ),
-    }),
+    handler(implementation) {
+      const run = typedHandler(schema, (context) =>
+        whenResolved(implementation(context), (result) => checkedResult(name, resultSchema, result)),
+      );
+      jsonHandlers.add(run);
+      return { name, run };
+    },
   };
+}
+
+/** @internal Whether the handler comes from a definition, and so returns its result as the bytes of a JSON text. */
+export function returnsJson(handler: Handler): boolean {
+  return jsonHandlers.has(handler);
 }
 
 /**

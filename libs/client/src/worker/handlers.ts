@@ -1,12 +1,16 @@
 import { clientError, type SynodClientError } from '../errors.js';
+import type { HandlerContext, RetryMethods } from './attempt.js';
+import type { HandlerResult } from './outcome.js';
 import type { Handler, NamedHandler } from './runner.js';
 
 /** A worker's handlers: an object that maps names to functions, or a list of handlers from {@link defineHandler}. */
-export type WorkerHandlers = Readonly<Record<string, Handler>> | readonly NamedHandler[];
+export type WorkerHandlers =
+  | Readonly<Record<string, (context: HandlerContext & RetryMethods) => HandlerResult>>
+  | readonly NamedHandler[];
 
 /** @throws SynodClientError `invalidArgument` if two handlers have the same name */
 export function handlersByName(handlers: WorkerHandlers): ReadonlyMap<string, Handler> {
-  if (!isList(handlers)) return new Map(Object.entries(handlers));
+  if (!isList(handlers)) return new Map(Object.entries(handlers as Readonly<Record<string, Handler>>));
   const named = new Map(handlers.map(({ name, run }) => [name, run]));
   if (named.size < handlers.length) throw invalidOption('handlers', 'two handlers of a worker have the same name');
   return named;

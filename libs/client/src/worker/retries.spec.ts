@@ -2,13 +2,13 @@ import { STEPPED_TIME } from '@synod/testkit';
 import type { WireAssignment, WireAttemptEndInput } from '@synod/wire';
 import { TestClient } from '../testing.js';
 import type { JobOptions } from '../index.js';
-import type { HandlerContext } from './attempt.js';
+import type { HandlerContext, RetryMethods } from './attempt.js';
 import { defineHandler } from './define-handler.js';
 import { AttemptRetries, Retry, UnrecoverableError } from './retries.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
-type Run = (context: Pick<HandlerContext, 'retry' | 'willRetry' | 'snooze'>) => unknown;
+type Run = (context: RetryMethods & Pick<HandlerContext, 'snooze'>) => unknown;
 const send = defineHandler('send');
 const BUSY = new TypeError('busy');
 

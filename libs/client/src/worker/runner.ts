@@ -6,11 +6,13 @@ import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAtte
 import { compareDecimals } from '../convert/integers.js';
 import { whenAbandoned } from './abandoned-promise.js';
 import { HeldAttempt, REASONS, type EndCause, type HandlerContext } from './attempt.js';
+import type { AttemptEvents } from './attempt-events.js';
 import type { AttemptLog } from './attempt-log.js';
 import { isCausedByAbort, runInScope } from './attempt-scope.js';
 import { contextOf } from './context.js';
 import { warnOfLateError, type AttemptWarnings } from './attempt-warnings.js';
 import { endOfInterruption, type Interruptions } from './interruptions.js';
+import type { LogOutput } from './log-output.js';
 import { RecentLogs } from './recent-logs.js';
 import { endOfCause, endOfError, endOfResult, endReport, startReport, type HandlerResult } from './outcome.js';
 import { isPromiseLike } from './promises.js';
@@ -47,6 +49,8 @@ export interface RunnerModules {
   readonly interruptions?: Pick<Interruptions, 'review'>;
   readonly subprocesses?: Pick<Subprocesses, 'findRunning'>;
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
+  readonly events?: Pick<AttemptEvents, 'emit'>;
+  readonly logOutput?: LogOutput | undefined;
 }
 
 /** The error type of a lost attempt that certainly never ran. Even an at-most-once job then runs again. */
@@ -104,8 +108,9 @@ export class AttemptRunner {
 
   assign(assignment: WireAssignment): void {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
-    const { clock, lease, queue } = this.modules;
-    const attempt: HeldAttempt = new HeldAttempt(assignment, clock, (error) => this.uncaughtError(attempt, error));
+    const { clock, lease, queue, logOutput } = this.modules;
+    const onUncaughtError = (error: unknown): void => this.uncaughtError(attempt, error);
+    const attempt = new HeldAttempt(assignment, clock, onUncaughtError, logOutput);
     // This worker's lease (its permission to run jobs) may have expired, so the job may already be running elsewhere.
     // Ignore the assignment and open a new session, in which the coordinator resends the assignments that are still
     // valid. Until then, ignore later assignments too. Accepting a later one would raise `highestToken`, and the resent
@@ -183,6 +188,7 @@ export class AttemptRunner {
   /** Fails the attempt for an error that its handler can't catch, such as one in a timer, and asks the handler to stop. */
   private uncaughtError(attempt: HeldAttempt, error: unknown): void {
     if (attempt.handlerState === 'running' && attempt.endCause === undefined) {
+      attempt.error = error;
       attempt.uncaughtErrorEnd = endOfError(attempt, error);
       this.askToEnd(attempt, 'uncaughtError');
     } else if (!isCausedByAbort(error)) {
@@ -206,6 +212,7 @@ export class AttemptRunner {
   }
 
   private threw(attempt: HeldAttempt, error: unknown): void {
+    attempt.error ??= error;
     this.returned(attempt, endOfError(attempt, error), error);
   }
 
@@ -242,8 +249,23 @@ export class AttemptRunner {
     else this.warnIfSilent(attempt);
     if (types.isUint8Array(end.stderrTail)) attempt.readableLog().close(end.stderrTail);
     else attempt.writtenLog?.close();
+    // The event comes first, because a test client starts the job's next attempt as soon as it has the report.
+    this.announce(attempt, end);
     if (attempt.endCause === 'outdated') this.drop(attempt);
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));
+  }
+
+  private announce(attempt: HeldAttempt, end: WireAttemptEndInput): void {
+    this.modules.events?.emit(attempt, end);
+    // An error can refer to the promise of an abandoned handler, which must be able to become garbage.
+    attempt.error = undefined;
+  }
+
+  /** Announces the attempts that a stopped worker leaves behind, because their handlers may never return. */
+  announceUnfinished(): void {
+    for (const attempt of this.held.values()) {
+      if (!attempt.ended) this.announce(attempt, endOfCause('stopped'));
+    }
   }
 
   /** Warns if the cluster went without a heartbeat for longer than the job allows, while the handler ran. */
@@ -364,7 +386,7 @@ export class AttemptRunner {
     this.modules.warnings?.overdue(attempt);
     // A cancelled, timed-out or failed attempt is reported as finished now. A lost one is not reported until its handler
     // stops. Otherwise the cluster would start the job on another worker while this handler still runs.
-    if (isLoss(attempt.endCause)) return;
+    if (isLoss(attempt.endCause)) return this.announce(attempt, endOfCause(attempt.endCause));
     const detail = 'the handler did not heed its signal within the grace time';
     this.end(attempt, attempt.uncaughtErrorEnd ?? endOfCause(attempt.endCause, detail));
   }

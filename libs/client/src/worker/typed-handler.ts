@@ -1,7 +1,7 @@
 import { placeInHandler } from '../values/field-warnings.js';
 import { roundedNumbersIn, warnOfRoundedNumbers } from '../values/rounded-numbers.js';
 import { missingFields, warnOfDroppedFields, type Validated } from '../values/schema-losses.js';
-import type { HandlerContext } from './attempt.js';
+import type { HandlerContext, RetryMethods } from './attempt.js';
 import { contextOf } from './context.js';
 import type { HandlerResult } from './outcome.js';
 import { whenResolved } from './promises.js';
@@ -33,7 +33,7 @@ const decoder = new TextDecoder('utf-8', { fatal: true });
  */
 export function typedHandler<Payload>(
   schema: PayloadSchema<Payload>,
-  run: (context: TypedContext<Payload>) => HandlerResult,
+  run: (context: TypedContext<Payload> & RetryMethods) => HandlerResult,
 ): Handler {
   const checkedFields = new Set<string>();
   return (context) => {

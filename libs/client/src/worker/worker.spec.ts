@@ -11,7 +11,7 @@ import type {
 import { FakeCoordinator, Signal, type Duplex, type FakeBehaviour } from '../fake-coordinator.spec-support.js';
 import type { HandlerContext } from './attempt.js';
 import type { Handler } from './runner.js';
-import { SynodWorker } from './worker.js';
+import { SynodWorker, type SynodWorkerOptions } from './worker.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
@@ -358,5 +358,101 @@ describe('worker', () => {
     expect(bench.sessions.map(({ hello }) => hello.capacity)).toEqual([10, 9]);
     release.resolve();
     expect((await bench.session(3)).hello.capacity).toBe(10);
+  });
+});
+
+describe("a worker's hooks, events and log", () => {
+  async function workerWith(bench: Bench, echo: Handler, options: Partial<SynodWorkerOptions>): Promise<SynodWorker> {
+    const fake = await new FakeCoordinator('c1', bench.behaviour).start();
+    fakes.push(fake);
+    const worker = new SynodWorker({ addresses: [fake.address], maxBlockedMs: 0, handlers: { echo }, ...options });
+    workers.push(worker);
+    return worker;
+  }
+
+  /** Runs one job to its end. */
+  async function runOne(echo: Handler, options: Partial<SynodWorkerOptions>, spec = {}): Promise<void> {
+    const bench = new Bench();
+    const worker = await workerWith(bench, echo, options);
+    await worker.start();
+    bench.assign(await bench.session(1), assignment(1, spec));
+    await bench.until(() => bench.reports.some(({ end }) => end));
+    await worker.stop();
+  }
+
+  it('onStart ends before the first attempt, and onStop runs after the last', async () => {
+    const order: string[] = [];
+    const later = (name: string) => () => new Promise(setImmediate).then(() => order.push(name));
+    await runOne(() => order.push('handler'), {
+      onStart: later('start'),
+      onStop: later('stop'),
+      middleware: [(_, next) => later('middleware')().then(next)],
+    });
+    expect(order).toEqual(['start', 'middleware', 'handler', 'stop']);
+  });
+
+  it('an error of onStart stops the worker before it connects', async () => {
+    const bench = new Bench();
+    const onStop = jest.fn();
+    const worker = await workerWith(bench, () => 1, {
+      onStart: () => Promise.reject(new Error('no database')),
+      onStop,
+    });
+    await expect(worker.start()).rejects.toThrow('no database');
+    await expect(worker.stopped).rejects.toThrow('no database');
+    expect([bench.sessions, onStop.mock.calls]).toEqual([[], []]);
+  });
+
+  it('a stop during onStart waits for it, and then calls onStop', async () => {
+    const opened = new Signal();
+    const onStop = jest.fn();
+    const worker = await workerWith(new Bench(), () => 1, { onStart: () => opened.happened, onStop });
+    const ending = Promise.allSettled([worker.start(), worker.stop()]);
+    await new Promise(setImmediate);
+    expect(onStop).not.toHaveBeenCalled();
+    opened.resolve();
+    expect(await ending).toMatchObject([{ reason: { code: 'closed' } }, { status: 'fulfilled' }]);
+    expect(onStop).toHaveBeenCalledTimes(1);
+  });
+
+  it('an attempt whose handler never returns is announced as lost, once, before onStop', async () => {
+    const bench = new Bench();
+    const order: string[] = [];
+    const running = new Signal();
+    const worker = await workerWith(bench, () => new Promise(() => running.resolve()), {
+      onStop: () => order.push('stop'),
+    });
+    worker.on('lost', ({ jobId }) => order.push(`lost ${jobId}`));
+    await worker.start();
+    bench.assign(await bench.session(1), assignment(1));
+    await running.happened;
+    await worker.stop({ graceMs: 0 });
+    expect(order).toEqual(['lost j1', 'stop']);
+  });
+
+  it("each call of a handler's log is one line of JSON on stderr, unless that is turned off", async () => {
+    const write = jest.spyOn(process.stderr, 'write').mockImplementation(() => true);
+    const handler: Handler = ({ log, progress }) => {
+      log('two\nlines, 100%s');
+      progress(0.5);
+    };
+    try {
+      await runOne(handler, { log: false });
+      await runOne(handler, {}, { queue: 'q' });
+      expect(write.mock.calls.map(([line]) => JSON.parse(line as string) as unknown)).toMatchObject([
+        { level: 'info', jobId: 'j1', attempt: 1, handler: 'echo', queue: 'q', message: 'two\nlines, 100%s' },
+      ]);
+    } finally {
+      write.mockRestore();
+    }
+  });
+
+  it("the program's logger gets the lines instead, without the values of a secret payload", async () => {
+    const log = jest.fn();
+    const payload = Buffer.from(JSON.stringify({ user: 'ada', login: ['pass"word', 123456] }));
+    const spec = { handler: { handler: 'echo', payload, secretPayload: true } };
+    await runOne((context) => context.log(payload.toString()), { log }, spec);
+    const message = '{"user":"ada","login":["[synod:secret]",[synod:secret]]}';
+    expect(log.mock.calls).toMatchObject([[{ jobId: 'j1', message }]]);
   });
 });

@@ -19,16 +19,20 @@ import type { WireAttemptReportInput, WireHelloInput, WireSessionResponse, WireW
 import { callGuarded } from '../callbacks.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../faults.js';
+import { withMiddleware, type Middleware } from '../middleware/attempts.js';
 import { systemTime } from '../system-time.js';
 import type { ClientSecurity } from '../channels.js';
 import { addressesOr, tokenOr } from '../addresses.js';
 import type { Resources } from '../types.js';
 import { withoutUnset } from '../values/plain.js';
 import type { HeldAttempt } from './attempt.js';
+import { AttemptEvents, type WorkerEvents } from './attempt-events.js';
 import { AttemptWarnings } from './attempt-warnings.js';
 import { Availability } from './availability.js';
 import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.js';
 import { Interruptions } from './interruptions.js';
+import { logOutputOf, type LogOutput } from './log-output.js';
+import { ProcessHooks } from './process-hooks.js';
 import { AttemptRunner, NOT_STARTED, type Handler } from './runner.js';
 import { BLOCKED_BEFORE_START } from './standby/messages.js';
 import { StandbyThread } from './standby/standby-thread.js';
@@ -62,6 +66,17 @@ export interface SynodWorkerOptions {
   /** The resources that jobs can reserve on this worker. Defaults to none. */
   readonly resources?: Resources;
   readonly handlers: WorkerHandlers;
+  /** Functions that run around each attempt. The first is the outermost. */
+  readonly middleware?: readonly Middleware[] | undefined;
+  /** Is awaited before the worker connects. If it throws, the worker stops, and `start` rejects with that error. */
+  readonly onStart?: (() => unknown) | undefined;
+  /** Is awaited after the last attempt, before `stop` and `stopped` settle. It isn't called if `onStart` has thrown. */
+  readonly onStop?: (() => unknown) | undefined;
+  /**
+   * Where the lines of `context.log` go besides the attempt's log. By default, each is written to stderr as one line of
+   * JSON, with the job's id. Give a function to pass them to your logger instead, or `false` to turn this off.
+   */
+  readonly log?: LogOutput | boolean | undefined;
   /**
    * How long the worker keeps its jobs while its event loop is blocked without a break. Defaults to five minutes. With
    * 0, the worker starts no thread for heartbeats, and a block that outlasts a job's `lostAfterMs` loses that job.
@@ -71,7 +86,7 @@ export interface SynodWorkerOptions {
   readonly onDisconnected?: (error: SynodClientError) => void;
 }
 
-type Phase = 'idle' | 'running' | 'draining' | 'stopped';
+type Phase = 'idle' | 'starting' | 'running' | 'draining' | 'stopped';
 
 /**
  * A worker that runs handlers for jobs. It reconnects indefinitely, and keeps its attempts across reconnections. It
@@ -91,6 +106,8 @@ export class SynodWorker {
   private readonly outbox = new ReportOutbox((fencingToken) => this.acknowledged(fencingToken));
   private readonly interruptions = new Interruptions(systemTime);
   private readonly subprocesses = new Subprocesses();
+  private readonly events = new AttemptEvents(systemTime);
+  private readonly hooks: ProcessHooks;
   private readonly warnings: AttemptWarnings;
   private readonly queue: StartQueue;
   private readonly standby: StandbyThread;
@@ -110,14 +127,15 @@ export class SynodWorker {
   private readonly timers: CancelTimer[] = [];
   private giveUpAtMs = Infinity;
   private resolveStopped: () => void = () => undefined;
-  private rejectStopped: (error: SynodClientError) => void = () => undefined;
-  private firstWelcome: { resolve: () => void; reject: (error: SynodClientError) => void } | undefined;
+  private rejectStopped: (error: unknown) => void = () => undefined;
+  private firstWelcome: { resolve: () => void; reject: (error: unknown) => void } | undefined;
   private started: Promise<void> | undefined;
 
   constructor(private readonly options: SynodWorkerOptions) {
     const addresses = addressesOr(options.addresses);
     this.capacity = options.capacity ?? DEFAULT_CAPACITY;
-    this.handlers = handlersByName(options.handlers);
+    this.handlers = withMiddleware(handlersByName(options.handlers), options.middleware);
+    this.hooks = new ProcessHooks(options.onStart, options.onStop);
     const maxBlockedMs = options.maxBlockedMs ?? DEFAULT_MAX_BLOCKED_MS;
     checkOptions({ addresses, capacity: this.capacity, handlers: this.handlers, maxBlockedMs });
     this.coordinators.set('options', addresses);
@@ -205,6 +223,8 @@ export class SynodWorker {
       interruptions: this.interruptions,
       subprocesses: this.subprocesses,
       warnings: this.warnings,
+      events: this.events,
+      logOutput: logOutputOf(options.log),
       report: (fencingToken, report) => this.report(fencingToken, report),
       onDoubt: () => this.session.renew(),
     });
@@ -214,14 +234,35 @@ export class SynodWorker {
   start(): Promise<void> {
     this.started ??= new Promise<void>((resolve, reject) => {
       this.firstWelcome = { resolve, reject };
-      this.phase = 'running';
-      this.timers.push(systemTime.every(SWEEP_INTERVAL_MS, () => this.sweep()));
-      this.interruptions.startObserving();
-      this.subprocesses.startObserving();
-      this.standby.start();
-      this.session.start();
+      this.phase = 'starting';
+      const starting = this.hooks.start();
+      if (starting === undefined) return this.connect();
+      starting.then(() => this.connect()).catch((error: unknown) => this.finish(error ?? new Error('onStart threw')));
     });
     return this.started;
+  }
+
+  private connect(): void {
+    // The worker may have been stopped during `onStart`.
+    if (this.phase !== 'starting') return;
+    this.phase = 'running';
+    this.timers.push(systemTime.every(SWEEP_INTERVAL_MS, () => this.sweep()));
+    this.interruptions.startObserving();
+    this.subprocesses.startObserving();
+    this.standby.start();
+    this.session.start();
+  }
+
+  /** Calls `listener` whenever an attempt ends in that way. The worker doesn't wait for it, and warns if it throws. */
+  on<Name extends keyof WorkerEvents>(name: Name, listener: (event: WorkerEvents[Name]) => unknown): this {
+    this.events.on(name, listener);
+    return this;
+  }
+
+  /** Removes a listener. */
+  off<Name extends keyof WorkerEvents>(name: Name, listener: (event: WorkerEvents[Name]) => unknown): this {
+    this.events.off(name, listener);
+    return this;
   }
 
   /**
@@ -232,7 +273,7 @@ export class SynodWorker {
    * Call it again with a shorter `graceMs` to hurry a stop that is under way. The earliest deadline applies.
    */
   async stop({ graceMs }: { readonly graceMs?: number } = {}): Promise<void> {
-    if (this.phase === 'idle') this.finish(undefined);
+    if (this.phase === 'idle' || this.phase === 'starting') this.finish(undefined);
     if (this.phase === 'running') {
       this.phase = 'draining';
       // Reconnect without advertising any handlers, so that the cluster assigns no more jobs to this worker.
@@ -390,7 +431,8 @@ export class SynodWorker {
     void this.session.goodbye().then(() => this.finish(undefined));
   }
 
-  private finish(error: SynodClientError | undefined): void {
+  /** Stops the worker. `error` is undefined if `stop` was called. */
+  private finish(error: unknown): void {
     if (this.phase === 'stopped') return;
     this.phase = 'stopped';
     for (const cancel of this.timers.splice(0)) cancel();
@@ -400,14 +442,15 @@ export class SynodWorker {
     this.heartbeats.stop();
     this.session.stop();
     this.logs.stop();
-    if (error === undefined) {
-      this.firstWelcome?.reject(clientError('closed', 'the worker was stopped before a coordinator accepted it'));
-      this.resolveStopped();
-      return;
-    }
-    this.runner.endAll('stopped');
-    this.firstWelcome?.reject(error);
-    this.rejectStopped(error);
+    if (error !== undefined) this.runner.endAll('stopped');
+    this.runner.announceUnfinished();
+    void this.hooks.stop().then(() => {
+      this.firstWelcome?.reject(
+        error ?? clientError('closed', 'the worker was stopped before a coordinator accepted it'),
+      );
+      if (error === undefined) this.resolveStopped();
+      else this.rejectStopped(error);
+    });
   }
 }
 

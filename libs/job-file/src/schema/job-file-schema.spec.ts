@@ -16,7 +16,9 @@ function filesIn(folder: string, name: RegExp): string[] {
 
 type NamedText = [name: string, text: string];
 
-const EXAMPLES = filesIn('examples', FILE_NAME).map((path): NamedText => [path, read(path)]);
+const EXAMPLES = filesIn('examples', FILE_NAME)
+  .filter((path) => !path.startsWith('examples/node-app/'))
+  .map((path): NamedText => [path, read(path)]);
 
 /** The YAML blocks of the manual, except the configuration files of programs. */
 const MANUAL = ['README.md', 'apps/cli/README.md', ...filesIn('docs/using', /\.md$/)].flatMap((page) =>

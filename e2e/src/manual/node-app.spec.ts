@@ -1,0 +1,217 @@
+import { spawn, type ChildProcess } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { resultOf, type Job } from '@synod/client';
+import { ownEnv } from '../harness/processes.js';
+import { createWorkDirectory } from '../harness/work-directory.js';
+import { killOnExit, LocalCluster, Receivers, ROOT, runToEnd, until, untilPasses } from '../index.js';
+
+const EXAMPLE = join(ROOT, 'examples/node-app');
+
+interface Manifest {
+  readonly version: string;
+  readonly scripts: Readonly<Record<string, string>>;
+  readonly dependencies: Readonly<Record<string, string>>;
+}
+
+interface Span {
+  readonly traceId: string;
+  readonly spanId: string;
+  readonly parentSpanId?: string;
+  readonly name: string;
+  readonly links?: readonly { readonly traceId: string; readonly spanId: string }[];
+}
+
+interface SentryItem {
+  readonly exception?: { readonly values: readonly { readonly type: string }[] };
+  readonly tags?: Readonly<Record<string, string>>;
+}
+
+function manifestIn(folder: string): Manifest {
+  return JSON.parse(readFileSync(join(folder, 'package.json'), 'utf8')) as Manifest;
+}
+
+/** Installs the built client, and links the example's other dependencies from this checkout. Returns the app's folder. */
+async function install(): Promise<string> {
+  const directory = createWorkDirectory('synod-node-app-');
+  const archive = join(ROOT, 'dist/packages', `synod-client-${manifestIn(ROOT).version}.tgz`);
+  const env = { ...ownEnv(), npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
+  const installed = await runToEnd('npm', ['install', '--no-audit', '--no-fund', archive], { cwd: directory, env });
+  expect(installed).toMatchObject({ status: 0 });
+  for (const [name, version] of Object.entries(manifestIn(EXAMPLE).dependencies)) {
+    const source = join(ROOT, 'node_modules', name);
+    const link = join(directory, 'node_modules', name);
+    expect([name, manifestIn(source).version]).toEqual([name, version]);
+    mkdirSync(dirname(link), { recursive: true });
+    symlinkSync(source, link);
+  }
+  const app = join(directory, 'app');
+  for (const name of ['package.json', 'src', 'test']) cpSync(join(EXAMPLE, name), join(app, name), { recursive: true });
+  return app;
+}
+
+/** The arguments for Node in one of the example's npm scripts. */
+function argumentsOf(script: string): string[] {
+  return (manifestIn(EXAMPLE).scripts[script] ?? '').split(' ').slice(1);
+}
+
+class Program {
+  stdout = '';
+  stderr = '';
+  private readonly child: ChildProcess;
+  private readonly closed: Promise<unknown[]>;
+
+  constructor(script: string, cwd: string, env: NodeJS.ProcessEnv) {
+    this.child = spawn(process.execPath, argumentsOf(script), { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+    killOnExit(this.child);
+    this.child.stdout?.on('data', (data: Buffer) => (this.stdout += data.toString()));
+    this.child.stderr?.on('data', (data: Buffer) => (this.stderr += data.toString()));
+    this.closed = once(this.child, 'close');
+  }
+
+  /** Resolves with the exit status. */
+  async end(signal: NodeJS.Signals): Promise<unknown> {
+    this.child.kill(signal);
+    const [status] = await this.closed;
+    return status;
+  }
+}
+
+describe('examples/node-app, with the client from its package', () => {
+  const programs: Program[] = [];
+  let app: string;
+  /** Stands in for the mail service, the collector of traces and Sentry. */
+  let services: Receivers;
+  let cluster: LocalCluster;
+
+  beforeAll(async () => {
+    services = await Receivers.start();
+    cluster = await LocalCluster.start({
+      coordinators: 1,
+      agents: 0,
+      coordinatorArgs: ['--otlp-endpoint', services.url],
+    });
+    app = await install();
+  });
+
+  afterAll(async () => {
+    await Promise.all(programs.map((program) => program.end('SIGKILL')));
+    await services.stop();
+    await cluster.stop();
+  });
+
+  function start(script: string): Program {
+    const program = new Program(script, app, {
+      ...ownEnv(),
+      SYNOD_ADDRESS: cluster.addresses.join(),
+      PORT: '0',
+      MAIL_URL: `${services.url}/mail`,
+      OTEL_EXPORTER_OTLP_ENDPOINT: services.url,
+      SENTRY_DSN: `${services.url.replace('//', '//key@')}/1`,
+    });
+    programs.push(program);
+    return program;
+  }
+
+  async function jobOf(orderId: string): Promise<Job> {
+    return (await cluster.client.list({ uniqueKey: `invoice-${orderId}` }).next()).value as Job;
+  }
+
+  function spans(): Span[] {
+    return services
+      .with('/v1/traces', '')
+      .flatMap(
+        ({ body }) => (JSON.parse(body) as { resourceSpans: { scopeSpans: { spans: Span[] }[] }[] }).resourceSpans,
+      )
+      .flatMap(({ scopeSpans }) => scopeSpans.flatMap((scope) => scope.spans));
+  }
+
+  /** Describes the errors that Sentry has received. An envelope has one JSON value on each line. */
+  function sentryErrors(): string[] {
+    const envelopes = services.all.filter(({ to }) => to.startsWith('/api/1/envelope/'));
+    const items = envelopes.flatMap(({ body }) => body.split('\n').filter((line) => line !== ''));
+    return items
+      .map((line) => JSON.parse(line) as SentryItem)
+      .flatMap(({ exception, tags }) => exception?.values.map(({ type }) => `${type} in ${tags?.['synod.job']}`) ?? []);
+  }
+
+  it('passes its own tests', async () => {
+    expect(await runToEnd(process.execPath, argumentsOf('test'), { cwd: app })).toMatchObject({ status: 0 });
+  });
+
+  it('has the recipe for Sentry that the manual shows', () => {
+    const recipe = readFileSync(join(EXAMPLE, 'src/sentry.mjs'), 'utf8');
+    expect(readFileSync(join(ROOT, 'docs/using/middleware.md'), 'utf8')).toContain(recipe);
+  });
+
+  it('can load the entry point for OpenTelemetry as CommonJS too', async () => {
+    const code = "Object.keys(require('@synod/client/opentelemetry')).sort().join()";
+    const loaded = await runToEnd(process.execPath, ['-p', code], { cwd: app });
+    expect(loaded).toMatchObject({ status: 0, stdout: 'traceAttempts,traceSubmissions\n' });
+  });
+
+  it('runs its jobs in the trace of their request, and reports failures to Sentry, but no snooze or cancellation', async () => {
+    services.answer = ({ to, body }) => {
+      if (to !== '/mail') return 200;
+      if (body.includes('flaky')) return services.with(to, 'flaky').length === 1 ? 503 : 200;
+      if (body.includes('slow')) return new Promise(() => undefined);
+      return body.includes('limited') ? 429 : 400;
+    };
+    const web = start('web');
+    const worker = start('worker');
+    const url = await until('the web server to listen', () => /^http\S+(?=\n)/.exec(web.stdout)?.[0]);
+    const call = async (method: string, orderId: string): Promise<unknown> =>
+      (await fetch(`${url}/orders/${orderId}/invoice`, { method })).json();
+
+    for (const orderId of ['flaky', 'slow', 'limited', 'refused']) await call('POST', orderId);
+    await services.first('/mail', 'slow');
+    expect(await call('POST', 'slow')).toEqual({ duplicate: true });
+    expect(await call('DELETE', 'slow')).toEqual({ cancelled: true });
+    await untilPasses('each invoice to have its outcome', async () => {
+      expect(await call('GET', 'flaky')).toEqual({ state: 'succeeded', attempts: ['failed', 'succeeded'] });
+      expect(await call('GET', 'slow')).toMatchObject({ state: 'cancelled' });
+      expect(await call('GET', 'limited')).toMatchObject({ attempts: expect.arrayContaining(['snoozed']) as unknown });
+      expect(await call('GET', 'refused')).toEqual({ state: 'failed', attempts: ['failed'] });
+    });
+    const { jobId: reportId = '' } = await cluster.client.schedules.trigger('failed-invoices');
+    const report = await cluster.client.wait(reportId);
+    expect([resultOf(report), report.spec.labels?.['traceparent']]).toEqual([1, undefined]);
+    // Both programs send their remaining spans and errors before they exit.
+    expect(await Promise.all([web.end('SIGTERM'), worker.end('SIGTERM')])).toEqual([0, 0]);
+
+    const refused = await jobOf('refused');
+    const flaky = await jobOf('flaky');
+    expect(sentryErrors().sort()).toEqual([`Error in ${flaky.jobId}`, `UnrecoverableError in ${refused.jobId}`]);
+    const logged = worker.stderr.split('\n').filter((line) => line.includes('the invoice for order refused'));
+    expect(logged.map((line) => JSON.parse(line) as unknown)).toMatchObject([{ jobId: refused.jobId }]);
+
+    const [, traceId = ''] = flaky.spec.labels?.['traceparent']?.split('-') ?? [];
+    await untilPasses("the coordinator's spans", () => {
+      const trace = spans().filter((span) => span.traceId === traceId);
+      const nameOf = (spanId: string | undefined) => trace.find((span) => span.spanId === spanId)?.name ?? '?';
+      expect(
+        trace.map(({ name, parentSpanId }) => (parentSpanId ? `${nameOf(parentSpanId)} > ${name}` : name)).sort(),
+      ).toEqual([
+        'POST',
+        'POST > send mail',
+        'job mail > attempt',
+        'job mail > attempt',
+        'send mail > job mail',
+        'send mail > process send-invoice',
+        'send mail > process send-invoice',
+      ]);
+      // A scheduled job has no submitter's trace, so only the link leads from its handler to the coordinator's spans.
+      const linked = [
+        ...trace.filter(({ name }) => name === 'process send-invoice'),
+        ...spans().filter(({ name }) => name === 'process report-failures'),
+      ];
+      for (const { links: [link] = [] } of linked) {
+        expect(spans()).toContainEqual(
+          expect.objectContaining({ name: 'attempt', traceId: link?.traceId, spanId: link?.spanId }),
+        );
+      }
+      expect(linked.length).toBeGreaterThanOrEqual(3);
+    });
+  });
+});

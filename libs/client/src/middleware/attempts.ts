@@ -1,0 +1,91 @@
+import { placeInHandler } from '../values/field-warnings.js';
+import { jsonText } from '../values/write-json.js';
+import type { HandlerContext, HeldAttempt, RetryMethods } from '../worker/attempt.js';
+import { currentScope } from '../worker/attempt-scope.js';
+import { contextOf } from '../worker/context.js';
+import { returnsJson } from '../worker/define-handler.js';
+import type { HandlerResult } from '../worker/outcome.js';
+import { plainValueOf } from '../worker/plain-value.js';
+import type { Handler } from '../worker/runner.js';
+import { checkedMiddleware, runChain } from './chain.js';
+import { overridingError } from './outcome-errors.js';
+
+/** What a middleware knows about an attempt. */
+export interface MiddlewareContext extends Omit<HandlerContext, 'payload' | keyof RetryMethods>, RetryMethods {
+  /** The handler's name. */
+  readonly handler: string;
+  readonly queue: string;
+  /** The job's labels. */
+  readonly labels: Readonly<Record<string, string>>;
+  /** The id of the workflow or array that the job belongs to, if any. */
+  readonly parentId: string | undefined;
+  /** A copy of the payload that no schema has checked yet: parsed if it is JSON, and otherwise bytes. */
+  readonly payload: unknown;
+}
+
+/**
+ * A function that runs around each attempt. It calls `next` once, which runs the handler, and returns what `next`
+ * resolves with. `next` rejects unless the attempt is succeeding: with the handler's error, or with {@link Retry},
+ * {@link Snoozed} or {@link AttemptStopped}. An error that the middleware throws fails the attempt, and another value
+ * that it returns becomes the result.
+ */
+export type Middleware = (context: MiddlewareContext, next: () => Promise<HandlerResult>) => HandlerResult;
+
+/**
+ * @internal Wraps each handler in the middleware. Without middleware, returns the handlers themselves.
+ * @throws SynodClientError `invalidArgument`
+ */
+export function withMiddleware(
+  handlers: ReadonlyMap<string, Handler>,
+  given: readonly Middleware[] | undefined,
+): ReadonlyMap<string, Handler> {
+  const middleware = checkedMiddleware('middleware', given);
+  if (middleware === undefined) return handlers;
+  return new Map([...handlers].map(([name, handler]) => [name, wrapped(handler, middleware)]));
+}
+
+function wrapped(handler: Handler, middleware: readonly Middleware[]): Handler {
+  // A handler from `defineHandler` has encoded its result already, but middleware wants the value.
+  const isJson = returnsJson(handler);
+  return async (context) => {
+    const attempt = currentScope() as HeldAttempt;
+    const result = await runChain<MiddlewareContext, HandlerResult>({
+      option: 'middleware',
+      middleware,
+      argument: middlewareContextOf(attempt),
+      maySkipWork: true,
+      work: async () => {
+        const returned = await callHandler(attempt, handler, context);
+        return isJson ? plainValueOf(returned as Uint8Array | undefined) : returned;
+      },
+      onAbandoned: () => attempt.abort('a middleware has thrown'),
+    });
+    if (!isJson || result === undefined) return result;
+    return Buffer.from(jsonText(result, placeInHandler('result', attempt.handlerName)));
+  };
+}
+
+function middlewareContextOf(attempt: HeldAttempt): MiddlewareContext {
+  const { handlerName, queue, labels, parentId } = attempt;
+  const context = Object.assign(contextOf(attempt, undefined), { handler: handlerName, queue, labels, parentId });
+  let payload: unknown;
+  return Object.defineProperty(context, 'payload', { get: () => (payload ??= plainValueOf(attempt.payload)) });
+}
+
+/** Calls the handler, and settles in the way that the attempt will end. */
+async function callHandler(attempt: HeldAttempt, handler: Handler, context: HandlerContext): Promise<HandlerResult> {
+  // The attempt may have been stopped while a middleware waited, for example for a lock.
+  const early = overridingError(attempt);
+  if (early !== undefined) throw early;
+  let result: HandlerResult;
+  try {
+    result = await handler(context);
+  } catch (error) {
+    throw overridingError(attempt, error) ?? error;
+  }
+  // A handler that returns after a cancellation has succeeded.
+  const isSuccess = attempt.endCause === 'cancelled' && (attempt.snoozeMs ?? attempt.retryRequest) === undefined;
+  const late = isSuccess ? undefined : overridingError(attempt);
+  if (late !== undefined) throw late;
+  return result;
+}

@@ -1,0 +1,36 @@
+import { REASONS, type HeldAttempt } from '../worker/attempt.js';
+import { Snoozed } from '../worker/snooze.js';
+
+/**
+ * What a middleware's `next` rejects with if the attempt was told to stop. `cause` is what the handler has thrown, if
+ * anything.
+ */
+export class AttemptStopped extends Error {
+  override readonly name = 'AttemptStopped';
+
+  constructor(
+    readonly outcome: 'cancelled' | 'timedOut' | 'lost',
+    message: string,
+    options?: { readonly cause?: unknown },
+  ) {
+    super(message, options);
+  }
+}
+
+/**
+ * Whether an error from a middleware's `next` means that the attempt has failed or timed out. It is false for a snooze,
+ * a cancellation and a lost attempt, which an error tracker should not report.
+ */
+export function isFailure(error: unknown): boolean {
+  return error instanceof AttemptStopped ? error.outcome === 'timedOut' : !(error instanceof Snoozed);
+}
+
+/** @internal Returns an error if the attempt's outcome doesn't depend on what its handler returns or throws. */
+export function overridingError(attempt: HeldAttempt, cause?: unknown): Error | undefined {
+  const { endCause, snoozeMs } = attempt;
+  if (endCause === 'uncaughtError') return (attempt.error as Error | undefined) ?? new Error(REASONS[endCause]);
+  if (snoozeMs !== undefined && (endCause === undefined || endCause === 'evicted')) return new Snoozed(snoozeMs);
+  if (endCause === undefined) return attempt.retryRequest;
+  const outcome = endCause === 'cancelled' || endCause === 'timedOut' ? endCause : 'lost';
+  return new AttemptStopped(outcome, REASONS[endCause], cause === undefined ? undefined : { cause });
+}

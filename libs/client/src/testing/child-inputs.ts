@@ -1,0 +1,95 @@
+import type { WirePartInput } from '@synod/wire';
+import { parseResult } from '../job-result.js';
+import { isObject } from '../values/plain.js';
+import { unlessThrown } from '../values/text-of.js';
+import { needsOf } from './check-workflow.js';
+import { inputsOf, type TestJob } from './test-job.js';
+
+/** Returns the steps that a step directly depends on, each with the outcome that is needed. */
+export function neededSteps({ place }: TestJob): (readonly [needed: TestJob, end: string])[] {
+  if (place?.step === undefined) return [];
+  const { spec, children = [] } = place.parent;
+  const needs = needsOf(place.step, spec.workflow?.steps ?? []);
+  return children
+    .filter((other) => Object.hasOwn(needs, nameOf(other)))
+    .map((other) => [other, needs[nameOf(other)] ?? '']);
+}
+
+/** The name of a step, or the index of an array task. */
+export function nameOf({ job }: TestJob): string {
+  return job.part ?? '';
+}
+
+/** Returns what a step or an array task receives besides its spec, or null for any other job. */
+export function partInputOf(child: TestJob): WirePartInput | null {
+  if (child.place === undefined) return null;
+  const { parent, index, step, item } = child.place;
+  const input = { parent: parent.job.jobId, step: '', index: 0, size: 0, results: {} };
+  if (step !== undefined) return { ...input, step: step.name, results: resultsBefore(child) };
+  const task = { ...input, ...partInputOf(parent), index, size: parent.children?.length ?? 0 };
+  return item === undefined ? task : { ...task, item };
+}
+
+/** Returns the results of the successful steps that a step depends on, directly or not. */
+function resultsBefore(step: TestJob): Record<string, string> {
+  const reached = new Set([step]);
+  for (const later of reached) {
+    for (const [needed] of neededSteps(later)) reached.add(needed);
+  }
+  const succeeded = [...reached].filter(({ job }) => job.state === 'JOB_STATE_SUCCEEDED');
+  return Object.fromEntries(succeeded.map((earlier) => [nameOf(earlier), resultText(earlier)]));
+}
+
+/** The result of an array is the JSON list of its tasks' results. */
+function resultText({ job, children }: TestJob): string {
+  if (children === undefined) return Buffer.from(job.attempts.at(-1)?.result ?? '').toString();
+  return `[${children.map((child) => asJson(resultText(child).trim())).join()}]`;
+}
+
+function asJson(text: string): string {
+  if (text === '') return 'null';
+  return unlessThrown((): unknown => JSON.parse(text)) === undefined ? JSON.stringify(text) : text;
+}
+
+/** Why a step doesn't run. */
+export interface NotRun {
+  readonly state: 'skipped' | 'cancelled' | 'failed';
+  readonly reason: string;
+}
+
+/** Reads the items of a step from the path in its `forEach`. */
+export function readItems(step: TestJob, forEach: string): readonly string[] | NotRun {
+  const [source = '', ...path] = forEach.split('.');
+  const [earlier] = neededSteps(step).find(([needed]) => nameOf(needed) === source) ?? [];
+  if (earlier !== undefined && earlier.job.state !== 'JOB_STATE_SUCCEEDED') {
+    return { state: 'skipped', reason: `${source} has no result` };
+  }
+  let value: unknown =
+    earlier === undefined
+      ? Object.fromEntries(inputsOf(step).params.map((parameter) => [parameter.name, parameter.value]))
+      : (parseResult(resultText(earlier)).value ?? null);
+  for (const key of path) {
+    const outer = opened(value);
+    value = isObject(outer) && Object.hasOwn(outer, key) ? outer[key] : undefined;
+  }
+  if (value === undefined) return { state: 'failed', reason: `the result of ${source} has no ${path.join('.')}` };
+  return itemsOf(opened(value)) ?? { state: 'failed', reason: `${forEach} is no list` };
+}
+
+/** A path also leads into a string that holds JSON. */
+function opened(value: unknown): unknown {
+  return typeof value === 'string' ? (parseResult(value.trim()).value ?? null) : value;
+}
+
+function itemsOf(list: unknown): readonly string[] | undefined {
+  if (Array.isArray(list)) return list.map(itemText);
+  if (list === null) return [];
+  if (isObject(list)) return undefined;
+  return itemText(list)
+    .split(/\r?\n/)
+    .filter((line) => line !== '');
+}
+
+function itemText(item: unknown): string {
+  return typeof item === 'string' ? item : JSON.stringify(item);
+}

@@ -1,0 +1,96 @@
+import { TestClient } from '../testing.js';
+import type { JobSpec } from '../types.js';
+import { defineHandler } from '../worker/define-handler.js';
+import { waitForSignal, workflow } from '../workflow.js';
+
+const echo = defineHandler<unknown, unknown>('echo');
+const square = defineHandler<undefined, number>('square');
+const collect = defineHandler<undefined, unknown>('collect');
+const fail = defineHandler('fail');
+const hold = defineHandler('hold');
+
+function newClient(): TestClient {
+  return new TestClient({
+    handlers: [
+      echo.handler(({ payload }) => payload),
+      square.handler(async ({ item, arrayIndex }) => Number(item ?? arrayIndex) ** 2),
+      collect.handler(({ results }) => results),
+      fail.handler(() => Promise.reject(new Error('broken'))),
+      hold.handler(({ signal }) => new Promise((_, reject) => (signal.onabort = () => reject(new Error('stopped'))))),
+    ],
+  });
+}
+
+describe('a test client with workflows and arrays', () => {
+  it('runs a group, and then its callback with all results', async () => {
+    const client = newClient();
+    const flow = workflow({ queue: 'night', labels: { team: 'a' } })
+      .step('list', echo.job({ numbers: [2, 3] }))
+      .step('each', square.job(), { forEach: 'list.numbers' })
+      .step('fixed', square.job(), { forEach: [4] })
+      .step('array', square.job(undefined, { array: { size: 3, maxRunning: 1 } }))
+      .step('callback', collect.job(), { needs: ['each', 'fixed', 'array'] });
+    const { jobId } = await client.submit(flow.job());
+    const results = { list: { numbers: [2, 3] }, each: [4, 9], fixed: [16], array: [0, 1, 4] };
+    await expect(flow.result(client, jobId, 'callback')).resolves.toEqual(results);
+    await expect(flow.result(client, jobId, 'each')).resolves.toEqual([4, 9]);
+    expect(await client.wait(jobId)).toMatchObject({ state: 'succeeded', parts: { size: 5, succeeded: 5 } });
+    expect((await client.get(`${jobId}.each.1`)).spec).toMatchObject({ queue: 'night', labels: { team: 'a' } });
+    expect(await client.bulk.count()).toMatchObject({ total: 1 });
+  });
+
+  it('after a failure, cancels or skips steps as a cluster does, and runs the onFailure job', async () => {
+    const client = newClient();
+    const flow = workflow({ onFailure: echo.job('alert', { queue: 'alerts' }) })
+      .step('good', echo.job())
+      .step('bad', fail.job())
+      .step('callback', collect.job(), { needs: ['good', 'bad'] })
+      .step('rescue', echo.job(), { needs: { bad: 'failed' } })
+      .step('unneeded', echo.job(), { needs: { good: 'failed' } });
+    const { state, parts } = await client.wait((await client.submit(flow.job())).jobId);
+    expect([state, parts?.failure]).toEqual(['failed', 'step bad failed: broken']);
+    expect(parts?.steps.map((step) => step.state)).toEqual([
+      'succeeded',
+      'failed',
+      'cancelled',
+      'succeeded',
+      'skipped',
+    ]);
+    expect(await client.bulk.count({ queue: 'alerts' })).toMatchObject({ total: 1 });
+  });
+
+  it('cancels all steps of a cancelled workflow except its clean-up', async () => {
+    const client = newClient();
+    const flow = workflow()
+      .step('work', hold.job())
+      .step('later', echo.job(), { needs: ['work'] })
+      .step('clean', echo.job(), { needs: ['later'], always: true });
+    const { jobId } = await client.submit(flow.job());
+    await client.cancel(jobId);
+    const { state, parts } = await client.wait(jobId);
+    expect(state).toBe('cancelled');
+    expect(parts?.steps.map((step) => step.state)).toEqual(['cancelled', 'cancelled', 'succeeded']);
+  });
+
+  it('fails a step whose forEach names a missing field, and passes one with an empty list', async () => {
+    const client = newClient();
+    const flow = workflow()
+      .step('list', echo.job({ none: [] }))
+      .step('empty', square.job(), { forEach: 'list.none' })
+      .step('typo', square.job(), { forEach: 'list.nnoe' });
+    const { parts } = await client.wait((await client.submit(flow.job())).jobId);
+    expect(parts?.steps.map((step) => step.state)).toEqual(['succeeded', 'succeeded', 'failed']);
+  });
+
+  const first = workflow().step('a', echo.job());
+  it.each<[string, JobSpec, string]>([
+    ['a condition', first.step('b', echo.job(), { when: 'a == 1' }).job(), 'unimplemented'],
+    ['a command', first.step('b', { exec: { command: 'true' } }).job(), 'unimplemented'],
+    ['an approval', first.step('b', waitForSignal()).job(), 'unimplemented'],
+    ['a broadcast', echo.job(1, { broadcast: true }), 'unimplemented'],
+    ['an unknown step', first.step('b', echo.job(), { needs: ['c' as 'a'] }).job(), 'invalidArgument'],
+    ['a cycle', first.step('b', echo.job(), { needs: ['b' as 'a'] }).job(), 'invalidArgument'],
+  ])('refuses %s at once', async (_, spec, code) => {
+    await expect(newClient().submit(spec)).rejects.toMatchObject({ code });
+  });
+});

@@ -1,0 +1,163 @@
+import { ENUM_NAMES, type WireJobSpec, type WirePartsInput, type WireStep } from '@synod/wire';
+import type { PartState } from '../generated/api-types.js';
+import { nameOf, neededSteps, readItems, type NotRun } from './child-inputs.js';
+import { hasFinished, hasStarted, type ChildPlace, type FinalState, type TestJob } from './test-job.js';
+
+/** What workflows and arrays need from the store of jobs. */
+export interface ChildJobs {
+  add(spec: WireJobSpec): TestJob;
+  /** Starts an attempt of a handler job. */
+  start(jobId: string): void;
+  cancel(jobId: string, reason: string): void;
+  finish(jobId: string, state: FinalState): void;
+}
+
+/** Runs the workflows and arrays of a test client, by the rules of a cluster. */
+export class TestParents {
+  /** The parents to look at. A handler that doesn't await finishes at once, so recursion could get too deep. */
+  private readonly changed = new Set<TestJob>();
+  private isAdvancing = false;
+
+  constructor(private readonly jobs: ChildJobs) {}
+
+  /** Starts a workflow, an array, or a step that has `items`. */
+  start(parent: TestJob, items?: readonly string[]): void {
+    const { spec, job } = parent;
+    Object.assign(job, { state: 'JOB_STATE_RUNNING', startedAtMs: Date.now() });
+    parent.children = spec.workflow
+      ? spec.workflow.steps.map((step, index) => this.addChild(stepSpec(spec, step), { parent, index, step }))
+      : Array.from({ length: items?.length ?? spec.array?.size ?? 0 }, (_, index) =>
+          this.addChild(taskSpec(spec), { parent, index, item: items?.[index] }),
+        );
+    this.advance(parent);
+  }
+
+  /** Starts or cancels the child jobs that are due, and finishes the parent after its last child. */
+  advance(parent: TestJob): void {
+    this.changed.add(parent);
+    if (this.isAdvancing) return;
+    this.isAdvancing = true;
+    try {
+      for (const next of this.changed) {
+        this.changed.delete(next);
+        if (!hasFinished(next)) this.advanceOnce(next);
+      }
+    } finally {
+      this.isAdvancing = false;
+    }
+  }
+
+  private addChild(spec: WireJobSpec, place: ChildPlace): TestJob {
+    const child = this.jobs.add(spec);
+    const part = place.step?.name ?? String(place.index);
+    child.place = place;
+    Object.assign(child.job, { state: 'JOB_STATE_WAITING', parent: place.parent.job.jobId, part });
+    return child;
+  }
+
+  private advanceOnce(parent: TestJob): void {
+    const { spec, job, children = [] } = parent;
+    const maxRunning = spec.array?.maxRunning || Infinity;
+    const maxFailed = spec.array?.maxFailed || Infinity;
+    let running = children.filter((child) => stateOf(child) === 'running').length;
+    const hasFailed = children.filter((child) => stateOf(child) === 'failed').length >= maxFailed;
+    const isStopping = job.cancelRequested === true || hasFailed;
+    for (const child of children) {
+      if (hasFinished(child) || child.job.cancelRequested) continue;
+      if (isStopping && !child.place?.step?.always) {
+        this.jobs.cancel(child.job.jobId, `${job.jobId} ${hasFailed ? 'has failed' : 'was cancelled'}`);
+      } else if (!hasStarted(child) && running < maxRunning) {
+        running += 1;
+        this.startIfDue(child);
+      }
+    }
+    if (children.every(hasFinished)) this.jobs.finish(job.jobId, finalStateOf(parent));
+  }
+
+  private startIfDue(child: TestJob): void {
+    if (!neededSteps(child).every(([needed]) => hasFinished(needed))) return;
+    const { forEach = '', items = [] } = child.place?.step ?? {};
+    const decision = decideByNeeds(child) ?? (forEach === '' ? items : readItems(child, forEach));
+    if ('state' in decision) this.finishWithoutRunning(child, decision);
+    else if (forEach !== '' || items.length > 0) this.start(child, decision);
+    else if (child.spec.array) this.start(child);
+    else this.jobs.start(child.job.jobId);
+  }
+
+  private finishWithoutRunning({ job }: TestJob, { state, reason }: NotRun): void {
+    job.cancelReason = reason;
+    if (state === 'skipped') job.skipped = true;
+    this.jobs.finish(job.jobId, state === 'failed' ? 'JOB_STATE_FAILED' : 'JOB_STATE_CANCELLED');
+  }
+}
+
+/** Returns the counts and the steps that the record of a workflow or an array shows. */
+export function partsOf(parent: TestJob): WirePartsInput {
+  const { spec, children = [] } = parent;
+  const counts = { waiting: 0, ready: 0, running: 0, succeeded: 0, failed: 0, cancelled: 0, skipped: 0 };
+  for (const child of children) counts[stateOf(child)] += 1;
+  const steps = (spec.workflow ? children : []).map((step) => ({
+    name: nameOf(step),
+    state: ENUM_NAMES.PartState[stateOf(step)],
+    needs: Object.fromEntries(neededSteps(step).map(([needed, end]) => [nameOf(needed), end])),
+    jobId: step.job.jobId,
+    reason: reasonOf(step),
+  }));
+  return { size: children.length, ...counts, failure: failureOf(parent), steps };
+}
+
+function stepSpec(workflow: WireJobSpec, step: WireStep): WireJobSpec {
+  const job = step.job as WireJobSpec;
+  return { ...job, labels: { ...workflow.labels, ...job.labels } };
+}
+
+function taskSpec(array: WireJobSpec): WireJobSpec {
+  return { ...array, array: null, onFailure: null, uniqueKey: '' };
+}
+
+/** Cancelling takes precedence over skipping. Returns undefined if the step may run. */
+function decideByNeeds(step: TestJob): NotRun | undefined {
+  let skipped: NotRun | undefined;
+  for (const [needed, end] of neededSteps(step)) {
+    const name = nameOf(needed);
+    const state = stateOf(needed);
+    const didNotFail = state === 'succeeded' || state === 'skipped';
+    if ((end === 'succeeded' || end === 'ran') && !didNotFail) {
+      const what = state === 'failed' ? 'failed' : 'was cancelled';
+      return { state: 'cancelled', reason: `it needs ${name}, which ${what}` };
+    }
+    if (end === 'failed' && didNotFail) skipped ??= { state: 'skipped', reason: `${name} did not fail` };
+    if (end === 'ran' && state === 'skipped') skipped ??= { state: 'skipped', reason: `${name} was skipped` };
+  }
+  return skipped;
+}
+
+function stateOf(child: TestJob): PartState {
+  const { state, skipped } = child.job;
+  if (state === 'JOB_STATE_SUCCEEDED') return 'succeeded';
+  if (state === 'JOB_STATE_FAILED') return 'failed';
+  if (state === 'JOB_STATE_CANCELLED') return skipped ? 'skipped' : 'cancelled';
+  return hasStarted(child) ? 'running' : 'waiting';
+}
+
+function finalStateOf({ job, children = [] }: TestJob): FinalState {
+  if (children.map(stateOf).every((state) => state === 'succeeded' || state === 'skipped'))
+    return 'JOB_STATE_SUCCEEDED';
+  return job.cancelRequested ? 'JOB_STATE_CANCELLED' : 'JOB_STATE_FAILED';
+}
+
+function failureOf({ spec, job, children = [] }: TestJob): string {
+  if (job.state !== 'JOB_STATE_FAILED') return '';
+  const worst = children.some((child) => stateOf(child) === 'failed') ? 'failed' : 'cancelled';
+  const culprits = children.filter((child) => stateOf(child) === worst);
+  const [first] = culprits;
+  if (!spec.workflow || first === undefined) return `${culprits.length} of ${children.length} ${worst}`;
+  const reason = reasonOf(first);
+  return `step ${nameOf(first)} ${worst}${reason === '' ? '' : `: ${reason}`}`;
+}
+
+function reasonOf(child: TestJob): string {
+  const { job, children } = child;
+  if (!hasFinished(child) || stateOf(child) === 'succeeded') return '';
+  return job.cancelReason || (children ? failureOf(child) : job.attempts.at(-1)?.message) || '';
+}

@@ -1,0 +1,150 @@
+import { isDeepStrictEqual } from 'node:util';
+import { services, type WireScheduleInput } from '@synod/wire';
+import { invalid } from '../convert/checks.js';
+import { scheduleFromWire, scheduleSpecToWire } from '../convert/schedule.js';
+import { clientError } from '../errors.js';
+import { isFinal } from '../types.js';
+import type {
+  Schedule,
+  ScheduleDefinition,
+  ScheduleSpec,
+  SetScheduleResult,
+  TriggerResult,
+} from '../schedule-types.js';
+import type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from '../schedules.js';
+import type { TestJobs } from './test-jobs.js';
+
+type Stored = WireScheduleInput & { revision: number; fired: number; skipped: number };
+
+/** Records the schedules of a test client. A schedule never fires by itself, but `trigger` runs its job. */
+export class TestSchedules {
+  private readonly schedules = new Map<string, Stored>();
+  private readonly triggerKeys = new Map<string, TriggerResult>();
+
+  constructor(private readonly jobs: TestJobs) {}
+
+  /** Replaces the methods of `client.schedules` that need no cluster. */
+  replace(schedules: Schedules): void {
+    schedules.set = async (scheduleId, spec, options) => this.set(scheduleId, spec, options);
+    schedules.get = async (scheduleId) => this.get(scheduleId);
+    schedules.list = () => this.list();
+    schedules.delete = async (scheduleId, options) => this.delete(scheduleId, options);
+    schedules.pause = async (scheduleId, options) => this.setPaused(scheduleId, true, options);
+    schedules.resume = async (scheduleId, options) => this.setPaused(scheduleId, false, options);
+    schedules.trigger = async (scheduleId, options) => this.trigger(scheduleId, options);
+  }
+
+  private set(
+    scheduleId: string,
+    definition: ScheduleDefinition | ScheduleSpec,
+    { ifRevision, paused = false, file = '' }: SetScheduleOptions = {},
+  ): SetScheduleResult {
+    const spec = scheduleSpecToWire(definition);
+    this.checkRevision(scheduleId, ifRevision);
+    const nowMs = Date.now();
+    const stored = this.schedules.get(scheduleId);
+    if (stored === undefined) {
+      const counts = { revision: 1, fired: 0, skipped: 0 };
+      this.schedules.set(scheduleId, {
+        scheduleId,
+        spec,
+        paused,
+        file,
+        createdAtMs: nowMs,
+        changedAtMs: nowMs,
+        ...counts,
+      });
+      return { revision: 1, change: 'created' };
+    }
+    if (isDeepStrictEqual(scheduleOf(stored).spec, scheduleOf({ spec }).spec)) {
+      return { revision: stored.revision, change: 'unchanged' };
+    }
+    Object.assign(stored, { spec, file, revision: stored.revision + 1, changedAtMs: nowMs });
+    return { revision: stored.revision, change: 'updated' };
+  }
+
+  private get(scheduleId: string): Schedule {
+    const stored = this.find(scheduleId);
+    const runs = [...this.jobs.list({ schedule: scheduleId })].reverse();
+    const activeJobIds = runs.filter(({ state }) => !isFinal(state)).map(({ jobId }) => jobId);
+    return scheduleOf({ ...stored, activeJobIds });
+  }
+
+  private async *list(): AsyncGenerator<Schedule, void, undefined> {
+    yield* [...this.schedules.keys()].sort().map((scheduleId) => this.get(scheduleId));
+  }
+
+  private delete(scheduleId: string, { ifRevision }: RevisionOptions = {}): void {
+    this.find(scheduleId);
+    this.checkRevision(scheduleId, ifRevision);
+    this.schedules.delete(scheduleId);
+  }
+
+  private setPaused(
+    scheduleId: string,
+    paused: boolean,
+    { ifRevision, reason = '' }: RevisionOptions & { readonly reason?: string } = {},
+  ): void {
+    const stored = this.find(scheduleId);
+    this.checkRevision(scheduleId, ifRevision);
+    if (stored.paused !== paused) Object.assign(stored, { paused, pauseReason: reason, revision: stored.revision + 1 });
+  }
+
+  private trigger(scheduleId: string, options: TriggerOptions = {}): TriggerResult {
+    const key = options.idempotencyKey ? `${scheduleId} ${options.idempotencyKey}` : undefined;
+    const known = key === undefined ? undefined : this.triggerKeys.get(key);
+    if (known !== undefined) return { ...known, replayed: true };
+    const result = this.fire(scheduleId, options);
+    if (key !== undefined && result.jobId !== undefined) this.triggerKeys.set(key, result);
+    return result;
+  }
+
+  private fire(scheduleId: string, { overlap: given, params = {}, date }: TriggerOptions): TriggerResult {
+    const stored = this.find(scheduleId);
+    const { spec, activeJobIds } = this.get(scheduleId);
+    const overlap = given ?? spec.overlap;
+    const unknown = Object.keys(params).find((name) => !spec.params?.some((declared) => declared.name === name));
+    if (unknown !== undefined) throw invalid(`params.${unknown}`, `is no parameter of the schedule ${scheduleId}`);
+    if (activeJobIds.length > 0 && overlap === 'skip') {
+      stored.skipped += 1;
+      return { outcome: 'skipped', reason: 'overlap', jobId: undefined, replayed: false };
+    }
+    if (activeJobIds.length > 0 && overlap !== 'allowAll') {
+      const message = `a TestClient can't apply the overlap policy ${overlap}: wait for the earlier run, or use synod dev`;
+      throw clientError('unimplemented', message);
+    }
+    const job = spec.params ? { ...spec.job, params: spec.params, paramValues: params } : spec.job;
+    const jobId = this.jobs.fire(job, { scheduleId, nominalMs: Date.now(), date: date ?? todayOf(spec) });
+    stored.fired += 1;
+    return { outcome: 'fired', reason: 'due', jobId, replayed: false };
+  }
+
+  private find(scheduleId: string): Stored {
+    const stored = this.schedules.get(scheduleId);
+    if (stored !== undefined) return stored;
+    throw clientError('notFound', `there is no schedule ${scheduleId}`, { reason: 'SCHEDULE_UNKNOWN' });
+  }
+
+  private checkRevision(scheduleId: string, ifRevision: number | undefined): void {
+    const revision = this.schedules.get(scheduleId)?.revision ?? 0;
+    if (ifRevision === undefined || ifRevision === revision) return;
+    throw clientError('aborted', `the schedule ${scheduleId} has revision ${revision}, not ${ifRevision}`);
+  }
+}
+
+/** Converts a schedule to protobuf bytes and back, so that it looks like one from a coordinator. */
+function scheduleOf(stored: WireScheduleInput): Schedule {
+  const { GetSchedule } = services.ScheduleService.service;
+  const { schedule } = GetSchedule.responseDeserialize(GetSchedule.responseSerialize({ schedule: stored }));
+  if (schedule === null) throw clientError('internal', 'a stored schedule could not be read');
+  // A coordinator fills in this default, which differs from that of other schedules.
+  if (schedule.spec?.timing?.onRequest && schedule.spec.overlap === 'OVERLAP_POLICY_UNSPECIFIED') {
+    schedule.spec.overlap = 'OVERLAP_POLICY_ALLOW_ALL';
+  }
+  return scheduleFromWire(schedule);
+}
+
+function todayOf({ timing, timeZone = 'UTC' }: ScheduleSpec): string {
+  // Swedish dates are written like 2026-12-20.
+  return new Date().toLocaleDateString('sv', { timeZone: ('cron' in timing && timing.timeZone) || timeZone });
+}
