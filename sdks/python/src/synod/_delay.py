@@ -26,9 +26,6 @@ def submit_now(job: HandlerJob[Any] | Workflow, idempotency_key: str | None) -> 
 def submit_after_commit(job: HandlerJob[Any] | Workflow, idempotency_key: str | None) -> None:
     if find_spec("django") is None:
         raise ImportError("delay_on_commit waits for a transaction of Django, which is not installed: use `delay`")
-    from synod.client._encode import encode
-    from synod.django import submit_on_commit  # type: ignore[import-not-found, unused-ignore]
+    from synod.django import submit_on_commit
 
-    # An invalid option must fail while the transaction can still be rolled back.
-    encode("JobSpec", job)
     submit_on_commit(job, idempotency_key=idempotency_key)

@@ -2,12 +2,12 @@
 
 from __future__ import annotations
 
-import asyncio
 from collections.abc import Iterable, Mapping
 from typing import Any
 
 from typing_extensions import Unpack
 
+from synod import _default_client
 from synod._delay import submit_after_commit, submit_now
 from synod.client._job_id import JobId
 from synod.client._workflow import Workflow
@@ -48,7 +48,8 @@ class Group(Workflow):
 
     async def adelay(self, *, idempotency_key: str | None = None) -> JobId[Any]:
         """Like `delay`, without blocking the event loop."""
-        return await asyncio.to_thread(submit_now, self, idempotency_key)
+        job_id: JobId[Any] = await _default_client.run_blocking(submit_now, self, idempotency_key)
+        return job_id
 
     def delay_on_commit(self, *, idempotency_key: str | None = None) -> None:
         """Submit the group when Django's transaction commits, and not if it is rolled back."""

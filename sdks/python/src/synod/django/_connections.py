@@ -1,0 +1,108 @@
+"""Gives each attempt working database connections, as Django does for each request."""
+
+import logging
+import threading
+from collections.abc import Awaitable, Callable
+from typing import Any
+from weakref import WeakSet
+
+from asgiref.sync import ThreadSensitiveContext, sync_to_async
+from django.core.cache import caches
+from django.db import DatabaseError, InterfaceError, close_old_connections, connections, reset_queries
+from django.db.backends.signals import connection_created
+from django.utils import timezone, translation
+
+import synod
+from synod import hooks
+
+_this_thread = threading.local()
+_other_connections: WeakSet[Any] = WeakSet()
+"""The connections of threads that run no attempts themselves, such as those of an application's thread pool."""
+_lock = threading.Lock()
+
+
+def install() -> None:
+    """Call it only in a worker's process. Elsewhere it would close the connections of a request or a test."""
+    synod.on_process_start(_prepare_process)
+    hooks.add_outermost(hooks.Dual(_around_attempt, _around_async_attempt))
+
+
+def _around_attempt(context: synod.Context, next: Callable[[], Any]) -> Any:
+    _begin_attempt()
+    try:
+        return next()
+    finally:
+        _end_attempt(keep_connections=True)
+
+
+async def _around_async_attempt(context: synod.Context, next: Callable[[], Awaitable[Any]]) -> Any:
+    """Like a request under ASGI, the attempt gets a thread of its own for the ORM, whose connections end with it."""
+    async with ThreadSensitiveContext():
+        await sync_to_async(_begin_attempt)()
+        try:
+            return await next()
+        finally:
+            await sync_to_async(_end_attempt)(keep_connections=False)
+
+
+def _prepare_process() -> None:
+    """Makes Django check a connection before it is reused. A worker's connections are often idle for long."""
+    connection: Any
+    for connection in connections.all():
+        # What the application's start has opened doesn't have the check yet.
+        connection.close()
+        connection.settings_dict["CONN_HEALTH_CHECKS"] = True
+        if connection.vendor == "postgresql" and connection.settings_dict["OPTIONS"].get("pool"):
+            connection.close_pool()
+            # If an attempt started the pool's threads, they would count as its leftovers when it fails.
+            connection.pool.open(wait=False)
+    connection_created.connect(_remember)
+
+
+def _begin_attempt() -> None:
+    """Call it in the thread that makes the attempt's queries."""
+    _this_thread.runs_attempts = True
+    reset_queries()
+    close_old_connections()
+    with _lock:
+        others = list(_other_connections)
+    for connection in others:
+        # Only its own thread may use or close such a connection. That thread now checks it before its next query.
+        if not connection.in_atomic_block:
+            connection.health_check_done = False
+
+
+def _end_attempt(*, keep_connections: bool) -> None:
+    """Call it in the same thread. A failing database must not change the outcome of work that is already done."""
+    logger = logging.getLogger("synod.django")
+    for connection in connections.all(initialized_only=True):
+        try:
+            if _has_open_transaction(connection):
+                logger.warning("The job left a transaction open on database %r. It is rolled back.", connection.alias)
+                # An object that is closed inside an `atomic` block would refuse to connect again.
+                del connections[connection.alias]
+                connection.close()
+            elif keep_connections:
+                connection.close_if_unusable_or_obsolete()
+            else:
+                connection.close()
+        except (DatabaseError, InterfaceError):
+            logger.warning("The connection to database %r could not be closed.", connection.alias, exc_info=True)
+    caches.close_all()  # type: ignore[attr-defined]
+    # With asgiref before 3.8, these belong to the thread and not to the attempt's context.
+    translation.deactivate()
+    timezone.deactivate()
+
+
+def _has_open_transaction(connection: Any) -> bool:
+    """Also asks psycopg and sqlite3, which know of a transaction that was begun without `atomic`."""
+    driver = connection.connection
+    status = getattr(getattr(driver, "info", None), "transaction_status", None)
+    # 2 and 3 are libpq's numbers for a transaction and a failed transaction.
+    return bool(connection.in_atomic_block or status in (2, 3) or getattr(driver, "in_transaction", False))
+
+
+def _remember(connection: Any, **_: Any) -> None:
+    if not getattr(_this_thread, "runs_attempts", False):
+        with _lock:
+            _other_connections.add(connection)

@@ -1,0 +1,96 @@
+"""Submits a job when the database has committed what the job is about."""
+
+from __future__ import annotations
+
+import logging
+import os
+from functools import partial
+from typing import TYPE_CHECKING, Any
+
+from django.core.exceptions import SynchronousOnlyOperation
+from django.db import DEFAULT_DB_ALIAS, connections, transaction
+
+import synod
+from synod._options import snapshot
+from synod.hooks.bridge import is_loop_running
+
+if TYPE_CHECKING:
+    from synod.models import JobSpec
+
+_MAX_PAYLOAD_BYTES = 256 * 1024
+
+
+def submit_on_commit(
+    job: synod.HandlerJob[Any] | synod.Workflow | JobSpec,
+    *,
+    idempotency_key: str | None = None,
+    using: str | None = None,
+    robust: bool = False,
+) -> None:
+    """Submits a job when the open transactions have committed, or at once if there is none.
+
+    Nothing is submitted if one of them is rolled back. The job is checked and copied now, while an error can still
+    roll the transaction back.
+
+    Args:
+        using: Wait only for the transaction of this database.
+        robust: Only log a failed submission. By default, the commit raises the error too, and Django then skips the
+            transaction's later callbacks.
+    """
+    # Notebooks have a running loop, and set this variable for the ORM.
+    if is_loop_running() and not os.environ.get("DJANGO_ALLOW_ASYNC_UNSAFE"):
+        raise SynchronousOnlyOperation(
+            "Async code can't see Django's transactions: use `await task.adelay(...)`, or sync_to_async."
+        )
+    job = snapshot(job)
+    _check(job)
+    pending = {using} if using else databases_in_transaction() or {DEFAULT_DB_ALIAS}
+
+    def committed(alias: str) -> None:
+        pending.discard(alias)
+        if not pending:
+            _submit(job, idempotency_key, robust=robust)
+
+    for alias in list(pending):
+        transaction.on_commit(partial(committed, alias), using=alias)
+
+
+def databases_in_transaction() -> set[str]:
+    """The databases with an open `atomic` block in this thread, other than those that `TestCase` puts around a test."""
+    return {
+        connection.alias
+        for connection in connections.all(initialized_only=True)
+        if any(not getattr(block, "_from_testcase", False) for block in getattr(connection, "atomic_blocks", ()))
+    }
+
+
+def _check(job: Any) -> None:
+    """Raises the errors of a submission that can be known without the cluster."""
+    from synod.client._encode import encode
+
+    encode("JobSpec", job)
+    size = len(_call_of(job).get("payload", b""))
+    if size > _MAX_PAYLOAD_BYTES:
+        raise synod.InvalidPayload(
+            f"the payload has {size} bytes, more than {_MAX_PAYLOAD_BYTES}: store the data and pass its id"
+        )
+    # This raises if the settings are wrong.
+    synod.default_client()
+
+
+def _submit(job: Any, idempotency_key: str | None, *, robust: bool) -> None:
+    try:
+        synod.default_client().submit(job, idempotency_key=idempotency_key)
+    except synod.SynodError as error:
+        outcome = "may not have been submitted" if error.idempotency_key else "was not submitted"
+        name = _call_of(job).get("handler", "a job")
+        # A logger that exists before Django applies LOGGING would be turned off by `disable_existing_loggers`.
+        logger = logging.getLogger("synod.django")
+        logger.error("The transaction has committed, but %s %s: %s", name, outcome, error, exc_info=robust)
+        if not robust:
+            raise
+
+
+def _call_of(job: Any) -> Any:
+    """The handler's name and the payload, or an empty dict for a job of another kind."""
+    return getattr(job, "spec", job).get("handler") or {}

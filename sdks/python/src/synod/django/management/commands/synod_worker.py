@@ -1,0 +1,63 @@
+"""`manage.py synod_worker`."""
+
+import os
+import site
+import sys
+import sysconfig
+from argparse import ArgumentParser
+from pathlib import Path
+from typing import Any
+
+from django.conf import settings
+from django.core.exceptions import ImproperlyConfigured
+from django.core.management.base import BaseCommand, CommandError
+from django.db import connections
+
+from synod.django import _settings
+from synod.worker.command import run
+from synod.worker.options import add_flags, options_of
+
+
+class Command(BaseCommand):
+    help = (
+        "Runs the project's tasks for a Synod cluster. At SIGTERM or Ctrl-C, the worker lets running attempts finish. "
+        "A second signal asks them to stop, and a third kills them."
+    )
+
+    def add_arguments(self, parser: ArgumentParser) -> None:
+        self._parser = parser
+        add_flags(parser, _variables())
+
+    def handle(self, *args: Any, **parsed: Any) -> None:
+        options = options_of({**parsed, "modules": ["synod.django._worker"]}, self._parser)
+        if not settings.SETTINGS_MODULE:
+            raise CommandError("The worker's processes need a settings module: set DJANGO_SETTINGS_MODULE.")
+        if _settings.read().get("EAGER"):
+            raise CommandError('SYNOD["EAGER"] is True, so tasks run where they are submitted: set it to False.')
+        os.environ["PYTHONPATH"] = os.pathsep.join(_project_paths())
+        os.environ[_settings.WORKER_ID_VARIABLE] = options.worker_id
+        # The system checks may have connected, and this process makes no more queries.
+        connections.close_all()
+        if status := run(options):
+            sys.exit(status)
+
+
+def _variables() -> dict[str, str]:
+    """The defaults of the flags. The setting's token is for submitting, so a worker's own SYNOD_TOKEN comes first."""
+    try:
+        from_settings = _settings.as_variables()
+    except ImproperlyConfigured:
+        # The system checks report the problem, or else `handle` does.
+        from_settings = {}
+    token = from_settings.pop("SYNOD_TOKEN", "")
+    variables = {**os.environ, **from_settings}
+    for name in ("SYNOD_TOKEN", "SYNOD_SUBMIT_TOKEN"):
+        variables[name] = variables.get(name) or token
+    return variables
+
+
+def _project_paths() -> list[str]:
+    """The folder of manage.py and what it or --pythonpath has added, but not the folders of this Python itself."""
+    own = [sysconfig.get_path("stdlib"), *site.getsitepackages(), site.getusersitepackages()]
+    paths = [Path(entry).absolute() for entry in sys.path]
+    return [str(path) for path in paths if path.exists() and not any(map(path.is_relative_to, own))]

@@ -1,0 +1,43 @@
+"""Nothing imports this module, so the worker has to find it in the package."""
+
+from django.db import connection, transaction
+from django.utils import timezone, translation
+
+import synod
+
+from ..models import Note
+
+
+@synod.task
+def write(words: list[str]) -> int:
+    Note.objects.create(text=" ".join(words))
+    return Note.objects.count()
+
+
+@synod.task
+async def count(text: str) -> int:
+    return await Note.objects.filter(text=text).acount()
+
+
+@synod.task(retry={"max_attempts": 2})
+def fail() -> None:
+    Note.objects.create(text="tried")
+    raise KeyError("missing")
+
+
+@synod.task
+def leave_state_behind() -> None:
+    translation.activate("de")
+    timezone.activate("Asia/Tokyo")
+    transaction.atomic().__enter__()
+    Note.objects.create(text="never committed")
+
+
+@synod.task
+def describe_state() -> list[object]:
+    return [
+        translation.get_language(),
+        timezone.get_current_timezone_name(),
+        connection.in_atomic_block,
+        len(connection.queries),
+    ]

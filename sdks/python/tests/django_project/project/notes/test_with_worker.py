@@ -1,0 +1,80 @@
+"""These cases use the worker's own database, so they are plain unittest cases."""
+
+from datetime import timedelta
+from typing import Any
+from unittest import TestCase
+
+from asgiref.sync import async_to_sync
+from django.utils import timezone
+
+import synod
+from synod.django._tasks_api import TaskResultDoesNotExist
+
+from . import mail
+from .models import Note
+from .tasks import writing
+
+HANG_LIMIT = timedelta(minutes=2)
+
+
+def run(job: synod.HandlerJob[Any]) -> Any:
+    return synod.default_client().run(job, timeout=HANG_LIMIT)
+
+
+def finished(result: Any) -> Any:
+    synod.default_client().wait(result.id, timeout=HANG_LIMIT)
+    result.refresh()
+    return result
+
+
+class Worker(TestCase):
+    def test_a_job_gets_nothing_that_the_one_before_has_left(self) -> None:
+        run(writing.leave_state_behind.job())
+        self.assertEqual(run(writing.describe_state.job()), ["en-us", "UTC", False, 0])
+        run(writing.write.job(["committed"]))
+        self.assertEqual(run(writing.describe_state.job()), ["en-us", "UTC", False, 0])
+        self.assertEqual([run(writing.count.job(text)) for text in ("committed", "never committed")], [1, 0])
+
+
+class Backend(TestCase):
+    def test_a_result_has_the_value_and_the_signals_are_sent(self) -> None:
+        result = finished(mail.send.using(queue_name="mail", priority=7).enqueue("ann", copies=2))
+        self.assertEqual(result.return_value, ["ann", 2, 1, result.id])
+        self.assertEqual(result.worker_ids, ["django"])
+        self.assertLessEqual(result.started_at, result.finished_at)
+        found = mail.send.get_result(result.id)
+        self.assertEqual((found.args, found.kwargs, found.task.queue_name), (["ann"], {"copies": 2}, "mail"))
+        spec = synod.default_client().get(result.id).spec
+        self.assertEqual((spec["queue"], spec["priority"]), ("mail", 7))
+        signals = {note.text.split()[1] for note in Note.objects.filter(text__startswith=f"{result.id} ")}
+        self.assertEqual(signals, {"READY", "RUNNING", "SUCCESSFUL"})
+
+    def test_an_async_task_uses_the_orm(self) -> None:
+        Note.objects.create(text="async")
+        self.assertEqual(finished(async_to_sync(mail.count.aenqueue)("async")).return_value, 1)
+
+    def test_an_error_has_its_class_and_traceback(self) -> None:
+        [error] = finished(mail.bounce.enqueue()).errors
+        self.assertIs(error.exception_class, mail.Bounced)
+        self.assertIn('raise Bounced("no such address")', error.traceback)
+
+    def test_a_deferred_task_waits_and_can_be_cancelled(self) -> None:
+        result = mail.send.using(run_after=timezone.now() + timedelta(days=1)).enqueue("ann")
+        self.assertEqual(synod.default_client().get(result.id).state, "waiting")
+        self.assertEqual(mail.send.get_result(result.id).status, "READY")
+        synod.default_client().cancel(result.id)
+        self.assertEqual(finished(result).status, "FAILED")
+        self.assertIs(result.errors[0].exception_class, synod.JobFailedError)
+
+    def test_the_worker_offers_only_declared_tasks_in_its_queues(self) -> None:
+        run(writing.describe_state.job())
+        [worker] = synod.default_client().workers()
+        offered = [name for name in worker.handlers if not name.startswith("notes.tasks.")]
+        names = [f"notes.mail.{name}{queue}" for name in ("bounce", "count", "send") for queue in ("", ":mail")]
+        self.assertEqual(offered, names)
+
+    def test_other_ids_have_no_result(self) -> None:
+        other = synod.default_client().submit({"handler": {"handler": "notes.mail.undeclared"}})
+        for job_id in (other, "j999999", "not an id", ""):
+            with self.subTest(job_id), self.assertRaises(TaskResultDoesNotExist):
+                mail.send.get_result(job_id)

@@ -1,0 +1,145 @@
+from datetime import timedelta
+from functools import partial
+from typing import Any
+
+from django.core import checks
+from django.core.exceptions import ImproperlyConfigured, SynchronousOnlyOperation
+from django.db import transaction
+from django.test import SimpleTestCase, TestCase, TransactionTestCase, override_settings
+from django.utils import translation
+
+import synod
+from synod.django import submit_on_commit
+from synod.testing import TestClient
+
+from . import mail
+from .models import Note
+from .tasks import writing
+
+
+@override_settings(SYNOD={"EAGER": True})
+class EagerMode(TestCase):
+    def test_a_task_runs_at_once_in_the_transaction_of_the_test(self) -> None:
+        Note.objects.create(text="first")
+        self.assertEqual(synod.default_client().result(writing.write.delay(["second"])), 2)
+        self.assertEqual(synod.default_client().result(writing.count.delay("first")), 1)
+
+    async def test_an_async_test_shares_its_transaction_too(self) -> None:
+        await Note.objects.acreate(text="first")
+        self.assertEqual(synod.default_client().result(await writing.write.adelay(["second"])), 2)
+        self.assertEqual((await mail.count.aenqueue("second")).return_value, 1)
+        with self.assertRaisesMessage(RuntimeError, "adelay"):
+            writing.write.delay([])
+        with self.assertRaisesMessage(SynchronousOnlyOperation, "adelay"):
+            writing.write.delay_on_commit([])
+
+    def test_the_exception_of_the_last_try_reaches_the_caller(self) -> None:
+        with self.assertRaises(KeyError):
+            writing.fail.with_options(on_failure=writing.write.job(["failed"])).delay()
+        self.assertEqual([note.text for note in Note.objects.order_by("pk")], ["tried", "tried", "failed"])
+
+    def test_a_task_does_not_get_the_language_of_its_caller(self) -> None:
+        with translation.override("de"):
+            self.assertEqual(synod.default_client().result(writing.describe_state.delay())[0], "en-us")
+            self.assertEqual(translation.get_language(), "de")
+
+    def test_the_arguments_are_copied_before_the_commit(self) -> None:
+        words = ["early"]
+        with self.captureOnCommitCallbacks(execute=True):  # type: ignore[attr-defined]
+            writing.write.delay_on_commit(words)
+            words.append("late")
+            self.assertFalse(Note.objects.exists())
+        self.assertEqual(Note.objects.get().text, "early")
+
+    def test_the_backend_puts_an_exception_into_the_result(self) -> None:
+        with self.assertLogs(level="ERROR"):
+            result = mail.bounce.enqueue()
+        self.assertIs(result.errors[0].exception_class, mail.Bounced)
+        statuses = [note.text.split()[1] for note in Note.objects.order_by("pk")]
+        self.assertEqual(statuses, ["READY", "RUNNING", "FAILED"])
+
+
+class OnCommit(TransactionTestCase):
+    databases = "__all__"
+
+    def setUp(self) -> None:
+        self.jobs = TestClient()
+        self.addCleanup(synod.set_default_client, synod.set_default_client(self.jobs))
+
+    def submitted(self) -> int:
+        return len(list(self.jobs.list()))
+
+    def test_without_a_transaction_the_job_is_submitted_at_once(self) -> None:
+        writing.write.delay_on_commit([])
+        self.assertEqual(self.submitted(), 1)
+
+    def test_a_rolled_back_savepoint_submits_nothing(self) -> None:
+        with transaction.atomic(), transaction.atomic():
+            writing.write.delay_on_commit([])
+            transaction.set_rollback(True)
+        self.assertEqual(self.submitted(), 0)
+
+    def test_the_job_waits_for_all_databases(self) -> None:
+        for rolls_back in (True, False):
+            with transaction.atomic(using="other"):
+                with transaction.atomic():
+                    writing.write.delay_on_commit([])
+                self.assertEqual(self.submitted(), 0)
+                transaction.set_rollback(rolls_back, using="other")
+        self.assertEqual(self.submitted(), 1)
+
+    def test_a_bad_job_is_refused_before_the_commit(self) -> None:
+        wrong: Any = 7
+        with transaction.atomic():
+            for words in (wrong, ["x" * 300_000]):
+                with self.assertRaises(synod.InvalidPayload):
+                    writing.write.delay_on_commit(words)
+
+    def test_a_failed_submission_is_raised_unless_it_is_robust(self) -> None:
+        synod.set_default_client(client := synod.Client())
+        client.close()
+        for robust in (True, False):
+            events: list[str] = []
+            with self.assertLogs("synod.django", "ERROR") as logs:
+                try:
+                    with transaction.atomic():
+                        Note.objects.create(text=str(robust))
+                        submit_on_commit(writing.write.job([]), robust=robust)
+                        transaction.on_commit(partial(events.append, "later callback"))
+                except synod.SynodError:
+                    events.append("error")
+            self.assertEqual(events, ["later callback" if robust else "error"])
+            self.assertIn("notes.tasks.writing.write was not submitted", logs.output[0])
+        self.assertEqual(Note.objects.count(), 2)
+
+    def test_the_backend_warns_inside_a_transaction(self) -> None:
+        with transaction.atomic(), self.assertWarnsMessage(synod.SynodWarning, "on_commit"):
+            mail.send.enqueue("ann")
+
+
+class Settings(SimpleTestCase):
+    def test_the_checks_name_each_mistake(self) -> None:
+        mistakes: list[tuple[dict[str, Any], str]] = [
+            ({"SYNOD": {"ADRESS": "127.0.0.1:7401"}}, "Did you mean 'ADDRESS'?"),
+            ({"SYNOD": {"EAGER": "False"}}, "True or False"),
+            ({"SYNOD": {"DEADLINE": 3}}, "timedelta"),
+            ({"SYNOD": {"IMPORTS": "notes.mail"}}, "a list"),
+            ({"SYNOD": "127.0.0.1:7401"}, "must be a dict"),
+            ({"SYNOD": {"ADDRESS": "127.0.0.1"}}, "host:port"),
+            ({"SYNOD_EAGER": True}, "has no effect"),
+            ({"CELERY_TASK_ALWAYS_EAGER": True}, "doesn't apply"),
+        ]
+        self.assertEqual(checks.run_checks(), [])
+        for given, advice in mistakes:
+            with self.subTest(given), override_settings(**given):
+                self.assertIn(advice, "".join(message.msg for message in checks.run_checks(tags=["synod"])))
+
+    def test_a_mistake_stops_a_submission_without_the_checks(self) -> None:
+        with override_settings(SYNOD={"eager": True}), self.assertRaisesMessage(ImproperlyConfigured, "'EAGER'"):
+            writing.write.delay([])
+
+    def test_the_default_client_follows_the_setting(self) -> None:
+        before = synod.default_client()
+        with override_settings(SYNOD={"DEADLINE": timedelta(seconds=2)}):
+            self.assertEqual(synod.default_client()._calls.deadline_seconds, 2)
+        self.assertIs(synod.default_client(), before)

@@ -1,0 +1,51 @@
+import os
+import shutil
+import subprocess
+import sys
+from pathlib import Path
+
+import pytest
+
+from synod.testing.cluster import LocalCluster, is_setting
+
+ENVIRONMENT = {name: value for name, value in os.environ.items() if not is_setting(name)}
+
+
+@pytest.fixture
+def project(tmp_path: Path) -> Path:
+    return Path(shutil.copytree(Path(__file__).with_name("project"), tmp_path / "project"))
+
+
+def manage(project: Path, *arguments: str, status: int = 0) -> str:
+    command = [sys.executable, "manage.py", *arguments]
+    ended = subprocess.run(command, cwd=project, env=ENVIRONMENT, capture_output=True, text=True)
+    assert ended.returncode == status, ended.stdout + ended.stderr
+    return ended.stderr
+
+
+def test_eager_mode_commits_and_settings(project: Path) -> None:
+    assert "Ran 0 tests" not in manage(project, "test", "notes.test_without_worker")
+
+
+def test_the_worker_and_the_backend(project: Path, tmp_path: Path) -> None:
+    manage(project, "migrate", "--run-syncdb")
+    with LocalCluster(agents=0) as cluster:
+        # The worker starts in another folder, and only the settings that a flag names have the cluster's address.
+        (tmp_path / "conf").mkdir()
+        (tmp_path / "conf/live.py").write_text(f"from settings import *\nSYNOD = {{'ADDRESS': {cluster.addresses}}}\n")
+        settings = ["--settings=live", f"--pythonpath={tmp_path / 'conf'}"]
+        flags = ["--processes=1", "--id=django", "--queues=default,mail"]
+        command = [sys.executable, "project/manage.py", "synod_worker", *settings, *flags]
+        with subprocess.Popen(command, cwd=tmp_path, env=ENVIRONMENT) as worker:
+            try:
+                assert "Ran 0 tests" not in manage(project, "test", "notes.test_with_worker", *settings)
+                worker.terminate()
+                assert worker.wait() == 0
+            finally:
+                worker.kill()
+
+
+@pytest.mark.parametrize("module", ["__init__", "writing"])
+def test_an_import_error_in_the_tasks_stops_the_worker(project: Path, module: str) -> None:
+    (project / f"notes/tasks/{module}.py").write_text("import missing_library\n")
+    assert "No module named 'missing_library'" in manage(project, "synod_worker", "--processes=1", status=1)
