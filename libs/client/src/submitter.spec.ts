@@ -1,8 +1,9 @@
 import { encodeStatus, rpcError } from '@synod/rpc';
 import { HANG_LIMIT_MS, STEPPED_TIME } from '@synod/testkit';
-import { SynodClient } from './client.js';
+import { SynodClient, type SynodClientOptions } from './client.js';
 import type { SynodClientError } from './errors.js';
 import { FakeCoordinator, Signal, type FakeBehaviour } from './fake-coordinator.spec-support.js';
+import type { SubmitMiddleware } from './middleware/submissions.js';
 import type { JobSpec } from './types.js';
 
 jest.useFakeTimers(STEPPED_TIME);
@@ -11,12 +12,20 @@ const fakes: FakeCoordinator[] = [];
 const clients: SynodClient[] = [];
 const job = (command: string): JobSpec => ({ exec: { command } });
 
-async function clientWith(count: number, behaviour: FakeBehaviour): Promise<SynodClient> {
+async function clientWith(
+  count: number,
+  behaviour: FakeBehaviour,
+  options: SynodClientOptions = {},
+): Promise<SynodClient> {
   const started = await Promise.all(
     Array.from({ length: count }, (_, i) => new FakeCoordinator(`c${i + 1}`, behaviour).start()),
   );
   fakes.push(...started);
-  const client = new SynodClient({ addresses: started.map((fake) => fake.address), deadlineMs: HANG_LIMIT_MS });
+  const client = new SynodClient({
+    addresses: started.map((fake) => fake.address),
+    deadlineMs: HANG_LIMIT_MS,
+    ...options,
+  });
   clients.push(client);
   return client;
 }
@@ -49,6 +58,31 @@ describe('submitter', () => {
     expect(answers).toEqual(['job-a', ['job-b', 'job-c'], 'job-d']);
     expect(sizes).toEqual([4]);
     await submitter.close();
+  });
+
+  it('close waits for a job that a middleware still holds, and that job is sent with its changes', async () => {
+    const released = new Signal();
+    const labelLater: SubmitMiddleware = async (submission, next) => {
+      await released.happened;
+      submission.addOptionalLabels({ tenant: 'acme' });
+      return next();
+    };
+    const client = await clientWith(
+      1,
+      {
+        submitStream: ({ requestId, specs }) => ({
+          requestId,
+          jobIds: specs.map(({ labels }) => `job-${labels['tenant']}`),
+        }),
+      },
+      { submitMiddleware: [labelLater] },
+    );
+    const submitter = client.submitter();
+    const submitted = submitter.submitMany([job('a'), job('b')]);
+    const closed = submitter.close();
+    released.resolve();
+    await closed;
+    await expect(submitted).resolves.toEqual(['job-acme', 'job-acme']);
   });
 
   it('batches that are ready together travel in one message, as far as it may hold them', async () => {
