@@ -39,10 +39,15 @@ async def _around_async_attempt(context: synod.Context, next: Callable[[], Await
     """Like a request under ASGI, the attempt gets a thread of its own for the ORM, whose connections end with it."""
     async with ThreadSensitiveContext():
         await sync_to_async(_begin_attempt)()
+        # Inside `finally`, sync_to_async would add its own frames to the task's traceback.
         try:
-            return await next()
-        finally:
-            await sync_to_async(_end_attempt)(keep_connections=False)
+            result, error = await next(), None
+        except BaseException as raised:
+            result, error = None, raised
+        await sync_to_async(_end_attempt)(keep_connections=False)
+    if error is not None:
+        raise error
+    return result
 
 
 def _prepare_process() -> None:
