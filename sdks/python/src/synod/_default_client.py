@@ -28,12 +28,12 @@ class _LazyClient:
     """
 
     def __init__(self, create: Callable[[], Client | AsyncTestClient]) -> None:
-        self._create = create
+        self.create = create
         self._created: list[Client] = []
 
     def __call__(self) -> Client:
         if not self._created:
-            self._created.append(_as_blocking(self._create()))
+            self._created.append(_as_blocking(self.create()))
         return self._created[0]
 
 
@@ -56,7 +56,8 @@ def _as_blocking(client: Any) -> Client:
     return blocking
 
 
-_default = _LazyClient(_create_client)
+_create_from_settings: Callable[[], Client] = _create_client
+_default = _LazyClient(_create_from_settings)
 _test_client: ContextVar[_LazyClient | None] = ContextVar("synod_test_client", default=None)
 
 
@@ -79,13 +80,21 @@ def set_default_client(client: Client | AsyncTestClient | Callable[[], Client] |
     global _default
     previous = _default
     if client is None:
-        _default = _LazyClient(_create_client)
+        _default = _LazyClient(_create_from_settings)
     elif callable(client) and (isinstance(client, type) or not hasattr(client, "submit")):
         _default = _LazyClient(client)
     else:
         blocking = _as_blocking(client)
         _default = _LazyClient(lambda: blocking)
     return previous
+
+
+def use_settings(create: Callable[[], Client]) -> None:
+    """Lets a framework's settings replace the variables. A client that the application has set stays the default."""
+    global _create_from_settings, _default
+    if _default.create is _create_from_settings:
+        _default = _LazyClient(create)
+    _create_from_settings = create
 
 
 def connect_as_worker(connection: Mapping[str, Any]) -> None:

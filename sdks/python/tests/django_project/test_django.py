@@ -1,4 +1,5 @@
 import os
+import re
 import shutil
 import subprocess
 import sys
@@ -25,6 +26,21 @@ def manage(project: Path, *arguments: str, status: int = 0) -> str:
 
 def test_eager_mode_commits_and_settings(project: Path) -> None:
     assert "Ran 0 tests" not in manage(project, "test", "notes.test_without_worker")
+
+
+def test_the_code_in_the_manual_passes_its_own_test(project: Path) -> None:
+    page = Path(__file__).parents[4] / "docs/using/django.md"
+    (project / "shop").mkdir()
+    (project / "shop/__init__.py").touch()
+    (project / "shop/models.py").write_text(
+        "from django.db import models\n"
+        "class Order(models.Model):\n"
+        "    product, quantity, receipt = models.TextField(), models.IntegerField(), models.TextField()\n"
+    )
+    for name, code in re.findall(r"```python file=(\S+)\n(.*?)```", page.read_text(), re.DOTALL):
+        with (project / name if name == "settings.py" else project / "shop" / name).open("a") as file:
+            file.write(code)
+    assert "Ran 1 test" in manage(project, "test", "shop")
 
 
 def test_the_worker_and_the_backend(project: Path, tmp_path: Path) -> None:

@@ -4,66 +4,97 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterable
+from datetime import timedelta
 from typing import Any
 
 from asgiref.sync import async_to_sync
 from django.conf import settings
+from django.db import connections
 from django.utils import timezone, translation
 
+from synod._options import snapshot
+from synod._warnings import warn_once
 from synod.client import JobId
 from synod.django._handlers import project_handlers
 from synod.errors import JobFailedError
-from synod.handlers import Handler, HandlerJob
+from synod.handlers import Handler, HandlerJob, find_handlers
 from synod.hooks.bridge import is_loop_running
 from synod.models import Job
 from synod.testing.clients import TestClient
 from synod.testing.jobs import RunningAttempt
 from synod.testing.run import run_encoded_async
 
-_project_handlers = functools.cache(project_handlers)
-
 
 class EagerClient(TestClient):
-    """Runs each job when it is submitted, in the caller's thread and transaction, and raises the job's exception.
-
-    It ignores idempotency keys. One client serves many tests, and a key from one must not suppress the job of another.
-    """
+    """Runs each job when it is submitted, in the caller's thread and transaction, and raises the job's exception."""
 
     def __init__(self) -> None:
-        super().__init__(*_project_handlers())
+        super().__init__()
         self._errors: dict[str, Exception] = {}
-        """The exception of each job whose last attempt has failed."""
+        """The latest exception of each job or child job that is being run."""
+        self._test_of_keys: object = None
+        """The transaction of the test that has used the stored idempotency keys."""
 
-    def submit(self, job: Any, **_keys: Any) -> JobId[Any]:
-        job_id = self.store(job)
-        self._run_now(job_id)
+    def submit(self, job: Any, **options: Any) -> JobId[Any]:
+        job_id = self.store(job, **options)
+        if not job_id.replayed:
+            self._run_now(job_id)
         return job_id
 
-    def submit_many(self, jobs: Iterable[Any], **_keys: Any) -> list[JobId[Any]]:
-        job_ids = [self.store(job) for job in jobs]
+    def submit_many(self, jobs: Iterable[Any], **options: Any) -> list[JobId[Any]]:
+        jobs = [snapshot(job) for job in jobs]
+        self._prepare(jobs, options.get("idempotency_key"))
+        job_ids: list[JobId[Any]] = super().submit_many(jobs, **options)
         for job_id in job_ids:
-            self._run_now(job_id)
+            if not job_id.replayed:
+                self._run_now(job_id)
         return job_ids
 
-    def store(self, job: Any) -> JobId[Any]:
+    def store(self, job: Any, **options: Any) -> JobId[Any]:
         """Submits a job without running it."""
+        self._prepare([job], options.get("idempotency_key"))
+        return super().submit(job, **options)
+
+    def wait(self, job_id: str, *, timeout: timedelta | None = None) -> Job:
+        self._learn_project_handlers()
+        return super().wait(job_id, timeout=timeout)
+
+    def _prepare(self, jobs: Iterable[Any], idempotency_key: str | None) -> None:
         if is_loop_running():
             raise RuntimeError("an eager task can't run inside the caller's event loop: use `await task.adelay(...)`")
-        if isinstance(job, HandlerJob) and isinstance(job.handler, Handler):
-            self._jobs._handlers[job.handler.name] = job.handler
-        return super().submit(job)
+        self._learn_project_handlers()
+        for job in jobs:
+            if isinstance(job, HandlerJob) and isinstance(job.handler, Handler):
+                self._jobs.learn_handlers({job.handler.name: job.handler})
+        if idempotency_key:
+            self._forget_keys_of_other_tests()
+
+    def _learn_project_handlers(self) -> None:
+        """The constructor can't do this, because it may run while Django is still importing the apps."""
+        self._jobs.learn_handlers(_project_handlers() | self._jobs._handlers)
+
+    def _forget_keys_of_other_tests(self) -> None:
+        """One client serves many tests, and a key from one must not suppress the job of another."""
+        test = _transaction_of_test()
+        if test is None:
+            message = "outside a django.test.TestCase, eager mode runs a job even if its idempotency key is repeated"
+            warn_once(message, message)
+        if test is None or test is not self._test_of_keys:
+            self._jobs._submissions.clear()
+        self._test_of_keys = test
 
     def _run_now(self, job_id: str) -> None:
         if not self._can_run(self.get(job_id)):
             return
         job = self.wait(job_id)
-        error = self._errors.pop(job_id, None)
+        errors = {key: self._errors.pop(key) for key in list(self._errors) if key.partition(".")[0] == job_id}
         if "on_failure" in job.spec or "unique_key" in job.spec:
             for other in self.list(states=["ready"]):
                 if _has_waited_for(other, job):
                     self._run_now(other.job_id)
         if job.state == "failed":
-            raise error or JobFailedError(job)
+            failed = self._jobs._failed_descendant(job_id) or job
+            raise errors.get(failed.job_id) or JobFailedError(job)
 
     def _can_run(self, job: Job) -> bool:
         """Commands, requests and the handlers of other programs are only stored."""
@@ -82,9 +113,19 @@ class EagerClient(TestClient):
                     return async_to_sync(run_encoded_async)(attempt.handler, attempt.payload, attempt.context)
                 return super()._run_attempt(attempt)
             except Exception as error:
-                # The error of a workflow's step counts for the workflow.
-                self._errors[attempt.context.job_id.partition(".")[0]] = error
+                self._errors[attempt.context.job_id] = error
                 raise
+
+
+@functools.cache
+def _project_handlers() -> dict[str, Handler[Any, Any]]:
+    return find_handlers(project_handlers())
+
+
+def _transaction_of_test() -> object:
+    """Returns the `atomic` block that `TestCase` has put around the running test, or None."""
+    blocks = [block for each in connections.all(initialized_only=True) for block in getattr(each, "atomic_blocks", ())]
+    return next((block for block in reversed(blocks) if getattr(block, "_from_testcase", False)), None)
 
 
 def _has_waited_for(other: Job, job: Job) -> bool:

@@ -11,13 +11,12 @@ from django.core.exceptions import SynchronousOnlyOperation
 from django.db import DEFAULT_DB_ALIAS, connections, transaction
 
 import synod
+from synod._delay import submit_now
 from synod._options import snapshot
 from synod.hooks.bridge import is_loop_running
 
 if TYPE_CHECKING:
     from synod.models import JobSpec
-
-_MAX_PAYLOAD_BYTES = 256 * 1024
 
 
 def submit_on_commit(
@@ -67,30 +66,23 @@ def databases_in_transaction() -> set[str]:
 def _check(job: Any) -> None:
     """Raises the errors of a submission that can be known without the cluster."""
     from synod.client._encode import encode
+    from synod.client._payload_size import payload_size_problem
 
     encode("JobSpec", job)
-    size = len(_call_of(job).get("payload", b""))
-    if size > _MAX_PAYLOAD_BYTES:
-        raise synod.InvalidPayload(
-            f"the payload has {size} bytes, more than {_MAX_PAYLOAD_BYTES}: store the data and pass its id"
-        )
+    if problem := payload_size_problem(job):
+        raise synod.InvalidPayload(problem)
     # This raises if the settings are wrong.
     synod.default_client()
 
 
 def _submit(job: Any, idempotency_key: str | None, *, robust: bool) -> None:
     try:
-        synod.default_client().submit(job, idempotency_key=idempotency_key)
+        submit_now(job, idempotency_key)
     except synod.SynodError as error:
         outcome = "may not have been submitted" if error.idempotency_key else "was not submitted"
-        name = _call_of(job).get("handler", "a job")
+        name = (getattr(job, "spec", job).get("handler") or {}).get("handler", "a job")
         # A logger that exists before Django applies LOGGING would be turned off by `disable_existing_loggers`.
         logger = logging.getLogger("synod.django")
         logger.error("The transaction has committed, but %s %s: %s", name, outcome, error, exc_info=robust)
         if not robust:
             raise
-
-
-def _call_of(job: Any) -> Any:
-    """The handler's name and the payload, or an empty dict for a job of another kind."""
-    return getattr(job, "spec", job).get("handler") or {}

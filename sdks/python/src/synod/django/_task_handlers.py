@@ -17,7 +17,7 @@ from synod.django._tasks_api import (
     TaskError,
     TaskResultStatus,
     normalize_json,
-    signals,
+    send_signal,
     task_backends,
 )
 from synod.handlers import Handler
@@ -68,7 +68,7 @@ class _Attempt:
         update(
             self._result, status=TaskResultStatus.RUNNING, started_at=now, last_attempted_at=now, worker_ids=worker_ids
         )
-        signals.task_started.send(self._sender, task_result=self._result)
+        send_signal("task_started", self._sender, self._result)
 
     def succeed(self, value: object) -> None:
         self._finish(status=TaskResultStatus.SUCCESSFUL, _return_value=value)
@@ -84,4 +84,4 @@ class _Attempt:
     def _finish(self, **fields: Any) -> None:
         update(self._result, finished_at=timezone.now(), **fields)
         # Django logs a receiver's exception. It must not change the outcome of work that is done.
-        signals.task_finished.send_robust(self._sender, task_result=self._result)
+        send_signal("task_finished", self._sender, self._result, robust=True)

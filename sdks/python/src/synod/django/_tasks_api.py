@@ -1,6 +1,7 @@
 """Django's Tasks API, from Django 6 or from its backport, the package django-tasks."""
 
-from typing import TYPE_CHECKING
+import sys
+from typing import TYPE_CHECKING, Any
 
 import django
 from django.conf import settings
@@ -29,7 +30,28 @@ __all__ = [
     "TaskResult",
     "TaskResultDoesNotExist",
     "TaskResultStatus",
+    "missing_result",
     "normalize_json",
+    "send_signal",
     "signals",
     "task_backends",
 ]
+
+
+def send_signal(name: str, sender: type, result: "TaskResult[Any]", *, robust: bool = False) -> None:
+    for signal in _from_each_package("signals", name):
+        (signal.send_robust if robust else signal.send)(sender, task_result=result)
+
+
+def missing_result(result_id: str) -> Exception:
+    """Returns an error that can be caught as the `TaskResultDoesNotExist` of either package."""
+    classes = tuple(_from_each_package("exceptions", "TaskResultDoesNotExist"))
+    error_class = classes[0] if len(classes) == 1 else type("TaskResultDoesNotExist", classes, {})
+    error: Exception = error_class(result_id)
+    return error
+
+
+def _from_each_package(module: str, name: str) -> list[Any]:
+    """A project on Django 6 may use `django.tasks`, while one of its libraries still uses `django_tasks`."""
+    paths = (f"django.tasks.{module}", f"django_tasks.{module}")
+    return [getattr(sys.modules[path], name) for path in paths if path in sys.modules]

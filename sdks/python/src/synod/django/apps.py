@@ -21,6 +21,12 @@ class SynodConfig(AppConfig):
     label = "synod"
     verbose_name = "Synod"
 
+    def __init__(self, app_name: str, app_module: Any) -> None:
+        super().__init__(app_name, app_module)
+        # Models and other apps may use the default client before `ready`.
+        if not _default_client.worker_connection:
+            _default_client.use_settings(_create_client)
+
     def ready(self) -> None:
         checks.register(_checks.check_settings, "synod")
         checks.register(_checks.check_deployment, "synod", deploy=True)
@@ -30,7 +36,6 @@ class SynodConfig(AppConfig):
 
             _connections.install()
         else:
-            synod.set_default_client(_create_client)
             _default_client.run_blocking = _run_blocking
             setting_changed.connect(_follow_setting)
 
@@ -53,6 +58,6 @@ def _follow_setting(*, setting: str, enter: bool = True, **_: Any) -> None:
     if setting != "SYNOD":
         return
     if enter:
-        _replaced_clients.append(synod.set_default_client(_create_client))
+        _replaced_clients.append(synod.set_default_client(None))
     else:
-        synod.set_default_client(_replaced_clients.pop() if _replaced_clients else _create_client)
+        synod.set_default_client(_replaced_clients.pop() if _replaced_clients else None)

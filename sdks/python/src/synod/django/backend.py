@@ -9,6 +9,7 @@ from django.core.exceptions import ImproperlyConfigured
 from django.utils import timezone
 
 import synod
+from synod._delay import submit_now
 from synod._warnings import warn_once
 from synod.django import _discovery
 from synod.django._eager import EagerClient
@@ -19,11 +20,12 @@ from synod.django._tasks_api import (
     BaseTaskBackend,
     Task,
     TaskResult,
-    TaskResultDoesNotExist,
+    missing_result,
     normalize_json,
-    signals,
+    send_signal,
     task_backends,
 )
+from synod.testing import TestClient
 
 __all__ = ["SynodBackend"]
 
@@ -58,9 +60,11 @@ class SynodBackend(BaseTaskBackend):
         )
         job = self._job_of(task, call)
         client = synod.default_client()
-        job_id = client.store(job) if isinstance(client, EagerClient) else client.submit(job)
+        if isinstance(client, TestClient) and isinstance(job.handler, synod.Handler):
+            client._jobs.learn_handlers({job.handler.name: job.handler})
+        job_id = client.store(job) if isinstance(client, EagerClient) else submit_now(job, idempotency_key=None)
         result = new_result(task, call, job_id)
-        signals.task_enqueued.send(type(self), task_result=result)
+        send_signal("task_enqueued", type(self), result)
         if isinstance(client, EagerClient):
             # As with Django's ImmediateBackend, the task's exception is in the result, and is not raised.
             update_from_job(result, client.wait(job_id))
@@ -70,11 +74,11 @@ class SynodBackend(BaseTaskBackend):
         try:
             job = synod.default_client().get(result_id)
         except (synod.NotFoundError, synod.InvalidArgumentError) as error:
-            raise TaskResultDoesNotExist(result_id) from error
+            raise missing_result(result_id) from error
         name = job.spec["handler"]["handler"] if "handler" in job.spec else ""
         task = _find_task(name.partition(":")[0])
         if task is None:
-            raise TaskResultDoesNotExist(result_id)
+            raise missing_result(result_id)
         call = self.handler(task, task.queue_name).decode_payload(job.spec["handler"].get("payload", b""))
         result = new_result(task, call, job.job_id)
         update_from_job(result, job)

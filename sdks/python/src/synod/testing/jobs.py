@@ -99,6 +99,10 @@ class InMemoryJobs:
         for task in tasks_in(jobs):
             self._handlers.setdefault(task.name, task)
 
+    def learn_handlers(self, handlers: Mapping[str, Handler[Any, Any]]) -> None:
+        """Adds handlers by name, in place of any that have the same name."""
+        self._handlers.update(handlers)
+
     def get(self, job_id: str) -> Job:
         if job_id not in self._jobs:
             raise NotFoundError(f"there is no job {job_id}", reason="JOB_UNKNOWN")

@@ -4,10 +4,12 @@ from __future__ import annotations
 
 import asyncio
 import inspect
+import time
 from collections.abc import Awaitable
 from typing import Any, TypeVar, overload
 
 from synod._current_context import running_in
+from synod._warnings import warn_once
 from synod.context import Cancelled, Context
 from synod.handlers import Handler, HandlerJob
 from synod.hooks.attempts import run_attempt
@@ -67,6 +69,7 @@ def _handler_and_spec(subject: Any, payload: Any) -> tuple[Any, JobSpec]:
 
 def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
     """Calls a handler with a JSON payload, and returns its result as JSON."""
+    started_at = time.monotonic()
     value = _invoke(handler, payload, context)
     if inspect.isawaitable(value):
         if is_loop_running():
@@ -76,18 +79,31 @@ def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context) ->
                 f"{handler.name} is async and so is its caller: use run_handler_async or AsyncTestClient"
             )
         value = asyncio.run(_await_unless_cancelled(value, context))
+    _warn_of_soft_timeout(handler, started_at)
     return handler.encode_result(value) or b""
 
 
 async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
     """Like `run_encoded`. A handler that is not async runs in a thread."""
+    started_at = time.monotonic()
     if handler.is_async:
         value = _invoke(handler, payload, context)
     else:
         value = await asyncio.to_thread(_invoke, handler, payload, context, asyncio.get_running_loop())
     if inspect.isawaitable(value):
         value = await _await_unless_cancelled(value, context)
+    _warn_of_soft_timeout(handler, started_at)
     return handler.encode_result(value) or b""
+
+
+def _warn_of_soft_timeout(handler: Handler[Any, Any], started_at: float) -> None:
+    """A test isn't interrupted, because a breakpoint or a busy machine would then change what it does."""
+    if handler.soft_timeout is not None and time.monotonic() - started_at >= handler.soft_timeout.total_seconds():
+        warn_once(
+            (handler, "soft timeout"),
+            f"{handler.name} ran past its soft_timeout, but only a worker raises SoftTimeout: "
+            "to test that case, let a mock raise synod.SoftTimeout",
+        )
 
 
 def _first_context(handler: Handler[Any, Any], spec: JobSpec) -> Context:

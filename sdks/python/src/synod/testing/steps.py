@@ -55,8 +55,9 @@ def check_workflow(spec: JobSpec) -> None:
     for index, step in enumerate(steps):
         if "workflow" in job_of(step):
             raise _invalid(f"workflow.steps[{index}].job", "can't be a workflow: workflows do not nest")
-        if "on_failure" in job_of(step):
-            raise _invalid(f"workflow.steps[{index}].job.on_failure", "is not for steps: give it to the workflow")
+        for option in ("on_failure", "unique_key"):
+            if job_of(step).get(option):
+                raise _invalid(f"workflow.steps[{index}].job.{option}", "is not for steps: give it to the workflow")
     needs = needs_of(steps)
     if len(needs) < len(steps):
         raise _invalid("workflow.steps", "has a name twice: rename one of the steps")

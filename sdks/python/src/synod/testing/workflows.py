@@ -12,7 +12,8 @@ from typing import Any, cast
 from synod._options import snapshot
 from synod._warnings import warn_once
 from synod.client._job_id import JobId
-from synod.errors import JobFailedError
+from synod.client._payload_size import payload_size_problem
+from synod.errors import InvalidArgumentError, JobFailedError
 from synod.handlers import Handler
 from synod.models import (
     CancelResult,
@@ -71,6 +72,8 @@ class InMemoryWorkflows(InMemoryJobs):
     def submit(self, jobs: Iterable[JobSpec | HasSpec], key: str | None) -> list[JobId[Any]]:
         jobs = [snapshot(job) for job in jobs]
         for spec in map(_checked_spec, jobs):
+            if problem := payload_size_problem(spec):
+                raise InvalidArgumentError(problem)
             if "workflow" in spec:
                 steps.check_workflow(spec)
         return super().submit(jobs, key)

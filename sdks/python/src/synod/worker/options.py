@@ -35,6 +35,7 @@ class WorkerOptions:
     stop_timeout_seconds: float
     log_level: str
     addresses: list[str]
+    submit_addresses: list[str] | None
     token: str | None = field(repr=False)
     submit_token: str | None = field(repr=False)
     tls_ca: str | None
@@ -60,7 +61,7 @@ class WorkerOptions:
         """The arguments of a `Client` for the worker's cluster. None would let a variable fill in another value."""
         files = {"tls_ca": self.tls_ca, "tls_cert": self.tls_cert, "tls_key": self.tls_key}
         return {
-            "address": self.addresses,
+            "address": self.submit_addresses or self.addresses,
             "token": self.submit_token or self.token or "",
             "insecure": self.insecure,
             # A handler may change the working directory before the client reads the files.
@@ -168,13 +169,22 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
 
 def _add_connection_options(parser: argparse.ArgumentParser, environment: Mapping[str, str]) -> None:
     add = parser.add_argument_group("connection", "Each has a variable too, such as SYNOD_TLS_CA.").add_argument
+    address = environment.get("SYNOD_ADDRESS", "")
     add(
         "--address",
         dest="addresses",
         type=_addresses,
         metavar="HOST:PORT,...",
-        default=environment.get("SYNOD_ADDRESS") or _DEFAULT_ADDRESSES,
+        default=address or _DEFAULT_ADDRESSES,
         help="the coordinators' gRPC addresses (default: those of `synod dev`)",
+    )
+    add(
+        "--submit-address",
+        dest="submit_addresses",
+        type=_list,
+        metavar="URL,...",
+        default=environment.get("SYNOD_SUBMIT_ADDRESS") or (address if "://" in address else None),
+        help="where tasks that call .delay submit (default: SYNOD_ADDRESS if it has URLs, or else --address)",
     )
     add(
         "--token",

@@ -38,6 +38,34 @@ class EagerMode(TestCase):
             writing.fail.with_options(on_failure=writing.write.job(["failed"])).delay()
         self.assertEqual([note.text for note in Note.objects.order_by("pk")], ["tried", "tried", "failed"])
 
+    def test_a_group_raises_the_exception_that_has_failed_it(self) -> None:
+        @synod.task(retry_for=(OSError,))
+        def recover() -> None:
+            if synod.current_context().attempt == 1:
+                raise OSError
+
+        with self.assertRaises(KeyError):
+            synod.group([writing.fail.job(), recover.job()]).delay()
+
+    async def test_async_code_submits_a_group(self) -> None:
+        job_id = await synod.group([writing.write.job(["member"])], then=writing.count.job("member")).adelay()
+        self.assertEqual(synod.default_client().result(job_id), 1)
+
+    def test_an_idempotency_key_suppresses_a_second_job(self) -> None:
+        for _ in range(2):
+            writing.write.with_options(idempotency_key="shared by two tests").delay([])
+        self.assertEqual(Note.objects.count(), 1)
+
+    def test_an_idempotency_key_of_another_test_suppresses_nothing(self) -> None:
+        writing.write.with_options(idempotency_key="shared by two tests").delay([])
+        self.assertEqual(Note.objects.count(), 1)
+
+    def test_a_job_that_a_cluster_refuses_is_refused(self) -> None:
+        with self.assertRaisesMessage(synod.InvalidArgumentError, "262144"):
+            writing.write.delay(["x" * 300_000])
+        with self.assertRaisesMessage(synod.InvalidArgumentError, "unique_key"):
+            synod.group([writing.write.with_options(unique_key="one").job([])]).delay()
+
     def test_a_task_does_not_get_the_language_of_its_caller(self) -> None:
         with translation.override("de"):
             self.assertEqual(synod.default_client().result(writing.describe_state.delay())[0], "en-us")
@@ -78,6 +106,19 @@ class OnCommit(TransactionTestCase):
             writing.write.delay_on_commit([])
             transaction.set_rollback(True)
         self.assertEqual(self.submitted(), 0)
+
+    def test_a_group_is_checked_at_once_and_waits_for_the_commit(self) -> None:
+        with transaction.atomic():
+            synod.group([writing.write.job([])]).delay_on_commit()
+            with self.assertRaises(synod.InvalidPayload):
+                synod.group([writing.write.job(["x" * 300_000])]).delay_on_commit()
+            self.assertEqual(self.submitted(), 0)
+        self.assertEqual(self.submitted(), 1)
+
+    def test_a_test_client_runs_the_tasks_of_the_backend(self) -> None:
+        result = mail.send.enqueue("ann")
+        self.jobs.drain()
+        self.assertEqual(mail.send.get_result(result.id).status, "SUCCESSFUL")
 
     def test_the_job_waits_for_all_databases(self) -> None:
         for rolls_back in (True, False):
@@ -137,6 +178,11 @@ class Settings(SimpleTestCase):
     def test_a_mistake_stops_a_submission_without_the_checks(self) -> None:
         with override_settings(SYNOD={"eager": True}), self.assertRaisesMessage(ImproperlyConfigured, "'EAGER'"):
             writing.write.delay([])
+
+    @override_settings(SYNOD={"EAGER": True})
+    def test_a_default_client_that_is_reset_has_the_settings(self) -> None:
+        synod.set_default_client(None)
+        self.assertIsInstance(synod.default_client(), TestClient)
 
     def test_the_default_client_follows_the_setting(self) -> None:
         before = synod.default_client()
