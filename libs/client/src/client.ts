@@ -279,6 +279,7 @@ export class SynodClient {
   }
 
   private submitJobs(specs: readonly JobSpec[], options?: SubmitOptions): Promise<readonly SubmitResult[]> {
+    if (Array.isArray(specs) && specs.length === 0) return Promise.resolve([]);
     if (this.submitMiddleware === undefined) return this.sendJobs(specs, options);
     return submitWithMiddleware(this.submitMiddleware, {
       specs,

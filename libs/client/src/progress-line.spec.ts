@@ -1,4 +1,4 @@
-import { progressLine, readProgressLine } from './progress-line.js';
+import { checkFraction, progressLine, readProgressLine } from './progress-line.js';
 
 describe('a line of progress', () => {
   it.each([
@@ -23,4 +23,19 @@ describe('a line of progress', () => {
   it('NaN is rejected', () => {
     expect(() => progressLine(NaN)).toThrow('not NaN');
   });
+});
+
+it('a handler that reports a percentage or an object as its progress gets one warning', () => {
+  const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  try {
+    for (const fraction of [0, 0.5, 1.0001]) checkFraction(fraction, 'fractions');
+    for (const percent of [50, 100]) checkFraction(percent, 'percentages');
+    checkFraction({ done: 3 }, 'objects');
+    expect(warn.mock.calls.map(([message]) => message)).toEqual([
+      expect.stringContaining('percentages reported 50'),
+      expect.stringContaining('objects reported a value of the type object'),
+    ]);
+  } finally {
+    warn.mockRestore();
+  }
 });

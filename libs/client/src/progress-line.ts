@@ -1,4 +1,5 @@
 import { clientError } from './errors.js';
+import { warnOnce } from './warnings.js';
 
 /** An attempt's progress. A command reports progress by printing a line such as `[progress 40%] 4 of 10 files`. */
 export interface ProgressMark {
@@ -18,6 +19,17 @@ export function progressLine(fraction: number, text = ''): string {
   const percent = Math.round(Math.min(1, Math.max(0, fraction)) * 1_000) / 10;
   const words = text.replace(/[\r\n]+/g, ' ');
   return `[progress ${percent}%]${words === '' ? '' : ` ${words}`}`;
+}
+
+/** Warns of a percentage or an object, which other job systems take as progress. A small overshoot is harmless. */
+export function checkFraction(fraction: unknown, handlerName: string): void {
+  if (typeof fraction === 'number' && (fraction < 2 || Number.isNaN(fraction))) return;
+  const given = typeof fraction === 'number' ? fraction : `a value of the type ${typeof fraction}`;
+  warnOnce(
+    'SYNOD_VALUE_CHANGED',
+    `progress ${handlerName}`,
+    `The handler ${handlerName} reported ${given} as its progress. Pass a number from 0 to 1, such as 0.5 for 50%, and any text as the second argument.`,
+  );
 }
 
 /** Parses a progress line. Returns undefined for any other line. */

@@ -23,6 +23,11 @@ const send = welcome.handler(async ({ payload: { to }, attempt, log, progress })
 describe('a client for tests', () => {
   const client = new TestClient({ handlers: [send] });
 
+  it('an empty list of jobs is submitted as nothing', async () => {
+    await expect(client.submitMany([])).resolves.toEqual([]);
+    await expect(client.submitBatch([])).resolves.toEqual([]);
+  });
+
   it('runs jobs here, and tries again without waiting', async () => {
     const job = welcome.job({ to: 'ada@example.org' }, { delayMs: 3_600_000 });
     await expect(client.run(job)).resolves.toEqual({ sentTo: 'ada@example.org', attempt: 3 });

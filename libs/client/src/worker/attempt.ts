@@ -3,7 +3,7 @@ import { workerLeaseMs } from '@synod/rpc';
 import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput } from '@synod/wire';
 import { specFromWire } from '../convert/spec.js';
-import { progressLine } from '../progress-line.js';
+import { checkFraction, progressLine } from '../progress-line.js';
 import type { WebhookDelivery } from '../schedule-types.js';
 import type { JobSpec } from '../types.js';
 import { textOf, unlessThrown } from '../values/text-of.js';
@@ -304,8 +304,10 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   }
 
   get progress(): HandlerContext['progress'] {
-    return (fraction, text) =>
+    return (fraction, text) => {
+      checkFraction(fraction, this.handlerName);
       this.readableLog().append(progressLine(fraction, textOf(text ?? '')), this.clock.wallMs());
+    };
   }
 
   get snooze(): HandlerContext['snooze'] {

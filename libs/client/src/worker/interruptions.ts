@@ -2,6 +2,7 @@ import type { ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Clock, Timers } from '@synod/base';
 import { MESSAGE_MAX_CHARACTERS, type WireAttemptEndInput } from '@synod/wire';
+import { onExit } from './subprocesses.js';
 
 /** Matches the signals with which a service manager or a terminal stops all processes of a worker. */
 const STOP_SIGNAL = /\bSIG(?:TERM|INT|HUP)\b/;
@@ -67,7 +68,7 @@ export class Interruptions {
 
   private readonly observe = (message: unknown): void => {
     const child = (message as { process: ChildProcess }).process;
-    child.once('exit', (code, signal) => {
+    onExit(child, (code, signal) => {
       // `killed` means that this process sent the signal.
       if (code === 0 || child.killed) return;
       this.endedAtMs[isStop(signal, code) ? 'killed' : 'failed'] = this.time.monotonicMs();
