@@ -2,7 +2,11 @@
 
 from collections.abc import Iterable, Mapping
 
-_RETRY_POLICY = "set the delays in `retry`, a synod.models.RetryPolicy"
+_RETRY_POLICY = "set the delays and `max_attempts` in `retry`, a synod.models.RetryPolicy"
+_MAX_ATTEMPTS = (
+    'write `retry={"max_attempts": N}`, where N also counts the first try. '
+    "Unless the task has `retry_for`, add `retry_for=()`, or every error is retried"
+)
 _WORKFLOW = "use a synod.Workflow whose steps are `task.job(…)`"
 _JOB = "describe a job with `task.job(…)`, and pass it to a client, a schedule or a synod.Workflow"
 _MANY = "use `synod.default_client().submit_many(task.job(…) for …)`"
@@ -12,10 +16,10 @@ _STATE = "read `synod.default_client().get(job_id).state`"
 OPTIONS: Mapping[str, str] = {
     "bind": "remove it and the parameter `self`, and call `synod.current_context()` in the function",
     "base": "put what the base class does into a function with @synod.middleware",
-    "max_retries": 'write `retry={"max_attempts": N}`, where N also counts the first try',
-    "autoretry_for": "write `retry_for=(SomeError,)`",
-    "dont_autoretry_for": 'write `retry={"not_retried_errors": ["SomeError"]}`',
-    "retry_kwargs": 'write `retry={"max_attempts": N}`, where N also counts the first try',
+    "max_retries": _MAX_ATTEMPTS,
+    "autoretry_for": "write `retry_for=(SomeError,)`, which first waits 1 s unless `retry` sets the delays",
+    "dont_autoretry_for": 'write `retry={"not_retried_errors": ["SomeError"]}`, and list its subclasses too',
+    "retry_kwargs": _MAX_ATTEMPTS,
     "default_retry_delay": _RETRY_POLICY,
     "retry_backoff": _RETRY_POLICY,
     "retry_backoff_max": _RETRY_POLICY,
@@ -28,7 +32,7 @@ OPTIONS: Mapping[str, str] = {
     "expires": "write `expires_at` with a datetime, or `schedule_to_start_timeout` with a timedelta",
     "rate_limit": "give the task a `queue`, and set that queue's `rate`",
     "acks_late": 'remove it: a job whose worker is lost runs again, unless it has `mode="atMostOnce"`',
-    "reject_on_worker_lost": 'remove it: a job whose worker is lost runs again, unless it has `mode="atMostOnce"`',
+    "reject_on_worker_lost": "to run a job again after its process has crashed, give it `retry` without `retry_for`",
     "ignore_result": "remove it, and return None if the result is not needed or is not JSON",
     "track_started": "remove it: a job's record always shows that it runs",
     "serializer": "remove it: arguments are JSON, converted by their annotations",
