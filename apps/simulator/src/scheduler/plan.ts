@@ -67,6 +67,8 @@ export interface SchedulerPlan extends BasePlan {
   readonly shortTasks?: number;
   /** Whether the coordinators run all of their features. Set only in the all-features simulation. */
   readonly hasAllFeatures?: true;
+  /** Set if workers report some failures with advice on a retry, or as losses that their host caused. */
+  readonly variesFailures?: true;
   /** The memory of each coordinator. If undefined, they have plenty. Set only in the all-features simulation. */
   readonly memories?: readonly ProcessMemory[];
 }

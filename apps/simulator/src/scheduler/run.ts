@@ -388,6 +388,7 @@ export class SchedulerRun {
         coordinators: ids,
         event,
         orphanGraceMs: plan.orphanGraceMs,
+        variesFailures: plan.variesFailures === true,
         createGuard: this.modules.createGuard ?? ((options, modules) => new Guard(options, modules)),
         processes: {
           started: (started) => this.checked(() => checker.processStarted(started)),

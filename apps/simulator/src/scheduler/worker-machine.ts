@@ -20,6 +20,7 @@ import { SimulatedProcess } from './process.js';
 import type { MachineClock } from './process.js';
 import { ProcessTable } from './process-table.js';
 import type { ProcessListener } from './process-table.js';
+import { withVariedFailures } from './varied-failures.js';
 import { SimulatedSpool, WorkerFiles } from './worker-files.js';
 import { OFFERED } from './workflow-shapes.js';
 import { OLDER_WORKER } from './parameter-model.js';
@@ -27,6 +28,8 @@ import { OLDER_WORKER } from './parameter-model.js';
 export interface WorkerModules extends Omit<GuardProcessModules, 'table' | 'files'> {
   readonly coordinators: readonly string[];
   readonly processes: ProcessListener;
+  /** Whether the agent's reports pass through {@link withVariedFailures}. */
+  readonly variesFailures: boolean;
   /**
    * Called when `leader` has acknowledged a heartbeat. `sentAtMs` is when the heartbeat was sent, by the simulation's
    * global clock.
@@ -43,6 +46,11 @@ export interface WorkerFacts {
 const GUARD_WELCOME_TIMEOUT_MS = 5_000;
 const POLL_MS = 20;
 const FEATURES = ['params', 'prefetch', 'snoozing', 'files', 'webhooks'] as const;
+
+const VARIED_SESSION: typeof METHODS.session = {
+  ...METHODS.session,
+  requestSerialize: (request) => METHODS.session.requestSerialize(withVariedFailures(request)),
+};
 
 interface RunningAgent {
   readonly process: SimulatedProcess;
@@ -148,7 +156,8 @@ export class WorkerMachine {
         outbox: agent.outbox,
         followed: new FollowedCluster(),
         connect: (address) => ({
-          session: () => new ClientCall(caller, address, 'session', METHODS.session),
+          session: () =>
+            new ClientCall(caller, address, 'session', this.modules.variesFailures ? VARIED_SESSION : METHODS.session),
           close: () => undefined,
         }),
       },

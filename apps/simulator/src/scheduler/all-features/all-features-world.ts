@@ -25,6 +25,7 @@ export function allFeaturesWorld(modules: SchedulerModules = {}): World<Schedule
         ...plan,
         world: NAME,
         hasAllFeatures: true,
+        variesFailures: true,
         // The log's time stands still under a leader whose clock is behind, and little then reaches its delay.
         coordinators: plan.coordinators.slice(0, COORDINATORS).map(({ rate, wallOffsetMs }) => ({
           rate,

@@ -19,6 +19,12 @@ const VARIANTS: Readonly<Record<string, (command: Command) => boolean>> = {
   'a job with files': (command) => 'specs' in command && command.specs.some(({ task }) => 'files' in task),
   'a job with parameters': (command) => 'specs' in command && command.specs.some((spec) => 'inputs' in spec),
   'a unique job': (command) => 'specs' in command && command.specs.some((spec) => 'uniqueKey' in spec),
+  'a job with the duplicate policy drop': (command) =>
+    'specs' in command && command.specs.some((spec) => spec.onDuplicate === 'drop'),
+  'a requested retry': (command) =>
+    command.type === 'reportAttempts' && command.reports.some((report) => report.retryAdvice?.isRequested),
+  'a loss that a host caused': (command) =>
+    command.type === 'reportAttempts' && command.reports.some((report) => report.causedByHost),
 };
 
 const REQUIRED = [...COMMAND_TYPES.filter((type) => !(type in IMPOSSIBLE_COMMANDS)), ...Object.keys(VARIANTS)];

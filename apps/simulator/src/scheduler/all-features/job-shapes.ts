@@ -37,6 +37,7 @@ export function submittedJob(scene: Scene): WireJobSpecInput {
     ...(random.chance(0.2) && { params: PARAMETERS, paramValues: { region: 'us' } }),
     ...(random.chance(0.2) && { uniqueKey }),
     ...(random.chance(0.15) && { uniqueKey, onDuplicate: 'DUPLICATE_POLICY_REPLACE', maxDelayMs: 3_000 }),
+    ...(random.chance(0.1) && { uniqueKey, onDuplicate: 'DUPLICATE_POLICY_DROP', maxDelayMs: 0 }),
   };
 }
 

@@ -11,6 +11,7 @@ export const READ_ACTIONS: readonly Action[] = [
   ({ api, random }) =>
     api.call('ListJobs', { queue: random.pick(QUEUES), childJobs: random.chance(0.5), pageSize: 20 }),
   ({ api, random }) => api.call('CountJobs', { filter: { queue: random.pick(QUEUES) }, groupBy: 'JOB_GROUPING_STATE' }),
+  ({ api }) => api.call('ListJobs', { uniqueKey: 'customer-1', pageSize: 20 }),
   ({ api }) => api.call('ListStuckJobs', {}),
   ({ api }) => api.call('ListQueues', {}),
   ({ api, random }) => api.call('ExplainQueue', { queue: random.pick(QUEUES) }),
