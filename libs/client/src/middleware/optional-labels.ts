@@ -1,45 +1,75 @@
-import { LABEL_VALUE_MAX_CHARACTERS, LABELS_MAX, messageBytes, ON_FAILURE_LABELS_MAX } from '@synod/wire';
-import { specsToWire } from '../convert/spec.js';
+import { LABEL_VALUE_MAX_CHARACTERS, LABELS_MAX, ON_FAILURE_LABELS_MAX } from '@synod/wire';
+import { SynodClientError } from '../errors.js';
 import type { JobSpec } from '../types.js';
 import { isUnset } from '../values/plain.js';
 import { warnOnce } from '../warnings.js';
 
 type Label = readonly [name: string, value: string];
 
-/** A submission may have 4 MiB. A coordinator measures that in its own encoding, so this estimate keeps a margin. */
-const MAX_SUBMISSION_BYTES = 3.5 * 1024 * 1024;
+/** The labels that middleware adds to one submission, and that must never get it refused. */
+export class OptionalLabels {
+  /** The names of the added labels, by the job's place in the submission, such as `3` or `3.onFailure`. */
+  private readonly added = new Map<string, readonly string[]>();
 
-/** Returns the jobs with those of the labels that they don't have yet, and that they have room for. */
-export function withOptionalLabels(jobs: JobSpec[], labels: Readonly<Record<string, string | undefined>>): JobSpec[] {
-  const valid: Label[] = [];
-  for (const [name, given] of Object.entries(labels)) {
-    if (isUnset(given)) continue;
-    const value = String(given);
-    if (value.length <= LABEL_VALUE_MAX_CHARACTERS && !/\p{Cc}/u.test(value)) valid.push([name, value]);
-    else warnOfDropped(name, `its value must be at most ${LABEL_VALUE_MAX_CHARACTERS} printable characters`);
+  /** Returns the jobs with those of the labels that they don't have yet, and that they have room for. */
+  addTo(jobs: JobSpec[], labels: Readonly<Record<string, string | undefined>>): JobSpec[] {
+    const valid: Label[] = [];
+    for (const [name, given] of Object.entries(labels)) {
+      if (isUnset(given)) continue;
+      const value = String(given);
+      if (value.length <= LABEL_VALUE_MAX_CHARACTERS && !/\p{Cc}/u.test(value)) valid.push([name, value]);
+      else warnOfDropped(name, `its value must be at most ${LABEL_VALUE_MAX_CHARACTERS} printable characters`);
+    }
+    if (valid.length === 0) return jobs;
+    return jobs.map((job, index) => this.withLabels(job, String(index), valid, LABELS_MAX));
   }
-  if (valid.length === 0) return jobs;
-  const labelled = jobs.map((job) => withLabels(job, valid, LABELS_MAX));
-  if (jobs.length === 1 || sizeOf(labelled) <= MAX_SUBMISSION_BYTES) return labelled;
-  for (const [name] of valid) warnOfDropped(name, 'the submission is too large: submit fewer jobs at once');
-  return jobs;
+
+  /**
+   * Sends the jobs. If they are refused for their size, sends them once more without the added labels. The size can't be
+   * checked beforehand, because the cluster measures the jobs as it stores them, with defaults and inherited labels.
+   */
+  async send<Answer>(jobs: readonly JobSpec[], send: (jobs: readonly JobSpec[]) => Promise<Answer>): Promise<Answer> {
+    try {
+      return await send(jobs);
+    } catch (error) {
+      if (this.added.size === 0 || !isTooLarge(error)) throw error;
+    }
+    const answer = await send(jobs.map((job, index) => this.withoutLabels(job, String(index))));
+    for (const name of new Set([...this.added.values()].flat())) {
+      warnOfDropped(name, 'the submission is too large: submit fewer jobs at once');
+    }
+    return answer;
+  }
+
+  private withLabels(job: JobSpec, place: string, offered: readonly Label[], maxLabels: number): JobSpec {
+    const labels = { ...job.labels };
+    const steps = job.workflow?.steps ?? [];
+    const mostInSteps = steps.reduce((most, step) => Math.max(most, Object.keys(step.job.labels ?? {}).length), 0);
+    for (const [name, value] of offered) {
+      if (!isUnset(labels[name])) continue;
+      if (Object.keys(labels).length + mostInSteps < maxLabels) {
+        labels[name] = value;
+        this.added.set(place, [...(this.added.get(place) ?? []), name]);
+      } else {
+        warnOfDropped(name, `a job has at most ${maxLabels} labels`);
+      }
+    }
+    const onFailure =
+      job.onFailure && this.withLabels(job.onFailure, `${place}.onFailure`, offered, ON_FAILURE_LABELS_MAX);
+    return Object.assign({}, job, { labels }, onFailure && { onFailure });
+  }
+
+  private withoutLabels(job: JobSpec, place: string): JobSpec {
+    const added = this.added.get(place) ?? [];
+    const labels = Object.fromEntries(Object.entries(job.labels ?? {}).filter(([name]) => !added.includes(name)));
+    const onFailure = job.onFailure && this.withoutLabels(job.onFailure, `${place}.onFailure`);
+    return Object.assign({}, job, { labels }, onFailure && { onFailure });
+  }
 }
 
-function withLabels(job: JobSpec, added: readonly Label[], maxLabels: number): JobSpec {
-  const labels = { ...job.labels };
-  const steps = job.workflow?.steps ?? [];
-  const mostInSteps = steps.reduce((most, step) => Math.max(most, Object.keys(step.job.labels ?? {}).length), 0);
-  for (const [name, value] of added) {
-    if (!isUnset(labels[name])) continue;
-    if (Object.keys(labels).length + mostInSteps < maxLabels) labels[name] = value;
-    else warnOfDropped(name, `a job has at most ${maxLabels} labels`);
-  }
-  const onFailure = job.onFailure && { onFailure: withLabels(job.onFailure, added, ON_FAILURE_LABELS_MAX) };
-  return Object.assign({}, job, { labels }, onFailure);
-}
-
-function sizeOf(jobs: readonly JobSpec[]): number {
-  return messageBytes('SubmitJobsRequest', { specs: specsToWire(jobs) });
+/** A refusal for size has no reason code of its own, but it names its limit in bytes. */
+function isTooLarge(error: unknown): boolean {
+  return error instanceof SynodClientError && error.code === 'invalidArgument' && /\bbytes\b/.test(error.message);
 }
 
 function warnOfDropped(name: string, reason: string): void {

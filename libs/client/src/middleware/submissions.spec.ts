@@ -1,9 +1,11 @@
 import type { SynodClient } from '../client.js';
+import { invalid } from '../convert/checks.js';
 import { Submitter } from '../submitter.js';
 import { TestClient } from '../testing.js';
+import type { JobSpec } from '../types.js';
 import { collectWarnings } from '../values/warnings.spec-support.js';
 import { defineHandler } from '../worker/define-handler.js';
-import type { SubmitMiddleware } from './submissions.js';
+import { submitWithMiddleware, type SubmitMiddleware } from './submissions.js';
 
 const warnings = collectWarnings();
 const echo = defineHandler('echo');
@@ -53,6 +55,22 @@ describe('middleware around submissions', () => {
     const client = clientWith(addTenant);
     const { jobId } = await client.submit(echo.job(1, { labels }));
     expect((await client.get(jobId)).spec.labels).toEqual(labels);
+    expect(warnings).toEqual([expect.stringContaining('SYNOD_LABEL_DROPPED')]);
+  });
+
+  it('submits again without the optional labels if they have made the jobs too large, and warns', async () => {
+    const sent: unknown[] = [];
+    async function send(jobs: readonly JobSpec[]): Promise<string[]> {
+      sent.push(jobs.map(({ labels }) => labels));
+      if (sent.length === 1) throw invalid('specs', 'take 4190388 bytes as stored');
+      return ['j1', 'j2'];
+    }
+    const specs = [echo.job(), echo.job(1, { labels: { tenant: 'own' } })];
+    await expect(submitWithMiddleware([addTenant], { specs, send, jobIdsOf: (ids) => ids })).resolves.toHaveLength(2);
+    expect(sent).toEqual([
+      [{ tenant: 'acme' }, { tenant: 'own' }],
+      [{}, { tenant: 'own' }],
+    ]);
     expect(warnings).toEqual([expect.stringContaining('SYNOD_LABEL_DROPPED')]);
   });
 

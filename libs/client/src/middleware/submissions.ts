@@ -2,7 +2,7 @@ import { invalid, required } from '../convert/checks.js';
 import { snapshotOf } from '../job-options.js';
 import type { JobSpec } from '../types.js';
 import { runChain } from './chain.js';
-import { withOptionalLabels } from './optional-labels.js';
+import { OptionalLabels } from './optional-labels.js';
 
 /** One call of `submit`, `run`, `submitMany` or `submitBatch`, on a client or a {@link Submitter}. */
 export interface Submission {
@@ -39,18 +39,19 @@ export async function submitWithMiddleware<Answer>(
   middleware: readonly SubmitMiddleware[],
   { specs, idempotencyKey, send, jobIdsOf }: Sending<Answer>,
 ): Promise<Answer> {
+  const optionalLabels = new OptionalLabels();
   const submission: Submission = {
     jobs: required(specs, 'specs').map((spec) => snapshotOf(required(spec, 'spec'))),
     idempotencyKey: idempotencyKey ?? undefined,
     addOptionalLabels: (labels) => {
-      submission.jobs = withOptionalLabels(submission.jobs, labels);
+      submission.jobs = optionalLabels.addTo(submission.jobs, labels);
     },
   };
   const { length } = specs;
   const sent: { answer?: Promise<Answer> } = {};
 
   async function sendJobs(): Promise<Answer> {
-    if (submission.jobs.length === length) return send(submission.jobs);
+    if (submission.jobs.length === length) return optionalLabels.send(submission.jobs, send);
     throw invalid('submitMiddleware', 'must not add or remove jobs, because the caller expects an id for each');
   }
 
