@@ -58,6 +58,13 @@ describe('OpenTelemetry', () => {
     ]);
   });
 
+  it('records the error for which a handler has asked for a retry', async () => {
+    const client = clientWith(({ attempt, retry }) => attempt === 1 && retry(0, new RangeError('busy')));
+    await client.run(work.job());
+    const first = exporter.getFinishedSpans().find(({ name }) => name === 'process work');
+    expect(first?.attributes['error.type']).toBe('RangeError');
+  });
+
   it('hands on as much baggage as fits a label', async () => {
     const client = clientWith(() => propagation.getActiveBaggage()?.getAllEntries());
     const baggage = propagation.createBaggage({ user: { value: '7' }, long: { value: 'x'.repeat(300) } });

@@ -15,7 +15,7 @@ import {
   type Link,
   type Span,
 } from '@opentelemetry/api';
-import { isFailure, type Middleware, type MiddlewareContext, type SubmitMiddleware } from './index.js';
+import { isFailure, Retry, type Middleware, type MiddlewareContext, type SubmitMiddleware } from './index.js';
 
 const TRACER = '@synod/client';
 const TRACEPARENT = /^00-([0-9a-f]{32})-([0-9a-f]{16})-([0-9a-f]{2})$/;
@@ -74,7 +74,8 @@ export const traceAttempts: Middleware = (context, next) => {
     try {
       return await next();
     } catch (error) {
-      if (isFailure(error)) recordError(span, error, { isSecret: context.spec.handler?.secretPayload === true });
+      const failure = error instanceof Retry ? (error.cause ?? error) : error;
+      if (isFailure(error)) recordError(span, failure, { isSecret: context.spec.handler?.secretPayload === true });
       throw error;
     } finally {
       span.end();

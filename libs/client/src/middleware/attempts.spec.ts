@@ -159,6 +159,23 @@ describe('the events of attempts', () => {
     ]);
   });
 
+  it.each(['retry', 'snooze'] as const)(
+    'say that a timeout is final, though the handler then calls %s',
+    async (method) => {
+      const answers: unknown[] = [];
+      const client = clientWith([], async (context) => {
+        try {
+          await untilAborted(context.signal).catch(() => context[method](0));
+        } catch (error) {
+          answers.push(context.willRetry(error));
+        }
+      });
+      client.on('failed', ({ outcome, isLastTry }) => answers.push(outcome, isLastTry));
+      await expect(client.run(work.job(1, { startToCloseTimeoutMs: 1 }))).rejects.toThrow('timedOut');
+      expect(answers).toEqual([false, 'timedOut', true]);
+    },
+  );
+
   it('refuse a name that would never be announced', () => {
     expect(() => new TestClient().on('completed' as never, () => undefined)).toThrow('use one of succeeded');
   });

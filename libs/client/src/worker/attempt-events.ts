@@ -94,7 +94,8 @@ function eventOf(attempt: HeldAttempt, end: WireAttemptEndInput, outcome: Attemp
   // The report of a snooze carries a failure that only an old cluster records.
   const { errorType = '', message = '' } = end.snoozeMs === undefined ? end : {};
   const isFailure = outcome === 'failed' || outcome === 'timedOut';
-  const error = attempt.retryRequest?.cause ?? attempt.retryRequest ?? attempt.error;
+  const request = end.retryAdvice?.isRequested ? attempt.retryRequest : undefined;
+  const error = request?.cause ?? request ?? attempt.error;
   return {
     jobId: attempt.jobId,
     attempt: attempt.attempt,
@@ -107,7 +108,7 @@ function eventOf(attempt: HeldAttempt, end: WireAttemptEndInput, outcome: Attemp
     error: isFailure ? error : undefined,
     errorType,
     message,
-    isLastTry: isFailure && attempt.isLastTry !== undefined ? !attempt.willRetry(error) : attempt.isLastTry,
+    isLastTry: isFailure && attempt.isLastTry !== undefined ? !attempt.retries.isRetriedAfter(end) : attempt.isLastTry,
     durationMs: nowMs - attempt.startedMonotonicMs,
   };
 }

@@ -32,7 +32,10 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
   uncaughtError: 'work that the handler started has thrown an error that nobody caught',
 };
 
-/** The argument that a handler receives for each attempt. */
+/**
+ * The argument that a handler receives for each attempt. To call `retry` or `willRetry`, declare the parameter as
+ * `HandlerContext & RetryMethods`, or leave its type to be inferred.
+ */
 export interface HandlerContext extends Partial<RetryMethods> {
   readonly jobId: string;
   /** The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries. */
@@ -329,8 +332,13 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   get willRetry(): RetryMethods['willRetry'] {
     return (error) => {
-      if (this.snoozeMs !== undefined && this.spec.mode !== 'atMostOnce') return true;
-      return this.retries.willRetry(this.endCause === 'timedOut' ? { name: 'timedOut' } : error);
+      const { endCause, uncaughtErrorEnd, retries } = this;
+      // Once the attempt has been told to stop, it no longer matters what the handler throws or asks for.
+      if (uncaughtErrorEnd !== undefined) return retries.isRetriedAfter(uncaughtErrorEnd);
+      if (endCause === 'timedOut') return retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
+      if (endCause === 'cancelled') return false;
+      if (endCause !== undefined || this.snoozeMs !== undefined) return this.spec.mode !== 'atMostOnce';
+      return retries.willRetry(error);
     };
   }
 

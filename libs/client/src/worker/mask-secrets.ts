@@ -9,7 +9,8 @@ const MIN_SECRET_CHARACTERS = 4;
 export function maskSecrets(text: string, payload: Uint8Array): string {
   const payloadText = Buffer.from(payload).toString();
   const values: unknown[] = [unlessThrown((): unknown => JSON.parse(payloadText)) ?? payloadText];
-  const secrets: string[] = [];
+  // Parsing rounds a long number, so its digits are taken from the text.
+  const secrets: string[] = [...(payloadText.match(/\d{16,}/g) ?? [])];
   for (const value of values) {
     if (typeof value === 'number') secrets.push(String(value));
     // A string also appears with escapes, when the handler logs its payload as JSON.

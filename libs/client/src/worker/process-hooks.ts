@@ -7,6 +7,7 @@ type Hook = (() => unknown) | undefined;
 /** Runs a worker's `onStart` and `onStop`. Each runs at most once, and `onStop` only after `onStart` has succeeded. */
 export class ProcessHooks {
   private starting: Promise<unknown> | undefined;
+  private rejectStart: (error: unknown) => void = () => undefined;
 
   /** @throws SynodClientError `invalidArgument` */
   constructor(
@@ -20,8 +21,16 @@ export class ProcessHooks {
 
   /** Returns a promise that settles as `onStart` does, or undefined if there is no such hook. */
   start(): Promise<unknown> | undefined {
-    this.starting = new Promise((resolve) => resolve(this.onStart?.()));
+    this.starting = new Promise((resolve, reject) => {
+      this.rejectStart = reject;
+      Promise.resolve(this.onStart?.()).then(resolve, reject);
+    });
     return this.onStart && this.starting;
+  }
+
+  /** Treats an `onStart` that is still running as failed, so that `stop` no longer waits for it. */
+  abandonStart(): void {
+    this.rejectStart(new Error('the worker was stopped during onStart'));
   }
 
   /** Waits for an `onStart` that is still running. Never rejects. */

@@ -58,9 +58,19 @@ export class AttemptRetries {
   /** Whether the job runs again if its handler throws `error`. */
   willRetry(error: unknown): boolean {
     if (this.request !== undefined) return true;
-    const { triesLeft, acceptsRetryAdvice, notRetriedErrors } = this.assignment;
-    if (triesLeft <= 1 || (acceptsRetryAdvice && isUnrecoverable(error))) return false;
-    return !notRetriedErrors.includes(describeThrown(error).name ?? '');
+    if (this.assignment.acceptsRetryAdvice && isUnrecoverable(error)) return false;
+    return this.policyRetries(describeThrown(error).name ?? '');
+  }
+
+  /** Whether the job runs again after an attempt that has failed or timed out with this report. */
+  isRetriedAfter({ outcome, errorType = '', retryAdvice }: WireAttemptEndInput): boolean {
+    if (retryAdvice) return retryAdvice.isRequested === true;
+    return this.policyRetries(outcome === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : errorType);
+  }
+
+  private policyRetries(errorType: string): boolean {
+    const { triesLeft, notRetriedErrors } = this.assignment;
+    return triesLeft > 1 && !notRetriedErrors.includes(errorType);
   }
 
   /** Adds to the outcome of a failed attempt what the cluster should do next, or why it won't do as the handler said. */

@@ -415,6 +415,14 @@ describe("a worker's hooks, events and log", () => {
     expect(onStop).toHaveBeenCalledTimes(1);
   });
 
+  it('a stop with a grace time gives up on an onStart that never ends', async () => {
+    const onStop = jest.fn();
+    const worker = await workerWith(new Bench(), () => 1, { onStart: () => new Promise(() => undefined), onStop });
+    const ended = await Promise.allSettled([worker.start(), worker.stop({ graceMs: 0 })]);
+    expect(ended).toMatchObject([{ reason: { code: 'closed' } }, { status: 'fulfilled' }]);
+    expect(onStop).not.toHaveBeenCalled();
+  });
+
   it('an attempt whose handler never returns is announced as lost, once, before onStop', async () => {
     const bench = new Bench();
     const order: string[] = [];
@@ -449,10 +457,10 @@ describe("a worker's hooks, events and log", () => {
 
   it("the program's logger gets the lines instead, without the values of a secret payload", async () => {
     const log = jest.fn();
-    const payload = Buffer.from(JSON.stringify({ user: 'ada', login: ['pass"word', 123456] }));
+    const payload = Buffer.from('{"user":"ada","login":["pass\\"word",123456,12345678901234567891]}');
     const spec = { handler: { handler: 'echo', payload, secretPayload: true } };
     await runOne((context) => context.log(payload.toString()), { log }, spec);
-    const message = '{"user":"ada","login":["[synod:secret]",[synod:secret]]}';
+    const message = '{"user":"ada","login":["[synod:secret]",[synod:secret],[synod:secret]]}';
     expect(log.mock.calls).toMatchObject([[{ jobId: 'j1', message }]]);
   });
 });

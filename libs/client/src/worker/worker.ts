@@ -286,7 +286,10 @@ export class SynodWorker {
       this.giveUpAtMs = giveUpAtMs;
       this.timers.push(systemTime.after(graceMs ?? 0, () => this.giveUp()));
     }
+    const hasDeadline = giveUpAtMs < Infinity;
+    const cancel = hasDeadline ? systemTime.after(graceMs ?? 0, () => this.hooks.abandonStart()) : undefined;
     await this.stopped.catch(() => undefined);
+    cancel?.();
   }
 
   private giveUp(): void {
