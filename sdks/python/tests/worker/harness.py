@@ -13,6 +13,7 @@ from typing import Any
 import pytest
 
 import synod
+from synod.client._request import Request
 from synod.models import Job
 from synod.testing.cluster import LocalCluster, is_setting
 
@@ -106,7 +107,9 @@ class Harness:
             worker.wait()
         # For a few seconds, a killed worker could still be assigned the next test's jobs.
         for worker_id in self._registered().intersection(self._workers):
-            self.cli("worker", "cordon", worker_id)
+            # The command line would do the same, but takes a second to start.
+            cordon = Request("PUT", f"/v1/workers/{worker_id}/scheduling", body={"scheduling": "cordoned"})
+            self.client._calls.send(cordon)
         for job_id in self._job_ids:
             self.client.cancel(job_id)
         self.client.close()
