@@ -4,6 +4,7 @@ import threading
 from collections.abc import Callable
 from contextlib import suppress
 from contextvars import ContextVar
+from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
 
@@ -247,3 +248,21 @@ def test_a_test_client_sends_events_and_logs_a_listeners_error(caplog: pytest.Lo
     assert finished == [("snoozed", None), ("succeeded", 1), ("failed", None), ("failed", None)]
     assert failed == [("act", "raise", "KeyError", False), ("act", "raise", "KeyError", True)]
     assert "the pager is down" in caplog.text
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+def test_an_exception_with_frozen_attributes_passes_through_unchanged(is_async: bool) -> None:
+    @dataclass(frozen=True)
+    class RefusedError(Exception):
+        code: int
+
+    def refuse() -> None:
+        raise RefusedError(403)
+
+    async def refuse_async() -> None:
+        refuse()
+
+    register(("def", "async"), synod.middleware, [])
+    function: Any = refuse_async if is_async else refuse
+    with pytest.raises(RefusedError):
+        run_handler(synod.handler("refuse")(function), None)

@@ -1,9 +1,8 @@
 """Gives code that has no `context` parameter the context of the attempt in which it runs."""
 
-from collections.abc import Iterator
-from contextlib import contextmanager
 from contextvars import ContextVar
 
+from synod._variable_scope import VariableScope
 from synod.context import Context
 
 running_context: ContextVar[Context | None] = ContextVar("synod_context", default=None)
@@ -24,10 +23,5 @@ def current_context() -> Context:
     return context
 
 
-@contextmanager
-def running_in(context: Context) -> Iterator[None]:
-    token = running_context.set(context)
-    try:
-        yield
-    finally:
-        running_context.reset(token)
+def running_in(context: Context) -> VariableScope[Context | None]:
+    return VariableScope(running_context, context)

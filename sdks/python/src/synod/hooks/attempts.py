@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 import inspect
 from collections.abc import Callable, Iterator
-from contextlib import contextmanager
 from contextvars import ContextVar
 from typing import TYPE_CHECKING, Any
 
+from synod._variable_scope import VariableScope
 from synod.context import Cancelled, Context
 from synod.hooks.bridge import Bridge, is_loop_running
 from synod.hooks.chain import Chain
@@ -51,8 +51,10 @@ class _Attempt:
         call = self._call_async if self._handler.is_async else lambda: self._call(bridge)
         unsubscribe = self._context.on_cancel(bridge.cancel)
         try:
-            with self._in_middleware():
-                return Chain(self._layers, self._context, Hook(call, self._handler.is_async)).run(bridge)
+            with VariableScope(is_in_middleware, True):
+                value = Chain(self._layers, self._context, Hook(call, self._handler.is_async)).run(bridge)
+            self._raise_swallowed_stop()
+            return value
         except asyncio.CancelledError:
             if self._context.cancelled:
                 raise Cancelled(self._context.cancel_reason) from None
@@ -61,18 +63,30 @@ class _Attempt:
             unsubscribe()
 
     async def run_async(self) -> Any:
-        with self._in_middleware():
-            return await Chain(self._layers, self._context, Hook(self._call_async, is_async=True)).run_async()
+        with VariableScope(is_in_middleware, True):
+            value = await Chain(self._layers, self._context, Hook(self._call_async, is_async=True)).run_async()
+        self._raise_swallowed_stop()
+        return value
 
     def _call(self, bridge: Bridge) -> Any:
-        with self._in_handler():
-            value = self._invoke()
-            # A lambda or a decorator may have hidden an `async def`.
-            return self._checked(bridge.wait_for(lambda: value) if inspect.isawaitable(value) else value)
+        try:
+            self._context.raise_if_cancelled()
+            with VariableScope(is_in_middleware, False):
+                value = self._invoke()
+                # A lambda or a decorator may have hidden an `async def`.
+                return self._checked(bridge.wait_for(lambda: value) if inspect.isawaitable(value) else value)
+        except BaseException as error:
+            self._handler_error = error
+            raise
 
     async def _call_async(self) -> Any:
-        with self._in_handler():
-            return self._checked(await self._invoke())
+        try:
+            self._context.raise_if_cancelled()
+            with VariableScope(is_in_middleware, False):
+                return self._checked(await self._invoke())
+        except BaseException as error:
+            self._handler_error = error
+            raise
 
     def _checked(self, value: Any) -> Any:
         """Lets middleware see an invalid result. It is encoded again at the end, since middleware may change it."""
@@ -80,26 +94,8 @@ class _Attempt:
             self._handler.encode_result(value)
         return value
 
-    @contextmanager
-    def _in_middleware(self) -> Iterator[None]:
-        token = is_in_middleware.set(True)
-        try:
-            yield
-        finally:
-            is_in_middleware.reset(token)
-        # Middleware may handle an error, but a handler that was stopped or has snoozed has not done its work.
+    def _raise_swallowed_stop(self) -> None:
+        """Middleware may handle an error, but a handler that was stopped or has snoozed has not done its work."""
         error = self._handler_error
         if error is not None and (self._context.cancelled or not isinstance(error, Exception | asyncio.CancelledError)):
             raise error
-
-    @contextmanager
-    def _in_handler(self) -> Iterator[None]:
-        token = is_in_middleware.set(False)
-        try:
-            self._context.raise_if_cancelled()
-            yield
-        except BaseException as error:
-            self._handler_error = error
-            raise
-        finally:
-            is_in_middleware.reset(token)

@@ -13,9 +13,9 @@ import contextvars
 import os
 import queue
 import threading
-from collections.abc import Awaitable, Callable, Iterator
+from collections.abc import Awaitable, Callable
 from concurrent.futures import Future
-from contextlib import contextmanager, suppress
+from contextlib import suppress
 from functools import partial
 from typing import Any
 
@@ -94,8 +94,7 @@ class Bridge:
     def wait_for(self, function: Callable[[], Awaitable[Any]]) -> Any:
         """Runs a coroutine function on the loop, and blocks until it has ended."""
         if self._loop is None:
-            with self._temporary_loop():
-                return self.wait_for(function)
+            return self._wait_on_temporary_loop(function)
         outcome = _Outcome()
         self._loop.call_soon_threadsafe(self._start_task, function, outcome)
         while not outcome.is_final:
@@ -167,8 +166,7 @@ class Bridge:
             self._run_loop(self._wakeup)
         return self._inbox.get()
 
-    @contextmanager
-    def _temporary_loop(self) -> Iterator[None]:
+    def _wait_on_temporary_loop(self, function: Callable[[], Awaitable[Any]]) -> Any:
         loop = self._loop = asyncio.new_event_loop()
         thread = None
         if is_loop_running():
@@ -178,7 +176,7 @@ class Bridge:
         else:
             self._run_loop = loop.run_until_complete
         try:
-            yield
+            return self.wait_for(function)
         finally:
             self._loop = self._run_loop = self._wakeup = None
             if thread is None:

@@ -4,8 +4,8 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-from collections.abc import Callable, Coroutine, Iterator, Sequence
-from contextlib import contextmanager
+from collections.abc import Callable, Coroutine, Sequence
+from contextlib import closing
 from functools import partial
 from typing import Any, Literal
 
@@ -45,8 +45,7 @@ class Chain:
             return bridge.wait_for(partial(self._call_async, bridge, index))
         if index == len(self._hooks) - 1:
             return hook.function()
-        next = _Next(hook, partial(self._call, bridge, index + 1))
-        with next.available():
+        with closing(_Next(hook, partial(self._call, bridge, index + 1))) as next:
             value = hook.function(self._subject, next)
         return next.checked(value)
 
@@ -56,8 +55,7 @@ class Chain:
             return await bridge.call_blocking(partial(self._call, bridge, index))
         if index == len(self._hooks) - 1:
             return await hook.function()
-        next = _Next(hook, partial(self._call_async, bridge, index + 1))
-        with next.available():
+        with closing(_Next(hook, partial(self._call_async, bridge, index + 1))) as next:
             value = await hook.function(self._subject, next)
         return next.checked(value)
 
@@ -69,7 +67,7 @@ class _Next:
         self._middleware = middleware
         self._inner = inner
         self._state: Literal["unused", "called", "running", "ended"] = "unused"
-        self._is_available = False
+        self._is_closed = False
         self._second_call: MiddlewareError | None = None
         self._coroutine: Coroutine[Any, Any, Any] | None = None
         self._result: Any = None
@@ -82,19 +80,18 @@ class _Next:
         if self._middleware.is_async:
             self._coroutine = self._run_async()
             return self._coroutine
-        with self._running():
+        self._start()
+        try:
             self._result = self._inner()
+        finally:
+            self._state = "ended"
         return self._result
 
-    @contextmanager
-    def available(self) -> Iterator[None]:
-        self._is_available = True
-        try:
-            yield
-        finally:
-            self._is_available = False
-            if self._coroutine is not None and self._state == "called":
-                self._coroutine.close()
+    def close(self) -> None:
+        """Call it when the middleware has ended."""
+        self._is_closed = True
+        if self._coroutine is not None and self._state == "called":
+            self._coroutine.close()
 
     def checked(self, value: Any) -> Any:
         """Returns the middleware's result, given what it has returned."""
@@ -116,19 +113,17 @@ class _Next:
         return value
 
     async def _run_async(self) -> Any:
-        with self._running():
-            self._result = await self._inner()
-        return self._result
-
-    @contextmanager
-    def _running(self) -> Iterator[None]:
-        if not self._is_available:
-            raise self._error("called next() after it had returned")
-        self._state = "running"
+        self._start()
         try:
-            yield
+            self._result = await self._inner()
         finally:
             self._state = "ended"
+        return self._result
+
+    def _start(self) -> None:
+        if self._is_closed:
+            raise self._error("called next() after it had returned")
+        self._state = "running"
 
     def _error(self, mistake: str) -> MiddlewareError:
         return MiddlewareError(f"the middleware {self._middleware.name} {mistake}")
