@@ -1,3 +1,4 @@
+import hashlib
 import json
 from collections.abc import Iterator
 from datetime import timedelta
@@ -11,7 +12,7 @@ from opentelemetry.sdk.trace.export.in_memory_span_exporter import InMemorySpanE
 import synod
 import synod.opentelemetry
 from synod.client._encode import encode
-from synod.testing import TestClient
+from synod.testing import TestClient, run_handler
 
 
 @pytest.fixture
@@ -29,6 +30,8 @@ async def traced(how: str, attempt: synod.Context) -> str:
         attempt.snooze(timedelta(hours=1))
     if how == "raise":
         raise KeyError(how)
+    if how == "retry" and attempt.attempt == 1:
+        attempt.retry(error=ConnectionError())
     return str(baggage.get_baggage("tenant"))
 
 
@@ -38,6 +41,32 @@ def test_a_failure_is_an_error_and_a_snooze_is_not(spans: InMemorySpanExporter) 
         client.wait(client.submit(traced.job(how)))
     attempts = [span for span in spans.get_finished_spans() if span.kind == trace.SpanKind.CONSUMER]
     assert [span.status.is_ok for span in attempts] == [True, True, False]
+
+
+def test_a_retry_is_recorded_as_its_cause(spans: InMemorySpanExporter) -> None:
+    client = TestClient(traced)
+    client.wait(client.submit(traced.job("retry")))
+    assert [span.status.description for span in spans.get_finished_spans()] == [None, "ConnectionError", None]
+
+
+def test_an_errors_message_is_left_out_if_the_payload_is_secret(spans: InMemorySpanExporter) -> None:
+    with pytest.raises(KeyError):
+        run_handler(traced.job("raise", secret_payload=True))
+    [span] = spans.get_finished_spans()
+    assert (span.status.description, span.events) == ("KeyError", ())
+
+
+def test_a_step_without_a_trace_links_to_the_trace_of_its_workflow(spans: InMemorySpanExporter) -> None:
+    run_handler(traced, "", synod.Context(job_id="j2", parent_id="j1"))
+    [span] = spans.get_finished_spans()
+    assert f"{span.links[0].context.trace_id:032x}" == hashlib.sha256(b"j1").hexdigest()[:32]
+
+
+def test_a_refused_key_mentions_that_older_clusters_compare_traces(spans: InMemorySpanExporter) -> None:
+    client = TestClient(traced)
+    client.submit(traced.job("first"), idempotency_key="key")
+    with pytest.raises(synod.ConflictError, match="below feature level 13"):
+        client.submit(traced.job("second"), idempotency_key="key")
 
 
 def test_baggage_reaches_the_handler_without_the_entries_that_do_not_fit(spans: InMemorySpanExporter) -> None:

@@ -16,6 +16,7 @@ except ModuleNotFoundError as error:
 
 from synod._warnings import warn_once
 from synod.context import Context
+from synod.errors import ConflictError
 from synod.hooks import Dual, Submission, middleware, on_process_stop, remove_hook, submit_middleware
 from synod.hooks.submissions import MAX_LABEL_CHARACTERS
 
@@ -24,6 +25,10 @@ __all__ = ["instrument", "uninstrument"]
 # The cluster ignores only these labels when it compares a repeated idempotency key. The most important come first.
 _TRACE_LABELS = ("traceparent", "tracestate", "sentry-trace", "baggage")
 _FLUSH_TIMEOUT_MS = 3_000
+_KEY_ADVICE = (
+    "If the request is the same, the cluster is below feature level 13, where the labels that carry the trace count as "
+    "a difference: upgrade all coordinators."
+)
 _W3C = TraceContextTextMapPropagator()
 
 _hooks: list[object] = []
@@ -60,11 +65,11 @@ class _Tracing:
             return _with_job_id(span, await next())
 
     def process(self, context: Context, next: Callable[[], Any]) -> Any:
-        with self._process_span(context):
+        with _ProcessSpan(self._tracer, context):
             return next()
 
     async def process_async(self, context: Context, next: Callable[[], Awaitable[Any]]) -> Any:
-        with self._process_span(context):
+        with _ProcessSpan(self._tracer, context):
             return await next()
 
     def flush(self) -> None:
@@ -86,41 +91,50 @@ class _Tracing:
             # A job that names a trace of its own must not get the other labels of this one.
             untraced = [job for job in submission.jobs if "traceparent" not in (job.get("labels") or {})]
             submission.add_optional_labels(_current_trace_labels(), to=untraced)
-            yield span
+            try:
+                yield span
+            except ConflictError as error:
+                if error.reason == "IDEMPOTENCY_KEY_REUSED":
+                    error.args = (f"{error} {_KEY_ADVICE}",)
+                raise
 
-    @contextmanager
-    def _process_span(self, context: Context) -> Iterator[None]:
-        """The parent is the submitter's span. The coordinator's span may never be exported, so it is only a link."""
+
+class _ProcessSpan:
+    """The span of an attempt. Its parent is the submitter's span, because the coordinator's may never be exported."""
+
+    def __init__(self, tracer: trace.Tracer, context: Context) -> None:
+        self._tracer = tracer
+        self._context = context
+
+    def __enter__(self) -> None:
+        context = self._context
         labels = context.spec.get("labels") or {}
         parent = _W3C.extract(labels, propagate.extract(labels, otel_context.Context()))
         queue = context.spec.get("queue") or "default"
-        token = otel_context.attach(parent)
+        self._span = self._tracer.start_span(
+            f"process {context.handler}",
+            parent,
+            kind=trace.SpanKind.CONSUMER,
+            links=[_link_to_attempt(context, trace.get_current_span(parent).get_span_context())],
+            attributes={
+                "messaging.system": "synod",
+                "messaging.operation.type": "process",
+                "messaging.destination.name": queue,
+                "messaging.message.id": context.job_id,
+                "synod.job.id": context.job_id,
+                "synod.queue": queue,
+                "synod.attempt": context.attempt,
+                "synod.handler": context.handler,
+            },
+        )
+        self._token = otel_context.attach(trace.set_span_in_context(self._span, parent))
+
+    def __exit__(self, _type: object, error: BaseException | None, _traceback: object) -> None:
+        otel_context.detach(self._token)
         try:
-            with self._tracer.start_as_current_span(
-                f"process {context.handler}",
-                kind=trace.SpanKind.CONSUMER,
-                links=[_link_to_attempt(context, trace.get_current_span(parent).get_span_context())],
-                attributes={
-                    "messaging.system": "synod",
-                    "messaging.operation.type": "process",
-                    "messaging.destination.name": queue,
-                    "messaging.message.id": context.job_id,
-                    "synod.job.id": context.job_id,
-                    "synod.queue": queue,
-                    "synod.attempt": context.attempt,
-                    "synod.handler": context.handler,
-                },
-                record_exception=False,
-                set_status_on_exception=False,
-            ) as span:
-                try:
-                    yield
-                except BaseException as error:
-                    _record_end(span, context, error)
-                    raise
-                _record_end(span, context, None)
+            _record_end(self._span, self._context, error)
         finally:
-            otel_context.detach(token)
+            self._span.end()
 
 
 def _with_job_id(span: trace.Span, job_ids: list[str]) -> list[str]:
@@ -149,8 +163,7 @@ def _fitting_members(members: Sequence[str]) -> str:
 
 def _link_to_attempt(context: Context, submitter: trace.SpanContext) -> trace.Link:
     """Derives the ids of the coordinator's span for this attempt, as `job-spans.ts` does."""
-    top_job_id = context.job_id.partition(".")[0]
-    trace_id = submitter.trace_id if submitter.is_valid else _id_of(top_job_id, 32)
+    trace_id = submitter.trace_id if submitter.is_valid else _id_of(context.parent_id or context.job_id, 32)
     span_id = _id_of(f"{context.job_id} attempt {context.attempt}", 16)
     return trace.Link(trace.SpanContext(trace_id, span_id, is_remote=True))
 
@@ -160,10 +173,16 @@ def _id_of(text: str, digits: int) -> int:
 
 
 def _record_end(span: trace.Span, context: Context, error: BaseException | None) -> None:
+    if request := context.retry_request:
+        error = request if request.error is None else request.error
     if context.cancel_reason == "timed_out":
-        span.set_attribute("error.type", "timedOut")
-        span.set_status(trace.StatusCode.ERROR, "timedOut")
+        error_type = "timedOut"
     elif error is not None and not context.cancelled and context.snoozed_for is None:
-        span.record_exception(error)
-        span.set_attribute("error.type", type(error).__name__)
-        span.set_status(trace.StatusCode.ERROR, type(error).__name__)
+        error_type = type(error).__name__
+        # An error's message may quote the payload.
+        if not context.spec.get("handler", {}).get("secret_payload"):
+            span.record_exception(error)
+    else:
+        return
+    span.set_attribute("error.type", error_type)
+    span.set_status(trace.StatusCode.ERROR, error_type)

@@ -85,7 +85,9 @@ class InMemoryJobs:
             self.learn_tasks(jobs)
             earlier = self._submissions.get(key or "")
             if earlier and without_trace_context(earlier.specs) != without_trace_context(specs):
-                raise ConflictError(f"the idempotency key {key!r} was used for a different submission")
+                raise ConflictError(
+                    f"the idempotency key {key!r} was used for a different submission", reason="IDEMPOTENCY_KEY_REUSED"
+                )
             ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
                 self._submissions[key] = _Submission(specs, ids)

@@ -181,6 +181,7 @@ class InMemoryWorkflows(InMemoryJobs):
                 context.schedule_id, context.nominal = root.schedule_id, root.nominal
                 context.date = self._dates[root.job_id]
             while job.parent is not None and job.part is not None:
+                context.parent_id = job.parent
                 children = self._children[job.parent]
                 if children.steps:
                     earlier = steps.steps_before(job.part, children.needs)
