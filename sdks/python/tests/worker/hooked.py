@@ -93,7 +93,7 @@ async def stop() -> None:
 
 @synod.on_attempt("finished")
 def listen(event: synod.AttemptEvent) -> None:
-    print("the listener speaks")
+    print("the listener got", event.payload)
     if event.labels.get("listener") == "crashes" and not Path("listener-crashed").exists():
         Path("listener-crashed").touch()
         os._exit(1)

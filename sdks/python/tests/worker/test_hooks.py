@@ -18,6 +18,7 @@ from opentelemetry.sdk.trace import TracerProvider
 
 import synod
 import synod.opentelemetry
+from synod.worker.secret_mask import MASK
 
 from . import tasks
 from .harness import Harness, exit_status, until
@@ -47,12 +48,13 @@ def copy_examples(harness: Harness) -> None:
 
 @pytest.fixture(autouse=True)
 def _application(harness: Harness) -> None:
-    shutil.copy(Path(__file__).with_name("hooked.py"), harness.directory)
+    for module in ["hooked.py", "slow_tasks.py"]:
+        shutil.copy(Path(__file__).with_name(module), harness.directory)
 
 
 @pytest.mark.parametrize("concurrency", [1, 2])
 def test_any_middleware_surrounds_any_handler_also_when_it_is_cancelled(harness: Harness, concurrency: int) -> None:
-    harness.start("hooked", f"--concurrency={concurrency}")
+    harness.start("hooked", "slow_tasks", f"--concurrency={concurrency}")
     pids = set()
     for stack in STACKS:
         pids.add(harness.run(job("use", stack)))
@@ -63,6 +65,8 @@ def test_any_middleware_surrounds_any_handler_also_when_it_is_cancelled(harness:
             harness.client.cancel(job_id)
             assert harness.outcomes(job_id) == ["cancelled"]
             assert lines(harness, f"trail-{job_id}") == ["handler", *reversed(stack)]
+    assert harness.run(job("block_softly", "sleep" if concurrency == 1 else "loop")) == "partial"
+    assert harness.run(job("await_softly", None)) == "partial"
     [attempt] = harness.wait(harness.submit(job("def", "raise"))).attempts
     assert b"in blocking" in attempt.stderr_tail
     assert b"synod/hooks" not in attempt.stderr_tail
@@ -83,6 +87,9 @@ def test_listeners_learn_of_attempts_whose_process_is_gone(harness: Harness, cap
         # The listener's crash must not hit a later job.
         until(lambda: all(events_of(harness, it) == wanted for it, wanted in expected.items()))
 
+    secret_id = harness.submit(tasks.length.job("open sesame", secret_payload=True))
+    until(lambda: events_of(harness, secret_id))
+
     # The only process is killed while the worker stops, so another has to start for the event.
     job_id = harness.submit_and_await_start(tasks.hold.job("stubborn", kill_grace=timedelta(milliseconds=1)))
     worker.send_signal(signal.SIGTERM)
@@ -90,7 +97,16 @@ def test_listeners_learn_of_attempts_whose_process_is_gone(harness: Harness, cap
     assert exit_status(worker) == 0
     assert events_of(harness, job_id) == ["lost"]
     assert lines(harness, "lifecycle") == ["start"] * 4 + ["stop"]
-    assert "the listener speaks" in capfd.readouterr().out.splitlines()
+    output = capfd.readouterr().out.splitlines()
+    assert f"[{job_id}] the listener got stubborn" in output
+    assert f"[{secret_id}] the listener got {MASK}" in output
+
+
+def test_a_replaced_process_runs_its_stop_hooks_and_no_event_is_lost(harness: Harness) -> None:
+    harness.start("hooked", "--max-jobs-per-process=1")
+    job_id = harness.submit(job("def", ""))
+    until(lambda: events_of(harness, job_id) == ["succeeded"])
+    until(lambda: sorted(lines(harness, "lifecycle")) == ["start", "start", "stop"])
 
 
 def test_a_failing_start_hook_stops_the_worker(harness: Harness, capfd: pytest.CaptureFixture[str]) -> None:
@@ -195,6 +211,8 @@ def test_the_manuals_recipe_gives_sentry_one_event_for_each_failure(
     harness.client.cancel(cancelled)
     harness.wait(cancelled)
     assert harness.run(tasks.pid.job()) == pid, "Sentry's thread is no leftover of the failed attempt"
+    # The crash would take unsent events with it.
+    until(lambda: len(sentry_events) >= 3)
     crashed = finish(job("def", "crash"))
     timed_out = finish(job("async", "wait", timeout=timedelta(milliseconds=50)))
     until(lambda: timed_out in [event["tags"]["job_id"] for event in sentry_events])

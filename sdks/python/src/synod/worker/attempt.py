@@ -12,6 +12,7 @@ from synod.worker.attempt_log import AttemptLog
 from synod.worker.cluster.lease import lease_seconds
 from synod.worker.generated import wire
 from synod.worker.messages import Run
+from synod.worker.output_relay import Author
 from synod.worker.secret_mask import SecretMask
 from synod.worker.shared_state import SharedState
 
@@ -64,10 +65,10 @@ class Attempt:
         return self._process is not None and self._process.is_signalled
 
     @cached_property
-    def secret_mask(self) -> SecretMask | None:
-        """None unless the payload is secret."""
+    def author(self) -> Author:
         task = self.assignment.spec.handler
-        return SecretMask(task.payload) if task.secret_payload else None
+        mask = SecretMask(task.payload) if task.secret_payload else None
+        return Author(self.assignment.job_id, self.assignment.attempt, mask)
 
     def __str__(self) -> str:
         return f"attempt {self.assignment.attempt} of job {self.assignment.job_id}"
@@ -139,6 +140,7 @@ def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
         arguments["gpus"] = tuple(assignment.gpus)
     if assignment.HasField("part"):
         part = assignment.part
+        arguments["parent_id"] = part.parent
         arguments["result_texts"] = dict(part.results)
         if part.size:
             arguments["array_index"] = part.index

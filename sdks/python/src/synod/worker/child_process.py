@@ -221,8 +221,7 @@ class ChildProcess:
             process_exit = ProcessExit(int(code), killed_by_watchdog=was_killed == b"1")
         for resource in (self._work, self._stops, self._stdout, self._stderr, self._control):
             resource.close()
-        for attempt in (*self.attempts.values(), None):
-            self._relay.end_lines_of(attempt)
+        self._relay.end_all_lines()
         self._events.remove_recipient(self._recipient, has_crashed=not was_asked and not self.retired.is_set())
         self._end_remaining(process_exit, was_asked)
         return process_exit
@@ -276,9 +275,14 @@ class ChildProcess:
                     self._retire_requested(message)
                 case messages.Waiting() if message.key in self.attempts:
                     self._on_wait(self.attempts[message.key], message)
+                case messages.Output(key=messages.LISTENERS_KEY):
+                    self._relay.write(
+                        self._recipient.author, message.data, is_stderr=message.is_stderr, key=message.key
+                    )
                 case messages.Output():
                     self._log(self.attempts.get(message.key), message.data, message.is_stderr, message.key)
                 case messages.Notified():
+                    self._relay.end_lines_of(self._recipient.author)
                     self._events.acknowledged(self._recipient)
                 case messages.Sources():
                     self._on_sources(message.roots)
@@ -328,7 +332,7 @@ class ChildProcess:
     def _release(self, key: int, end: wire.AttemptEnd) -> None:
         attempt = self.attempts.pop(key)
         self.update_deadline()
-        self._relay.end_lines_of(attempt)
+        self._relay.end_lines_of(attempt.author)
         # This comes first, because `on_end` hands out the next attempt.
         if excess := self._limits.job_excess(self._last_key) or self._limits.memory_excess(self._pid):
             self.replace(excess)
@@ -399,7 +403,7 @@ class ChildProcess:
         """Output that belongs to no attempt, such as what an import prints, goes only to the worker's own output."""
         if attempt is not None:
             attempt.open_log().append(data, is_stderr=is_stderr)
-        self._relay.write(attempt, data, is_stderr=is_stderr, key=key)
+        self._relay.write(attempt.author if attempt else None, data, is_stderr=is_stderr, key=key)
 
     def _end_remaining(self, process_exit: ProcessExit, was_asked: bool) -> None:
         attempts, self.attempts = self.attempts, {}

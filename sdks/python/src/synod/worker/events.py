@@ -15,6 +15,7 @@ from typing import Any
 from synod.worker import messages
 from synod.worker.attempt import Attempt
 from synod.worker.generated import wire
+from synod.worker.output_relay import Author
 
 _logger = logging.getLogger("synod.worker")
 
@@ -37,7 +38,7 @@ _OUTCOMES = {
 @dataclass
 class _Event:
     message: bytes
-    subject: str
+    author: Author
     crashes: int = 0
 
 
@@ -48,6 +49,11 @@ class Recipient:
         self.send = send
         self.is_usable = is_usable
         self.unacknowledged: deque[_Event] = deque()
+
+    @property
+    def author(self) -> Author | None:
+        """The attempt whose event the child's listeners are handling."""
+        return self.unacknowledged[0].author if self.unacknowledged else None
 
 
 class Events:
@@ -73,7 +79,8 @@ class Events:
         if events and has_crashed:
             events[0].crashes += 1
             if events[0].crashes >= _MAX_CRASHES:
-                _logger.warning("The event of %s is dropped, because its listeners' processes died.", events[0].subject)
+                job_id = events[0].author.job_id
+                _logger.warning("An event of job %s is dropped, because its listeners' processes died.", job_id)
                 self.acknowledged(recipient)
         self._unsent.extendleft(reversed(events))
         self._send()
@@ -89,7 +96,7 @@ class Events:
                 _logger.warning("The listeners of on_attempt are too slow, so events are being dropped.")
             self._dropped_count += 1
             return
-        event = _Event(messages.encode(messages.Notify(fields)), str(attempt))
+        event = _Event(messages.encode(messages.Notify(fields)), attempt.author)
         self._pending_count += 1
         self._pending_bytes += len(event.message) + _OVERHEAD_BYTES
         self._unsent.append(event)

@@ -75,10 +75,15 @@ class Notified(NamedTuple):
     """The listeners of the oldest unanswered `Notify` have returned."""
 
 
+STOP_HOOKS_KEY = 0
+LISTENERS_KEY = -1
+
+
 class Output(NamedTuple):
-    """Used only where attempts share a process. Otherwise the process's stdout and stderr belong to its one attempt."""
+    """Output with a known source. An attempt that has its process to itself writes to stdout and stderr instead."""
 
     key: int
+    """An attempt's key, `STOP_HOOKS_KEY` or `LISTENERS_KEY`."""
     data: bytes
     is_stderr: bool
 

@@ -2,6 +2,7 @@
 
 import json
 from collections.abc import Iterator
+from functools import cached_property
 
 MASK = "[synod:secret]"
 
@@ -15,14 +16,18 @@ class SecretMask:
     """Finds the payload's strings and numbers, each of their lines, and the forms that JSON and `repr` give them."""
 
     def __init__(self, payload: bytes) -> None:
-        text = payload.decode(errors="replace")
+        self._payload = payload
+
+    @cached_property
+    def _texts(self) -> list[str]:
+        text = self._payload.decode(errors="replace")
         try:
             values = set(_values_in(json.loads(text, parse_int=str, parse_float=str)))
         except (ValueError, RecursionError):
             values = {text}
         lines = {line.strip() for value in values for line in value.splitlines()}
         texts = {form for line in lines if len(line) >= _MIN_CHARACTERS for form in _forms_of(line)}
-        self._texts = sorted(texts, key=len, reverse=True)
+        return sorted(texts, key=len, reverse=True)
 
     def apply(self, text: str) -> str:
         """Masks the whole text if the payload has too many values to search for."""

@@ -1,9 +1,11 @@
 """Calls the application's hooks for this process's start and stop, and its listeners for the ends of attempts."""
 
 import asyncio
+import math
 import os
 import queue
 import threading
+import time
 from collections.abc import Awaitable
 from datetime import timedelta
 from typing import Any
@@ -12,8 +14,11 @@ from synod.hooks import events, registry
 from synod.hooks.bridge import Bridge
 from synod.worker import messages
 from synod.worker.child.link import Link
-from synod.worker.child.output import NO_ATTEMPT, current_key
+from synod.worker.child.output import current_key
 from synod.worker.child.work import Tracker
+
+# How long an exiting process works off waiting events. Staying longer could keep its successors from starting.
+_BACKLOG_SECONDS = 1
 
 
 def run_start_hooks(tracker: Tracker) -> None:
@@ -32,7 +37,7 @@ def run_stop_hooks(loop: asyncio.AbstractEventLoop) -> None:
             loop.run_until_complete(awaitable)
 
     # An attempt that has left work behind still counts as running, but this output is not its own.
-    current_key.set(NO_ATTEMPT)
+    current_key.set(messages.STOP_HOOKS_KEY)
     for hook in reversed(registry.at_stop.hooks()):
         events.call_logging_errors(hook, wait_for)
 
@@ -43,6 +48,7 @@ class Listeners:
     def __init__(self, link: Link) -> None:
         self._link = link
         self._queue: queue.SimpleQueue[messages.Notify | None] = queue.SimpleQueue()
+        self._stop_at = math.inf
         self._thread = threading.Thread(target=self._serve, name="synod-worker-listeners", daemon=True)
 
     def add(self, notification: messages.Notify) -> None:
@@ -52,15 +58,16 @@ class Listeners:
             self._thread.start()
 
     def close(self) -> None:
-        """Waits for the events that have arrived. The supervisor sends later ones to another process."""
+        """Waits until no listener runs. The supervisor sends the unanswered events to another process."""
+        self._stop_at = time.monotonic() + _BACKLOG_SECONDS
         self._queue.put(None)
         if self._thread.is_alive():
             self._thread.join()
 
     def _serve(self) -> None:
-        current_key.set(NO_ATTEMPT)
+        current_key.set(messages.LISTENERS_KEY)
         loop = asyncio.new_event_loop()
-        while (notification := self._queue.get()) is not None:
+        while (notification := self._queue.get()) is not None and time.monotonic() < self._stop_at:
             fields = notification.fields
             duration = timedelta(milliseconds=fields.pop("duration_ms"))
             events.notify(events.AttemptEvent(**fields, duration=duration), loop.run_until_complete)

@@ -14,8 +14,8 @@ from synod.worker.child.link import Link
 current_key: ContextVar[int | None] = ContextVar("synod_attempt", default=None)
 """The attempt that the current thread or task runs."""
 
-NO_ATTEMPT = 0
-"""The key of code whose output must not reach the log of an attempt that happens to be running."""
+# The output of hooks must not reach the log of an attempt that happens to be running.
+_HOOK_KEYS = (messages.STOP_HOOKS_KEY, messages.LISTENERS_KEY)
 
 _STDOUT_FD = 1
 _STDERR_FD = 2
@@ -48,7 +48,7 @@ class Output:
     def write(self, key: int | None, data: bytes, fd: int) -> None:
         for start in range(0, len(data), messages.READ_BYTES):
             chunk = data[start : start + messages.READ_BYTES]
-            if (key == NO_ATTEMPT or (self._is_shared and key is not None)) and not self._link.is_inherited:
+            if key is not None and (key in _HOOK_KEYS or self._is_shared) and not self._link.is_inherited:
                 self._link.send(messages.Output(key, chunk, fd == _STDERR_FD))
                 continue
             while chunk:
@@ -86,10 +86,11 @@ class _LastingBuffer(io.BufferedWriter):
         self._output = output
 
     def write(self, buffer: Any, /) -> int:
-        if current_key.get() != NO_ATTEMPT:
+        key = current_key.get()
+        if key not in _HOOK_KEYS:
             return super().write(buffer)
         data = bytes(buffer)
-        self._output.write(NO_ATTEMPT, data, self.fileno())
+        self._output.write(key, data, self.fileno())
         return len(data)
 
     def close(self) -> None:
