@@ -90,7 +90,7 @@ def test_a_job_keeps_its_own_trace_and_a_full_job_gets_none(spans: InMemorySpanE
 
 
 def test_optional_labels_do_not_push_a_batch_over_the_size_of_a_request() -> None:
-    submission = synod.Submission([{"exec": {"command": "x" * 4000}} for _ in range(1000)])
+    submission = synod.Submission([{"exec": {"command": "x" * 3800}} for _ in range(1000)])
     submission.add_optional_labels({"small": "x", "large": "x" * 256})
     assert submission.jobs[0]["labels"] == {"small": "x"}
     assert len(json.dumps([encode("JobSpec", job) for job in submission.jobs])) < 4 * 1024 * 1024

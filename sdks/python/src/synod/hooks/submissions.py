@@ -29,6 +29,8 @@ Method = TypeVar("Method", bound=Callable[..., Any])
 _MAX_LABELS = 64
 MAX_LABEL_CHARACTERS = 256
 _MAX_JOBS_BYTES = 4 * 1024 * 1024 - 64 * 1024
+# The cluster measures jobs as it stores them, with their default settings, which take about this much.
+_JOB_DEFAULTS_BYTES = 260
 _CONTROL_CHARACTER = re.compile(r"[\x00-\x1f\x7f]")
 
 # How many submissions of one event loop may each hold a thread for their `def` middleware. Others wait for their turn.
@@ -55,6 +57,7 @@ class Submission:
         if not labels or not jobs:
             return
         room_bytes = _MAX_JOBS_BYTES - len(json.dumps([encode("JobSpec", job) for job in self.jobs]))
+        room_bytes -= len(self.jobs) * _JOB_DEFAULTS_BYTES
         for name, value in labels.items():
             size_bytes = len(jobs) * len(json.dumps({"labels": {name: value}}))
             if size_bytes > room_bytes or not _is_label_value(value):
