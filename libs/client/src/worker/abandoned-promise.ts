@@ -1,3 +1,4 @@
+import { types } from 'node:util';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { unlessThrown } from '../values/text-of.js';
@@ -7,6 +8,8 @@ const FIRST_CHECK_MS = 250;
 const MAX_CHECK_MS = 600_000;
 /** The share of the process's time that forced garbage collections may take. */
 const MAX_COLLECTING_SHARE = 0.05;
+/** The description of the symbol under which Node lets an error refer to its event emitter. */
+const EMITTER_REFERENCE = 'kEnhanceStackBeforeInspector';
 
 let collector: (() => unknown) | undefined;
 let nextCollectionAtMs = 0;
@@ -36,6 +39,16 @@ export function whenAbandoned(promise: Promise<unknown>, onAbandoned: () => void
   }
 
   checkAfter(FIRST_CHECK_MS);
+}
+
+/**
+ * Node gives the error of an unhandled `error` event a hidden reference to its emitter, only to print it if the process
+ * crashes. Through the emitter's listeners, keeping such an error would keep the handler's promise from becoming garbage.
+ */
+export function detachFromEmitter(error: unknown): void {
+  if (!types.isNativeError(error)) return;
+  const key = Object.getOwnPropertySymbols(error).find(({ description }) => description === EMITTER_REFERENCE);
+  if (key !== undefined) Reflect.deleteProperty(error, key);
 }
 
 /** Forces a collection, unless the last one was too recent. An idle process may not collect by itself for hours. */

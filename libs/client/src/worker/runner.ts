@@ -4,7 +4,7 @@ import type { WorkerLease } from '@synod/rpc';
 import { LONG_ATTEMPT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAttemptReportInput } from '@synod/wire';
 import { compareDecimals } from '../convert/integers.js';
-import { whenAbandoned } from './abandoned-promise.js';
+import { detachFromEmitter, whenAbandoned } from './abandoned-promise.js';
 import { HeldAttempt, REASONS, type EndCause, type HandlerContext } from './attempt.js';
 import type { AttemptEvents } from './attempt-events.js';
 import type { AttemptLog } from './attempt-log.js';
@@ -188,6 +188,7 @@ export class AttemptRunner {
   /** Fails the attempt for an error that its handler can't catch, such as one in a timer, and asks the handler to stop. */
   private uncaughtError(attempt: HeldAttempt, error: unknown): void {
     if (attempt.handlerState === 'running' && attempt.endCause === undefined) {
+      detachFromEmitter(error);
       attempt.error = error;
       attempt.uncaughtErrorEnd = endOfError(attempt, error);
       this.askToEnd(attempt, 'uncaughtError');
