@@ -102,6 +102,13 @@ describeWithProxy('behind tinyproxy, with a login and a private authority (1 coo
     expect(proxy.requests).toEqual([tunnel, `GET http://${PROXIED_NAME}/task`, tunnel]);
   });
 
+  it('no request is lost when a nearby server answers the TLS handshake at once', async () => {
+    const jobs = Array.from({ length: 50 }, () => ({ http: { url: secureUrl() } }));
+    for (const jobId of await cluster.client.submitMany(jobs)) {
+      expect((await cluster.client.wait(jobId)).attempts).toMatchObject([{ state: 'succeeded' }]);
+    }
+  });
+
   it('a destination that the proxy forbids fails the job, with a message that names the proxy', async () => {
     await restartProxy(settingsWith(PASSWORD, 1));
     const { jobId } = await cluster.client.submit({ http: { url: secureUrl() } });

@@ -100,8 +100,20 @@ class TunnelAgent extends HttpsProxyAgent<string> {
     const socket = await super.connect(call, options).catch((error: unknown) => {
       throw proxyUnreachable(this.proxyUrl, error);
     });
-    if (status === 200) return socket;
-    socket.destroy();
-    throw proxyRefusal(this.proxyUrl, this.destination.host, status);
+    if (status !== 200) {
+      socket.destroy();
+      throw proxyRefusal(this.proxyUrl, this.destination.host, status);
+    }
+    if (options.secureEndpoint) markAsConnecting(socket, call);
+    return socket;
   }
+}
+
+/**
+ * Node 24 destroys a socket that has unread data when a request gets it, unless the socket is still connecting. In a
+ * tunnel, the TLS handshake has begun by then, and a nearby server may already have answered it.
+ */
+function markAsConnecting(socket: Socket, call: ClientRequest): void {
+  Object.assign(socket, { connecting: true });
+  call.prependOnceListener('socket', () => Object.assign(socket, { connecting: false }));
 }
