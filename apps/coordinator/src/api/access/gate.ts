@@ -1,7 +1,7 @@
 import type { CancelTimer, Clock, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
 import type { AccessMode, AccessView } from '@synod/jobs';
-import { clusterKeyIn, onlyFor, rpcError, tokenIn } from '@synod/rpc';
+import { clusterKeyIn, onlyFor, rpcError, tokenIn, unmappedHost } from '@synod/rpc';
 import type { CallContext, CallGuard, RpcSecurity } from '@synod/rpc';
 import type { StatusDescription } from '@synod/wire';
 import type { ReadGate } from '../../kernel/leadership/read-gate.js';
@@ -248,5 +248,5 @@ function noLeader(): Error {
 
 /** Returns the host part of a peer's address. The port is dropped because it differs for each connection. */
 function hostOf(peer: string): string {
-  return peer.replace(/:\d+$/, '').replace(/^::ffff:/, '');
+  return unmappedHost(peer.replace(/:\d+$/, ''));
 }

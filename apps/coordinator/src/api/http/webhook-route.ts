@@ -1,4 +1,5 @@
 import type { FastifyInstance, FastifyRequest } from 'fastify';
+import { unmappedHost } from '@synod/rpc';
 import { HttpError, problemOf, toProblem } from './problems.js';
 import type { Problem, ProblemModules } from './problems.js';
 import { lineOf, sendProblem, stillStarting } from './responses.js';
@@ -79,7 +80,7 @@ export function addWebhookRoute(app: FastifyInstance, modules: WebhookRouteModul
     scheduleId: scheduleIdOf(request),
     header: (name) => String(request.headers[name] ?? ''),
     body: bodyOf(request),
-    address: (request.socket.remoteAddress ?? '').replace(/^::ffff:/, ''),
+    address: unmappedHost(request.socket.remoteAddress ?? ''),
     onVerified: (delivery) => verified.set(request, delivery),
   });
   // A plugin has its own body parsers and error handler.
