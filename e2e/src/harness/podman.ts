@@ -73,7 +73,7 @@ export class TestPodman extends TestEngine {
     return this.runClient('docker', args);
   }
 
-  /** Podman shares the host's network, so there is nothing to do. */
+  /** Lets the engine reach a server of the test. Podman uses the host's network, so it needs no relay. */
   reach(): Promise<void> {
     return Promise.resolve();
   }

@@ -12,7 +12,7 @@ const NO_HOME = ['', '/', '/nonexistent', '/var/empty', '/dev/null'];
 
 export interface AccountInputs {
   readonly attemptRoot: string;
-  /** `uid:gid`, if Synod chooses the container's user. */
+  /** The `uid:gid` that the container runs as. Undefined if the container runs as the image's own user. */
   readonly chosenUser: string | undefined;
   readonly imageUser: string;
   readonly directoryUser: DirectoryUser;

@@ -114,7 +114,7 @@ export async function planContainer(order: ContainerStartOrder, inputs: PlanInpu
     limits,
   });
   const program = usesShell
-    ? `${SHELL}, which a umask, the limit as or a variable of several lines needs`
+    ? `${SHELL}, which is needed for a umask, the ulimit "as" or a variable of several lines`
     : (command[0] ?? '');
   return { createArguments: args, variables, results: directories.results, program };
 }

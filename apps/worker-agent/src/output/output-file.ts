@@ -103,7 +103,7 @@ export class OutputFile {
     return this.#closed;
   }
 
-  /** Replaces the values that are masked in the output that arrives from now on. */
+  /** Sets which secret values are masked in later output. `hidden` takes the place of the previous list. */
   mask(hidden: readonly Buffer[]): void {
     this.#keep(this.#masker.end());
     this.#masker = new Masker(hidden);

@@ -2,7 +2,7 @@ import type { WireJobSpec, WireStep } from '@synod/wire';
 import { invalid } from '../convert/checks.js';
 import { clientError, type SynodClientError } from '../errors.js';
 
-/** A test client creates all tasks of an array at once. */
+/** The largest array that a test client runs. The limit is low because the client creates all tasks at once. */
 const MAX_ARRAY_SIZE = 10_000;
 const NEEDED_ENDS: readonly string[] = ['succeeded', 'ran', 'failed', 'finished'];
 

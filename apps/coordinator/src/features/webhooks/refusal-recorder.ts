@@ -13,7 +13,7 @@ export interface RecorderModules {
 interface Batches {
   /** The batch that is being proposed. It never changes, so the state machine recognizes it if it is sent again. */
   sending?: RefusedDeliveries | undefined;
-  /** The refusals that came after `sending`. */
+  /** The refusals that have not been proposed yet. They become the next batch. */
   waiting?: RefusedDeliveries | undefined;
 }
 

@@ -22,7 +22,7 @@ export class StartupProgress {
     return this.isDone;
   }
 
-  /** The slot that must still be applied. Undefined after catching up, and before the first contact with a leader. */
+  /** The slot through which this coordinator must apply the log. Undefined before a leader was heard, and once caught up. */
   get awaitedSlot(): Slot | undefined {
     return this.isDone ? undefined : this.targetSlot;
   }
