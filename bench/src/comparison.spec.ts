@@ -23,8 +23,8 @@ describe('a comparison in turns', () => {
       ['other', [{ jobs: 200 }, { jobs: 400 }, { jobs: 2000 }]],
     ]);
     expect(comparedRows('race', 'jobs', '1/s', rounds)).toEqual([
-      { scenario: 'race', metric: 'jobs', contender: 'first', value: 100, unit: '1/s' },
-      { scenario: 'race', metric: 'jobs', contender: 'other', value: 400, unit: '1/s', times: 2 },
+      { scenario: 'race', metric: 'jobs', contender: 'first', value: 100, unit: '1/s', spread: [50, 1000] },
+      { scenario: 'race', metric: 'jobs', contender: 'other', value: 400, unit: '1/s', spread: [200, 2000], times: 2 },
     ]);
   });
 });
@@ -35,6 +35,11 @@ describe('the table of a report', () => {
     expect(formatRows(alone)).toBe('s  m  1235  ms');
     const compared = [...alone, { scenario: 's', metric: 'm', contender: 'b', value: 2, unit: 'ms', times: 1.5 }];
     expect(formatRows(compared)).toBe('s  m     1235  ms\ns  m  b  2.00  ms  1.50 times');
+  });
+
+  it('shows the spread of the rounds after the unit', () => {
+    const row = { scenario: 's', metric: 'm', value: 2, unit: 'ms', spread: [1.5, 120.4] as const };
+    expect(formatRows([row])).toBe('s  m  2.00  ms  (1.50 to 120)');
   });
 });
 

@@ -32,18 +32,23 @@ export async function takeTurns<C extends { readonly name: string }>(
 }
 
 /**
- * Returns one result row per contender, with its median value of `metric` and its ratio to the first contender. The
- * ratio is computed within each round, and the median of those ratios is reported. That cancels out changes in the
- * machine's speed between rounds.
+ * Returns one result row per contender, with its median value of `metric`, the spread of its rounds, and its ratio to
+ * the first contender. The ratio is computed within each round, and the median of those ratios is reported. That cancels
+ * out changes in the machine's speed between rounds.
  */
 export function comparedRows(scenario: string, metric: string, unit: string, rounds: Rounds): Row[] {
   const [baseline = []] = rounds.values();
   return [...rounds].map(([contender, figures], index): Row => {
-    const row = { scenario, metric, contender, value: median(figures.map((it) => it[metric] ?? NaN)), unit };
-    if (index === 0) return row;
+    const values = figures.map((it) => it[metric] ?? NaN);
+    const ratios = values.map((value, round) => value / (baseline[round]?.[metric] ?? NaN));
     return {
-      ...row,
-      times: median(figures.map((it, round) => (it[metric] ?? NaN) / (baseline[round]?.[metric] ?? NaN))),
+      scenario,
+      metric,
+      contender,
+      value: median(values),
+      unit,
+      ...(values.length > 1 && { spread: [Math.min(...values), Math.max(...values)] }),
+      ...(index > 0 && { times: median(ratios) }),
     };
   });
 }

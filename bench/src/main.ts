@@ -36,7 +36,8 @@ const OPTIONS = defineOptions({
       unit: 'jobs',
     }),
     beside: option.string({
-      summary: 'life, workflow, peers: another built checkout of Synod, to be measured beside this one',
+      summary:
+        'life, workflow, peers, single, timeline: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
     }),
     plainSeconds: option.integer({
@@ -52,6 +53,20 @@ const OPTIONS = defineOptions({
       min: 1,
       max: 10_000,
       unit: 'jobs',
+    }),
+    calls: option.integer({
+      summary: 'single, timeline: submissions in a loop; half as many jobs warm up or are awaited, a tenth come alone',
+      default: 1_000,
+      min: 10,
+      max: 1_000_000,
+      unit: 'calls',
+    }),
+    coordinators: option.integer({
+      summary: 'single, timeline: the size of the cluster',
+      defaultText: '1 and 3',
+      min: 1,
+      max: 5,
+      unit: 'coordinators',
     }),
     commands: option.integer({
       summary: 'peers: commands per round',

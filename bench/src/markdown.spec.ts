@@ -30,6 +30,14 @@ describe('formatMarkdown', () => {
     ]);
   });
 
+  it('puts the spread of the rounds beside the median', () => {
+    const markdown = formatMarkdown([
+      { scenario: 'one', metric: 'submit', contender: 'a', value: 2, unit: 'ms', spread: [1.5, 3] },
+    ]);
+
+    expect(markdown.split('\n').at(-1)).toBe('| a | 2.00 (1.50 to 3.00) |');
+  });
+
   it('leaves a cell empty if the contender has no such figure', () => {
     const markdown = formatMarkdown([
       { scenario: 'one', metric: 'rate', contender: 'a', value: 100, unit: '1/s' },

@@ -22,11 +22,16 @@ function formatTable(title: string, rows: readonly Row[]): string {
   const lines = distinct(rows.map(({ contender }) => contender)).map((contender) => {
     const figures = headings.map((heading) => {
       const row = rows.find((it) => it.contender === contender && headingOf(it) === heading);
-      return row === undefined ? '' : FIGURE.format(row.value);
+      return row === undefined ? '' : figureOf(row);
     });
     return `| ${[contender, ...figures].join(' | ')} |`;
   });
   return [`| ${[title, ...headings].join(' | ')} |`, `|---|${'---:|'.repeat(headings.length)}`, ...lines].join('\n');
+}
+
+function figureOf({ value, spread }: Row): string {
+  if (spread === undefined) return FIGURE.format(value);
+  return `${FIGURE.format(value)} (${spread.map((end) => FIGURE.format(end)).join(' to ')})`;
 }
 
 function headingOf({ metric, unit }: Row): string {

@@ -6,6 +6,8 @@ export interface Row {
   readonly unit: string;
   /** The system or build that was measured, if several are compared. */
   readonly contender?: string;
+  /** The lowest and the highest value of the rounds, if there were several. */
+  readonly spread?: readonly [lowest: number, highest: number];
   /** When several systems are compared: this row's value divided by the value of the first system. */
   readonly times?: number;
   /** A remark that is printed next to the value, to help interpret it. */
@@ -58,12 +60,13 @@ export function latencyRows(scenario: string, metric: string, valuesMs: readonly
 
 /** Formats rows as an aligned table, leaving out empty columns. */
 export function formatRows(rows: readonly Row[]): string {
-  const cells = rows.map(({ scenario, metric, contender = '', value, unit, times, note = '' }) => [
+  const cells = rows.map(({ scenario, metric, contender = '', value, unit, spread, times, note = '' }) => [
     scenario,
     metric,
     contender,
     formatValue(value),
     unit,
+    spread === undefined ? '' : `(${spread.map(formatValue).join(' to ')})`,
     times === undefined ? '' : `${times.toPrecision(3)} times`,
     note,
   ]);
@@ -83,7 +86,7 @@ const pad = {
   left: (cell: string, width: number) => cell.padEnd(width),
   right: (cell: string, width: number) => cell.padStart(width),
 };
-const COLUMN_SIDES = [pad.left, pad.left, pad.left, pad.right, pad.left, pad.right, pad.left];
+const COLUMN_SIDES = [pad.left, pad.left, pad.left, pad.right, pad.left, pad.left, pad.right, pad.left];
 
 function formatValue(value: number): string {
   return value >= 100 ? String(Math.round(value)) : value.toPrecision(3);

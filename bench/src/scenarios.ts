@@ -9,6 +9,8 @@ import { measureLarge } from './large.js';
 import { measureLargeWorkflow } from './large-workflow/large-workflow.js';
 import { measureLife, measureSecured, measureWithRedis } from './life/life.js';
 import { measureNotifications } from './notifications.js';
+import { measureOneAtATime } from './one-at-a-time/one-at-a-time.js';
+import { measureTimeline } from './one-at-a-time/timeline.js';
 import { measureOutput } from './output.js';
 import { measurePeers } from './peers/peers.js';
 import { measurePlacement } from './placement/placement-rows.js';
@@ -24,6 +26,8 @@ export interface BenchOptions {
   readonly beside: string | undefined;
   readonly plainSeconds: number;
   readonly loneJobs: number;
+  readonly calls: number;
+  readonly coordinators: number | undefined;
   readonly commands: number;
   readonly processes: number;
   readonly kills: number;
@@ -67,6 +71,16 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'Synod beside BullMQ, graphile-worker and pg-boss, with one copy and with three; commands beside xargs',
     byDefault: false,
     measure: measurePeers,
+  },
+  single: {
+    summary: 'one job at a time, beside BullMQ: submit in a loop, submit to an idle system, submit to result',
+    byDefault: false,
+    measure: measureOneAtATime,
+  },
+  timeline: {
+    summary: "one job's way through client, coordinators and worker: when each message and each flush happens",
+    byDefault: false,
+    measure: measureTimeline,
   },
   python: {
     summary: "Synod's Python library beside Celery and RQ on Redis, with the same number of processes",

@@ -3,6 +3,7 @@ import { comparedRows, takeTurns } from '../comparison.js';
 import type { Figures } from '../comparison.js';
 import { treeCpuSeconds, untilQuiet } from '../process-costs.js';
 import type { Row } from '../report.js';
+import type { Place } from './job-library.js';
 import type { LibraryName } from './libraries.js';
 import { startPostgres, startRedis } from './replica-sets.js';
 import { withResources } from './resources.js';
@@ -10,6 +11,7 @@ import type { Keep } from './resources.js';
 import type { Installed, PeerServer } from './servers.js';
 import type { SynodBuild } from './synod-builds.js';
 import { WorkloadProcess } from './workload-process.js';
+import type { Workloads } from './workloads.js';
 
 export interface JobQueueOptions {
   readonly rounds: number;
@@ -29,7 +31,7 @@ export interface Systems {
 
 interface Contender {
   readonly name: string;
-  readonly workloads: WorkloadProcess;
+  readonly workloads: WorkloadProcess<Workloads>;
   readonly serverPids: readonly number[];
 }
 
@@ -69,15 +71,17 @@ export function compareJobQueues(copies: number, systems: Systems, options: JobQ
 
 /** Starts every system with servers of its own, so that none pays for another's background work. */
 async function startContenders(copies: number, { builds, peers }: Systems, keep: Keep): Promise<Contender[]> {
+  const start = (library: LibraryName, place: Place) =>
+    keep(new WorkloadProcess<Workloads>('workloads', library, place));
   const contenders: Contender[] = [];
   for (const { name, apps, packages } of builds) {
     const cluster = keep(await LocalCluster.start({ coordinators: copies, agents: 0, apps }));
-    const workloads = keep(new WorkloadProcess('synod', { addresses: cluster.addresses, packages }));
+    const workloads = start('synod', { addresses: cluster.addresses, packages });
     contenders.push({ name, workloads, serverPids: [...cluster.pids().values()] });
   }
   const peer = (name: string, library: LibraryName, servers: readonly PeerServer[]): Contender => {
     const place = { addresses: servers.map(({ address }) => address), packages: peers.packages };
-    return { name, workloads: keep(new WorkloadProcess(library, place)), serverPids: servers.map(({ pid }) => pid) };
+    return { name, workloads: start(library, place), serverPids: servers.map(({ pid }) => pid) };
   };
   return [
     ...contenders,

@@ -1,0 +1,57 @@
+import type { Place } from '../peers/job-library.js';
+import { loadPackage } from '../peers/load-package.js';
+import { loadClient } from '../peers/synod.js';
+
+/** A producer whose jobs a worker in the same process runs. Both stay connected until the process ends. */
+export interface Connection {
+  /** Resolves when the servers have acknowledged the job. */
+  submit(payload: object): Promise<unknown>;
+  /** Resolves with the job's result. */
+  run(payload: object): Promise<unknown>;
+}
+
+export type Connect = (place: Place, handler: () => Promise<number>) => Promise<Connection>;
+
+interface BullMq {
+  readonly Queue: new (name: string, options: object) => { add(name: string, data: object): Promise<BullMqJob> };
+  readonly QueueEvents: new (name: string, options: object) => Connecting;
+  readonly Worker: new (name: string, run: () => Promise<number>, options: object) => Connecting;
+}
+
+interface BullMqJob {
+  waitUntilFinished(events: Connecting): Promise<unknown>;
+}
+
+interface Connecting {
+  waitUntilReady(): Promise<unknown>;
+}
+
+const NAME = 'noop';
+const CAPACITY = 100;
+
+const synod: Connect = async ({ addresses, packages }, handler) => {
+  const { SynodClient, SynodWorker, defineHandler } = loadClient(packages);
+  const noop = defineHandler<object, number>(NAME);
+  const client = new SynodClient({ addresses });
+  await new SynodWorker({ addresses, capacity: CAPACITY, handlers: [noop.handler(handler)] }).start();
+  return {
+    submit: (payload) => client.submit(noop.job(payload)),
+    run: (payload) => client.run(noop.job(payload)),
+  };
+};
+
+const bullmq: Connect = async ({ addresses: [address = ''], packages }, handler) => {
+  const { Queue, QueueEvents, Worker } = loadPackage<BullMq>('bullmq', packages);
+  const [host, port] = address.split(':');
+  const connection = { host, port: Number(port) };
+  const queue = new Queue(NAME, { connection });
+  const events = new QueueEvents(NAME, { connection });
+  const worker = new Worker(NAME, handler, { connection, concurrency: CAPACITY });
+  await Promise.all([events.waitUntilReady(), worker.waitUntilReady()]);
+  return {
+    submit: (payload) => queue.add(NAME, payload),
+    run: async (payload) => (await queue.add(NAME, payload)).waitUntilFinished(events),
+  };
+};
+
+export const CONNECTIONS = { synod, bullmq };
