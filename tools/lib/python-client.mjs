@@ -14,7 +14,7 @@ const TO_BLOCKING = [
   [/Async(?=[A-Z])/g, ''],
   [/\b_async/g, '_sync'],
   [/\b__a(enter|exit|iter|next)__/g, '__$1__'],
-  [/\ba(close|closing|next|read|iter_bytes)\b/g, '$1'],
+  [/\ba(close|closing|next)\b/g, '$1'],
 ];
 
 /** Writes the files under the repository root `outRoot`. `schema` must include the comments of the protos. */

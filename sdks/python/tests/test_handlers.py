@@ -137,7 +137,7 @@ def test_mistakes_in_a_definition_are_explained() -> None:
 
 
 def test_importing_the_package_loads_no_heavy_library() -> None:
-    program = "import sys, synod; print({'grpc', 'httpx', 'pydantic', 'pytest'} & set(sys.modules))"
+    program = "import sys, synod; print({'anyio', 'grpc', 'pydantic', 'pytest'} & set(sys.modules))"
     assert subprocess.check_output([sys.executable, "-c", program], text=True) == "set()\n"
 
 

@@ -147,6 +147,8 @@ def test_tokens_are_sent_with_calls_and_streams(monkeypatch: pytest.MonkeyPatch)
         ({"address": "coordinator.invalid:7401"}, "without TLS"),
         ({"address": "localhost"}, "host:port"),
         ({"address": "grpc://localhost:1"}, "host:port"),
+        ({"address": "https://coordinator..invalid"}, "host name"),
+        ({"address": "http://localhost:1/a\r\nb"}, "host:port"),
         ({"address": []}, "empty"),
         ({"token": "a\nb"}, "token"),
         ({"tls_ca": "missing.pem"}, "missing.pem"),

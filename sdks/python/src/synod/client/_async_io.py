@@ -2,15 +2,18 @@
 
 import asyncio
 import os
-import ssl
+import time
 from asyncio import sleep
 from asyncio import to_thread as run_blocking
-from collections.abc import AsyncGenerator, AsyncIterator
+from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Sequence
 from contextlib import asynccontextmanager
 
 import anyio
-import httpx
+from anyio.abc import ByteStream, SocketAttribute
+from typing_extensions import Self
 
+from synod.client._http import ConnectError, Endpoint, TransportError, TransportTimeout
+from synod.client._sockets import READ_BYTES, describe, is_reusable
 from synod.errors import UnavailableError
 
 __all__ = ["AsyncConnection", "AsyncPool", "run_blocking", "sleep"]
@@ -20,38 +23,87 @@ __all__ = ["AsyncConnection", "AsyncPool", "run_blocking", "sleep"]
 _MAX_CALLS = 32
 _MAX_LONG_POLLS = 128
 
+_STREAM_ERRORS = (OSError, anyio.BrokenResourceError, anyio.ClosedResourceError, anyio.EndOfStream)
 
-class AsyncConnection(httpx.AsyncHTTPTransport):
-    """A transport that serves one request at a time. A shared one would scan all its sockets for every request."""
 
-    async def send(self, request: httpx.Request) -> httpx.Response:
-        return await self.handle_async_request(request)
+class AsyncConnection:
+    """A TCP or TLS connection that serves one request at a time. Its methods raise `TransportError`."""
+
+    def __init__(self, endpoint: Endpoint, stream: ByteStream) -> None:
+        self.endpoint = endpoint
+        self.idle_since = time.monotonic()
+        self._stream = stream
+        self._socket = stream.extra(SocketAttribute.raw_socket)
+
+    @classmethod
+    async def open(cls, endpoint: Endpoint, timeout_seconds: float | None) -> Self:
+        try:
+            with anyio.fail_after(timeout_seconds):
+                if endpoint.ssl_context is None:
+                    stream: ByteStream = await anyio.connect_tcp(endpoint.host, endpoint.port)
+                else:
+                    # HTTP marks the end of a message itself, so TLS needs no closing handshake.
+                    stream = await anyio.connect_tcp(
+                        endpoint.host, endpoint.port, ssl_context=endpoint.ssl_context, tls_standard_compatible=False
+                    )
+        except _STREAM_ERRORS as error:
+            raise ConnectError(describe(error)) from error
+        return cls(endpoint, stream)
+
+    @property
+    def is_reusable(self) -> bool:
+        return is_reusable(self._socket.fileno(), self.idle_since)
+
+    async def send(self, data: bytes, timeout_seconds: float | None) -> None:
+        try:
+            with anyio.fail_after(timeout_seconds):
+                await self._stream.send(data)
+        except _STREAM_ERRORS as error:
+            raise _transport_error(error) from error
+
+    async def receive(self, timeout_seconds: float | None) -> bytes:
+        """Return the next bytes, or none if the server has closed the connection."""
+        try:
+            with anyio.fail_after(timeout_seconds):
+                return await self._stream.receive(READ_BYTES)
+        except anyio.EndOfStream:
+            return b""
+        except _STREAM_ERRORS as error:
+            raise _transport_error(error) from error
+
+    async def aclose(self) -> None:
+        with anyio.CancelScope(shield=True):
+            await self._stream.aclose()
 
 
 class _LoopState:
     """The part of a pool that works only in one event loop."""
 
-    def __init__(self) -> None:
-        self.idle: list[AsyncConnection] = []
+    def __init__(self, endpoints: Iterable[Endpoint]) -> None:
+        self.idle_by_url: dict[str, list[AsyncConnection]] = {endpoint.url: [] for endpoint in endpoints}
         self.calls = anyio.Semaphore(_MAX_CALLS)
         self.long_polls = anyio.Semaphore(_MAX_LONG_POLLS)
         self.lifetime = self._close_at_end()
+
+    async def close_idle(self) -> None:
+        for idle in self.idle_by_url.values():
+            while idle:
+                await idle.pop().aclose()
 
     async def _close_at_end(self) -> AsyncGenerator[None, None]:
         """Close the connections when the loop ends. asyncio has no hook for that, but does close open generators."""
         try:
             yield
         finally:
-            while self.idle:
-                await self.idle.pop().aclose()
+            await self.close_idle()
 
 
 class AsyncPool:
     """Keeps idle connections for reuse by the process and the event loop that opened them."""
 
-    def __init__(self, ssl_context: ssl.SSLContext) -> None:
+    def __init__(self, endpoints: Sequence[Endpoint]) -> None:
         self.is_closed = False
-        self._ssl_context = ssl_context
+        self._endpoints = endpoints
         self._states: dict[tuple[int, asyncio.AbstractEventLoop], _LoopState] = {}
 
     @asynccontextmanager
@@ -71,22 +123,28 @@ class AsyncPool:
         finally:
             semaphore.release()
 
-    async def acquire(self) -> AsyncConnection:
+    async def acquire(self, endpoint: Endpoint, timeout_seconds: float | None) -> AsyncConnection:
         state = await self._state()
-        return state.idle.pop() if state.idle else AsyncConnection(verify=self._ssl_context)
+        idle = state.idle_by_url[endpoint.url]
+        while idle:
+            connection = idle.pop()
+            if connection.is_reusable:
+                return connection
+            await connection.aclose()
+        return await AsyncConnection.open(endpoint, timeout_seconds)
 
     async def release(self, connection: AsyncConnection) -> None:
         if self.is_closed:
             await connection.aclose()
         else:
             state = await self._state()
-            state.idle.append(connection)
+            connection.idle_since = time.monotonic()
+            state.idle_by_url[connection.endpoint.url].append(connection)
 
     async def aclose(self) -> None:
         self.is_closed = True
         state = await self._state()
-        while state.idle:
-            await state.idle.pop().aclose()
+        await state.close_idle()
 
     async def _state(self) -> _LoopState:
         key = (os.getpid(), asyncio.get_running_loop())
@@ -94,6 +152,10 @@ class AsyncPool:
             for pid, loop in self._states.copy():
                 if loop.is_closed():
                     self._states.pop((pid, loop), None)
-            self._states[key] = _LoopState()
+            self._states[key] = _LoopState(self._endpoints)
             await anext(self._states[key].lifetime)
         return self._states[key]
+
+
+def _transport_error(error: Exception) -> TransportError:
+    return TransportTimeout("timed out") if isinstance(error, TimeoutError) else TransportError(describe(error))

@@ -5,8 +5,7 @@ import random
 import time
 from collections.abc import Sequence
 
-import httpx
-
+from synod.client._http import ConnectError, Endpoint, TransportTimeout
 from synod.client._problems import error_of_tls
 from synod.client._request import PATIENT_TRY_SECONDS, Request
 from synod.errors import ResourceExhaustedError, SynodError, UnavailableError
@@ -32,8 +31,8 @@ class Coordinators:
     Threads share this object without a lock, which a fork could leave locked. A race only costs an extra try.
     """
 
-    def __init__(self, urls: Sequence[str], connect_deadline_seconds: float) -> None:
-        self.urls = urls
+    def __init__(self, endpoints: Sequence[Endpoint], connect_deadline_seconds: float) -> None:
+        self.endpoints = endpoints
         self.connect_deadline_seconds = connect_deadline_seconds
         self.preferred = 0
         self.has_answered = False
@@ -64,9 +63,9 @@ class Failover:
         self._was_slow = False
 
     @property
-    def url(self) -> str:
+    def endpoint(self) -> Endpoint:
         """The coordinator for the next try."""
-        return self._coordinators.urls[self._index]
+        return self._coordinators.endpoints[self._index]
 
     @property
     def try_seconds(self) -> float:
@@ -92,7 +91,7 @@ class Failover:
         self._move_on()
         if self._may_have_taken_effect and not self._request.is_repeatable:
             raise UnavailableError(
-                f"the call failed, but may have taken effect: check before you repeat it ({_describe(failure)})",
+                f"the call failed, but may have taken effect: check before you repeat it ({failure})",
                 reason="OUTCOME_UNKNOWN",
             ) from None
         if self._seconds_left() <= 0 or self._is_cluster_absent():
@@ -114,25 +113,25 @@ class Failover:
             self._last_refusal = failure
             if isinstance(failure, UnavailableError) and failure.reason not in _REFUSED_REASONS:
                 self._may_have_taken_effect = True
-        elif tls_error := error_of_tls(failure, self.url):
+        elif tls_error := error_of_tls(failure, self.endpoint.url):
             # One coordinator's certificate may have expired, so give up only if TLS fails with all of them.
             self._tls_failures += 1
             self._last_refusal = self._last_refusal or tls_error
-            if self._tls_failures == self._failed_tries == len(self._coordinators.urls):
+            if self._tls_failures == self._failed_tries == len(self._coordinators.endpoints):
                 raise tls_error from None
-        elif not isinstance(failure, httpx.ConnectError | httpx.ConnectTimeout):
+        elif not isinstance(failure, ConnectError):
             self._may_have_taken_effect = True
-            self._was_slow |= isinstance(failure, httpx.TimeoutException)
+            self._was_slow |= isinstance(failure, TransportTimeout)
 
     def _move_on(self) -> None:
-        following = (self._index + 1) % len(self._coordinators.urls)
+        following = (self._index + 1) % len(self._coordinators.endpoints)
         if self._coordinators.preferred == self._index:
             self._coordinators.preferred = following
         self._index = following
 
     def _next_pause(self, failure: Exception) -> float:
         pause_seconds = 0.0
-        if self._failed_tries % len(self._coordinators.urls) == 0:
+        if self._failed_tries % len(self._coordinators.endpoints) == 0:
             pause_seconds = self._pause_seconds * random.uniform(0.5, 1)
             self._pause_seconds = min(2 * self._pause_seconds, _LONGEST_PAUSE_SECONDS)
         if isinstance(failure, ResourceExhaustedError) and failure.retry_after:
@@ -147,13 +146,14 @@ class Failover:
         return (
             not self._coordinators.has_answered
             and not self._was_slow
-            and self._failed_tries >= len(self._coordinators.urls)
+            and self._failed_tries >= len(self._coordinators.endpoints)
             and time.monotonic() - self._started_at >= self._coordinators.connect_deadline_seconds
         )
 
     def _unreachable(self, failure: Exception) -> SynodError:
+        urls = ", ".join(endpoint.url for endpoint in self._coordinators.endpoints)
         return UnavailableError(
-            f"no coordinator could be reached at {', '.join(self._coordinators.urls)} ({_describe(failure)}): "
+            f"no coordinator could be reached at {urls} ({failure}): "
             "start the cluster, or check the address and the TLS settings. An address of the form host:port names "
             "the gRPC port, with HTTP 100 above it. For any other HTTP port, give a URL.",
             reason="UNREACHABLE",
@@ -170,7 +170,3 @@ def _is_retryable(error: SynodError) -> bool:
         # A queue can stay at its cap for hours, so the caller decides whether to wait.
         return error.retry_after is not None and error.reason != "QUEUE_CAP_REACHED"
     return isinstance(error, UnavailableError)
-
-
-def _describe(failure: Exception) -> str:
-    return str(failure) or type(failure).__name__

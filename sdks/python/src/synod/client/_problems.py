@@ -1,18 +1,14 @@
 """Converts error responses and connection failures to the errors of `synod.errors`."""
 
+import json
 import re
-import ssl
 from collections.abc import Mapping
 from datetime import timedelta
 from typing import Any
 
-import httpx
-
 from synod import errors
+from synod.client._http import Response
 from synod.client._schema import FIELDS
-
-CONNECTION_ERRORS = (httpx.RequestError, ssl.SSLError)
-"""What a failed connection raises. Under asyncio, httpx lets TLS alerts through unconverted."""
 
 _ERROR_TYPES: dict[int, type[errors.SynodError]] = {
     400: errors.InvalidArgumentError,
@@ -35,24 +31,24 @@ _FIELD_NAME = re.compile(r"""(?<![\w"'])[a-z]+[A-Z]\w*""")
 """Matches a word in camel case, unless it is quoted like a user's value."""
 
 
-def json_of(response: httpx.Response, url: str) -> dict[str, Any]:
-    """Return the body of a successful response that has been read, or raise the response's error."""
-    body = _json_object(response)
-    if body is None or not response.is_success:
-        raise error_of_response(response, url)
+def json_of(response: Response, content: bytes, url: str) -> dict[str, Any]:
+    """Return the parsed content of a successful response, or raise the response's error."""
+    body = _json_object(content)
+    if body is None or not 200 <= response.status < 300:
+        raise error_of_response(response, content, url)
     return body
 
 
-def error_of_response(response: httpx.Response, url: str) -> errors.SynodError:
+def error_of_response(response: Response, content: bytes, url: str) -> errors.SynodError:
     """Create the error for a coordinator's refusal, or for a response from a proxy or another program."""
-    body = _json_object(response)
+    body = _json_object(content)
     if body is not None and str(body.get("type")).startswith("urn:synod:problem:"):
         return error_of_problem(body)
-    status = response.status_code
+    status = response.status
     # A proxy's 404 must not be taken for a job that doesn't exist.
     error_type = errors.SynodError if status == 404 else _ERROR_TYPES.get(status, errors.SynodError)
     return error_type(
-        f"{url} answered {status} {response.reason_phrase}, but not as a coordinator does: check the address",
+        f"{url} answered {status} {response.reason}, but not as a coordinator does: check the address",
         reason="UNEXPECTED_RESPONSE",
     )
 
@@ -90,9 +86,9 @@ def _with_python_names(text: str) -> str:
     return _FIELD_NAME.sub(lambda match: _PYTHON_NAMES.get(match[0], match[0]), text)
 
 
-def _json_object(response: httpx.Response) -> dict[str, Any] | None:
+def _json_object(content: bytes) -> dict[str, Any] | None:
     try:
-        body = response.json()
+        body = json.loads(content)
     except ValueError:
         return None
     return body if isinstance(body, dict) else None

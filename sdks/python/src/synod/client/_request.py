@@ -7,11 +7,10 @@ from collections.abc import Iterable, Mapping
 from dataclasses import dataclass, field
 from datetime import timedelta
 from typing import Any
-from urllib.parse import quote
-
-import httpx
+from urllib.parse import quote, urlencode
 
 from synod.client._encode import encode, to_milliseconds
+from synod.client._http import Endpoint, HttpRequest, encode_request
 from synod.client._settings import header_value
 from synod.errors import InvalidArgumentError
 
@@ -55,26 +54,25 @@ class Request:
     starts_now: bool = False
     """Whether the response is a stream that can't resume until the coordinator has sent a first cursor."""
 
-    def build(self, url: str, token: str, try_seconds: float) -> httpx.Request:
-        """Create one try of this request, for the coordinator at `url`."""
-        headers = {"Prefer": f"wait={math.ceil(try_seconds)}", "User-Agent": _USER_AGENT, **self.headers}
+    def build(self, endpoint: Endpoint, token: str, try_seconds: float) -> HttpRequest:
+        """Create one try of this request."""
+        headers = {
+            "Accept-Encoding": "identity",
+            "Prefer": f"wait={math.ceil(try_seconds)}",
+            "User-Agent": _USER_AGENT,
+            **self.headers,
+        }
         if token:
             headers["Authorization"] = f"Bearer {token}"
-        content = self.content
+        content = self.content or b""
         if self.body is not None:
             headers["Content-Type"] = "application/json"
             content = json.dumps(_without_none(self.body), separators=(",", ":")).encode()
-        read_seconds = try_seconds + self.hold_seconds + _ANSWER_MARGIN_SECONDS
-        is_limited = read_seconds <= _LONGEST_SOCKET_TIMEOUT_SECONDS
-        timeout = httpx.Timeout(try_seconds, read=read_seconds) if is_limited else httpx.Timeout(None)
-        return httpx.Request(
-            self.method,
-            url + self.path,
-            params=_without_none(self.query) or None,
-            headers=headers,
-            content=content,
-            extensions={"timeout": timeout.as_dict()},
-        )
+        data = encode_request(endpoint, self.method, self.path + _query_string(self.query), headers, content)
+        receive_seconds = try_seconds + self.hold_seconds + _ANSWER_MARGIN_SECONDS
+        if receive_seconds > _LONGEST_SOCKET_TIMEOUT_SECONDS:
+            return HttpRequest(data, send_seconds=None, receive_seconds=None)
+        return HttpRequest(data, try_seconds, receive_seconds)
 
 
 def id_list(job_ids: Iterable[str] | None) -> list[str] | None:
@@ -125,6 +123,16 @@ def submission(body: Mapping[str, Any], submitter: str, key: str | None, lifetim
         headers["Synod-Submitter"] = submitter
     min_try_seconds = PATIENT_TRY_SECONDS if "jobs" in body else 0
     return Request("POST", "/v1/jobs", body, headers=headers, idempotency_key=key, min_try_seconds=min_try_seconds)
+
+
+def _query_string(query: Mapping[str, Any]) -> str:
+    """A list repeats its parameter, and None is left out."""
+    pairs = [
+        (name, json.dumps(item) if isinstance(item, bool) else item)
+        for name, value in _without_none(query).items()
+        for item in (value if isinstance(value, list) else [value])
+    ]
+    return f"?{urlencode(pairs)}" if pairs else ""
 
 
 def _without_none(values: Mapping[str, Any]) -> dict[str, Any]:

@@ -1,12 +1,13 @@
-"""Resolves a client's arguments and the environment to URLs and credentials."""
+"""Resolves a client's arguments and the environment to endpoints and credentials."""
 
 import ipaddress
 import os
 import ssl
 from collections.abc import Sequence
 from dataclasses import dataclass, field
-from urllib.parse import urlsplit
+from urllib.parse import quote, urlsplit
 
+from synod.client._http import Endpoint
 from synod.client._tls import FilePath, create_context
 from synod.errors import InvalidArgumentError
 
@@ -14,13 +15,13 @@ _DEFAULT_ADDRESS = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 _HTTP_PORT_OFFSET = 100
 """Unless it has `--http-listen`, a coordinator serves HTTP this far above its gRPC port."""
 _MAX_PORT = 65_535
+_DEFAULT_PORTS = {"http": 80, "https": 443}
 
 
 @dataclass(frozen=True)
 class Settings:
-    urls: Sequence[str]
+    endpoints: Sequence[Endpoint]
     token: str = field(repr=False)
-    ssl_context: ssl.SSLContext
 
 
 def resolve_settings(
@@ -49,12 +50,9 @@ def resolve_settings(
     if not urls:
         raise InvalidArgumentError.for_field("address", "is empty: give at least one host:port")
 
-    if any(url.startswith("https:") for url in urls):
-        ssl_context = create_context(tls_ca, tls_cert, tls_key)
-    else:
-        # httpx always wants a context. An empty one saves loading the system's authorities.
-        ssl_context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
-    return Settings(urls, header_value(token.strip(), "token"), ssl_context)
+    uses_tls = any(url.startswith("https:") for url in urls)
+    ssl_context = create_context(tls_ca, tls_cert, tls_key) if uses_tls else None
+    return Settings([_endpoint_of(url, ssl_context) for url in urls], header_value(token.strip(), "token"))
 
 
 def header_value(value: object, name: str) -> str:
@@ -74,7 +72,9 @@ def _url_of(address: str, scheme: str, insecure: bool) -> str:
         port = url.port
     except ValueError:
         raise malformed from None
-    if url.scheme not in ("http", "https") or not url.hostname or url.query or url.fragment or " " in address:
+    if url.scheme not in ("http", "https") or not url.hostname or url.query or url.fragment:
+        raise malformed
+    if " " in address or not address.isprintable():
         raise malformed
     if not is_url:
         if not port or url.path or port + _HTTP_PORT_OFFSET > _MAX_PORT:
@@ -87,6 +87,25 @@ def _url_of(address: str, scheme: str, insecure: bool) -> str:
             "everything: give tls_ca or an https URL, or accept the risk with insecure=True"
         )
     return url.geturl().rstrip("/")
+
+
+def _endpoint_of(url: str, ssl_context: ssl.SSLContext | None) -> Endpoint:
+    parts = urlsplit(url)
+    try:
+        host = (parts.hostname or "").encode("idna").decode()
+    except UnicodeError:
+        raise InvalidArgumentError.for_field("address", f"{parts.hostname!r} is not a valid host name") from None
+    default_port = _DEFAULT_PORTS[parts.scheme]
+    port = default_port if parts.port is None else parts.port
+    name = f"[{host}]" if ":" in host else host
+    return Endpoint(
+        url=url,
+        host=host,
+        port=port,
+        host_header=name if port == default_port else f"{name}:{port}",
+        base_path=quote(parts.path, safe="/%:@!$&'()*+,;="),
+        ssl_context=ssl_context if parts.scheme == "https" else None,
+    )
 
 
 def _is_loopback(host: str) -> bool:

@@ -12,7 +12,7 @@ class ServerEvent(NamedTuple):
 
 
 class EventParser:
-    """Splits bytes into events. The line reader of httpx won't do, because it also splits at U+2028 inside JSON."""
+    """Splits bytes into events. It splits before decoding, because text also has line breaks at U+2028."""
 
     def __init__(self) -> None:
         self._incomplete = b""

@@ -1,21 +1,26 @@
 """Connections for the blocking client, which threads and forked processes can share."""
 
 import os
-import ssl
+import socket
+import time
 import weakref
 from collections import deque
-from collections.abc import Callable
-from contextlib import AbstractContextManager, nullcontext, suppress
+from collections.abc import Callable, Iterable
+from contextlib import AbstractContextManager, nullcontext
 from time import sleep
 from typing import TypeVar
 
-import httpx
+from typing_extensions import Self
+
+from synod.client._http import ConnectError, Endpoint, TransportError, TransportTimeout
+from synod.client._sockets import READ_BYTES, describe, is_reusable
 
 __all__ = ["Connection", "Pool", "run_blocking", "sleep"]
 
 Result = TypeVar("Result")
 
 _MAX_IDLE_CONNECTIONS = 64
+"""The limit for each coordinator."""
 
 
 def run_blocking(function: Callable[[], Result]) -> Result:
@@ -23,11 +28,55 @@ def run_blocking(function: Callable[[], Result]) -> Result:
     return function()
 
 
-class Connection(httpx.HTTPTransport):
-    """A transport that serves one request at a time."""
+class Connection:
+    """A TCP or TLS connection that serves one request at a time. Its methods raise `TransportError`."""
 
-    def send(self, request: httpx.Request) -> httpx.Response:
-        return self.handle_request(request)
+    def __init__(self, endpoint: Endpoint, connected: socket.socket) -> None:
+        self.endpoint = endpoint
+        self.pid = os.getpid()
+        self.idle_since = time.monotonic()
+        self._socket = connected
+
+    @classmethod
+    def open(cls, endpoint: Endpoint, timeout_seconds: float | None) -> Self:
+        try:
+            connected = socket.create_connection((endpoint.host, endpoint.port), timeout_seconds)
+            try:
+                connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
+                if endpoint.ssl_context is not None:
+                    connected = endpoint.ssl_context.wrap_socket(connected, server_hostname=endpoint.host)
+            except BaseException:
+                connected.close()
+                raise
+        except OSError as error:
+            raise ConnectError(describe(error)) from error
+        return cls(endpoint, connected)
+
+    @property
+    def is_reusable(self) -> bool:
+        return self.pid == os.getpid() and is_reusable(self._socket.fileno(), self.idle_since)
+
+    def send(self, data: bytes, timeout_seconds: float | None) -> None:
+        unsent = memoryview(data)
+        try:
+            self._socket.settimeout(timeout_seconds)
+            # With `sendall`, the timeout would also end a slow upload that is making progress.
+            while unsent:
+                unsent = unsent[self._socket.send(unsent) :]
+        except OSError as error:
+            raise _transport_error(error) from error
+
+    def receive(self, timeout_seconds: float | None) -> bytes:
+        """Return the next bytes, or none if the server has closed the connection."""
+        try:
+            self._socket.settimeout(timeout_seconds)
+            return self._socket.recv(READ_BYTES)
+        except OSError as error:
+            raise _transport_error(error) from error
+
+    def close(self) -> None:
+        """Closing an inherited socket sends nothing, even with TLS, so the parent process can go on using it."""
+        self._socket.close()
 
 
 class Pool:
@@ -37,45 +86,48 @@ class Pool:
     doesn't exist in the child.
     """
 
-    def __init__(self, ssl_context: ssl.SSLContext) -> None:
+    def __init__(self, endpoints: Iterable[Endpoint]) -> None:
         self.is_closed = False
-        self._ssl_context = ssl_context
-        self._idle: deque[tuple[int, Connection]] = deque()
+        self._idle_by_url: dict[str, deque[Connection]] = {endpoint.url: deque() for endpoint in endpoints}
         # A client that is never closed would otherwise cause a ResourceWarning.
-        weakref.finalize(self, _close_all, self._idle)
+        weakref.finalize(self, _close_all, self._idle_by_url.values())
 
     def turn(self, timeout_seconds: float, *, is_long_poll: bool) -> AbstractContextManager[None]:
         """Admit a call at once. The number of threads already limits the concurrent calls."""
         return nullcontext()
 
-    def acquire(self) -> Connection:
-        while entry := self._pop():
-            pid, connection = entry
-            if pid == os.getpid():
+    def acquire(self, endpoint: Endpoint, timeout_seconds: float | None) -> Connection:
+        while connection := _pop(self._idle_by_url[endpoint.url]):
+            if connection.is_reusable:
                 return connection
-            # Closing an inherited socket sends nothing, even with TLS, so the parent can go on using it.
             connection.close()
-        return Connection(verify=self._ssl_context)
+        return Connection.open(endpoint, timeout_seconds)
 
     def release(self, connection: Connection) -> None:
-        if self.is_closed or len(self._idle) >= _MAX_IDLE_CONNECTIONS:
+        idle = self._idle_by_url[connection.endpoint.url]
+        if self.is_closed or len(idle) >= _MAX_IDLE_CONNECTIONS:
             connection.close()
         else:
-            self._idle.append((os.getpid(), connection))
+            connection.idle_since = time.monotonic()
+            idle.append(connection)
 
     def close(self) -> None:
         self.is_closed = True
-        _close_all(self._idle)
-
-    def _pop(self) -> tuple[int, Connection] | None:
-        try:
-            return self._idle.pop()
-        except IndexError:
-            return None
+        _close_all(self._idle_by_url.values())
 
 
-def _close_all(idle: deque[tuple[int, Connection]]) -> None:
-    with suppress(IndexError):
-        while True:
-            _, connection = idle.pop()
+def _transport_error(error: OSError) -> TransportError:
+    return TransportTimeout("timed out") if isinstance(error, TimeoutError) else TransportError(describe(error))
+
+
+def _pop(idle: deque[Connection]) -> Connection | None:
+    try:
+        return idle.pop()
+    except IndexError:
+        return None
+
+
+def _close_all(pools: Iterable[deque[Connection]]) -> None:
+    for idle in pools:
+        while connection := _pop(idle):
             connection.close()

@@ -23,6 +23,7 @@ def create_context(ca: FilePath | None, cert: FilePath | None, key: FilePath | N
             context.load_cert_chain(cert, key, password="")
         except OSError as error:
             raise InvalidArgumentError.for_field("tls_cert", f"can't load {cert} with {key}: {error}") from None
+    context.set_alpn_protocols(["http/1.1"])
     context.sslsocket_class = _RoleCheckingSocket
     context.sslobject_class = _RoleCheckingObject
     return context

@@ -3,7 +3,6 @@
 from __future__ import annotations
 
 import builtins
-import ssl
 from collections.abc import AsyncIterator, Callable, Iterable, Iterator
 from datetime import timedelta
 from types import ModuleType
@@ -33,7 +32,7 @@ from synod.testing.workflows import InMemoryWorkflows
 
 Result = TypeVar("Result", default=Any)
 
-_NO_CLUSTER = Settings(urls=[], token="", ssl_context=ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT))
+_NO_CLUSTER = Settings(endpoints=[], token="")
 
 
 class TestClient(Client):

@@ -6,10 +6,12 @@ from collections.abc import AsyncIterator, Callable
 from dataclasses import replace
 from typing import Any
 
+from synod.client._async.exchange import AsyncExchange
 from synod.client._async_io import AsyncPool, sleep
 from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
-from synod.client._problems import CONNECTION_ERRORS, json_of
+from synod.client._http import TransportError
+from synod.client._problems import json_of
 from synod.client._request import PATIENT_TRY_SECONDS, Request
 from synod.client._settings import Settings
 from synod.errors import ClientClosedError, SynodError
@@ -22,8 +24,8 @@ class AsyncCalls:
     def __init__(self, settings: Settings, deadline_seconds: float, connect_deadline_seconds: float) -> None:
         self.settings = settings
         self.deadline_seconds = deadline_seconds
-        self.coordinators = Coordinators(settings.urls, connect_deadline_seconds)
-        self.pool = AsyncPool(settings.ssl_context)
+        self.coordinators = Coordinators(settings.endpoints, connect_deadline_seconds)
+        self.pool = AsyncPool(settings.endpoints)
 
     async def send(self, request: Request, deadline_seconds: float | None = None) -> dict[str, Any]:
         """Try the request until a coordinator serves it, and return the response's JSON.
@@ -43,7 +45,7 @@ class AsyncCalls:
                 self.check_open()
                 try:
                     answer = await self._try(request, failover)
-                except (SynodError, *CONNECTION_ERRORS) as failure:
+                except (SynodError, TransportError) as failure:
                     pause_seconds = failover.failed(failure)
                 else:
                     failover.succeeded()
@@ -88,13 +90,18 @@ class AsyncCalls:
             raise ClientClosedError("this client is closed: create a new one")
 
     async def _try(self, request: Request, failover: Failover) -> dict[str, Any]:
-        outgoing = request.build(failover.url, self.settings.token, failover.try_seconds)
-        connection = await self.pool.acquire()
+        endpoint = failover.endpoint
+        outgoing = request.build(endpoint, self.settings.token, failover.try_seconds)
+        connection = await self.pool.acquire(endpoint, outgoing.send_seconds)
         try:
-            response = await connection.send(outgoing)
-            await response.aread()
+            exchange = AsyncExchange(connection, outgoing)
+            await exchange.start()
+            content = await exchange.read_body()
         except BaseException:
             await connection.aclose()
             raise
-        await self.pool.release(connection)
-        return json_of(response, failover.url)
+        if exchange.response.keeps_connection:
+            await self.pool.release(connection)
+        else:
+            await connection.aclose()
+        return json_of(exchange.response, content, endpoint.url)

@@ -6,14 +6,15 @@ from contextlib import aclosing
 from dataclasses import replace
 from typing import Generic, TypeVar
 
-import httpx
 from typing_extensions import Self
 
 from synod.client._async.calls import AsyncCalls
+from synod.client._async.exchange import AsyncExchange
 from synod.client._async_io import AsyncConnection, sleep
 from synod.client._decode import decode
 from synod.client._failover import Failover
-from synod.client._problems import CONNECTION_ERRORS, error_of_problem, error_of_response
+from synod.client._http import TransportError
+from synod.client._problems import error_of_problem, error_of_response
 from synod.client._request import Request
 from synod.client._sse import EventParser, ServerEvent
 from synod.errors import SynodError
@@ -93,16 +94,17 @@ async def _read(
     failover = Failover(calls.coordinators, request, deadline_seconds)
     while True:
         calls.check_open()
-        outgoing = _resuming(request, cursor).build(failover.url, calls.settings.token, failover.try_seconds)
+        outgoing = _resuming(request, cursor).build(failover.endpoint, calls.settings.token, failover.try_seconds)
         try:
-            async with aclosing(AsyncConnection(verify=calls.settings.ssl_context)) as connection:
-                response = await connection.send(outgoing)
-                await _check_is_stream(response, failover.url)
+            async with aclosing(await AsyncConnection.open(failover.endpoint, outgoing.send_seconds)) as connection:
+                exchange = AsyncExchange(connection, outgoing)
+                await exchange.start()
+                await _check_is_stream(exchange, failover.endpoint.url)
                 failover.succeeded()
                 if not request.starts_now:
                     yield ServerEvent(id=None, type="", data=None)
                 parser = EventParser()
-                async for chunk in response.aiter_bytes():
+                while chunk := await exchange.read_chunk():
                     calls.check_open()
                     for event in parser.feed(chunk):
                         if event.type == "end":
@@ -112,8 +114,8 @@ async def _read(
                         cursor = event.id or cursor
                         yield event
                         failover.restart()
-            raise httpx.ReadError("the stream ended early")
-        except (SynodError, *CONNECTION_ERRORS) as failure:
+            raise TransportError("the stream ended early")
+        except (SynodError, TransportError) as failure:
             pause_seconds = failover.failed(failure)
         await sleep(pause_seconds)
 
@@ -127,7 +129,6 @@ def _resuming(request: Request, cursor: str) -> Request:
     return replace(request, headers=headers, hold_seconds=_MAX_SILENCE_SECONDS)
 
 
-async def _check_is_stream(response: httpx.Response, url: str) -> None:
-    if not response.headers.get("Content-Type", "").startswith(_MEDIA_TYPE):
-        await response.aread()
-        raise error_of_response(response, url)
+async def _check_is_stream(exchange: AsyncExchange, url: str) -> None:
+    if not exchange.response.header("Content-Type").startswith(_MEDIA_TYPE):
+        raise error_of_response(exchange.response, await exchange.read_body(), url)

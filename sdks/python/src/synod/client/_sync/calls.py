@@ -9,10 +9,12 @@ from collections.abc import Iterator, Callable
 from dataclasses import replace
 from typing import Any
 
+from synod.client._sync.exchange import Exchange
 from synod.client._sync_io import Pool, sleep
 from synod.client._decode import decode
 from synod.client._failover import Coordinators, Failover
-from synod.client._problems import CONNECTION_ERRORS, json_of
+from synod.client._http import TransportError
+from synod.client._problems import json_of
 from synod.client._request import PATIENT_TRY_SECONDS, Request
 from synod.client._settings import Settings
 from synod.errors import ClientClosedError, SynodError
@@ -25,8 +27,8 @@ class Calls:
     def __init__(self, settings: Settings, deadline_seconds: float, connect_deadline_seconds: float) -> None:
         self.settings = settings
         self.deadline_seconds = deadline_seconds
-        self.coordinators = Coordinators(settings.urls, connect_deadline_seconds)
-        self.pool = Pool(settings.ssl_context)
+        self.coordinators = Coordinators(settings.endpoints, connect_deadline_seconds)
+        self.pool = Pool(settings.endpoints)
 
     def send(self, request: Request, deadline_seconds: float | None = None) -> dict[str, Any]:
         """Try the request until a coordinator serves it, and return the response's JSON.
@@ -46,7 +48,7 @@ class Calls:
                 self.check_open()
                 try:
                     answer = self._try(request, failover)
-                except (SynodError, *CONNECTION_ERRORS) as failure:
+                except (SynodError, TransportError) as failure:
                     pause_seconds = failover.failed(failure)
                 else:
                     failover.succeeded()
@@ -91,13 +93,18 @@ class Calls:
             raise ClientClosedError("this client is closed: create a new one")
 
     def _try(self, request: Request, failover: Failover) -> dict[str, Any]:
-        outgoing = request.build(failover.url, self.settings.token, failover.try_seconds)
-        connection = self.pool.acquire()
+        endpoint = failover.endpoint
+        outgoing = request.build(endpoint, self.settings.token, failover.try_seconds)
+        connection = self.pool.acquire(endpoint, outgoing.send_seconds)
         try:
-            response = connection.send(outgoing)
-            response.read()
+            exchange = Exchange(connection, outgoing)
+            exchange.start()
+            content = exchange.read_body()
         except BaseException:
             connection.close()
             raise
-        self.pool.release(connection)
-        return json_of(response, failover.url)
+        if exchange.response.keeps_connection:
+            self.pool.release(connection)
+        else:
+            connection.close()
+        return json_of(exchange.response, content, endpoint.url)

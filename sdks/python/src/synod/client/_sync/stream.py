@@ -9,14 +9,15 @@ from contextlib import closing
 from dataclasses import replace
 from typing import Generic, TypeVar
 
-import httpx
 from typing_extensions import Self
 
 from synod.client._sync.calls import Calls
+from synod.client._sync.exchange import Exchange
 from synod.client._sync_io import Connection, sleep
 from synod.client._decode import decode
 from synod.client._failover import Failover
-from synod.client._problems import CONNECTION_ERRORS, error_of_problem, error_of_response
+from synod.client._http import TransportError
+from synod.client._problems import error_of_problem, error_of_response
 from synod.client._request import Request
 from synod.client._sse import EventParser, ServerEvent
 from synod.errors import SynodError
@@ -96,16 +97,17 @@ def _read(
     failover = Failover(calls.coordinators, request, deadline_seconds)
     while True:
         calls.check_open()
-        outgoing = _resuming(request, cursor).build(failover.url, calls.settings.token, failover.try_seconds)
+        outgoing = _resuming(request, cursor).build(failover.endpoint, calls.settings.token, failover.try_seconds)
         try:
-            with closing(Connection(verify=calls.settings.ssl_context)) as connection:
-                response = connection.send(outgoing)
-                _check_is_stream(response, failover.url)
+            with closing(Connection.open(failover.endpoint, outgoing.send_seconds)) as connection:
+                exchange = Exchange(connection, outgoing)
+                exchange.start()
+                _check_is_stream(exchange, failover.endpoint.url)
                 failover.succeeded()
                 if not request.starts_now:
                     yield ServerEvent(id=None, type="", data=None)
                 parser = EventParser()
-                for chunk in response.iter_bytes():
+                while chunk := exchange.read_chunk():
                     calls.check_open()
                     for event in parser.feed(chunk):
                         if event.type == "end":
@@ -115,8 +117,8 @@ def _read(
                         cursor = event.id or cursor
                         yield event
                         failover.restart()
-            raise httpx.ReadError("the stream ended early")
-        except (SynodError, *CONNECTION_ERRORS) as failure:
+            raise TransportError("the stream ended early")
+        except (SynodError, TransportError) as failure:
             pause_seconds = failover.failed(failure)
         sleep(pause_seconds)
 
@@ -130,7 +132,6 @@ def _resuming(request: Request, cursor: str) -> Request:
     return replace(request, headers=headers, hold_seconds=_MAX_SILENCE_SECONDS)
 
 
-def _check_is_stream(response: httpx.Response, url: str) -> None:
-    if not response.headers.get("Content-Type", "").startswith(_MEDIA_TYPE):
-        response.read()
-        raise error_of_response(response, url)
+def _check_is_stream(exchange: Exchange, url: str) -> None:
+    if not exchange.response.header("Content-Type").startswith(_MEDIA_TYPE):
+        raise error_of_response(exchange.response, exchange.read_body(), url)

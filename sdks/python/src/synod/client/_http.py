@@ -1,0 +1,132 @@
+"""Encodes HTTP/1.1 requests and parses responses. This module does no I/O."""
+
+import ssl
+from collections.abc import Mapping
+from dataclasses import dataclass
+from typing import NamedTuple
+
+import httptools
+
+from synod.errors import InvalidArgumentError
+
+_METHODS_WITH_BODY = frozenset({"POST", "PUT", "PATCH"})
+_MAX_HEAD_BYTES = 100 * 1024
+
+
+class TransportError(Exception):
+    """A connection has failed, or the server's answer is not HTTP."""
+
+
+class ConnectError(TransportError):
+    """No connection could be opened, so the request was not sent."""
+
+
+class TransportTimeout(TransportError):
+    """The server stayed silent on an open connection."""
+
+
+@dataclass(frozen=True)
+class Endpoint:
+    """Where a coordinator, or a proxy in front of it, serves HTTP."""
+
+    url: str
+    host: str
+    port: int
+    host_header: str
+    base_path: str
+    ssl_context: ssl.SSLContext | None
+    """None if the endpoint doesn't use TLS."""
+
+
+class HttpRequest(NamedTuple):
+    """One try of a call. The timeouts limit how long the server may stay silent, and None means no limit."""
+
+    data: bytes
+    send_seconds: float | None
+    """The timeout for connecting, and for sending."""
+    receive_seconds: float | None
+
+
+def encode_request(endpoint: Endpoint, method: str, target: str, headers: Mapping[str, str], body: bytes) -> bytes:
+    """`target` is the path with its query, already percent-encoded."""
+    lines = [f"{method} {endpoint.base_path}{target} HTTP/1.1", f"Host: {endpoint.host_header}"]
+    for name, value in headers.items():
+        if not value.isascii() or not value.isprintable():
+            raise InvalidArgumentError(f"the header {name} must be printable ASCII")
+        lines.append(f"{name}: {value}")
+    if body or method in _METHODS_WITH_BODY:
+        lines.append(f"Content-Length: {len(body)}")
+    return "\r\n".join(lines).encode("ascii") + b"\r\n\r\n" + body
+
+
+class Response:
+    """A response that fills up as `feed` gets its bytes. The parser calls the methods that start with `on_`."""
+
+    def __init__(self) -> None:
+        self.status = 0
+        self.reason = ""
+        self.has_head = False
+        self.is_complete = False
+        self.keeps_connection = False
+        """Whether the response is complete, and its connection can carry another request."""
+        self._headers: dict[bytes, bytes] = {}
+        self._head_bytes = 0
+        self._chunks: list[bytes] = []
+        self._parser = httptools.HttpResponseParser(self)
+
+    def feed(self, data: bytes) -> None:
+        """Parse the next bytes. No bytes mean that the server has closed the connection. Raises `TransportError`."""
+        if not data:
+            self._connection_closed()
+            return
+        try:
+            self._parser.feed_data(data)
+        except (httptools.HttpParserError, httptools.HttpParserUpgrade) as error:
+            raise TransportError(f"the answer is not valid HTTP: {error.__context__ or error}") from None
+        if not self.has_head:
+            self._head_bytes += len(data)
+            if self._head_bytes > _MAX_HEAD_BYTES:
+                raise TransportError("the answer's headers are too long")
+
+    def header(self, name: str) -> str:
+        """Return a header's value, or an empty string if the response doesn't have it."""
+        return self._headers.get(name.lower().encode(), b"").decode("latin-1")
+
+    def take_body(self) -> bytes:
+        """Return the part of the body that has arrived since the last call."""
+        body = b"".join(self._chunks)
+        self._chunks.clear()
+        return body
+
+    def on_message_begin(self) -> None:
+        if self.is_complete:
+            raise TransportError("there are two responses to one request")
+        # An interim response, such as 103 Early Hints, may have come first.
+        self.reason = ""
+        self._headers.clear()
+
+    def on_status(self, text: bytes) -> None:
+        self.reason += text.decode("latin-1")
+
+    def on_header(self, name: bytes, value: bytes) -> None:
+        self._headers[name.lower()] = value
+
+    def on_headers_complete(self) -> None:
+        self.status = self._parser.get_status_code()
+        self.has_head = self.status >= 200
+
+    def on_body(self, chunk: bytes) -> None:
+        self._chunks.append(chunk)
+
+    def on_message_complete(self) -> None:
+        if self.has_head:
+            self.is_complete = True
+            self.keeps_connection = self._parser.should_keep_alive()
+
+    def _connection_closed(self) -> None:
+        if not self.has_head:
+            raise TransportError("the server closed the connection without an answer")
+        if b"content-length" in self._headers or b"transfer-encoding" in self._headers:
+            raise TransportError("the server closed the connection in the middle of its answer")
+        # A body without an announced length ends with its connection.
+        self.is_complete = True
