@@ -1,3 +1,4 @@
+import type { Hash } from 'node:crypto';
 import { open, rm } from 'node:fs/promises';
 import type { FileHandle } from 'node:fs/promises';
 import { constants } from 'node:fs';
@@ -26,6 +27,10 @@ import { snapshotDamaged, snapshotFailed, StorageError } from './storage-error.j
 export class IncomingSnapshot {
   #nextChunk = 0;
   #position: number;
+  /** The digest of the stored chunks. They are counted as they arrive, so that `complete` need not read them again. */
+  readonly #digest: Hash;
+  #records = 0;
+  #bytes = 0;
   #isBusy = false;
 
   private constructor(
@@ -36,6 +41,7 @@ export class IncomingSnapshot {
     private readonly header: Buffer,
   ) {
     this.#position = header.length;
+    this.#digest = startDigest(header);
   }
 
   /**
@@ -73,15 +79,15 @@ export class IncomingSnapshot {
     if (index < this.#nextChunk) return false;
     if (index !== this.#nextChunk || this.hasAll) throw chunkRefused(index, 'order');
     if (checksum(data) !== expectedChecksum) throw chunkRefused(index, 'checksum');
-    if (decodeChunk(Buffer.from(data.buffer, data.byteOffset, data.length)) === undefined) {
-      throw chunkRefused(index, 'content');
-    }
+    const records = decodeChunk(Buffer.from(data.buffer, data.byteOffset, data.length));
+    if (records === undefined) throw chunkRefused(index, 'content');
     assert(!this.#isBusy, 'one chunk at a time is written');
     this.#isBusy = true;
     try {
-      const position = await writeAll(this.file, encodeFrameHead(index, data), this.#position);
-      this.#position = await writeAll(this.file, data, position);
-      this.#nextChunk += 1;
+      const head = encodeFrameHead(index, data);
+      const position = await writeAll(this.file, head, this.#position);
+      await writeAll(this.file, data, position);
+      this.#countStored(head, data, records.length);
       return true;
     } catch (error) {
       throw snapshotFailed(this.partPath, error);
@@ -91,18 +97,19 @@ export class IncomingSnapshot {
   }
 
   /**
-   * Finishes the download once all chunks have arrived. Reads the file back, checks its digest and record count against
-   * the offer, then flushes and renames it. Rejects with `snapshotDamaged` on a mismatch, or with `snapshotFailed`; in
-   * both cases the download is deleted.
+   * Finishes the download once all chunks have arrived. Checks their digest and record count against the offer, then
+   * flushes and renames the file. Rejects with `snapshotDamaged` on a mismatch, or with `snapshotFailed`; in both cases
+   * the download is deleted. The returned reader detects a chunk that was damaged on the disk since it arrived.
    */
   async complete(): Promise<SnapshotReader> {
     assert(this.hasAll, 'a snapshot is complete when all chunks are here');
     try {
-      const { digest, records, bytes } = await this.#readBack();
-      if (digest !== digestOf(this.offer) || records !== this.offer.records) {
+      const digest = this.#digest.digest('hex');
+      if (digest !== digestOf(this.offer) || this.#records !== this.offer.records) {
         throw snapshotDamaged(this.partPath, 'the received data does not match the offer');
       }
-      await writeAll(this.file, encodeTrailer({ chunks: this.offer.chunks, bytes, digest }), this.#position);
+      const trailer = encodeTrailer({ chunks: this.offer.chunks, bytes: this.#bytes, digest });
+      await writeAll(this.file, trailer, this.#position);
       await this.file.sync();
       await this.file.close();
       await renameDurably(this.partPath, this.finalPath);
@@ -134,9 +141,9 @@ export class IncomingSnapshot {
     if (found.equals(this.header)) {
       while (!this.hasAll) {
         const data = await this.#readFrame(this.#position, this.#nextChunk);
-        if (data === undefined) break;
-        this.#position += FRAME_HEAD_BYTES + data.length;
-        this.#nextChunk += 1;
+        const records = data === undefined ? undefined : decodeChunk(data);
+        if (data === undefined || records === undefined) break;
+        this.#countStored(encodeFrameHead(this.#nextChunk, data), data, records.length);
       }
       await this.file.truncate(this.#position);
     } else {
@@ -145,21 +152,13 @@ export class IncomingSnapshot {
     }
   }
 
-  async #readBack(): Promise<{ digest: string; records: number; bytes: number }> {
-    const hash = startDigest(encodeHeader(this.offer));
-    let position = this.header.length;
-    let records = 0;
-    let bytes = 0;
-    for (let index = 0; index < this.offer.chunks; index++) {
-      const data = await this.#readFrame(position, index);
-      const found = data === undefined ? undefined : decodeChunk(data);
-      if (data === undefined || found === undefined) break;
-      hash.update(encodeFrameHead(index, data)).update(data);
-      records += found.length;
-      bytes += data.length;
-      position += FRAME_HEAD_BYTES + data.length;
-    }
-    return { digest: hash.digest('hex'), records, bytes };
+  /** Moves on past the next chunk, which is in the file. */
+  #countStored(head: Buffer, data: Uint8Array, records: number): void {
+    this.#digest.update(head).update(data);
+    this.#records += records;
+    this.#bytes += data.length;
+    this.#position += head.length + data.length;
+    this.#nextChunk += 1;
   }
 
   async #readFrame(position: number, index: number): Promise<Buffer | undefined> {

@@ -189,6 +189,20 @@ test('chunks that were half written or damaged on disk are requested again', asy
   }
 });
 
+test('a chunk that is damaged on the disk after it has arrived is refused when its records are read', async () => {
+  const from = await latest(await nodeAt(10));
+  const receiver = await nodeAt(0);
+  const incoming = await receiver.snapshots.receive(from.info);
+  await send(from, incoming, Infinity);
+  const part = join(receiver.directory, 'snapshots', `${from.info.snapshotId}.part`);
+  const bytes = readFileSync(part);
+  bytes.writeUInt8(bytes.readUInt8(500) ^ 1, 500);
+  writeFileSync(part, bytes);
+  const received = await incoming.complete();
+  opened.push(received);
+  await expect(contentOf(received.records())).rejects.toMatchObject({ code: 'snapshotDamaged' });
+});
+
 test('a chunk that is damaged, out of order or no chunk is refused, and wanted still; one that is here is passed over', async () => {
   const from = await latest(await nodeAt(10));
   const incoming = await (await nodeAt(0)).snapshots.receive(from.info);

@@ -33,17 +33,11 @@ export interface WriteSnapshotOptions {
 }
 
 /**
- * The fraction of one CPU core that writing a snapshot may use. It is small because this node may be the leader and
- * must keep serving requests. The node that needs the snapshot is already far behind, so a further delay matters
- * little.
+ * How long the writer pauses for each MiB that it has copied, because this node may be the leader and must keep serving
+ * requests. Copying a MiB takes about 3 ms. The pause doesn't depend on the elapsed time, which on a busy node consists
+ * mostly of other tasks.
  */
-const SHARE_OF_TIME = 0.25;
-/**
- * To limit its CPU use, the snapshot writer pauses in proportion to the time since its last pause. For that
- * calculation, the time is capped at this value. The time also includes unrelated tasks on the event loop, so without
- * the cap the pauses could be far too long.
- */
-const LONGEST_TURN_MS = 5;
+const PAUSE_MS_PER_MIB = 8;
 const READING_MS_PER_MIB = 250;
 
 /**
@@ -52,7 +46,7 @@ const READING_MS_PER_MIB = 250;
  * `imageDamaged`, `readingTooLong` or `snapshotFailed`.
  */
 export async function writeSnapshot(
-  checkpoint: CheckpointStore,
+  checkpoint: Pick<CheckpointStore, 'openReading' | 'stats'>,
   path: string,
   options: WriteSnapshotOptions,
 ): Promise<SnapshotInfo | undefined> {
@@ -101,15 +95,13 @@ async function writeFile(
     chunks += 1;
     bytes += chunk.length;
   };
-  let turnMs = performance.now();
   for await (const records of reading.records()) {
     for (const record of records) {
       const full = builder.add(record);
       if (full !== undefined) await put(full);
     }
-    const busyMs = Math.min(performance.now() - turnMs, LONGEST_TURN_MS);
-    await pause(busyMs * (1 / SHARE_OF_TIME - 1));
-    turnMs = performance.now();
+    const copiedBytes = records.reduce((sum, record) => sum + record.bytes.length, 0);
+    await pause((PAUSE_MS_PER_MIB * copiedBytes) / 2 ** 20);
   }
   const rest = builder.take();
   if (rest !== undefined) await put(rest);

@@ -1,6 +1,6 @@
 import { copyFileSync, existsSync, readFileSync, readdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import type { CheckpointStore } from './checkpoint-store.js';
+import type { CheckpointReading, CheckpointRecord, CheckpointStore } from './checkpoint-store.js';
 import { batchAt, contentOf, openCheckpoint, recordsOf } from './checkpoint.spec-support.js';
 import { newMemoryCheckpointDisk, openMemoryCheckpointStore } from './memory-checkpoint-store.js';
 import { SnapshotReader } from './snapshot-reader.js';
@@ -83,12 +83,24 @@ test('a checkpoint without records has a snapshot without chunks; no checkpoint 
 test('a snapshot is of one slot, though batches become durable while it is written', async () => {
   const image = await checkpointOf(5_000);
   const before = await contentOf(image.records());
+  const reading = image.openReading() as CheckpointReading;
   let slot = 10;
-  let isDone = false;
-  const writing = writeSnapshot(image, path, OPTIONS).finally(() => (isDone = true));
-  while (!isDone) await image.write(batchAt(++slot, recordsOf(200, `at ${String(slot)}`)));
-  expect(await writing).toMatchObject({ slot: 10, stateHash: 'hash-10', records: 5_000 });
-  expect(slot).toBeGreaterThan(11);
+  async function* records(): AsyncGenerator<readonly CheckpointRecord[]> {
+    for await (const chunk of reading.records()) {
+      yield chunk;
+      if (slot < 13) await image.write(batchAt(++slot, recordsOf(5_000, `at ${String(slot)}`)));
+    }
+  }
+  const changing = {
+    stats: () => image.stats(),
+    openReading: () => ({ state: reading.state, records, close: () => reading.close() }),
+  };
+  expect(await writeSnapshot(changing, path, OPTIONS)).toMatchObject({
+    slot: 10,
+    stateHash: 'hash-10',
+    records: 5_000,
+  });
+  expect(image.state?.slot).toBe(13);
   const reader = await read();
   await reader.verify();
   expect(await contentOf(reader.records())).toEqual(before);

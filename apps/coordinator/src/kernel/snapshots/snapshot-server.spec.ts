@@ -91,9 +91,9 @@ describe('snapshot server', () => {
     bench.created(bench.snapshot);
     await advance(bench.clock, 9);
     expect(bench.chunks).toEqual([0]);
-    await advance(bench.clock, 25);
+    await advance(bench.clock, 10);
     expect(bench.chunks).toEqual([0, 1]);
-    await advance(bench.clock, 25);
+    await advance(bench.clock, 10);
     await expect(reading).resolves.toBe('end');
   });
 

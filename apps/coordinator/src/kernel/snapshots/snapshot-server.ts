@@ -24,9 +24,9 @@ const RETRY_AFTER_MS = 2_000;
 /**
  * The pause between sending two chunks of a snapshot. Sending one chunk (about 1 MiB) blocks this process for about 3
  * ms. Without pauses the whole cluster could slow down, because this member may be the leader or be needed for a
- * quorum.
+ * quorum. The pause also keeps a transfer below the rate of a gigabit link.
  */
-const CHUNK_INTERVAL_MS = 25;
+const CHUNK_INTERVAL_MS = 10;
 /**
  * A larger chunk is sent in fragments. A chunk holds whole records, and one workflow with its results can exceed the
  * limit of a message.
