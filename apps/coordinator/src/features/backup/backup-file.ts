@@ -1,9 +1,9 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes, scrypt } from 'node:crypto';
 import type { Hash } from 'node:crypto';
 import { promisify } from 'node:util';
-import { gunzip, gzip } from 'node:zlib';
 import { TypedError } from '@synod/base';
 import { MAX_SNAPSHOT_CHUNK_BYTES } from '@synod/storage';
+import { compressFrame, decompressFrame } from './frame-compression.js';
 
 // A backup file consists of an 8-byte magic number, a 16-byte salt, and frames. A frame is a 4-byte length followed by
 // one separately compressed chunk. With a passphrase, each frame is also encrypted, and its index in the file is
@@ -62,8 +62,6 @@ const MAX_CONTENT_BYTES = 1 + BLOCK_KEY_BYTES + MAX_SNAPSHOT_CHUNK_BYTES;
 const MAX_FRAME_BYTES = Math.ceil(MAX_CONTENT_BYTES * 1.01);
 const KINDS = ['header', 'state', 'history', 'end'] as const;
 
-const compress = promisify<Uint8Array, { level: number }, Buffer>(gzip);
-const decompress = promisify<Uint8Array, { maxOutputLength: number }, Buffer>(gunzip);
 const deriveKey = promisify<string, Buffer, number, Buffer>(scrypt);
 
 export function beginsAsBackup(start: Buffer): boolean {
@@ -132,7 +130,7 @@ export class BackupEncoder {
     const content = Buffer.concat([Buffer.from([KINDS.indexOf(kind)]), data]);
     this.digest.update(content);
     const index = this.index++;
-    const packed = await compress(content, { level: 1 });
+    const packed = await compressFrame(content);
     const sealed = this.key === undefined ? packed : encrypt(this.key, index, packed);
     const head = Buffer.alloc(4);
     head.writeUInt32BE(sealed.length);
@@ -177,7 +175,7 @@ async function open(sealed: Buffer, key: Buffer | undefined, index: number): Pro
   const packed = key === undefined ? sealed : decrypt(key, index, sealed);
   if (packed === undefined) throw index === 0 ? keyWrong('this is not its key') : damaged(`chunk ${index}`);
   try {
-    return await decompress(packed, { maxOutputLength: MAX_CONTENT_BYTES });
+    return await decompressFrame(packed, MAX_CONTENT_BYTES);
   } catch {
     throw damaged(`chunk ${index}`);
   }

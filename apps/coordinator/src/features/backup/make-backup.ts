@@ -80,9 +80,13 @@ async function* encodeBackup(modules: BackupModules, passphrase: string): AsyncG
     for await (const response of modules.history(query)) {
       const { blocks = [] } = response;
       if (response.removals instanceof Uint8Array) removals = response.removals;
+      // A block often holds a single job. Each yielded piece costs a write to the checking process and a message to the
+      // client, so the blocks of one response go out together.
+      const frames: Buffer[] = [];
       for (const { slot: at, part = 0, records: data } of blocks ?? []) {
-        if (data instanceof Uint8Array) yield await encode({ kind: 'history', slot: Number(at), part, data });
+        if (data instanceof Uint8Array) frames.push(await encode({ kind: 'history', slot: Number(at), part, data }));
       }
+      yield Buffer.concat(frames);
     }
     yield await encoder.end(removals);
   } finally {
