@@ -1,6 +1,7 @@
 import { createReadStream } from 'node:fs';
 import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
+import { encodeStateChange } from '@synod/contracts';
 import type { JobsStateMachine, Omission } from '@synod/jobs';
 import type { CheckpointRecord } from '@synod/storage';
 import type { Durable } from '../../kernel/storage/data-directory.js';
@@ -59,8 +60,9 @@ export class BackupReader {
 
   /**
    * Restores the replicated state and the finished jobs into a newly formatted data directory, and returns the state.
-   * The state is written only if its hash matches the one in the backup's header. The restored cluster's log starts
-   * after slot `log.identity.base`. The cluster starts no jobs until an operator runs `synod cluster release`.
+   * The backup's records are copied into the checkpoint as they are, and are then loaded as at any start. If that fails,
+   * the caller must empty the directory. The restored cluster's log starts after slot `log.identity.base`. The cluster
+   * starts no jobs until an operator runs `synod cluster release`.
    */
   async restoreInto(
     { checkpoint, history, log }: Pick<Durable, 'checkpoint' | 'history' | 'log'>,
@@ -77,9 +79,13 @@ export class BackupReader {
       await finished.write();
       await history.inheritRemovals(removals);
     }
-    const machine = await restoreState(header, records(), modules).catch((error: unknown) => {
+    let machine: JobsStateMachine;
+    try {
+      await checkpoint.replace(header, records());
+      machine = await restoreState(header, checkpoint.records(), modules);
+    } catch (error) {
       throw asUsageError(this.path, asBackupDamage(error));
-    });
+    }
     const { lostJobRecords } = header;
     if (lostJobRecords !== undefined) {
       modules.logger.warn(
@@ -107,7 +113,7 @@ function asUsageError(path: string, error: unknown): unknown {
  * Makes a newly created cluster start from the state in `machine` instead of an empty state. The state is saved as a
  * checkpoint at the cluster's first log slot. The log is then marked as deleted up to that slot. A member that joins
  * later therefore can't catch up from the log alone, and is sent a snapshot with this state. The caller must reopen the
- * data directory afterwards.
+ * data directory afterwards. `checkpoint` must be empty, or be the one that `machine` was just loaded from.
  */
 export async function seedGroup(
   { log, checkpoint }: Pick<Durable, 'log' | 'checkpoint'>,
@@ -117,7 +123,13 @@ export async function seedGroup(
 ): Promise<void> {
   const slot = (log.identity.base ?? 0) + 1;
   machine.beginNewGroup(slot, restoredAtMs, omission);
-  await replaceCheckpoint(checkpoint, machine);
+  if (checkpoint.state === undefined) await replaceCheckpoint(checkpoint, machine);
+  else
+    await checkpoint.write({
+      slot,
+      stateHash: machine.stateHash(),
+      changes: machine.takeChanges().map(encodeStateChange),
+    });
   log.recover(slot);
   await log.append([{ kind: 'trimmed', throughSlot: slot }]);
 }

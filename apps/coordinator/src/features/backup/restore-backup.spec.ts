@@ -1,0 +1,66 @@
+import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { MAX_FEATURE_LEVEL } from '@synod/jobs';
+import { systemClock, systemTimers } from '@synod/observability';
+import { restoreModules } from '../../kernel/snapshots/catch-up.js';
+import { loadCheckpoint } from '../../kernel/state/load-state.js';
+import { closeDurable } from '../../kernel/storage/data-directory.js';
+import type { Durable } from '../../kernel/storage/data-directory.js';
+import { openMember } from '../../open-member.js';
+import type { OpenMemberOptions } from '../../open-member.js';
+import { quiet } from '../../testing/basics.spec-support.js';
+import { backupFile, backupParts, replacing } from './backups.spec-support.js';
+import type { BackupParts } from './backups.spec-support.js';
+
+let folder: string;
+let durable: Durable | undefined;
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'synod-restore-'));
+});
+
+afterEach(async () => {
+  if (durable !== undefined) await closeDurable(durable);
+  durable = undefined;
+  rmSync(folder, { recursive: true });
+});
+
+async function restore(parts: BackupParts): Promise<Durable> {
+  const file = join(folder, 'synod.backup');
+  await writeFile(file, backupFile(parts));
+  durable = await openMember({
+    directory: join(folder, 'data'),
+    id: 'c1',
+    address: '127.0.0.1:1',
+    clusterName: 'test',
+    restore: file,
+    featureLevel: MAX_FEATURE_LEVEL,
+    clock: systemClock,
+    timers: systemTimers,
+    logger: quiet,
+  } as OpenMemberOptions);
+  return durable;
+}
+
+describe('restoring a backup', () => {
+  it('leaves a checkpoint from which a restart loads the same held state', async () => {
+    const { checkpoint, checkpointed, log } = await restore(backupParts());
+    const { base = 0 } = log.identity;
+    const modules = { ...restoreModules(systemClock, MAX_FEATURE_LEVEL), logger: quiet };
+    const loaded = await loadCheckpoint(checkpoint, base, modules);
+    expect(loaded?.appliedSlot).toBe(base + 1);
+    expect(loaded?.stateHash()).toBe(checkpointed?.stateHash());
+    expect(loaded?.hold).toBeDefined();
+    expect(loaded?.counts().ready).toBe(3);
+  });
+
+  it.each([
+    ['another state than its header names', backupParts(replacing('reports', 'exports'))],
+    ['one record twice', backupParts((records) => [...records.slice(1), ...records.slice(-1)])],
+  ])('leaves no checkpoint if the backup holds %s', async (_, parts) => {
+    await expect(restore(parts)).rejects.toMatchObject({ facts: { code: 'invalidValue', option: 'restore' } });
+    expect(existsSync(join(folder, 'data', 'image'))).toBe(false);
+  });
+});
