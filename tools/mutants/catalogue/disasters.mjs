@@ -72,4 +72,17 @@ export const DISASTER_MUTANTS = [
       edit('libs/rpc/src/worker/followed-cluster.ts', 'if (base < this.latest.base) throw clusterOutdated();', ''),
     ],
   }),
+  mutant({
+    id: 'p24-restore-changes-not-written',
+    title: 'a restore copies the backup into the checkpoint, but leaves out what the new group has changed',
+    quietBecause: 'the restored coordinator runs on the state in its memory until it restarts',
+    dies: [tests('apps/coordinator', 'restore-backup.spec')],
+    edits: [
+      edit(
+        'apps/coordinator/src/features/backup/restore-backup.ts',
+        'machine.takeChanges().map(encodeStateChange)',
+        '[]',
+      ),
+    ],
+  }),
 ];

@@ -186,4 +186,18 @@ export const STORAGE_MUTANTS = [
     dies: IN_HEALTH,
     quiet: QUIET_GROUP,
   }),
+  mutant({
+    id: 'p14-download-not-compared',
+    title: 'a downloaded snapshot counts as complete although its digest differs from the offer’s',
+    quietBecause: 'every download is intact',
+    edits: [
+      edit(
+        'libs/storage/src/incoming-snapshot.ts',
+        'digest !== digestOf(this.offer) || this.#records',
+        'this.#records',
+      ),
+    ],
+    dies: [tests('libs/storage', 'snapshot-directory.spec')],
+    quiet: [testsNamed('libs/storage', 'a transfer resumes after a restart', 'snapshot-directory.spec')],
+  }),
 ];

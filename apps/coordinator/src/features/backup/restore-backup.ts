@@ -123,13 +123,12 @@ export async function seedGroup(
 ): Promise<void> {
   const slot = (log.identity.base ?? 0) + 1;
   machine.beginNewGroup(slot, restoredAtMs, omission);
-  if (checkpoint.state === undefined) await replaceCheckpoint(checkpoint, machine);
-  else
-    await checkpoint.write({
-      slot,
-      stateHash: machine.stateHash(),
-      changes: machine.takeChanges().map(encodeStateChange),
-    });
+  if (checkpoint.state === undefined) {
+    await replaceCheckpoint(checkpoint, machine);
+  } else {
+    const changes = machine.takeChanges().map(encodeStateChange);
+    await checkpoint.write({ slot, stateHash: machine.stateHash(), changes });
+  }
   log.recover(slot);
   await log.append([{ kind: 'trimmed', throughSlot: slot }]);
 }
