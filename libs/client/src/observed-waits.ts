@@ -1,9 +1,9 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
 import { callUnary } from '@synod/rpc';
 import type { Calls } from './calls.js';
 import { jobFromWire } from './convert/job.js';
 import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
+import { currentScope } from './worker/attempt-scope.js';
 
 /** A call that waits for a job to finish. */
 export interface ObservedWait {
@@ -11,15 +11,9 @@ export interface ObservedWait {
   findHeldUp(): Promise<readonly Job[]>;
 }
 
-/** Is called when a wait starts. Returns the function to call when that wait ends. */
-export type WaitObserver = (wait: ObservedWait) => () => void;
-
-/** A worker sets the observer around each call of a handler, and so learns of the handler's waits on any client. */
-export const waitObserver = new AsyncLocalStorage<WaitObserver>();
-
-/** Tells the current observer, if there is one, that a wait starts. Returns the function that ends the wait. */
+/** If the caller is a handler, tells its worker that a wait starts. Returns the function that ends the wait. */
 export function observeWait(calls: Calls, jobId: string): (() => void) | undefined {
-  return waitObserver.getStore()?.({ findHeldUp: async () => findHeldUp(calls, await getJob(calls, jobId)) });
+  return currentScope()?.observeWait({ findHeldUp: async () => findHeldUp(calls, await getJob(calls, jobId)) });
 }
 
 async function findHeldUp(calls: Calls, job: Job): Promise<readonly Job[]> {

@@ -1,4 +1,5 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
+import type { ObservedWait } from '../observed-waits.js';
 import { isObject } from '../values/plain.js';
 import { unlessThrown } from '../values/text-of.js';
 
@@ -6,6 +7,8 @@ import { unlessThrown } from '../values/text-of.js';
 export interface AttemptScope {
   /** Called instead of ending the process, when code of this attempt throws an error that nobody catches. */
   readonly onUncaughtError: (error: unknown) => void;
+  /** Called when code of this attempt starts to wait for a job, on any client. Returns the function that ends the wait. */
+  observeWait(wait: ObservedWait): (() => void) | undefined;
 }
 
 const MAX_CAUSES = 4;

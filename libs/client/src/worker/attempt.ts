@@ -3,6 +3,7 @@ import { workerLeaseMs } from '@synod/rpc';
 import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput } from '@synod/wire';
 import { specFromWire } from '../convert/spec.js';
+import type { ObservedWait } from '../observed-waits.js';
 import { checkFraction, progressLine } from '../progress-line.js';
 import type { WebhookDelivery } from '../schedule-types.js';
 import type { JobSpec } from '../types.js';
@@ -126,6 +127,12 @@ export interface RetryMethods {
   readonly willRetry: (error: unknown) => boolean;
 }
 
+/** Learns of the jobs that handlers wait for. */
+export interface WaitObserver {
+  /** Returns the function to call when the wait ends. */
+  startWait(attempt: HeldAttempt, wait: ObservedWait): () => void;
+}
+
 const NO_PAYLOAD = new Uint8Array(0);
 
 /** Returns the process's working directory, or undefined if it was deleted. Node caches the path, so this is cheap. */
@@ -188,6 +195,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     private readonly clock: Clock,
     readonly onUncaughtError: AttemptScope['onUncaughtError'],
     private readonly logOutput?: LogOutput,
+    private readonly waits?: WaitObserver,
   ) {
     const { jobId, attempt, fencingToken, spec } = assignment;
     this.jobId = jobId;
@@ -361,6 +369,10 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   /** The attempt's log, or undefined if it was never written or read. */
   get writtenLog(): AttemptLog | undefined {
     return this.lines;
+  }
+
+  observeWait(wait: ObservedWait): (() => void) | undefined {
+    return this.waits?.startWait(this, wait);
   }
 
   /** Call this just before the handler. The attempt's timeout counts from here. */

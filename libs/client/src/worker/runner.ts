@@ -5,7 +5,7 @@ import { LONG_ATTEMPT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAttemptReportInput } from '@synod/wire';
 import { compareDecimals } from '../convert/integers.js';
 import { detachFromEmitter, whenAbandoned } from './abandoned-promise.js';
-import { HeldAttempt, REASONS, type EndCause, type HandlerContext } from './attempt.js';
+import { HeldAttempt, REASONS, type EndCause, type HandlerContext, type WaitObserver } from './attempt.js';
 import type { AttemptEvents } from './attempt-events.js';
 import type { AttemptLog } from './attempt-log.js';
 import { isCausedByAbort, runInScope } from './attempt-scope.js';
@@ -50,6 +50,7 @@ export interface RunnerModules {
   readonly subprocesses?: Pick<Subprocesses, 'findRunning'>;
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
   readonly events?: Pick<AttemptEvents, 'emit'>;
+  readonly waits?: WaitObserver;
   readonly logOutput?: LogOutput | undefined;
 }
 
@@ -108,9 +109,9 @@ export class AttemptRunner {
 
   assign(assignment: WireAssignment): void {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
-    const { clock, lease, queue, logOutput } = this.modules;
+    const { clock, lease, queue, logOutput, waits } = this.modules;
     const onUncaughtError = (error: unknown): void => this.uncaughtError(attempt, error);
-    const attempt = new HeldAttempt(assignment, clock, onUncaughtError, logOutput);
+    const attempt = new HeldAttempt(assignment, clock, onUncaughtError, logOutput, waits);
     // This worker's lease (its permission to run jobs) may have expired, so the job may already be running elsewhere.
     // Ignore the assignment and open a new session, in which the coordinator resends the assignments that are still
     // valid. Until then, ignore later assignments too. Accepting a later one would raise `highestToken`, and the resent

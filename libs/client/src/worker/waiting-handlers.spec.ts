@@ -1,7 +1,4 @@
 import type { Job } from '../generated/api-types.js';
-import { waitObserver } from '../observed-waits.js';
-import type { HandlerContext } from './attempt.js';
-import type { Handler } from './runner.js';
 import { WaitingHandlers } from './waiting-handlers.js';
 
 const SWEEP_INTERVAL_MS = 100;
@@ -12,15 +9,9 @@ class Bench {
   readonly running = new Set<string>();
   readonly waiting: WaitingHandlers;
   private nowMs = 0;
-  private heldUp: readonly Job[] = [];
-  private endWait: (() => void) | undefined;
 
   constructor(capacity: number) {
-    const wait: Handler = () => {
-      const { heldUp } = this;
-      this.endWait = waitObserver.getStore()?.({ findHeldUp: () => Promise.resolve(heldUp) });
-    };
-    this.waiting = new WaitingHandlers(new Map(['book', 'chapter', 'page'].map((name) => [name, wait])), capacity, {
+    this.waiting = new WaitingHandlers(new Set(['book', 'chapter', 'page']), capacity, {
       clock: { monotonicMs: () => this.nowMs },
       isRunning: ({ jobId }) => this.running.has(jobId),
       takesJobs: () => true,
@@ -30,11 +21,15 @@ class Bench {
 
   /** Starts a handler that waits for a ready job of the handler `awaited`. Returns the function that ends the wait. */
   start(jobId: string, handler: string, awaited: string): () => void {
-    this.heldUp = [{ jobId: `child-of-${jobId}`, state: 'ready', spec: { handler: { handler: awaited } } } as Job];
+    const heldUp = [{ jobId: `child-of-${jobId}`, state: 'ready', spec: { handler: { handler: awaited } } } as Job];
     this.running.add(jobId);
-    const context = { jobId, fencingToken: jobId, log: (text: string) => void this.log.push(text) };
-    void this.waiting.handlers.get(handler)?.(context as HandlerContext);
-    return this.endWait as () => void;
+    const attempt = {
+      jobId,
+      fencingToken: jobId,
+      handlerName: handler,
+      log: (text: string) => void this.log.push(text),
+    };
+    return this.waiting.startWait(attempt, { findHeldUp: () => Promise.resolve(heldUp) });
   }
 
   async advance(durationMs: number): Promise<void> {

@@ -1,10 +1,9 @@
 import type { Clock } from '@synod/base';
 import { CAPACITY_MAX } from '@synod/wire';
 import type { Job } from '../generated/api-types.js';
-import { waitObserver, type ObservedWait } from '../observed-waits.js';
+import type { ObservedWait } from '../observed-waits.js';
 import { warnOnce } from '../warnings.js';
-import type { HandlerContext } from './attempt.js';
-import type { Handler } from './runner.js';
+import type { HandlerContext, HeldAttempt, WaitObserver } from './attempt.js';
 
 /** A shorter wait is ignored. While the worker is full, each waiting handler's job is also looked up this often. */
 const LONG_WAIT_MS = 1_000;
@@ -26,10 +25,11 @@ interface TimedWait {
   readonly sinceMs: number;
 }
 
+type WaitingAttempt = Pick<HeldAttempt, 'jobId' | 'fencingToken' | 'handlerName' | 'log'>;
+
 /** A running handler that has waited for a job. */
 interface Waiter {
-  readonly handlerName: string;
-  readonly context: HandlerContext;
+  readonly attempt: WaitingAttempt;
   /** The waits in progress, in the order in which their jobs will be looked up. */
   readonly waits: Set<TimedWait>;
   seenWaitingAtMs: number;
@@ -51,9 +51,7 @@ export interface WaitingHandlersModules {
  * Keeps handlers that wait for other jobs from blocking their worker. When such handlers hold all slots, the worker
  * offers one more slot, and only for the handlers of the awaited jobs. See ADR 0053.
  */
-export class WaitingHandlers {
-  /** The handlers to run in place of the given ones. Their waits are observed. */
-  readonly handlers: ReadonlyMap<string, Handler>;
+export class WaitingHandlers implements WaitObserver {
   /** Undefined while the worker offers its usual capacity and all handlers. */
   extraSlots: ExtraSlots | undefined;
   private readonly waiters = new Map<string, Waiter>();
@@ -62,19 +60,17 @@ export class WaitingHandlers {
   private isLookingUp = false;
 
   constructor(
-    handlers: ReadonlyMap<string, Handler>,
+    private readonly handlers: Pick<ReadonlySet<string>, 'has'>,
     private readonly capacity: number,
     private readonly modules: WaitingHandlersModules,
-  ) {
-    this.handlers = new Map([...handlers].map(([name, handler]) => [name, this.observed(name, handler)]));
-  }
+  ) {}
 
   /** Is called periodically. Each call looks up at most one job, however many handlers wait. */
   sweep(): void {
     if (this.waiters.size === 0) return;
     const nowMs = this.modules.clock.monotonicMs();
     for (const [fencingToken, waiter] of this.waiters) {
-      if (!this.modules.isRunning(waiter.context)) this.waiters.delete(fencingToken);
+      if (!this.modules.isRunning(waiter.attempt)) this.waiters.delete(fencingToken);
       else if (firstLongWait(waiter, nowMs) !== undefined) waiter.seenWaitingAtMs = nowMs;
     }
     const waiting = [...this.waiters.values()].filter(({ seenWaitingAtMs }) => nowMs - seenWaitingAtMs < MEMORY_MS);
@@ -83,21 +79,16 @@ export class WaitingHandlers {
     if (!this.isLookingUp) this.lookUpNext(waiting, isFull ? LONG_WAIT_MS : STALLED_MS, nowMs);
   }
 
-  private observed(handlerName: string, handler: Handler): Handler {
-    return (context) => waitObserver.run((wait) => this.startWait(handlerName, context, wait), handler, context);
-  }
-
-  private startWait(handlerName: string, context: HandlerContext, wait: ObservedWait): () => void {
+  startWait(attempt: WaitingAttempt, wait: ObservedWait): () => void {
     const sinceMs = this.modules.clock.monotonicMs();
-    const waiter = this.waiters.get(context.fencingToken) ?? {
-      handlerName,
-      context,
+    const waiter = this.waiters.get(attempt.fencingToken) ?? {
+      attempt,
       waits: new Set<TimedWait>(),
       seenWaitingAtMs: -Infinity,
       lookedUpAtMs: sinceMs,
       hasReportedStall: false,
     };
-    this.waiters.set(context.fencingToken, waiter);
+    this.waiters.set(attempt.fencingToken, waiter);
     const timed = { wait, sinceMs };
     waiter.waits.add(timed);
     return () => waiter.waits.delete(timed);
@@ -107,7 +98,7 @@ export class WaitingHandlers {
     const needed = [...this.neededAtMs].filter(([, atMs]) => nowMs - atMs < MEMORY_MS).map(([name]) => name);
     if (needed.length === 0) return undefined;
     // Another job of a handler that is waiting would probably wait too, so the other handlers go first.
-    const others = needed.filter((name) => !waiting.some(({ handlerName }) => handlerName === name));
+    const others = needed.filter((name) => !waiting.some(({ attempt }) => attempt.handlerName === name));
     return {
       count: Math.min(waiting.length + 1 - this.capacity, MAX_EXTRA_SLOTS, CAPACITY_MAX - this.capacity),
       handlers: (others.length > 0 ? others : needed).sort(),
@@ -155,13 +146,13 @@ export class WaitingHandlers {
   }
 
   private reportStall(waiter: Waiter, job: Job): void {
-    if (waiter.hasReportedStall || !this.modules.isRunning(waiter.context)) return;
+    if (waiter.hasReportedStall || !this.modules.isRunning(waiter.attempt)) return;
     waiter.hasReportedStall = true;
     const message =
-      `Job ${waiter.context.jobId} waits for job ${job.jobId}, which has not started. If that job needs a slot, a ` +
+      `Job ${waiter.attempt.jobId} waits for job ${job.jobId}, which has not started. If that job needs a slot, a ` +
       `limit or a key that waiting handlers hold, this is a deadlock. See: synod job explain ${job.jobId}`;
-    waiter.context.log(message);
-    if (this.couldRun(job)) warnOnce('SYNOD_WAIT_STALLED', waiter.handlerName, message);
+    waiter.attempt.log(message);
+    if (this.couldRun(job)) warnOnce('SYNOD_WAIT_STALLED', waiter.attempt.handlerName, message);
   }
 
   private couldRun(job: Job): boolean {

@@ -215,7 +215,7 @@ export class SynodWorker {
         this.session.renew();
       },
     });
-    this.runner = new AttemptRunner(this.waitingHandlers.handlers, {
+    this.runner = new AttemptRunner(this.handlers, {
       clock: systemTime,
       lease: this.lease,
       queue: this.queue,
@@ -224,6 +224,7 @@ export class SynodWorker {
       subprocesses: this.subprocesses,
       warnings: this.warnings,
       events: this.events,
+      waits: this.waitingHandlers,
       logOutput: logOutputOf(options.log),
       report: (fencingToken, report) => this.report(fencingToken, report),
       onDoubt: () => this.session.renew(),
