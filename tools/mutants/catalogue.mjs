@@ -10,6 +10,7 @@ import { MEMBER_MUTANTS } from './catalogue/members.mjs';
 import { WORKER_HOLD_MUTANTS } from './catalogue/worker-holds.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
 import { PARAMETER_MUTANTS } from './catalogue/parameters.mjs';
+import { LONE_JOB_MUTANTS } from './catalogue/lone-jobs.mjs';
 import { PREFETCH_MUTANTS } from './catalogue/prefetch.mjs';
 import { BACKLOG_BUDGET_MUTANTS } from './catalogue/backlog-budget.mjs';
 import { QUEUE_CAP_MUTANTS } from './catalogue/queue-caps.mjs';
@@ -50,6 +51,7 @@ export const MUTANTS = Object.freeze([
     ...UNIQUE_JOB_MUTANTS,
     ...WORKER_HOLD_MUTANTS,
     ...PREFETCH_MUTANTS,
+    ...LONE_JOB_MUTANTS,
     ...PARAMETER_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),
 ]);

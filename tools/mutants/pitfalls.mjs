@@ -31,4 +31,5 @@ export const PITFALLS = Object.freeze({
   P26: 'resources of a worker are oversold, never freed, or wrongly held',
   P27: 'prefetching overfills a worker, or delays or penalises a job',
   P28: 'an attempt gets other parameters or another date than its run was given',
+  P29: 'a job that is assigned on submission passes another, or a report waits although somebody needs it',
 });

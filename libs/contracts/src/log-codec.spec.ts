@@ -21,7 +21,7 @@ import { GOLDEN_BACKLOG_COMMANDS } from './golden-backlog.spec-support.js';
 import { GOLDEN_DELETION_COMMANDS } from './golden-deletions.spec-support.js';
 import { GOLDEN_WORKDAYS_COMMANDS } from './golden-workdays.spec-support.js';
 import { GOLDEN_WORKER_HOLD_COMMANDS } from './golden-worker-holds.spec-support.js';
-import { decodeCommand, encodeCommand, stampCommand } from './index.js';
+import { decodeCommand, encodeCommand, mayBeSubmission, stampCommand } from './index.js';
 
 const bytesOf = (json: unknown, prefix = '\u00010001763800000000') => Buffer.from(prefix + JSON.stringify(json));
 const GOLDEN = [
@@ -142,6 +142,14 @@ describe('a command in the log', () => {
     fc.assert(
       fc.property(fc.uint8Array({ maxLength: 60 }), (bytes) => {
         expect(['damagedCommand', 'unknownCommand']).toContain(contractError(() => decodeCommand(bytes)).code);
+      }),
+    );
+  });
+
+  it('is recognized as a submission without being decoded', () => {
+    fc.assert(
+      fc.property(anyEnvelope, (envelope) => {
+        expect(mayBeSubmission(encodeCommand(envelope))).toBe(envelope.body.type === 'submitJobs');
       }),
     );
   });

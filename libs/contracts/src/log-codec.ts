@@ -22,6 +22,8 @@ const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
 const STAMP_DIGITS = 16;
 const HEAD_BYTES = 1 + STAMP_DIGITS;
 const ZERO_CODE = '0'.charCodeAt(0);
+/** The start of a submission's body in the JSON. It can't occur within a string, where quotes are escaped. */
+const SUBMISSION_TAG = Buffer.from('["submitJobs",');
 
 /** Throws `commandTooLarge` if the encoded command doesn't fit in a log entry. */
 export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
@@ -51,6 +53,14 @@ export function stampCommand(command: Uint8Array, stampMs: number): Uint8Array {
   const stamped = Buffer.from(command);
   stamped.write(stampText(stampMs), 1, 'latin1');
   return stamped;
+}
+
+/**
+ * Tells without decoding whether an encoded command may be a submission. It is true for every submission that this
+ * release encodes, and rarely for another command.
+ */
+export function mayBeSubmission(command: Uint8Array): boolean {
+  return Buffer.from(command.buffer, command.byteOffset, command.length).includes(SUBMISSION_TAG);
 }
 
 function stampText(stampMs: number): string {

@@ -52,6 +52,7 @@ export type { JobEvent } from './model/commands/events.js';
 export {
   FEATURE_LEVELS,
   ACCESS_LEVEL,
+  ASSIGN_ON_SUBMISSION_LEVEL,
   CLEAN_RETRIES_LEVEL,
   COMPONENT_ALERTS_LEVEL,
   FIRST_FEATURE_LEVEL,

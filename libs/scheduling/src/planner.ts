@@ -1,7 +1,8 @@
 import { assert } from '@synod/base';
 import type { RingOptions } from '@synod/hashing';
-import { isSchedulable, placementOf } from '@synod/jobs';
-import type { JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
+import { isSchedulable, placementOf, workerFits } from '@synod/jobs';
+import type { JobSpec, JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
+import { futureJobClass, mayStartAtOnce } from './future-job.js';
 import { ClassMerge } from './order/class-merge.js';
 import type { JobOrder } from './order/job-order.js';
 import { QueueMerge } from './order/queue-merge.js';
@@ -53,6 +54,8 @@ const NO_HOLD_PLANNER: PlannerOptions['holds'] = { recordRound: () => undefined,
 const ASSIGNMENTS_PER_CHECK = 16;
 /** After this many failed jobs in one plan, a failed job's whole group is skipped, so that the plan stays short. */
 const MAX_FAILED_JOBS = 16;
+/** `planSubmission` reads at most this many ready jobs. In a cluster with more to look at, it proposes no worker. */
+const MAX_JOBS_READ_PER_SUBMISSION = 32;
 
 /**
  * Proposes which ready job should run on which worker. The state machine may still refuse any proposed assignment.
@@ -75,6 +78,7 @@ export class Planner {
   /** Computed on first use after each change of the workers. */
   private size: ClusterSize | undefined = undefined;
   private roundNumber = 0;
+  private plannedSubmissions = 0;
   /**
    * The index of the worker that wins when several workers are equally loaded. It always points just past the most
    * recently chosen worker, so equally loaded workers take turns.
@@ -168,6 +172,42 @@ export class Planner {
   }
 
   /**
+   * Chooses a worker for a job that is about to be submitted (ADR 0069). Returns undefined if the job can't start at
+   * once, if its policy isn't `leastLoaded`, or if it would compete with a ready job for its queue or that worker.
+   *
+   * The result has a made-up job id, and reserves capacity until the caller passes it to {@link settled}. If the state
+   * machine has accepted it, also call {@link passTurn}.
+   */
+  planSubmission(
+    view: PlannerView,
+    eligible: (workerId: string) => boolean,
+    spec: JobSpec,
+  ): ProposedAssignment | undefined {
+    if (!mayStartAtOnce(spec) || !this.hasQueueRoom(view, spec.queue)) return undefined;
+    if (placementOf(spec, view.queuePlacement(spec.queue)).policy !== 'leastLoaded') return undefined;
+    const rivals = this.classesToPlan(view);
+    if (rivals === undefined || rivals.some(({ queue }) => queue === spec.queue)) return undefined;
+
+    this.plannedSubmissions += 1;
+    const readyClass = futureJobClass(spec, `submission ${this.plannedSubmissions}`);
+    const round = this.beginRound(view, eligible);
+    const workerIndex = this.chooseWorker(round, readyClass, readyClass.first(), []);
+    this.pools.dropUnused(round.roundNumber);
+    if (workerIndex === undefined) return undefined;
+    if (rivals.some((rival) => workerFits(round.workers[workerIndex] as WorkerRecord, rival))) return undefined;
+    const proposed = this.reserve(round, readyClass, readyClass.first(), workerIndex, []);
+    // The submission may be refused or turn out to be a repeat. Its worker must then keep its turn.
+    this.tieBreakIndex = round.tieBreakIndex;
+    return proposed;
+  }
+
+  /** Records that this worker was given a job on submission, so that the next worker wins the next tie. */
+  passTurn(workerId: string): void {
+    const workerIndex = this.indexById.get(workerId);
+    if (workerIndex !== undefined) this.tieBreakIndex = (workerIndex + 1) % this.indexById.size;
+  }
+
+  /**
    * Releases the capacity that was reserved for these proposed assignments. Call it once their log entry is applied,
    * whether the state machine accepted or refused them.
    */
@@ -181,6 +221,25 @@ export class Planner {
   reset(): void {
     this.reservations.clear();
     this.forgetWorkers();
+  }
+
+  /**
+   * Returns the classes with a job that its queue allows to start, and that no plan in flight has taken. Returns
+   * undefined if finding them would take long.
+   */
+  private classesToPlan(view: PlannerView): ReadyClass[] | undefined {
+    const classes: ReadyClass[] = [];
+    let jobsRead = 0;
+    for (const readyClass of view.readyClasses()) {
+      for (const { jobId } of readyClass.jobs()) {
+        jobsRead += 1;
+        if (jobsRead > MAX_JOBS_READ_PER_SUBMISSION) return undefined;
+        if (this.reservations.has(jobId)) continue;
+        if (view.queueRoom(readyClass.queue) > 0) classes.push(readyClass);
+        break;
+      }
+    }
+    return classes;
   }
 
   private jobOrder(view: PlannerView): JobOrder {

@@ -4,6 +4,7 @@ import type { ReplicaStatus } from '@synod/consensus';
 import type { JobsView } from '@synod/jobs';
 import type { ExposedMetrics } from '@synod/observability';
 import type { DiskLevel, LogIdentity, RecoveredLog } from '@synod/storage';
+import type { BatchAmender } from './commands/leader-proposals.js';
 import type { Component } from './components/component.js';
 import { Components } from './components/components.js';
 import { guardedCallbacks } from './components/guarded-callbacks.js';
@@ -219,6 +220,14 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     const callbacks = guardedCallbacks(component, this.replication, this.options.timers);
     const kernel = Object.assign(Object.create(this) as Kernel & KernelInternals, callbacks);
     return { ...create(kernel, ...options), component };
+  }
+
+  sendWaitingCommands(): void {
+    this.replication.gateway.sendWaiting();
+  }
+
+  amendProposals(amend: BatchAmender): void {
+    this.replication.proposals.amendWith(amend);
   }
 
   hasHistoryGap(): boolean {

@@ -3,6 +3,7 @@ import type { Ballot, NodeId, ReplicaStatus } from '@synod/consensus';
 import type { Command, CommandReply, JobsView } from '@synod/jobs';
 import type { LogIdentity } from '@synod/storage';
 import type { ProposeOptions } from './commands/gateway-options.js';
+import type { BatchAmender } from './commands/leader-proposals.js';
 import type { Component } from './components/component.js';
 import type { DeletionPurger } from './deletions/deletion-purger.js';
 import type { History } from './history/history.js';
@@ -79,6 +80,10 @@ export interface Kernel {
   readonly propose: (command: Command, options?: ProposeOptions) => Promise<CommandReply>;
   /** Proposes a command only if this coordinator is the leader. Unlike `propose`, it never forwards or retries. */
   readonly proposeAsLeader: (command: Command) => Promise<CommandReply>;
+  /** Sends the commands that were proposed with `mayWait` and are still waiting. It is cheap if there are none. */
+  sendWaitingCommands(): void;
+  /** Lets one feature amend the commands that this coordinator puts into the log as the leader, whoever sent them. */
+  amendProposals(amend: BatchAmender): void;
 
   /**
    * Registers a listener for applied log entries. Listeners run synchronously, in the order in which they were added.

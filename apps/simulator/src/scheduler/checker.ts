@@ -5,6 +5,7 @@ import type {
   AppliedEntry,
   AttemptReport,
   CommandEnvelope,
+  CommandReply,
   FencingToken,
   JobEvent,
   JobSpec,
@@ -302,6 +303,9 @@ export class SchedulerChecker {
           if (spec !== undefined) specs.set(jobId, spec);
         });
       }
+      if (body.type === 'submitJobs' && body.proposedWorker !== undefined) {
+        this.view.event(isAssignedIn(events, reply) ? 'jobAssignedOnSubmission' : 'proposedWorkerNotUsed');
+      }
       if (body.type === 'openAgentSession' && isNew[index] === true && reply?.type === 'agentSessionOpened') {
         this.workerCoordinator.set(body.worker.workerId, envelopes[index]?.origin.nodeId ?? '');
       }
@@ -534,6 +538,12 @@ export class SchedulerChecker {
     if (job === undefined) throw new Violation('events are of jobs that were submitted', jobId);
     return job;
   }
+}
+
+/** Whether the events assign the job that `reply` has accepted as new. */
+function isAssignedIn(events: readonly JobEvent[], reply: CommandReply | undefined): boolean {
+  if (reply?.type !== 'jobsSubmitted' || reply.replayed) return false;
+  return events.some((event) => event.type === 'attemptAssigned' && event.jobId === reply.jobIds[0]);
 }
 
 function isOpen(state: string): boolean {

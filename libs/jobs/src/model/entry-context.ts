@@ -1,3 +1,4 @@
+import type { ProposedWorker } from './commands/commands.js';
 import type { JobEvent } from './commands/events.js';
 import type { ChildPlace } from './records/workflow.js';
 import type { WorkBudget } from './tables/backlog/work-budget.js';
@@ -25,6 +26,8 @@ export interface EntryContext {
   turnBudget?: WorkBudget;
   /** True while a firing cancels the runs that it replaces. The turn that they give up is kept for that firing. */
   isReplacingRuns?: boolean;
+  /** The workers that the leader proposed for jobs that this log entry created, by job id. Absent if there are none. */
+  proposedWorkers?: Map<string, ProposedWorker>;
   /** True once a command of this log entry has deleted a job. */
   hasDeleted?: boolean;
   /**

@@ -37,6 +37,7 @@ import { backlogUsage } from '../features/backlog/limits.js';
 import { finishedBounds } from '../features/backlog/memory-limits.js';
 import { memoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
+import { assignOnSubmission } from '../features/jobs/assign-on-submission.js';
 import { submissionRefusal } from '../features/jobs/submit-jobs.js';
 import type { WorkdaySet } from '../model/records/workdays.js';
 import type { AppliedEntry, Interruption, JobsStateMachine } from './state-machine-port.js';
@@ -227,8 +228,9 @@ class StateMachine implements CheckedJobsStateMachine {
       entry.subject = undefined;
       return this.applyOnce(entry, envelope);
     });
-    this.currentEntry = undefined;
     this.commandIndex = undefined;
+    assignOnSubmission(state, entry);
+    this.currentEntry = undefined;
     if (entry.hasDeleted) redactAlerts(state);
     const retired = state.jobs.retire(finishedBounds(state));
     state.jobRows.repackLoaded();

@@ -10,6 +10,7 @@ import { placementRpcs } from './placement-rpcs.js';
 import { PlannerLoop } from './planner-loop.js';
 import { PrefetchObserver } from './prefetch-observer.js';
 import { SpeedObserver } from './speed-observer.js';
+import { SubmissionPlacer } from './submission-placer.js';
 import { WorkerHoldLoop } from './worker-hold-loop.js';
 
 /** Assigns ready jobs to workers, and answers questions about where a job would go. */
@@ -19,13 +20,14 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
   const prefetch = new PrefetchObserver({ view, clock });
   const holds = new HoldPlanner(view, () => kernel.stampClock.wallMs());
   let recordPass: ReturnType<typeof plannerMetrics> | undefined;
+  const planner = new Planner({
+    speeds,
+    prefetch,
+    holds,
+    failed: (error, jobId) => kernel.component.fail(error, `could not place the job ${jobId}`),
+  });
   const plannerLoop = new PlannerLoop({
-    planner: new Planner({
-      speeds,
-      prefetch,
-      holds,
-      failed: (error, jobId) => kernel.component.fail(error, `could not place the job ${jobId}`),
-    }),
+    planner,
     throttle: new AttemptThrottle(
       () => view.memory.attemptReserve(kernel.memoryLimits.current),
       kernel.workingMemory,
@@ -49,11 +51,14 @@ export function placementFeature(kernel: Kernel, { workers }: { readonly workers
     logger,
     propose: kernel.proposeAsLeader,
   });
+  const placer = new SubmissionPlacer({ plannerLoop, planner, view, component: kernel.component });
+  kernel.amendProposals((commands) => placer.amend(commands));
   workers.onAvailable(() => plannerLoop.wake());
   kernel.onApplied((applied, envelopes) => {
     if (leadership.serving) {
       speeds.applied(applied);
       prefetch.applied(applied, envelopes);
+      placer.applied(applied);
     }
     plannerLoop.wake();
   });

@@ -1,5 +1,5 @@
 import type { Clock, Timers } from '@synod/base';
-import type { Command, CommandReply, JobsView } from '@synod/jobs';
+import type { Command, CommandReply, JobSpec, JobsView, ProposedAssignment } from '@synod/jobs';
 import type { Planner } from '@synod/scheduling';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
@@ -22,6 +22,13 @@ export interface PlannerLoopModules {
    * leader, because that leader makes its own assignments.
    */
   readonly propose: (command: Command) => Promise<CommandReply>;
+}
+
+/** The worker for a job that is about to be submitted. */
+export interface PlannedSubmission {
+  readonly assignment: ProposedAssignment;
+  /** Releases the reserved capacity. Call it once, when the submission has been applied or refused. */
+  readonly settle: () => void;
 }
 
 /** The most assignments in one run of the planner. This bounds the run's duration and the size of its command. */
@@ -82,6 +89,33 @@ export class PlannerLoop implements LeaderTask {
     if (this.planning.leading && this.modules.view.readyCount() > 0) this.planning.wake();
   }
 
+  /** Chooses a worker for a job that is about to be submitted, or returns undefined if the job has to wait for a plan. */
+  planSubmission(spec: JobSpec): PlannedSubmission | undefined {
+    const { planner, throttle, view, clock } = this.modules;
+    // When the throttle is down to one attempt at a time, an ordinary plan decides which job gets that attempt.
+    if (!this.planning.leading || throttle.allowed(this.assignmentsInFlight) <= 1) return undefined;
+    const startedMs = clock.monotonicMs();
+    const assignment = planner.planSubmission(view, this.isEligible, spec);
+    if (assignment === undefined) return undefined;
+    this.modules.planned?.(1, clock.monotonicMs() - startedMs);
+    this.assignmentsInFlight += 1;
+    throttle.started();
+    const stillLeading = this.planning.stillLeading();
+    const settle = (): void => {
+      if (stillLeading()) this.release([assignment]);
+    };
+    return { assignment, settle };
+  }
+
+  private readonly isEligible = (workerId: string): boolean =>
+    this.modules.liveness.eligible(workerId, this.modules.view.worker(workerId)?.incarnation ?? 0);
+
+  private release(assignments: readonly ProposedAssignment[]): void {
+    this.assignmentsInFlight -= assignments.length;
+    this.modules.planner.settled(assignments);
+    this.wake();
+  }
+
   private planOrReset(): number {
     try {
       return this.plan();
@@ -93,7 +127,7 @@ export class PlannerLoop implements LeaderTask {
   }
 
   private plan(): number {
-    const { planner, throttle, view, liveness, clock } = this.modules;
+    const { planner, throttle, view, clock } = this.modules;
     if (this.inFlight >= MAX_PASSES_IN_FLIGHT || view.readyCount() === 0) return Infinity;
     const allowed = throttle.allowed(this.assignmentsInFlight);
     if (allowed === 0) return Infinity;
@@ -102,7 +136,7 @@ export class PlannerLoop implements LeaderTask {
     let bytes = 0;
     const assignments = planner.plan(
       view,
-      (workerId) => liveness.eligible(workerId, view.worker(workerId)?.incarnation ?? 0),
+      this.isEligible,
       Math.min(allowed, MAX_ASSIGNMENTS_PER_PASS),
       () => !(isOutOfTime = clock.monotonicMs() >= startedMs + MAX_PASS_MS),
       ({ jobId }) => (bytes += view.memory.packedBytesOf(jobId)) < MAX_PASS_BYTES,
@@ -113,9 +147,7 @@ export class PlannerLoop implements LeaderTask {
     const settle = (): void => {
       if (!stillLeading()) return;
       this.inFlight -= 1;
-      this.assignmentsInFlight -= assignments.length;
-      planner.settled(assignments);
-      this.wake();
+      this.release(assignments);
     };
     this.modules.propose({ type: 'assignJobs', assignments }).then(settle, settle);
     this.inFlight += 1;

@@ -13,6 +13,7 @@ import { HeartbeatHub } from './heartbeat-hub.js';
 import { HeartbeatPace } from './heartbeat-pace.js';
 import { LivenessReader } from './liveness-reader.js';
 import { LostDeclarer } from './lost-declarer.js';
+import { ReportUrgency } from './report-urgency.js';
 import { WorkerEvictor } from './worker-evictor.js';
 import { WorkerLiveness } from './worker-liveness.js';
 import { addWorkerMetrics } from './worker-metrics.js';
@@ -76,14 +77,21 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     view,
     disconnected: (workerId, incarnation) => heartbeats.disconnected(workerId, incarnation),
   });
+  const urgency = new ReportUrgency({
+    coordinatorId: kernel.identity.nodeId,
+    view,
+    jobChanges: kernel.jobChanges,
+    sendWaiting: () => kernel.sendWaitingCommands(),
+  });
 
-  kernel.onApplied((applied) => {
+  kernel.onApplied((applied, envelopes) => {
     // When a worker comes online by opening a session, treat that as a heartbeat from the worker.
     for (const event of applied.events) {
       if (event.type === 'workerChanged' && event.state === 'online')
         liveness.recordHeartbeat(event.workerId, event.incarnation);
     }
     sessions.applied(applied);
+    urgency.applied(applied, envelopes);
   });
   kernel.onReplaced(() => sessions.replaced());
 
@@ -105,7 +113,7 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     evictor: new WorkerEvictor({ view, clock, logger, propose: proposeAsLeader }),
     onAvailable: (listener) => availableListeners.push(listener),
   };
-  const session = sessionModules(kernel, sessions);
+  const session = sessionModules(kernel, sessions, urgency);
   const endSessions = (): void => sessions.stop(new RequestRefusedError({ code: 'shuttingDown' }));
   return {
     rpcs: defineRpcs({
@@ -145,6 +153,7 @@ function createHeartbeatHub(
 function sessionModules(
   { identity, view, reads, propose, logger, component }: Kernel,
   sessions: AgentSessions,
+  urgency: ReportUrgency,
 ): AgentSessionModules {
   return {
     coordinatorId: identity.nodeId,
@@ -153,7 +162,8 @@ function sessionModules(
     view,
     logger,
     component,
-    propose: (command, timeoutMs) => propose(command, { sheddable: false, timeoutMs }),
+    propose: (command, timeoutMs) =>
+      propose(command, { sheddable: false, timeoutMs, mayWait: urgency.mayWait(command) }),
     readPoint: () => reads.pass(READ_WAIT_MS),
     foundOutdated: (workerId, found) => {
       if (!sessions.noteOutdated(found)) return;

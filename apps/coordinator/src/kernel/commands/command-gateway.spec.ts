@@ -80,6 +80,52 @@ describe('command gateway', () => {
     for (const gateway of gateways.splice(0)) gateway.stop();
   });
 
+  describe('a command that may wait', () => {
+    const { maxWaitMs, maxWaiting } = DEFAULT_GATEWAY_LIMITS;
+    let gateway: CommandGateway;
+    const propose = async (mayWait: boolean): Promise<void> => {
+      watched(gateway.propose(body(), { sheddable: false, mayWait }));
+      await settled();
+    };
+
+    beforeEach(async () => {
+      gateway = gatewayWith();
+      gateway.routeChanged(route);
+      await settled();
+    });
+
+    it('goes out ahead of the next command, in its batch, and not when an earlier one is applied', async () => {
+      await propose(false);
+      await propose(true);
+      gateway.settled(1, reply);
+      await settled();
+      await propose(false);
+      expect(route.sequences).toEqual([[1], [2, 3]]);
+    });
+
+    it('waits no longer than its limit, whatever joins it', async () => {
+      await propose(true);
+      clock.advance(maxWaitMs - 1);
+      await propose(true);
+      expect(route.sequences).toEqual([]);
+      clock.advance(1);
+      await settled();
+      expect(route.sequences).toEqual([[1, 2]]);
+    });
+
+    it('goes out when too many wait', async () => {
+      for (let count = 0; count <= maxWaiting; count += 1) await propose(true);
+      expect(route.sequences.map(({ length }) => length)).toEqual([maxWaiting + 1]);
+    });
+
+    it('goes out when somebody needs it', async () => {
+      await propose(true);
+      gateway.sendWaiting();
+      await settled();
+      expect(route.sequences).toEqual([[1]]);
+    });
+  });
+
   it('commands of one turn go out together, in order, and each caller gets the reply to its own', async () => {
     const gateway = gatewayWith();
     gateway.routeChanged(route);

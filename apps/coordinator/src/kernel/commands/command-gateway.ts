@@ -66,6 +66,10 @@ export class CommandGateway {
   private lowest = 1;
   /** The lowest sequence number that was never sent. */
   private nextToSend = 1;
+  /** The commands from this sequence number on are marked `mayWait`, and don't cause a send by themselves. */
+  private firstWaiting = 1;
+  /** Cancels the timer that sends the waiting commands. Undefined while no command waits. */
+  private cancelWait: CancelTimer | undefined;
   private batches = 0;
   private newestSettledBatch = 0;
   private lastSettledMs = 0;
@@ -111,6 +115,13 @@ export class CommandGateway {
     });
   }
 
+  /** Ends the wait of the commands that are marked `mayWait`. */
+  sendWaiting(): void {
+    if (this.firstWaiting === this.nextSequence) return;
+    this.endWait();
+    this.scheduleFlush();
+  }
+
   /** Called when the route to the leader changes or reconnects. Resends all pending commands, in order. */
   routeChanged(route: CommandRoute | undefined): void {
     this.route = route;
@@ -146,7 +157,7 @@ export class CommandGateway {
     this.lastSettledMs = this.modules.clock.monotonicMs();
     this.refusalsInARow = 0;
     pending.resolve(reply);
-    if (this.nextToSend < this.nextSequence) this.scheduleFlush();
+    if (this.nextToSend < this.firstWaiting) this.scheduleFlush();
   }
 
   /**
@@ -161,6 +172,7 @@ export class CommandGateway {
     if (this.stopped) return;
     this.stopped = true;
     this.cancelResend();
+    this.endWait();
     this.endBackoff();
     for (const pending of [...this.pending.values()]) {
       this.drop(pending, refused(pending.sends === 0 ? 'shuttingDown' : 'outcomeUnknown'));
@@ -204,7 +216,15 @@ export class CommandGateway {
     }
     this.pending.set(pending.sequence, pending);
     this.pendingBytes += pending.bytes.length;
-    this.scheduleFlush();
+    const { maxWaiting, maxWaitMs } = this.options;
+    if (pending.options.mayWait !== true || this.nextSequence - this.firstWaiting > maxWaiting) this.sendWaiting();
+    else this.cancelWait ??= this.modules.timers.after(maxWaitMs, () => this.sendWaiting());
+  }
+
+  private endWait(): void {
+    this.firstWaiting = this.nextSequence;
+    this.cancelWait?.();
+    this.cancelWait = undefined;
   }
 
   /**

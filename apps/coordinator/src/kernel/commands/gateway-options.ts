@@ -32,6 +32,13 @@ export interface GatewayLimits {
    * long. A command that is merely slow is not resent, because that would add to an overload.
    */
   readonly resendAfterMs: number;
+  /** How long a command that is marked `mayWait` waits for another command to share its log entry. */
+  readonly maxWaitMs: number;
+  /**
+   * The most commands that wait in this way. Keep it well below 16. A worker stops sending when that many batches of
+   * its reports are unacknowledged, even if its next report is urgent.
+   */
+  readonly maxWaiting: number;
 }
 
 /** The gateway's limits, and the ids that identify it to the state machine as the sender of its commands. */
@@ -50,6 +57,8 @@ export const DEFAULT_GATEWAY_LIMITS: GatewayLimits = {
   maxPendingBytes: 64 * MIB,
   maxBatchBytes: MIB,
   resendAfterMs: 2_000,
+  maxWaitMs: 10,
+  maxWaiting: 8,
 };
 
 export interface ProposeOptions {
@@ -72,6 +81,11 @@ export interface ProposeOptions {
    * date under a new leader.
    */
   readonly once?: boolean;
+  /**
+   * If true, nobody is waiting for the command's effect. It is sent with this coordinator's next command, or after
+   * `maxWaitMs`, so that it needs no flush of its own. No later command overtakes it.
+   */
+  readonly mayWait?: boolean;
 }
 
 export type Propose = (command: Command, options: ProposeOptions) => Promise<CommandReply>;

@@ -11,6 +11,17 @@ interface Batch {
   refused: boolean;
 }
 
+/** A batch of encoded commands that the leader proposes in place of the one that it received. */
+export interface AmendedBatch {
+  /** The same commands in the same order, some with added fields. */
+  readonly commands: readonly Uint8Array[];
+  /** Called once, when all commands have been applied or refused. Must not throw. */
+  readonly settled: () => void;
+}
+
+/** Adds to a batch what only the leader knows. Returns undefined to leave the batch as it is. Must not throw. */
+export type BatchAmender = (commands: readonly Uint8Array[]) => AmendedBatch | undefined;
+
 export interface LeaderProposalsModules {
   readonly clock: Clock;
   readonly propose: (proposals: readonly Proposal[]) => void;
@@ -26,6 +37,7 @@ export class LeaderProposals {
   private readonly outstanding = new SlidingWindow<Batch>();
   private nextProposalId = 1;
   private lastStampMs = 0;
+  private amend: BatchAmender | undefined;
 
   constructor(private readonly modules: LeaderProposalsModules) {}
 
@@ -37,6 +49,11 @@ export class LeaderProposals {
     return this.outstanding.size;
   }
 
+  /** Sets the function that sees each batch before it is proposed. There is only one. */
+  amendWith(amend: BatchAmender): void {
+    this.amend = amend;
+  }
+
   /**
    * Proposes a batch of commands. Once each has been applied or refused, calls `settled` with the outcome: `applied` if
    * all were applied, `shed` if all were refused because of overload, and `unknown` otherwise. A partly refused batch
@@ -44,14 +61,12 @@ export class LeaderProposals {
    */
   submit(commands: readonly Uint8Array[], settled: (outcome: SendOutcome) => void): void {
     if (commands.length === 0) return settled('applied');
-    this.lastStampMs = Math.max(this.lastStampMs, this.modules.clock.wallMs());
-    const batch: Batch = { size: commands.length, remaining: commands.length, shed: 0, refused: false, settled };
-    const proposals = commands.map((command) => {
-      const proposalId = this.nextProposalId++;
-      this.outstanding.set(proposalId, batch);
-      return { proposalId, command: this.modules.stamp(command, this.lastStampMs) };
+    const amended = this.amend?.(commands);
+    if (amended === undefined) return this.propose(commands, settled);
+    this.propose(amended.commands, (outcome) => {
+      amended.settled();
+      settled(outcome);
     });
-    this.modules.propose(proposals);
   }
 
   /** Called when the replica has applied an entry. `proposalIds` is set if this node proposed the entry. */
@@ -62,6 +77,17 @@ export class LeaderProposals {
   /** Called when the replica has refused these proposals. */
   refused(proposalIds: readonly number[], reason: RefusalReason): void {
     for (const proposalId of proposalIds) this.settle(proposalId, reason);
+  }
+
+  private propose(commands: readonly Uint8Array[], settled: (outcome: SendOutcome) => void): void {
+    this.lastStampMs = Math.max(this.lastStampMs, this.modules.clock.wallMs());
+    const batch: Batch = { size: commands.length, remaining: commands.length, shed: 0, refused: false, settled };
+    const proposals = commands.map((command) => {
+      const proposalId = this.nextProposalId++;
+      this.outstanding.set(proposalId, batch);
+      return { proposalId, command: this.modules.stamp(command, this.lastStampMs) };
+    });
+    this.modules.propose(proposals);
   }
 
   private settle(proposalId: number, refusal: RefusalReason | undefined): void {

@@ -8,12 +8,23 @@ import { isFinal } from './job-lookup.js';
  */
 export class JobChanges {
   private readonly waiting = new Map<JobId, Set<() => void>>();
+  private readonly waitListeners: (() => void)[] = [];
 
   constructor(private readonly timers: Timers) {}
 
   /** The number of jobs for which at least one caller is waiting for a change. */
   get count(): number {
     return this.waiting.size;
+  }
+
+  /** Whether a caller on this coordinator is waiting for a change of the job. */
+  isAwaited(jobId: JobId): boolean {
+    return this.waiting.has(jobId);
+  }
+
+  /** Adds a listener that is called whenever a caller starts to wait. */
+  onWait(listener: () => void): void {
+    this.waitListeners.push(listener);
   }
 
   /** Called after each log entry is applied. Wakes the callers that are waiting for a job that the entry changed. */
@@ -56,6 +67,7 @@ export class JobChanges {
   /** Resolves at the next change of the job, after `orAfterMs`, or when `signal` aborts. */
   next(jobId: JobId, signal: AbortSignal, orAfterMs: number): Promise<void> {
     if (signal.aborted) return Promise.resolve();
+    for (const listener of this.waitListeners) listener();
     return new Promise((resolve) => {
       const waiting = this.waiting.get(jobId) ?? new Set();
       this.waiting.set(jobId, waiting);

@@ -38,7 +38,7 @@ export class NewcomerChecker {
   learn(entry: LearnedEntry): void {
     // A newcomer whose assignment is refused, say because its worker has left, waits for a slot once more.
     for (const jobId of refusedJobs(entry)) if (this.newcomers.has(jobId)) this.arrived(jobId, entry);
-    const arrivals: string[] = [];
+    const arrivals = new Set<string>();
     for (const event of entry.events) {
       if (!('jobId' in event)) continue;
       const { type, jobId } = event;
@@ -47,8 +47,9 @@ export class NewcomerChecker {
       if (type === 'attemptAssigned') this.running.set(queue, running + 1);
       if (type === 'attemptFinished') this.running.set(queue, running - 1);
       if (limitKey !== BACKLOG_KEY) {
-        if (type === 'jobSubmitted') arrivals.push(jobId);
-        if (type === 'attemptAssigned') this.newcomerAssigned(jobId);
+        if (type === 'jobSubmitted') arrivals.add(jobId);
+        // A job that is assigned in the entry that submits it never waits.
+        if (type === 'attemptAssigned' && !arrivals.delete(jobId)) this.newcomerAssigned(jobId);
       } else if (type === 'jobSubmitted' || type === 'jobRetried') {
         this.backlogs.set(queue, (this.backlogs.get(queue) ?? new Set<string>()).add(jobId));
       } else if (type === 'attemptAssigned') {

@@ -15,7 +15,12 @@ export function assignJobs(state: JobsState, entry: EntryContext, command: Assig
   return { type: 'jobsAssigned', refusals };
 }
 
-function assign(state: JobsState, entry: EntryContext, proposed: ProposedAssignment): AssignmentRefusal | undefined {
+/** Assigns one job, or returns why the proposal is refused. */
+export function assign(
+  state: JobsState,
+  entry: EntryContext,
+  proposed: ProposedAssignment,
+): AssignmentRefusal | undefined {
   const job = state.jobs.find(proposed.jobId);
   if (job === undefined) return 'jobUnknown';
   entry.subject = job;

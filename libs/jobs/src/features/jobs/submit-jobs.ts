@@ -18,6 +18,7 @@ import type { JobOrigin } from '../../model/storage/job-origins.js';
 import { createRunCopy, firingOfCopy } from '../schedules/copy-run.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
+import { noteProposedWorker } from './assign-on-submission.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
 
@@ -31,7 +32,7 @@ export function submitJobs(
   command: SubmitJobs,
   { principal, caller }: CommandEnvelope,
 ): StoredReply {
-  const { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs, source, staged } = command;
+  const { idempotencyKey, idempotencyKeyLifetimeMs: lifetimeMs, source, staged, proposedWorker } = command;
   if (command.specs.length > state.options.maxJobsPerCommand) return tooManyJobs(state.options.maxJobsPerCommand);
   const slices = staged === undefined ? [] : state.staged.unclaimed(staged.stagingId);
   const own = command.specs.map((spec) => state.specs.share(spec));
@@ -57,6 +58,9 @@ export function submitJobs(
   const handlerConflict = newSpecs.length < own.length ? findHandlerConflict(state, command.specs) : undefined;
   const duplicates = createJobs(state, entry, command, own, origin);
   if (duplicates !== undefined) Object.assign(range, { duplicates });
+  if (proposedWorker !== undefined && count === 1 && duplicates === undefined) {
+    noteProposedWorker(state, entry, range.firstIndex, proposedWorker);
+  }
   for (const slice of slices) {
     const accepted = { slot, firstIndex: entry.nextJobIndex, principal, ...(source && { source }) };
     state.staged.set({ ...slice, atMs, accepted });

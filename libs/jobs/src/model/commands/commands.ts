@@ -36,6 +36,10 @@ import { nodeRecord, workerDescription, workerScheduling } from '../records/work
 // All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
 // declare its feature level with `since`.
 
+const proposedWorker = record({ workerId: text, workerIncarnation: count, choice: optional(workerChoice) });
+/** The worker that the leader has chosen for a job that doesn't exist yet. */
+export type ProposedWorker = ValueOf<typeof proposedWorker>;
+
 const submitJobs = record({
   type: only('submitJobs'),
   /** The jobs to submit, 1 to 10,000. Either all are accepted or none. */
@@ -63,6 +67,11 @@ const submitJobs = record({
   isRun: added(since(13, only(true))),
   /** Set with `staged` if the jobs have trace context. It hashes all jobs of the submission without that context. */
   untracedHash: added(since(13, record({ specsHashA: integer, specsHashB: integer }))),
+  /**
+   * Added by the leader to the submission of a single job. The job is assigned to this worker in the same log entry,
+   * unless it would pass another job (ADR 0069).
+   */
+  proposedWorker: added(since(13, proposedWorker)),
 });
 export type SubmitJobs = ValueOf<typeof submitJobs>;
 

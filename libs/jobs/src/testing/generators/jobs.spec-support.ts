@@ -14,6 +14,7 @@ export const JOB_GENERATORS: Generators<
   submitJobs: (situation) => {
     const { dice, uploads } = situation;
     if (uses(situation, 13, 0.1)) return copyOfRun(situation);
+    if (uses(situation, 13, 0.2)) return submissionWithWorker(situation);
     const command: SubmitJobs = {
       type: 'submitJobs',
       specs: dice.list(0, 3, () => submittedSpec(situation)),
@@ -89,6 +90,21 @@ export const JOB_GENERATORS: Generators<
     };
   },
 };
+
+/** Submits one job with the worker that a leader has chosen for it. That worker may be unfit, outdated or unknown. */
+function submissionWithWorker(situation: Situation): SubmitJobs {
+  const { dice, view } = situation;
+  const worker = dice.pick(view.workers());
+  return {
+    type: 'submitJobs',
+    specs: [submittedSpec(situation)],
+    idempotencyKey: dice.chance(0.3) ? 'key with worker' : '',
+    proposedWorker: {
+      workerId: worker?.workerId ?? 'nobody',
+      workerIncarnation: seenRevision(situation, worker?.incarnation),
+    },
+  };
+}
 
 /** Submits the copy of a run, whose schedule may not exist. */
 function copyOfRun(situation: Situation): SubmitJobs {

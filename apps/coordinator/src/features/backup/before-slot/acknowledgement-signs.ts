@@ -13,7 +13,7 @@ export interface Evidence {
   readonly members: readonly Survivor[];
   /** True if this member's history has jobs that finished in omitted entries. */
   readonly isInHistory: boolean;
-  /** True if an omitted entry assigns a job that another omitted entry created. */
+  /** True if an omitted entry assigns, or reports on, a job that another omitted entry created. */
   readonly assignsNewJobs: boolean;
 }
 

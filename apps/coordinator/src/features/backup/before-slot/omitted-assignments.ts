@@ -1,6 +1,6 @@
 import type { Slot } from '@synod/consensus';
 import { parseJobId } from '@synod/jobs';
-import type { AssignedJob, JobId, JobRecord, JobsView, Omission } from '@synod/jobs';
+import type { AssignedJob, JobId, JobRecord, JobSpec, JobsView, Omission } from '@synod/jobs';
 
 /** The most jobs that a frozen cluster lists for its release. With more, the release treats all jobs as assigned. */
 const MAX_LISTED_JOBS = 100_000;
@@ -43,6 +43,11 @@ export class AssignedWork {
     }
     this.lostAfterMs = Math.max(this.lostAfterMs, job.spec.lostAfterMs);
     if (job.spec.mode === 'atMostOnce') this.trace(job, view);
+  }
+
+  /** Records a job that an omitted entry submitted and assigned. Nothing creates it again, but it may still be running. */
+  addSubmitted({ lostAfterMs }: JobSpec): void {
+    this.lostAfterMs = Math.max(this.lostAfterMs, lostAfterMs);
   }
 
   toOmission(): Omission {

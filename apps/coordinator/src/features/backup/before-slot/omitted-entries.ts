@@ -1,5 +1,5 @@
 import type { Slot } from '@synod/consensus';
-import type { CommandEnvelope, JobId, JobsView } from '@synod/jobs';
+import type { CommandEnvelope, JobId, JobSpec, JobsView } from '@synod/jobs';
 import { callerOf } from '../../../kernel/state/entry-failure.js';
 import { loggedCommands, targetOf } from '../logged-commands.js';
 import type { MergedLog } from './merged-log.js';
@@ -12,6 +12,10 @@ export interface OmittedEntries {
   readonly lines: readonly string[];
   /** The jobs that the entries try to assign. A job appears once for each try. */
   readonly assignedJobIds: readonly JobId[];
+  /** The jobs that the entries try to assign as they submit them. */
+  readonly assignedOnSubmission: readonly JobSpec[];
+  /** The jobs whose attempts workers report in the entries. */
+  readonly reportedJobIds: readonly JobId[];
   readonly revokedTokenIds: readonly string[];
   /** True if an entry made the cluster require access tokens. */
   readonly requiresTokens: boolean;
@@ -25,6 +29,8 @@ const MAX_PRINTED_LINES = 40;
 export function readOmittedEntries(log: MergedLog, fromSlot: Slot): OmittedEntries {
   const lines: string[] = [];
   const assignedJobIds: JobId[] = [];
+  const assignedOnSubmission: JobSpec[] = [];
+  const reportedJobIds: JobId[] = [];
   const revokedTokenIds = new Set<string>();
   let requiresTokens = false;
   let areReadable = true;
@@ -42,6 +48,8 @@ export function readOmittedEntries(log: MergedLog, fromSlot: Slot): OmittedEntri
       const body = envelope?.body;
       if (body === undefined) areReadable = false;
       if (body?.type === 'assignJobs') for (const { jobId } of body.assignments) assignedJobIds.push(jobId);
+      if (body?.type === 'submitJobs' && body.proposedWorker !== undefined) assignedOnSubmission.push(...body.specs);
+      if (body?.type === 'reportAttempts') for (const { jobId } of body.reports) reportedJobIds.push(jobId);
       if (body?.type === 'revokeToken') revokedTokenIds.add(body.tokenId);
       if (body?.type === 'setAccess') requiresTokens = body.mode === 'tokens';
     }
@@ -51,6 +59,8 @@ export function readOmittedEntries(log: MergedLog, fromSlot: Slot): OmittedEntri
     throughSlot: log.lastSlot,
     lines,
     assignedJobIds,
+    assignedOnSubmission,
+    reportedJobIds,
     revokedTokenIds: [...revokedTokenIds],
     requiresTokens,
     areReadable,

@@ -174,6 +174,21 @@ describe('recovery to the state before a slot', () => {
     expect((await recover({ beforeSlot: 4 })).machine.counts().cancelled).toBe(1);
   });
 
+  it('waits for a job that was assigned on submission, and takes its report as a sign that it was acknowledged', async () => {
+    const specs = [aSpec({ lostAfterMs: 70_000 })];
+    const proposedWorker = { workerId: 'w1', workerIncarnation: 1 };
+    const start13 = [...start(), entryOf({ type: 'setFeatureLevel', level: 13 })];
+    const attempt = { jobId: idOf(4), attempt: 1, fencingToken: { generation: 0, counter: 1 } };
+    const reports = [{ ...attempt, startedAtMs: 1, finishedAtMs: undefined, end: undefined }];
+    await writeMember(optionsOf('c1'), [
+      ...start13,
+      entryOf({ type: 'submitJobs', specs, idempotencyKey: '', proposedWorker }, poison()),
+      entryOf({ type: 'reportAttempts', workerId: 'w1', incarnation: 1, reports }),
+    ]);
+    await expect(recover({ beforeSlot: 4 })).rejects.toThrow('a leader has assigned jobs that they created');
+    expect((await recover({ beforeSlot: 4, acceptLoss: true })).machine.hold?.lostAfterMs).toBe(70_000);
+  });
+
   it('traces an assigned job that the omitted entries created back to its workflow or schedule', async () => {
     const steps = [
       { name: 'a', needs: {}, job: aSpec() },

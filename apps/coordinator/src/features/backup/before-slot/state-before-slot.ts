@@ -77,7 +77,8 @@ export async function readStateBeforeSlot(
   };
   const inquiry = { log, omitted, rebuild };
   const work = new AssignedWork(beforeSlot);
-  const assignsNewJobs = omitted.assignedJobIds.some((jobId) => work.isNew(jobId));
+  // An assignment on submission doesn't show that its entry was applied, but the worker's report does.
+  const assignsNewJobs = [...omitted.assignedJobIds, ...omitted.reportedJobIds].some((jobId) => work.isNew(jobId));
   const isInHistory = hasHistoryIn(durable.history, beforeSlot, log.lastSlot);
 
   // Applying an omitted entry spoils a state, so the two trials each use a state of their own.
@@ -90,15 +91,17 @@ export async function readStateBeforeSlot(
   for (const jobId of omitted.assignedJobIds) if (!work.isNew(jobId)) work.add(jobId, view);
   if (acceptLoss) {
     modules.print(omittedText(omitted, view.access));
+    for (const spec of omitted.assignedOnSubmission) work.addSubmitted(spec);
     // Members with another version may have gone on without this one. Only a majority's logs have all that they chose.
     const voters = (view.members ?? membersOf(identity)).members.filter(({ votes }) => votes);
     const mayLackEntries = members.length * 2 <= voters.length && otherVersion(view) !== undefined;
     if (!omitted.areReadable || skippedSlots.length > 0 || mayLackEntries) work.addUnknown();
   }
+  const maxNewTokens = omitted.assignedJobIds.length + omitted.assignedOnSubmission.length;
   return {
     state,
     omission: work.toOmission(),
-    usedThrough: Math.max(log.lastSlot, view.lastFencingToken.counter + omitted.assignedJobIds.length),
+    usedThrough: Math.max(log.lastSlot, view.lastFencingToken.counter + maxNewTokens),
     isInHistory,
     listing: omittedText(omitted, view.access, { isWhole: true }),
   };

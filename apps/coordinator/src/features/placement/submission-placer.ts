@@ -1,0 +1,90 @@
+import { decodeCommand, encodeCommand, mayBeSubmission } from '@synod/contracts';
+import { ASSIGN_ON_SUBMISSION_LEVEL, parseJobId } from '@synod/jobs';
+import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView, SubmitJobs } from '@synod/jobs';
+import type { Planner } from '@synod/scheduling';
+import type { AmendedBatch } from '../../kernel/commands/leader-proposals.js';
+import type { Component } from '../../kernel/components/component.js';
+import type { PlannerLoop } from './planner-loop.js';
+
+export interface SubmissionPlacerModules {
+  readonly plannerLoop: Pick<PlannerLoop, 'planSubmission'>;
+  readonly planner: Pick<Planner, 'passTurn'>;
+  readonly view: Pick<JobsView, 'featureLevel'>;
+  readonly component: Pick<Component, 'fail'>;
+}
+
+/**
+ * A batch with a larger command is left as it is. The leader decodes a submission one more time to place its job, and
+ * a large one usually has many jobs.
+ */
+export const MAX_COMMAND_BYTES = 16 * 1024;
+
+interface LoneSubmission {
+  /** The position in the batch. */
+  readonly index: number;
+  readonly envelope: CommandEnvelope;
+  readonly body: SubmitJobs;
+  readonly spec: JobSpec;
+}
+
+/**
+ * On the leader: adds a worker to the submission of a lone job, so that one log entry both creates and assigns the job
+ * (ADR 0069). The sender keeps the original command, and resends that to a new leader, which makes its own choice.
+ */
+export class SubmissionPlacer {
+  private inFlight = 0;
+
+  constructor(private readonly modules: SubmissionPlacerModules) {}
+
+  /** Returns the batch with a worker for its job, or undefined if the planner has to assign the batch's jobs later. */
+  amend(commands: readonly Uint8Array[]): AmendedBatch | undefined {
+    if (this.modules.view.featureLevel < ASSIGN_ON_SUBMISSION_LEVEL) return undefined;
+    try {
+      const submission = findLoneSubmission(commands);
+      return submission && this.place(commands, submission);
+    } catch (error) {
+      this.modules.component.fail(error, 'could not place a job on its submission');
+      return undefined;
+    }
+  }
+
+  /** Tells the planner which of the chosen workers did get their job. */
+  applied({ slot, events }: Pick<AppliedEntry, 'slot' | 'events'>): void {
+    if (this.inFlight === 0) return;
+    for (const event of events) {
+      if (event.type !== 'attemptAssigned' || parseJobId(event.jobId)?.slot !== slot) continue;
+      this.modules.planner.passTurn(event.workerId);
+    }
+  }
+
+  private place(
+    commands: readonly Uint8Array[],
+    { index, envelope, body, spec }: LoneSubmission,
+  ): AmendedBatch | undefined {
+    const planned = this.modules.plannerLoop.planSubmission(spec);
+    if (planned === undefined) return undefined;
+    const { workerId, workerIncarnation, choice } = planned.assignment;
+    const proposedWorker = { workerId, workerIncarnation, ...(choice && { choice }) };
+    const amended = encodeCommand({ ...envelope, body: Object.assign({}, body, { proposedWorker }) });
+    this.inFlight += 1;
+    return {
+      commands: commands.with(index, amended),
+      settled: () => {
+        this.inFlight -= 1;
+        planned.settle();
+      },
+    };
+  }
+}
+
+/** Returns the batch's submission if the batch submits exactly one job. */
+function findLoneSubmission(commands: readonly Uint8Array[]): LoneSubmission | undefined {
+  if (commands.some(({ length }) => length > MAX_COMMAND_BYTES)) return undefined;
+  const index = commands.findIndex(mayBeSubmission);
+  const command = commands[index];
+  if (command === undefined || commands.findLastIndex(mayBeSubmission) !== index) return undefined;
+  const envelope = decodeCommand(command);
+  const { body } = envelope;
+  if (body.type !== 'submitJobs' || body.specs.length !== 1 || body.staged !== undefined) return undefined;
+  return { index, envelope, body, spec: body.specs[0] as JobSpec };
+}

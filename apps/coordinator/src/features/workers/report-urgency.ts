@@ -1,0 +1,70 @@
+import type { AppliedEntry, AttemptReport, Command, CommandEnvelope, JobId, JobsView, SubmitJobs } from '@synod/jobs';
+import type { JobChanges } from '../../kernel/state/job-changes.js';
+
+export interface ReportUrgencyModules {
+  readonly coordinatorId: string;
+  readonly view: Pick<JobsView, 'readyCount'>;
+  readonly jobChanges: Pick<JobChanges, 'isAwaited' | 'onWait'>;
+  /** Sends the reports that are waiting for the next log entry. */
+  readonly sendWaiting: () => void;
+}
+
+/** How many lone jobs are remembered. Short jobs, for which a log entry matters, end before so many others follow. */
+export const MAX_LONE_JOBS = 256;
+
+/**
+ * Decides which reports of workers may wait for the next log entry (ADR 0069). While no job is ready, those are the
+ * starts of all attempts, and the successes of lone jobs that nobody is waiting for.
+ *
+ * A lone job was submitted by itself through this coordinator. A caller waits for a result where it has submitted the
+ * job, so this coordinator can't tell whether the end of any other job is awaited.
+ */
+export class ReportUrgency {
+  /** The newest lone jobs on whose end no other job depends, oldest first. */
+  private readonly loneJobs = new Set<JobId>();
+
+  constructor(private readonly modules: ReportUrgencyModules) {
+    modules.jobChanges.onWait(modules.sendWaiting);
+  }
+
+  mayWait(command: Command): boolean {
+    if (command.type !== 'reportAttempts' || this.hasReadyJobs()) return false;
+    return command.reports.every((report) => report.end === undefined || this.isUnawaitedSuccess(report));
+  }
+
+  applied(
+    { replies }: Pick<AppliedEntry, 'replies'>,
+    envelopes: readonly Pick<CommandEnvelope, 'body' | 'origin'>[],
+  ): void {
+    if (this.hasReadyJobs()) this.modules.sendWaiting();
+    envelopes.forEach(({ body, origin }, index) => {
+      if (body.type !== 'submitJobs' || body.proposedWorker === undefined) return;
+      if (origin.nodeId !== this.modules.coordinatorId || mayHoldUpOthers(body)) return;
+      const reply = replies[index];
+      if (reply?.type === 'jobsSubmitted') for (const jobId of reply.jobIds) this.remember(jobId);
+    });
+  }
+
+  /** A ready job may need the capacity, or the place in its queue, that an end sets free. */
+  private hasReadyJobs(): boolean {
+    return this.modules.view.readyCount() > 0;
+  }
+
+  /** Any other outcome may lead to a retry, an on-failure job or an alert. */
+  private isUnawaitedSuccess({ jobId, end }: AttemptReport): boolean {
+    return end?.outcome === 'succeeded' && this.loneJobs.has(jobId) && !this.modules.jobChanges.isAwaited(jobId);
+  }
+
+  private remember(jobId: JobId): void {
+    this.loneJobs.add(jobId);
+    for (const oldest of this.loneJobs) {
+      if (this.loneJobs.size <= MAX_LONE_JOBS) return;
+      this.loneJobs.delete(oldest);
+    }
+  }
+}
+
+/** Whether a job that doesn't count as ready may be waiting for this job's key, or for its turn in a schedule. */
+function mayHoldUpOthers({ specs, isRun }: SubmitJobs): boolean {
+  return isRun === true || specs.some(({ limitKey, uniqueKey }) => limitKey !== undefined || uniqueKey !== undefined);
+}
