@@ -23,6 +23,7 @@ import { SIGNAL_MUTANTS } from './catalogue/signals.mjs';
 import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
 import { SNAPSHOT_MUTANTS } from './catalogue/snapshots.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
+import { STORED_PACK_MUTANTS } from './catalogue/stored-packs.mjs';
 import { UNIQUE_JOB_MUTANTS } from './catalogue/unique-jobs.mjs';
 
 const number = ({ pitfall }) => Number(pitfall.slice(1));
@@ -48,6 +49,7 @@ export const MUTANTS = Object.freeze([
     ...SIGNAL_MUTANTS,
     ...SNOOZE_MUTANTS,
     ...WORKFLOW_MUTANTS,
+    ...STORED_PACK_MUTANTS,
     ...UNIQUE_JOB_MUTANTS,
     ...WORKER_HOLD_MUTANTS,
     ...PREFETCH_MUTANTS,

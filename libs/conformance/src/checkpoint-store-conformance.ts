@@ -131,12 +131,22 @@ function writeTests(store: () => CheckpointStore, reopen: () => Promise<Checkpoi
 
   test('a checkpoint never goes back, and keys have 1 to 511 bytes', async () => {
     await store().write(batch(5, { ['k'.repeat(511)]: 'longest' }));
-    expect(() => store().write(batch(5, {}))).toThrow('never goes back');
+    expect(() => store().write(batch(4, {}))).toThrow('never goes back');
     for (const key of ['', 'k'.repeat(512)]) {
       expect(() => store().write(batch(6, { [key]: 'x' }))).toThrow(expect.objectContaining({ code: 'keyTooLong' }));
     }
     await store().write(batch(6, {}));
     expect(store().state).toMatchObject({ slot: 6, records: 1 });
+  });
+
+  test('a batch of the same slot rewrites records', async () => {
+    await store().write(batch(5, { a: 'old form', b: 'kept' }));
+    await store().write(batch(5, { a: 'new form' }));
+    expect(store().state).toMatchObject({ slot: 5, records: 2 });
+    expect(await contentOf(store().records())).toEqual([
+      ['a', 'new form'],
+      ['b', 'kept'],
+    ]);
   });
 
   test('a record of several megabytes comes back as it was', async () => {

@@ -1,9 +1,21 @@
-import type { CommandEnvelope, JobsOptions } from '@synod/jobs';
-import { createJobsStateMachine, ReleasedCheckpoint, restoreJobsStateMachine } from '@synod/jobs';
+import type { Command, CommandEnvelope, HandlerTask, JobsOptions, JobSpec } from '@synod/jobs';
+import {
+  createJobsStateMachine,
+  MAX_FEATURE_LEVEL,
+  ReleasedCheckpoint,
+  restoreJobsStateMachine,
+  SECRET_COLUMN,
+} from '@synod/jobs';
 import { contractError } from './contracts.spec-support.js';
 import { GOLDEN_COMMANDS, GOLDEN_CHECKPOINT } from './golden.spec-support.js';
 import { GOLDEN_LEVEL_2_COMMANDS, GOLDEN_LEVEL_2_CHECKPOINT, numbered } from './golden-level-2.spec-support.js';
-import { decodeStateRecord, encodeStateChange, encodeStateRecord, isReleasedCheckpointRecord } from './index.js';
+import {
+  decodeStateRecord,
+  encodeStateChange,
+  encodeStateRecord,
+  isReleasedCheckpointRecord,
+  recordHasSecrets,
+} from './index.js';
 
 const OPTIONS: Partial<JobsOptions> = { generation: 1 };
 const ALL = { states: [], queue: '' };
@@ -26,6 +38,24 @@ function goldenMachine() {
   const assignment = { jobId: job?.jobId ?? '', jobRevision: job?.revision ?? 0, workerId: 'w1', workerIncarnation: 2 };
   const assign = { ...(kept[0] as (typeof kept)[number]).envelope, origin: { ...origin, sequence: 50 } };
   machine.apply(kept.length + 1, [{ ...assign, body: { type: 'assignJobs', assignments: [assignment] } }]);
+  return machine;
+}
+
+/** Builds a state machine of the newest feature level, with one packed job. */
+function machineWithPack(task: Partial<HandlerTask>) {
+  const machine = createJobsStateMachine(OPTIONS);
+  const { envelope } = GOLDEN_COMMANDS[0] as (typeof GOLDEN_COMMANDS)[number];
+  const [golden] = goldenMachine().listJobs(ALL, undefined, 1);
+  const spec = { ...golden?.spec, task: { kind: 'handler', handler: 'mail', payload: '', ...task } } as JobSpec;
+  const bodies: Command[] = [
+    { type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL },
+    { type: 'submitJobs', specs: [spec], idempotencyKey: '' },
+  ];
+  for (const [at, body] of bodies.entries()) {
+    const origin = { nodeId: 'c1', incarnation: 1, sequence: at + 1, acknowledgedBelow: 1 };
+    machine.apply(at + 1, [{ ...envelope, origin, body }]);
+  }
+  machine.prepareChanges(Infinity);
   return machine;
 }
 
@@ -61,6 +91,21 @@ describe('a checkpoint record', () => {
       expect(restored.listJobs(ALL, undefined, 10)).toEqual(machine.listJobs(ALL, undefined, 10));
       expect(restored.stateHash()).toBe(machine.stateHash());
     }
+  });
+
+  it('with packed jobs has a format of its own, and restores the state to its hash', () => {
+    const machine = machineWithPack({ payload: 'AP8A' });
+    const encoded = Array.from(machine.records(), encodeStateRecord);
+    expect(encoded.filter(({ bytes }) => bytes[0] === 3).map(({ key }) => key)).toEqual(['j/00000000001']);
+    const records = encoded.map(decodeStateRecord);
+    restoreJobsStateMachine(OPTIONS, machine.appliedSlot, records, machine.stateHash()).checkInvariants();
+  });
+
+  it('has secrets if a packed job has one, and not if its payload only looks like the mark of one', () => {
+    const hasSecrets = (task: Partial<HandlerTask>) =>
+      Array.from(machineWithPack(task).records(), encodeStateRecord).some(recordHasSecrets);
+    expect(hasSecrets({ payload: 'AP8A', secretPayload: true })).toBe(true);
+    expect(hasSecrets({ payload: Buffer.from(SECRET_COLUMN).toString('base64') })).toBe(false);
   });
 
   it('is read from the middle of a larger buffer', () => {

@@ -51,6 +51,7 @@ export {
   encodeStateChange,
   encodeStateRecord,
   isReleasedCheckpointRecord,
+  recordHasSecrets,
 } from './checkpoint-codec.js';
 export type { EncodedChange, EncodedRecord } from './checkpoint-codec.js';
 export {

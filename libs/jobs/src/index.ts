@@ -194,6 +194,7 @@ export type { Contender, HoldInForce, WorkerHoldsView } from './features/worker-
 export type { DeleteWorkdays, SetWorkdays, WorkdaySet, WorkdaysSpec } from './model/records/workdays.js';
 export { ReleasedCheckpoint } from './checkpoints/version-0.1/checkpoint.js';
 export { areDifferentStates } from './model/rows/state-hash.js';
+export { isStoredPack, jsonOfStoredPack } from './model/storage/stored-pack.js';
 export { StateCheck } from './checkpoints/state-check.js';
 export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine/state-machine.js';
 export type { CheckedJobsStateMachine, JobsRestore } from './state-machine/state-machine.js';

@@ -105,10 +105,10 @@ export interface CheckpointStore {
    */
   records(): AsyncIterable<readonly CheckpointRecord[]>;
   /**
-   * Writes a batch of changes to the checkpoint, and resolves once it is on disk. Each batch must have a higher slot
-   * than the previous batch, and batches reach the disk in that order. A failed flush ends the process. The caller may
-   * reuse its buffers once the call returns. If there is no checkpoint yet, the batch becomes the complete content of a
-   * new one.
+   * Writes a batch of changes to the checkpoint, and resolves once it is on disk. No batch may have a lower slot
+   * than the previous batch, and batches reach the disk in order. A batch of the same slot stores the same state in
+   * another form. A failed flush ends the process. The caller may reuse its buffers once the call returns. If there is
+   * no checkpoint yet, the batch becomes the complete content of a new one.
    */
   write(batch: CheckpointBatch): Promise<void>;
   /**

@@ -33,8 +33,13 @@ export function encodeKeyedRecord(keyBytes: Buffer, value: Uint8Array): Buffer {
 
 /** Returns a copy of the value, or undefined if the record is damaged or belongs to another key. */
 export function decodeKeyedRecord(keyBytes: Buffer, record: Buffer): Uint8Array | undefined {
+  return viewKeyedRecord(keyBytes, record)?.slice();
+}
+
+/** Like {@link decodeKeyedRecord}, but the result shares the memory of `record`. */
+export function viewKeyedRecord(keyBytes: Buffer, record: Buffer): Uint8Array | undefined {
   if (record.length < KEYED_HEAD_BYTES || unseal(record)?.readUInt8(0) !== VERSION) return undefined;
   const valueAt = KEYED_HEAD_BYTES + record.readUInt16BE(5);
   if (valueAt > record.length || !record.subarray(KEYED_HEAD_BYTES, valueAt).equals(keyBytes)) return undefined;
-  return new Uint8Array(record.subarray(valueAt));
+  return new Uint8Array(record.buffer, record.byteOffset + valueAt, record.length - valueAt);
 }

@@ -2,7 +2,7 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { decodeCheckpointManifest } from './checkpoint-manifest.js';
 import type { CheckpointManifest } from './checkpoint-manifest.js';
 import type { CheckpointReading, CheckpointRecord, CheckpointState } from './checkpoint-store.js';
-import { decodeKeyedRecord } from './keyed-record.js';
+import { viewKeyedRecord } from './keyed-record.js';
 import { CHECKPOINT_MANIFEST_KEY, treeOf } from './lmdb-checkpoint-open.js';
 import type { CheckpointEnvironment } from './lmdb-checkpoint-open.js';
 import type { EnvironmentReading, TreeRecord } from './lmdb-environment.js';
@@ -104,7 +104,7 @@ export class LmdbCheckpointReading implements CheckpointReading {
   }
 
   #decode({ key, value }: TreeRecord): CheckpointRecord {
-    const bytes = decodeKeyedRecord(key, value);
+    const bytes = viewKeyedRecord(key, value);
     if (bytes === undefined) throw imageDamaged(this.path, `the record ${key.toString('utf8').slice(0, 64)}`);
     return { key: key.toString(), bytes };
   }

@@ -229,7 +229,7 @@ class LmdbCheckpointStore implements CheckpointStore {
   write(batch: CheckpointBatch): Promise<void> {
     if (this.#isClosed) return Promise.reject(storeClosed());
     assert(!this.#isReplacing, 'no image is written while another takes its place');
-    assert(batch.slot > this.#lastSlot, 'an image never goes back', () => String(batch.slot));
+    assert(batch.slot >= this.#lastSlot, 'an image never goes back', () => String(batch.slot));
     // A full write queue is a bug in the caller, so fail with an assertion. Rejecting only this batch would be unsafe.
     // A later batch could still be written, and the checkpoint would then lack this batch's changes.
     assert(this.#commits.queued < MAX_QUEUED_BATCHES, 'the host waits for batches before it writes more');

@@ -124,7 +124,7 @@ export class MemoryCheckpointStore implements CheckpointStore {
   write(batch: CheckpointBatch): Promise<void> {
     if (this.#status !== 'open') return Promise.reject(storeClosed());
     assert(!this.#isReplacing, 'no image is written while another takes its place');
-    assert(batch.slot > this.#lastSlot, 'an image never goes back', () => String(batch.slot));
+    assert(batch.slot >= this.#lastSlot, 'an image never goes back', () => String(batch.slot));
     for (const { key } of batch.changes) checkKey(key);
     this.#lastSlot = batch.slot;
     const changes = batch.changes.map(({ key, bytes }) => ({ key, bytes: bytes?.slice() }));

@@ -16,13 +16,7 @@ export const UNIQUE_JOB_MUTANTS = [
     id: 'p22-key-forgotten-on-restore',
     title: 'unique keys are not indexed when a checkpoint is loaded',
     quietBecause: 'no duplicate arrives after a restart',
-    edits: [
-      edit(
-        jobs('model/tables/jobs/job-table.ts'),
-        'this.unique.update(job);\n    this.index.add(job);',
-        'this.index.add(job);',
-      ),
-    ],
+    edits: [edit(jobs('model/tables/jobs/job-table.ts'), 'this.unique.restore(job);', '')],
     ...IN_STATE,
   }),
   mutant({

@@ -1,5 +1,5 @@
 import fc from 'fast-check';
-import { checkpointOf, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
+import { asRows, checkpointOf, recordsOf, viewOf } from '../testing/checkpoint-replicas.spec-support.js';
 import { CommandGenerator, TIGHT_OPTIONS } from '../testing/random-log.spec-support.js';
 import type { StateRecord } from '../model/rows/state-record.js';
 import type { AttemptRecord, ExecTask } from '../model/records/job.js';
@@ -89,7 +89,8 @@ const driver = richState();
 const { machine } = driver;
 const slot = machine.appliedSlot;
 const stateHash = machine.stateHash();
-const checkpoint = checkpointOf(machine.records());
+// `stored-packs.spec.ts` damages the other form of pages.
+const checkpoint = checkpointOf(asRows(machine.records()));
 const records = () => recordsOf(checkpoint);
 
 /** The code of the error that restoring from these records ends with; undefined when it succeeds. */
@@ -211,7 +212,7 @@ describe('a damaged checkpoint', () => {
     younger.complete('w1');
     younger.start('w1', younger.attemptOf(younger.machine.activeAttempts('w1').at(-1)?.jobId as string));
     const hash = younger.machine.stateHash();
-    const mixed = checkpointOf(younger.machine.records());
+    const mixed = checkpointOf(asRows(younger.machine.records()));
     let differences = 0;
     for (const [key, text] of checkpoint) {
       if (mixed.get(key) === text) continue;

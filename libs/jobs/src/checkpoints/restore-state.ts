@@ -1,25 +1,23 @@
 import { assert } from '@synod/base';
 import { scheduleCharge } from '../model/tables/backlog/memory-charges.js';
-import { FINAL_JOB_STATES } from '../model/records/job.js';
 import { parseJobId } from '../model/records/job-id.js';
 import { JobsError, levelUnsupported } from '../record-declarations/jobs-error.js';
 import { sweepKey } from '../model/records/sweep.js';
 import { KeyBucket } from '../model/tables/queues/key-rates.js';
 import type { StateRecord } from '../model/rows/state-record.js';
-import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
 import type { JobsOptions } from '../model/records/options.js';
-import { hasChildren } from '../model/tables/jobs/parents.js';
 import { MAX_KEPT_DECISIONS } from '../model/records/schedule.js';
 import { damaged, readOne } from '../record-declarations/shape.js';
 import { areDifferentStates } from '../model/rows/state-hash.js';
 import type { AttemptEntry } from '../model/storage/attempt-entry.js';
 import { COUNTERS_KEY, parseCheckpointKey } from '../model/rows/checkpoint-keys.js';
-import { isPackable } from '../model/storage/job-entry.js';
-import type { JobEntry, JobRow } from '../model/storage/job-entry.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
 import { JobsState, stateCounters } from '../model/jobs-state.js';
 import type { StateCounters } from '../model/jobs-state.js';
 import type { WorkerEntry, WorkerRow } from '../model/tables/workers/worker-entry.js';
-import { waitProperties } from '../model/records/wait-reasons.js';
+import { check, requireRestored } from './checks.js';
+import { JobsOfCheckpoint } from './restore-jobs.js';
+import type { RestoreChecks } from './restore-jobs.js';
 
 /**
  * Rebuilds the state from checkpoint records, which may arrive in any order. Once all have arrived, `finish` links the
@@ -28,9 +26,7 @@ import { waitProperties } from '../model/records/wait-reasons.js';
 export class StateRestore {
   private readonly state: JobsState;
   private counters: StateCounters | undefined = undefined;
-  private readonly active: JobEntry[] = [];
-  private readonly finished: JobEntry[] = [];
-  private readonly liveChildren: JobEntry[] = [];
+  private readonly jobs: JobsOfCheckpoint;
   private readonly offline: WorkerEntry[] = [];
   private readonly keyBuckets: KeyBucket[] = [];
   private readonly orders: number[] = [];
@@ -40,8 +36,10 @@ export class StateRestore {
   constructor(
     private readonly options: JobsOptions,
     private readonly slot: number,
+    checks: RestoreChecks,
   ) {
     this.state = new JobsState(options);
+    this.jobs = new JobsOfCheckpoint(this.state, checks);
   }
 
   add({ key, value }: StateRecord): void {
@@ -76,7 +74,7 @@ export class StateRestore {
     if (counters === undefined) throw checkpointDamaged(COUNTERS_KEY, 'is missing');
     state.restoreCounters(counters);
     this.finishOrders(counters.orderCounter);
-    yield;
+    yield* state.jobs.finishRestore();
     this.finishActive(counters.tokenCounter);
     yield* this.finishQueues();
     state.applied.finishRestore();
@@ -110,7 +108,7 @@ export class StateRestore {
     const isNew = ((): boolean => {
       switch (letter) {
         case 'j':
-          return this.restoreJobs(number, value);
+          return this.jobs.restorePage(number, value);
         case 'k':
           return rows.keys.restore(number, value, (row) => {
             this.orders.push(row.order);
@@ -196,44 +194,6 @@ export class StateRestore {
     check(isNew, 'is no page, or there twice');
   }
 
-  private restoreJobs(number: number, value: unknown): boolean {
-    const jobs = this.state.jobRows.restore(number, value, (row) => this.restoreJob(row));
-    return jobs !== undefined && jobs.every((job) => this.state.jobs.restore(job));
-  }
-
-  /**
-   * Restores one job from a checkpoint. First checks that the job's state is consistent with its other fields, because
-   * the job table relies on that.
-   */
-  private restoreJob(row: JobRow): JobEntry {
-    const { state, attempts, waitReason, waitsUntilMs = 0, finishedOrder = 0, firing } = row;
-    check(attempts.length <= MAX_KEPT_ATTEMPTS, 'has too many attempts');
-    check(
-      attempts.slice(0, -1).every(({ end }) => end !== undefined),
-      'has an active attempt before the last',
-    );
-    for (const attempt of attempts)
-      check(attempt.end === undefined || attempt.end.outcome === attempt.state, 'has an attempt with two ends');
-    const isActive = attempts.length > 0 && attempts.at(-1)?.end === undefined;
-    const isWithWorker = row.parts === undefined && (state === 'assigned' || state === 'running');
-    check(isActive === isWithWorker, 'has a state that its attempts deny');
-    check((waitReason !== undefined) === (state === 'waiting'), 'has a state that its wait denies');
-    check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
-    const { endTime } = waitProperties(waitReason);
-    check(endTime === 'optional' || endTime === (waitsUntilMs > 0 ? 'always' : 'never'), 'has a wait without its end');
-    check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');
-    const { jobs, specs } = this.state;
-    // A job that is about to be packed gains nothing from sharing its spec.
-    const job = requireRestored(jobs.entryOf(row, isPackable(row) ? specs.classify(row.spec) : specs.share(row.spec)));
-    if (finishedOrder > 0) this.finished.push(job);
-    else if (isActive) this.active.push(job);
-    if (finishedOrder === 0 && row.part !== undefined) this.liveChildren.push(job);
-    if (finishedOrder === 0 && row.part === undefined) this.state.bundles.retain(row.spec);
-    if (finishedOrder === 0) this.state.backlog.add(job);
-    if (state === 'running' && hasChildren(job)) this.state.parents.running.set(job.jobId, job);
-    return job;
-  }
-
   private restoreWorker(row: WorkerRow): WorkerEntry {
     check((row.offlineOrder === 0) === (row.state === 'online'), 'has a state that its order denies');
     const worker = requireRestored(this.state.workers.restore(row));
@@ -247,7 +207,8 @@ export class StateRestore {
    * keys, and `lastOrder` is that counter's latest value. Throws if a number appears twice or exceeds `lastOrder`.
    */
   private finishOrders(lastOrder: number): void {
-    const { state, finished, offline } = this;
+    const { state, offline } = this;
+    const { finished } = this.jobs;
     finished.sort((left, right) => left.finishedOrder - right.finishedOrder);
     offline.sort((left, right) => left.offlineOrder - right.offlineOrder);
     const places = [
@@ -265,9 +226,9 @@ export class StateRestore {
   /** Attaches active attempts to their workers in fencing token order, which is the order of assignment. */
   private finishActive(lastToken: number): void {
     const { state } = this;
-    this.active.sort((left, right) => tokenOf(left) - tokenOf(right));
+    const active = this.jobs.active.sort((left, right) => tokenOf(left) - tokenOf(right));
     let previous = 0;
-    for (const job of this.active) {
+    for (const job of active) {
       const { workerId, workerIncarnation, fencingToken } = job.activeAttempt as AttemptEntry;
       const worker = state.workers.get(workerId);
       const isMinted = fencingToken.counter > previous && fencingToken.counter <= lastToken;
@@ -280,7 +241,7 @@ export class StateRestore {
   }
 
   private *finishChildren(): Generator<void> {
-    for (const [at, job] of this.liveChildren.entries()) {
+    for (const [at, job] of this.jobs.liveChildren.entries()) {
       if (at % this.options.maxJobsPerSlice === 0) yield;
       const { parent = '', index = 0 } = job.part ?? {};
       const live = this.state.parents.running.get(parent)?.parts.live;
@@ -315,15 +276,6 @@ export class StateRestore {
       entry.unindexed = leftToSweep;
     }
   }
-}
-
-function check(condition: boolean, problem: string): void {
-  if (!condition) throw damaged(problem);
-}
-
-function requireRestored<Entry>(entry: Entry | undefined): Entry {
-  if (entry === undefined) throw damaged('has a row that is there twice, or of another group');
-  return entry;
 }
 
 /** Turns `recordDamaged` into `imageDamaged` with the record's key. Other errors are returned unchanged. */

@@ -1,4 +1,6 @@
 import { JOB_ROWS } from '../model/storage/job-entry.js';
+import { checkStoredHashes, isStoredPack, readStoredPack, rowsOfPack } from '../model/storage/stored-pack.js';
+import type { LoadedPack } from '../model/storage/stored-pack.js';
 import { damaged, readOne } from '../record-declarations/shape.js';
 import { HashSum } from '../model/rows/hash-sum.js';
 import { JobsState, stateCounters } from '../model/jobs-state.js';
@@ -8,6 +10,7 @@ import { areDifferentStates } from '../model/rows/state-hash.js';
 import { COUNTERS_KEY, parseCheckpointKey } from '../model/rows/checkpoint-keys.js';
 import { readPage } from '../model/rows/page-records.js';
 import { asCheckpointDamage, checkpointDamaged } from './restore-state.js';
+import type { RestoreChecks } from './restore-jobs.js';
 import type { RowKind } from '../model/rows/rows.js';
 import type { StateRecord } from '../model/rows/state-record.js';
 
@@ -24,7 +27,10 @@ export class StateCheck {
   private counters: StateCounters | undefined = undefined;
 
   /** `slot` is the last log slot that the checkpoint includes. */
-  constructor(private readonly slot: number) {}
+  constructor(
+    private readonly slot: number,
+    private readonly checks: RestoreChecks = { rehashesAllJobs: true },
+  ) {}
 
   add({ key, value }: StateRecord): void {
     try {
@@ -48,9 +54,18 @@ export class StateCheck {
   private addPage(key: string, value: unknown): void {
     const kind = this.kinds.get(parseCheckpointKey(key)?.letter ?? '');
     if (kind === undefined) throw damaged('has a key of an unknown kind');
+    if (kind === JOB_ROWS && isStoredPack(value)) return this.addPack(readStoredPack(value));
     const rows = readPage(kind, value);
     if (rows === undefined) throw damaged('is no page');
     for (const row of rows) this.hash.mixValue(kind, row);
+  }
+
+  private addPack(stored: LoadedPack): void {
+    const { hasCurrentHashes, hashes, otherRows } = stored;
+    for (const row of hasCurrentHashes ? otherRows : rowsOfPack(stored)) this.hash.mixValue(JOB_ROWS, row);
+    if (!hasCurrentHashes) return;
+    if (this.checks.rehashesAllJobs) checkStoredHashes(stored);
+    for (let at = 0; at < hashes.length; at += 2) this.hash.mixHash(hashes[at] as number, hashes[at + 1] as number);
   }
 }
 

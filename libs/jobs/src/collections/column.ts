@@ -25,4 +25,14 @@ export class Column {
     const chunk = this.chunks[chunkAt];
     if (chunk !== undefined) chunk[at & OFFSET_MASK] = value;
   }
+
+  /** Copies the first `length` values. */
+  toInt32Array(length: number): Int32Array {
+    const values = new Int32Array(length);
+    for (let start = 0; start < length; start += CHUNK_LENGTH) {
+      const chunk = this.chunks[start >>> CHUNK_BITS];
+      if (chunk !== undefined) values.set(chunk.subarray(0, length - start), start);
+    }
+    return values;
+  }
 }

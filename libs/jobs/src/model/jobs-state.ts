@@ -2,6 +2,7 @@ import {
   FIRST_FEATURE_LEVEL,
   REVISIONS_RISE_LEVEL,
   SETTLED_JOBS_LEAVE_LEVEL,
+  STORED_PACKS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from './records/feature-levels.js';
 import type { StateChange, StateRecord } from './rows/state-record.js';
@@ -305,6 +306,7 @@ export class JobsState {
   raiseLevel(level: number): void {
     this.featureLevel = Math.max(this.featureLevel, level);
     if (this.featureLevel >= SETTLED_JOBS_LEAVE_LEVEL) this.jobs.letSettledLeave();
+    if (this.featureLevel >= STORED_PACKS_LEVEL) this.jobRows.beginStoringPacks();
     this.jobs.leftHasChildren = this.featureLevel < WORKFLOW_CORRECTIONS_LEVEL;
   }
 

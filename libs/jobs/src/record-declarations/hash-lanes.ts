@@ -44,7 +44,7 @@ export class HashLanes {
     this.textUnits += length;
     this.word(length);
     const even = length & ~1;
-    // Payloads make this the hottest loop of a restart, and local variables stay in registers.
+    // Payloads make this the hottest loop of a checkpoint, and local variables stay in registers.
     let { a, b } = this;
     for (let at = 0; at < even; at += 2) {
       const pair = value.charCodeAt(at) | (value.charCodeAt(at + 1) << 16);
@@ -54,6 +54,23 @@ export class HashLanes {
     this.a = a;
     this.b = b;
     return even === length ? this : this.word(value.charCodeAt(even));
+  }
+
+  bytes(value: Uint8Array): this {
+    const { length } = value;
+    this.word(length);
+    const view = new DataView(value.buffer, value.byteOffset, length);
+    const whole = length - (length % 4);
+    let { a, b } = this;
+    for (let at = 0; at < whole; at += 4) {
+      const word = view.getInt32(at, true);
+      a = mixIntoA(a, word);
+      b = mixIntoB(b, word);
+    }
+    this.a = a;
+    this.b = b;
+    for (let at = whole; at < length; at += 1) this.word(view.getUint8(at));
+    return this;
   }
 
   texts(values: readonly string[]): this {

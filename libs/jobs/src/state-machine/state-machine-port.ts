@@ -240,6 +240,10 @@ export interface JobsStateMachine extends JobsView {
    * changes takes at most one pointer per record.
    */
   takeChanges(): readonly StateChange[];
+  /** Whether the checkpoint may have records in an older form, which takes longer to load. */
+  readonly hasOutdatedRecords: boolean;
+  /** Adds a bounded number of the outdated records to the next changes. The state itself doesn't change. */
+  rewriteOutdatedRecords(): void;
   /**
    * Yields all records of the state in key order, which together form a full checkpoint. The iterator is valid only
    * until the next log entry is applied.

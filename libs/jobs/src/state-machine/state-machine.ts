@@ -16,6 +16,7 @@ import type { CommandRefusal, CommandReply, StoredReply } from '../model/command
 import { COMMAND_VERSION, isCommandType } from '../model/commands/commands.js';
 import type { EntryContext } from '../model/entry-context.js';
 import type { StateChange, StateRecord } from '../model/rows/state-record.js';
+import type { RestoreChecks } from '../checkpoints/restore-jobs.js';
 import { StateRestore } from '../checkpoints/restore-state.js';
 import { checkInvariants } from './invariants.js';
 import { parseJobId } from '../model/records/job-id.js';
@@ -92,9 +93,13 @@ export interface JobsRestore {
  * the state machine that wrote the checkpoint. If a newer version of Synod wrote the checkpoint, the result's `add`
  * method throws `featureLevelUnsupported`.
  */
-export function beginJobsRestore(options: Partial<JobsOptions>, slot: number): JobsRestore {
+export function beginJobsRestore(
+  options: Partial<JobsOptions>,
+  slot: number,
+  checks: RestoreChecks = { rehashesAllJobs: false },
+): JobsRestore {
   const resolved = resolveJobsOptions(options);
-  const restore = new StateRestore(resolved, slot);
+  const restore = new StateRestore(resolved, slot, checks);
   return {
     add(records) {
       for (const record of records) restore.add(record);
@@ -193,6 +198,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.changedBytes;
   }
 
+  get hasOutdatedRecords(): boolean {
+    return this.state.jobRows.hasOutdatedPages;
+  }
+
   get onlineWorkers(): number {
     return this.state.workers.online;
   }
@@ -265,6 +274,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   takeChanges(): readonly StateChange[] {
     return this.state.takeChanges();
+  }
+
+  rewriteOutdatedRecords(): void {
+    this.state.jobRows.rewriteOutdatedPages();
   }
 
   records(): IterableIterator<StateRecord> {

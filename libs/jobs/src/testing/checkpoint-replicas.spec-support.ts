@@ -6,13 +6,41 @@ import type { JobsOptions } from '../model/records/options.js';
 import type { AppliedEntry } from '../state-machine/state-machine-port.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
 import { restoreJobsStateMachine } from '../state-machine/state-machine.js';
+import { readPage, writePage } from '../model/rows/page-records.js';
+import { JOB_ROWS } from '../model/storage/job-entry.js';
+import { isStoredPack, readStoredPack, rowsOfPack } from '../model/storage/stored-pack.js';
 import { compareText } from '../collections/compare.js';
 
 /** A checkpoint as a store keeps it: encoded values by key. */
 export type Checkpoint = ReadonlyMap<string, string>;
 
+/** Starts the text of a stored pack, which continues with one character for each byte. */
+const PACK_MARK = '#';
+
 export function encoded(value: unknown): string {
-  return JSON.stringify(value);
+  return isStoredPack(value) ? PACK_MARK + Buffer.from(value).toString('latin1') : JSON.stringify(value);
+}
+
+function decoded(text: string): unknown {
+  return text.startsWith(PACK_MARK) ? Buffer.from(text.slice(1), 'latin1') : JSON.parse(text);
+}
+
+/** Converts stored packs to pages of rows, as feature level 12 writes them. All values are then plain data. */
+export function asRows(records: Iterable<StateRecord>): StateRecord[] {
+  return Array.from(records, ({ key, value }) => ({
+    key,
+    value: isStoredPack(value) ? writePage(JOB_ROWS, rowsOfPack(readStoredPack(value))) : value,
+  }));
+}
+
+function textOfChanges(changes: readonly StateChange[]): string {
+  return changes.map(({ key, value }) => `${key} ${encoded(value)}`).join('\n');
+}
+
+/** Serializes the jobs of a page in the same way, whichever of them are packed. */
+function textOfJobs(value: unknown): string {
+  const rows = isStoredPack(value) ? rowsOfPack(readStoredPack(value)) : readPage(JOB_ROWS, value);
+  return textOf(rows?.toSorted((left, right) => compareText(left.jobId, right.jobId)));
 }
 
 export function checkpointOf(records: Iterable<StateRecord>): Map<string, string> {
@@ -22,7 +50,7 @@ export function checkpointOf(records: Iterable<StateRecord>): Map<string, string
 export function recordsOf(checkpoint: Checkpoint): StateRecord[] {
   return [...checkpoint]
     .sort(([left], [right]) => compareText(left, right))
-    .map(([key, text]) => ({ key, value: JSON.parse(text) as unknown }));
+    .map(([key, text]) => ({ key, value: decoded(text) }));
 }
 
 /** A replica's state machine, together with a checkpoint that is built up from the machine's incremental changes. */
@@ -36,7 +64,7 @@ export class CheckpointedReplica {
    */
   readonly seen = new Map<string, number>();
   private lastTaken: readonly StateChange[] = [];
-  private lastTakenText = '[]';
+  private lastTakenText = '';
 
   constructor(
     readonly machine: CheckedJobsStateMachine,
@@ -52,7 +80,7 @@ export class CheckpointedReplica {
     const { machine } = this;
     // Check that the checkpoint changes returned by the previous flush are still the same. Commands applied since then
     // must not have modified them.
-    expect(encoded(this.lastTaken)).toBe(this.lastTakenText);
+    expect(textOfChanges(this.lastTaken)).toBe(this.lastTakenText);
     const atMost = machine.changedCount;
     const changes = machine.takeChanges();
     expect(changes.length).toBeLessThanOrEqual(atMost);
@@ -60,7 +88,7 @@ export class CheckpointedReplica {
     expect(machine.takeChanges().length).toBe(0);
     expect(new Set(changes.map(({ key }) => key)).size).toBe(changes.length);
     this.lastTaken = changes;
-    this.lastTakenText = encoded(changes);
+    this.lastTakenText = textOfChanges(changes);
     for (const { key, value } of changes) {
       if (value !== undefined) this.checkpoint.set(key, encoded(value));
       else if (this.checkpoint.delete(key)) this.count(`gone ${key.slice(0, 1)}`);
@@ -89,10 +117,18 @@ export class CheckpointedReplica {
   private expectCheckpointOfState(): void {
     const records = [...this.machine.records()];
     // Compare as one string, because thousands of separate expectations would dominate the run time.
-    const text = records.map(({ key, value }) => `${key} ${encoded(value)}`).join('\n');
+    const text = records.map((record) => `${record.key} ${this.inStoredForm(record)}`).join('\n');
     const keys = [...this.checkpoint.keys()].sort(compareText);
     expect(text).toBe(keys.map((key) => `${key} ${this.checkpoint.get(key) as string}`).join('\n'));
     for (const { key } of records) this.count(`kept ${key.slice(0, 1)}`);
+  }
+
+  /** Encodes a record. A page whose jobs were only packed or loaded since it was written is given as it is stored. */
+  private inStoredForm({ key, value }: StateRecord): string {
+    const text = encoded(value);
+    const stored = this.checkpoint.get(key) ?? text;
+    if (stored === text || !(isStoredPack(value) || stored.startsWith(PACK_MARK))) return text;
+    return textOfJobs(value) === textOfJobs(decoded(stored)) ? stored : text;
   }
 
   private count(what: string): void {

@@ -1,4 +1,4 @@
-import { decodeJobRecords, encodeJobRecords } from '@synod/contracts';
+import { decodeJobRecords, encodeJobRecords, recordHasSecrets } from '@synod/contracts';
 import { isAuditPage, jobWithoutSecrets, SECRET_COLUMN } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import { stateRecordsOf } from './backup-content.js';
@@ -16,8 +16,8 @@ export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (chunk.kind === 'history')
     return { ...chunk, data: encodeJobRecords(decodeJobRecords(data).map(jobWithoutSecrets)) };
   // Accept the chunk if its only records with secret fields belong to the audit log. Those records hold old versions of
-  // schedules, whose secret values are already masked.
-  if (stateRecordsOf(data).every(({ key, bytes }) => isAuditPage(key) || !hasMarks(bytes))) return chunk;
+  // schedules, whose secret values are already masked. The mark may also have been found in a job's payload.
+  if (stateRecordsOf(data).every((record) => isAuditPage(record.key) || !recordHasSecrets(record))) return chunk;
   throw failedPrecondition(
     'BACKUP_KEY_NEEDED',
     'Jobs, schedules, webhooks or notifications have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',

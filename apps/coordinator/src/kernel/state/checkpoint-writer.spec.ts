@@ -16,6 +16,7 @@ class Harness {
   readonly failures: unknown[] = [];
   readonly changed = new Map<string, number>();
   readonly hashed: number[] = [];
+  readonly outdated: string[] = [];
   appliedSlot = 0;
   history: Promise<void> = Promise.resolve();
   held: { resolve: () => void; reject: (error: Error) => void }[] = [];
@@ -28,7 +29,7 @@ class Harness {
 
   constructor() {
     this.writer = new CheckpointWriter(
-      { maxChanges: 5, maxBytes: 1_000, maxDelayMs: 1_000, encodeSlice: 2, hashSlice: 10 },
+      { maxChanges: 5, maxBytes: 1_000, maxDelayMs: 1_000, rewriteDelayMs: 100, encodeSlice: 2, hashSlice: 10 },
       {
         source: () => ({
           appliedSlot: this.appliedSlot,
@@ -37,6 +38,10 @@ class Harness {
           prepareChanges: (atMost) => {
             this.hashed.push(atMost);
             return this.hashed.reduce((sum, rows) => sum + rows) >= this.changed.size;
+          },
+          hasOutdatedRecords: this.outdated.length > 0,
+          rewriteOutdatedRecords: () => {
+            for (const key of this.outdated.splice(0, 1)) this.changed.set(key, 0);
           },
           stateHash: () => `hash-${String(this.appliedSlot)}`,
           takeChanges: (): readonly StateChange[] => {
@@ -95,6 +100,27 @@ describe('checkpoint writer', () => {
     expect(written).toMatchObject([{ slot: 2, stateHash: 'hash-2' }]);
     expect(keysOf(written[0])?.sort()).toEqual(['a', 'b']);
     expect(flushed).toEqual([2]);
+  });
+
+  it('outdated records are rewritten a few at a time, also when no further entry is applied', async () => {
+    const harness = new Harness();
+    harness.outdated.push('x', 'y', 'z');
+    harness.apply('a');
+    await advance(harness.clock, 900);
+    expect(harness.written.map(keysOf)).toEqual([['a', 'x'], ['y'], ['z']]);
+    expect(harness.flushed).toEqual([1, 1, 1]);
+  });
+
+  it('outdated records are left alone while the disk is full', async () => {
+    const harness = new Harness();
+    harness.outdated.push('x');
+    harness.mayWrite = false;
+    harness.apply('a');
+    await advance(harness.clock, 3_000);
+    expect(harness.outdated).toEqual(['x']);
+    harness.mayWrite = true;
+    await advance(harness.clock, 1_500);
+    expect(harness.written.map(keysOf)).toEqual([['a', 'x']]);
   });
 
   it('a few large jobs are written without the delay', async () => {

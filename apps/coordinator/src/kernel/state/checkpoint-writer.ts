@@ -20,6 +20,8 @@ export interface CheckpointWriterOptions {
    * how much of the log must be replayed after a restart.
    */
   readonly maxDelayMs: number;
+  /** Replaces `maxDelayMs` while the checkpoint has records in an older form, of which each write converts a few. */
+  readonly rewriteDelayMs: number;
   /**
    * How many checkpoint records to encode before pausing for other work. Most records hold up to 32 rows, such as jobs.
    */
@@ -32,6 +34,7 @@ export const DEFAULT_CHECKPOINT_WRITER_OPTIONS: CheckpointWriterOptions = {
   maxChanges: 10_000,
   maxBytes: 8 * 2 ** 20,
   maxDelayMs: 10_000,
+  rewriteDelayMs: 250,
   encodeSlice: 10,
   hashSlice: 250,
 };
@@ -49,6 +52,9 @@ export interface CheckpointSource {
    */
   prepareChanges(rowCount: number): boolean;
   takeChanges(): readonly StateChange[];
+  readonly hasOutdatedRecords: boolean;
+  /** Adds a few of the records that are stored in an older form to the next changes. */
+  rewriteOutdatedRecords(): void;
   stateHash(): string;
 }
 
@@ -230,11 +236,19 @@ export class CheckpointWriter {
   }
 
   private arm(): void {
-    this.cancelDelay ??= this.modules.timers.after(this.options.maxDelayMs, () => {
+    if (this.cancelDelay !== undefined) return;
+    const { maxDelayMs, rewriteDelayMs } = this.options;
+    this.cancelDelay = this.modules.timers.after(this.mayRewrite() ? rewriteDelayMs : maxDelayMs, () => {
       this.cancelDelay = undefined;
       this.due = true;
+      if (this.phase === 'idle' && this.mayRewrite()) this.modules.source().rewriteOutdatedRecords();
       this.startBatch();
     });
+  }
+
+  /** Outdated records wait while checkpoints can't be written, because their new form would pile up in memory. */
+  private mayRewrite(): boolean {
+    return this.modules.source().hasOutdatedRecords && this.setback === undefined;
   }
 
   private disarm(): void {
@@ -253,7 +267,7 @@ export class CheckpointWriter {
       if (this.phase !== 'writing') return;
       this.phase = 'idle';
       // The state may have changed during the write. If so, schedule another checkpoint write.
-      if (this.hasChanges()) this.applied();
+      if (this.hasChanges() || this.mayRewrite()) this.applied();
     });
   }
 

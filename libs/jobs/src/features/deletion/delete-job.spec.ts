@@ -3,6 +3,7 @@ import type { JobId, JobSpec } from '../../model/records/job.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { deletionOf } from '../../testing/generators/deletions.spec-support.js';
 import { anEnd, aScheduleSpec, aSpec, refused, reported } from '../../testing/machine.spec-support.js';
+import { asRows } from '../../testing/checkpoint-replicas.spec-support.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 
 const DELETED = { type: 'jobDeleted' };
@@ -31,7 +32,7 @@ class DeletionDriver extends WorkflowDriver {
   }
 
   stateText(): string {
-    return JSON.stringify([...this.machine.records()]);
+    return JSON.stringify(asRows(this.machine.records()));
   }
 }
 

@@ -43,6 +43,11 @@ export class HashSum {
   /** Like `mix`, for a row's value as a checkpoint stores it. */
   mixValue<Value>(kind: HashedKind<Value>, value: Value): void {
     const { a, b } = this.hashOf(kind, value);
+    this.mixHash(a, b);
+  }
+
+  /** Like `mix`, for a row whose hash is known. */
+  mixHash(a: number, b: number): void {
     this.a = (this.a + a) | 0;
     this.b = (this.b + b) | 0;
   }
@@ -61,8 +66,13 @@ export class HashSum {
     return stateHashOf(lanes.finish());
   }
 
-  private hashOf<Value>({ letter, shape }: HashedKind<Value>, value: Value): HashLanes {
-    shape.mix(this.lanes.begin(letter.charCodeAt(0)), value);
-    return this.lanes.finish();
+  private hashOf<Value>(kind: HashedKind<Value>, value: Value): HashLanes {
+    return hashRow(this.lanes, kind, value);
   }
+}
+
+/** Computes the hash of one row in `lanes`, and returns them. */
+export function hashRow<Value>(lanes: HashLanes, { letter, shape }: HashedKind<Value>, value: Value): HashLanes {
+  shape.mix(lanes.begin(letter.charCodeAt(0)), value);
+  return lanes.finish();
 }

@@ -25,8 +25,11 @@ export function writePage<Value>({ shape }: PageKind<Value>, rows: readonly Valu
 /** The inverse of {@link writePage}. Returns undefined if the value is not a page. */
 export function readPage<Value>({ shape }: PageKind<Value>, value: unknown): readonly Value[] | undefined {
   const [size, columns] = Array.isArray(value) ? (value as readonly unknown[]) : [];
-  if (typeof size !== 'number' || !Number.isInteger(size) || size < 1 || size > MAX_ROWS_PER_PAGE) return undefined;
-  return readAll(shape, columns, size);
+  return isPageSize(size) ? readAll(shape, columns, size) : undefined;
+}
+
+export function isPageSize(size: unknown): size is number {
+  return typeof size === 'number' && Number.isInteger(size) && size >= 1 && size <= MAX_ROWS_PER_PAGE;
 }
 
 /**

@@ -5,7 +5,7 @@ import type { HashLanes } from '../../record-declarations/hash-lanes.js';
  * The version number that prefixes each state hash. Increase it whenever the same state would get a different hash, for
  * example after a change to the field order or the hash function. Hashes written by the first release have no prefix.
  */
-const STATE_HASH_VERSION = 2;
+export const STATE_HASH_VERSION = 2;
 
 export function stateHashOf({ a, b }: HashLanes): string {
   return `${STATE_HASH_VERSION}:${formatLanes(a, b)}`;

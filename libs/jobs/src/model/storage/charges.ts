@@ -39,13 +39,21 @@ const chargesOfSteps = new WeakMap<readonly Step[], number>();
 
 /** Returns all that an unfinished job is charged: its spec, its finished attempts and the results of its children. */
 export function jobCharge(job: JobEntry): number {
-  const { spec, part, parts } = job;
+  const { part, parts } = job;
   const own = attemptsCharge(job) + resultsCharge(parts?.keptUnits ?? 0);
-  if (part === undefined) return own + specCharge(spec);
+  if (part === undefined) return own + ownSpecCharge(job);
   // A workflow has paid for the jobs of its steps in advance.
   if (part.step !== undefined) return own;
   // The tasks of an array mostly share one copy of their texts, so the texts aren't weighted.
-  return own + HEAP_WEIGHT * HEAP_BYTES.arrayTask + textBytes(spec);
+  return own + HEAP_WEIGHT * HEAP_BYTES.arrayTask + textBytes(job.spec);
+}
+
+/** Returns `specCharge(job.spec)`, without decoding the payload of a packed job. */
+function ownSpecCharge(job: JobEntry): number {
+  const { specWithoutPackedPayload: spec, packedPayloadBytes } = job;
+  if (isParent(spec)) return specCharge(job.spec);
+  // A payload is charged by the length of its base64 text, which includes the padding.
+  return specCharge(spec) + 3 * Math.ceil(packedPayloadBytes / 3);
 }
 
 /** Returns the charge of a newly submitted job. It includes the job's steps and its `onFailure` job. */

@@ -145,6 +145,16 @@ export class JobEntry implements Summed {
     return this.decodedSpec;
   }
 
+  /** The job's spec, except for a payload that is still in its pack. Unlike `spec`, this never decodes a payload. */
+  get specWithoutPackedPayload(): JobSpec {
+    return this.decodedSpec;
+  }
+
+  /** The size of the payload that `specWithoutPackedPayload` lacks, or 0. */
+  get packedPayloadBytes(): number {
+    return this.packedPayload === undefined ? 0 : this.packedPayload.end - this.packedPayload.start;
+  }
+
   get spec(): JobSpec {
     if (this.packedPayload !== undefined) this.spec = withPayload(this.decodedSpec, encodeBase64(this.packedPayload));
     return this.decodedSpec;

@@ -1,6 +1,7 @@
 import { integer, orUndefined } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
-import { readAll } from '../../record-declarations/shape.js';
+import { damaged, readAll } from '../../record-declarations/shape.js';
+import { isPageSize } from '../rows/page-records.js';
 import { mintJobId } from '../records/job-id.js';
 import type { Base64 } from '../records/job.js';
 import { JOB_ROWS } from './job-entry.js';
@@ -19,7 +20,7 @@ import { payloadOf, withPayload } from './payloads.js';
 
 /**
  * The waiting jobs of one page, as immutable bytes outside the JavaScript heap: their rows as JSON columns, a zero byte,
- * and then their payloads. A pack exists only in memory, so its layout may change freely.
+ * and then their payloads. Checkpoints store packs as they are, so the layout must not change (ADR 0073).
  */
 export type JobPack = Uint8Array;
 
@@ -75,15 +76,18 @@ export function packJobs(jobs: readonly (JobToPack | undefined)[]): JobPack {
   return pack;
 }
 
-/** Decodes the rows of a pack. The payloads stay in the pack, so their size costs no time. */
+/**
+ * Decodes the rows of a pack. The payloads stay in the pack, so their size costs no time. Throws `recordDamaged` if the
+ * bytes are not a pack.
+ */
 export function unpackJobs(pack: JobPack): PackedJobs {
   const jsonLength = pack.indexOf(0);
-  const json = utf8Decoder.decode(pack.subarray(0, jsonLength));
-  const [size, rowColumns, lengthColumn] = JSON.parse(json) as [number, unknown, unknown];
+  const [size, rowColumns, lengthColumn] = parseList(pack.subarray(0, jsonLength));
+  if (!isPageSize(size)) throw damaged('has a pack without its size');
   const lengths = readAll(integer, lengthColumn, size);
   let offset = jsonLength + 1;
   let payload: ByteRange | undefined;
-  return readAll(packedRows, rowColumns, size).map((row, place) => {
+  const jobs = readAll(packedRows, rowColumns, size).map((row, place) => {
     const length = lengths[place] as number;
     if (length !== SAME_PAYLOAD) {
       payload = length === 0 ? undefined : { buffer: pack, start: offset, end: offset + length };
@@ -91,4 +95,19 @@ export function unpackJobs(pack: JobPack): PackedJobs {
     }
     return row && { slot: row.slot, index: row.index, fields: row.fields, payload };
   });
+  const hasItsPayloads = offset === pack.length && lengths.every((length) => length >= SAME_PAYLOAD);
+  if (!hasItsPayloads) throw damaged('has a pack with other payloads than it lists');
+  return jobs;
+}
+
+/** Parses a JSON array in UTF-8. Throws `recordDamaged` for anything else. */
+export function parseList(json: Uint8Array): readonly unknown[] {
+  let value: unknown;
+  try {
+    value = JSON.parse(utf8Decoder.decode(json));
+  } catch {
+    throw damaged('is not valid JSON');
+  }
+  if (!Array.isArray(value)) throw damaged('has no list of columns');
+  return value;
 }

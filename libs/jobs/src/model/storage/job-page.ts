@@ -19,6 +19,8 @@ export class JobPage {
   isUnsettled = false;
   /** True if the stored checkpoint contains this page. */
   isCheckpointed = false;
+  /** True if the page was restored from a stored pack, and not from rows. */
+  wasStoredAsPack = false;
   /** The page's record for the next checkpoint, if it was made in advance and the page has not changed since. */
   prepared: StateRecord | undefined = undefined;
 
@@ -27,6 +29,10 @@ export class JobPage {
   /** True if the page has no empty place, and no object for a job that could be packed. */
   get isCompact(): boolean {
     return this.jobs.every((job) => typeof job === 'number' || (job !== undefined && !isPackable(job)));
+  }
+
+  get hasPackedJobs(): boolean {
+    return this.jobs.some((job) => typeof job === 'number');
   }
 
   /** The page's jobs that are not packed. */

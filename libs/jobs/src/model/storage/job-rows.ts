@@ -1,20 +1,25 @@
 import { assert } from '@synod/base';
 import { checkpointKey } from '../rows/checkpoint-keys.js';
-import { BYTES_PER_ROW, MAX_PAGE_BYTES, pageRecord, readPage } from '../rows/page-records.js';
+import { BYTES_PER_ROW, MAX_PAGE_BYTES, pageRecord } from '../rows/page-records.js';
 import type { CheckpointedRows } from '../rows/rows.js';
 import type { StateChange, StateRecord } from '../rows/state-record.js';
 import { estimateBytes } from '../../record-declarations/estimate-bytes.js';
 import type { HashSum } from '../rows/hash-sum.js';
 import { JOB_ROWS } from './job-entry.js';
-import type { JobEntry, JobRow } from './job-entry.js';
+import type { JobEntry } from './job-entry.js';
 import { JobPage } from './job-page.js';
 import type { JobStore } from './job-store.js';
+import { writeStoredPack } from './stored-pack.js';
+import type { LoadedPack } from './stored-pack.js';
 
 /** A changed job counts once more for each this many bytes of its spec, so that large jobs are written sooner. */
 const BYTES_PER_CHANGE = 4_096;
 /** These bound the time that one log entry spends on packing. The next checkpoint packs the rest. */
 const MAX_REPACKED_PAGES = 40;
 const MAX_REPACKED_BYTES = 2 * 2 ** 20;
+/** These bound the outdated pages that one checkpoint writes again, well below what makes it count as behind. */
+const MAX_REWRITTEN_PAGES = 250;
+const MAX_REWRITTEN_BYTES = 2 * 2 ** 20;
 
 /**
  * Keeps the state hash and the checkpoint up to date with the jobs, as `RowTable` does for all other rows. A job that
@@ -35,6 +40,9 @@ export class JobRows implements CheckpointedRows {
   /** The pages that `prepare` visits. A page joins when it first changes, so a busy page can't keep `prepare` busy. */
   private toPrepare: JobPage[] = [];
   private nextToPrepare = 0;
+  private storesPacks = false;
+  /** The numbers of the pages that the checkpoint may still hold as rows, although it could hold their packs. */
+  private outdated: number[] = [];
 
   constructor(
     readonly store: JobStore,
@@ -43,6 +51,31 @@ export class JobRows implements CheckpointedRows {
 
   get changedCount(): number {
     return this.changedJobs + this.changedBySize + this.changed.length;
+  }
+
+  get hasOutdatedPages(): boolean {
+    return this.outdated.length > 0;
+  }
+
+  /** Writes pages with packed jobs as stored packs from now on. */
+  beginStoringPacks(): void {
+    if (this.storesPacks) return;
+    this.storesPacks = true;
+    for (const { number, pack, wasStoredAsPack } of this.store.pages.values()) {
+      if (pack !== undefined && !wasStoredAsPack) this.outdated.push(number);
+    }
+  }
+
+  /** Makes the next checkpoint write some of the outdated pages again. */
+  rewriteOutdatedPages(): void {
+    let bytes = 0;
+    for (let pages = 0; pages < MAX_REWRITTEN_PAGES && bytes < MAX_REWRITTEN_BYTES && this.hasOutdatedPages;) {
+      const page = this.store.pages.get(this.outdated.pop() as number);
+      if (page?.pack === undefined) continue;
+      this.changePage(page);
+      pages += 1;
+      bytes += page.pack.length;
+    }
   }
 
   add(job: JobEntry): void {
@@ -72,20 +105,22 @@ export class JobRows implements CheckpointedRows {
   }
 
   /**
-   * Restores one page from a checkpoint, and returns its jobs for the caller to index. Returns undefined for a duplicate
-   * or malformed page.
+   * Restores one page from a checkpoint: the jobs of its stored pack, if it has one, and the jobs that were stored as
+   * rows. Returns the jobs of the pack for the caller to index, or undefined if the page exists already.
    */
-  restore(number: number, value: unknown, createEntry: (row: JobRow) => JobEntry): JobEntry[] | undefined {
-    const jobs = readPage(JOB_ROWS, value)?.map(createEntry);
-    if (jobs === undefined || this.store.pages.has(number)) return undefined;
+  restore(number: number, stored: LoadedPack | undefined, others: readonly JobEntry[]): JobEntry[] | undefined {
+    if (this.store.pages.has(number)) return undefined;
     const page = this.createPage(number);
     page.isCheckpointed = true;
-    for (const job of jobs) {
+    page.wasStoredAsPack = stored !== undefined;
+    const packed = stored === undefined ? [] : this.store.addPack(stored, page);
+    for (const { summedA, summedB } of packed) this.sum.mixHash(summedA, summedB);
+    for (const job of others) {
       this.store.add(job, page);
       this.hash(job);
     }
     this.store.pack(page);
-    return jobs;
+    return packed;
   }
 
   /**
@@ -214,7 +249,15 @@ export class JobRows implements CheckpointedRows {
   }
 
   private recordOf(page: JobPage): StateRecord {
-    return pageRecord(JOB_ROWS, page.number, this.store.captureRows(page));
+    if (!this.storesPacks || !page.hasPackedJobs)
+      return pageRecord(JOB_ROWS, page.number, this.store.captureRows(page));
+    const captured = this.store.capturePack(page);
+    return {
+      key: checkpointKey(this.letter, page.number),
+      get value() {
+        return writeStoredPack(captured());
+      },
+    };
   }
 
   private pageWithRoom(): JobPage {

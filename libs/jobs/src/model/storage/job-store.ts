@@ -11,6 +11,7 @@ import { joinRow, packJobs, splitJob, unpackJobs } from './job-pack.js';
 import type { JobPack, JobToPack, PackedJob } from './job-pack.js';
 import type { JobPage } from './job-page.js';
 import { PackCache } from './pack-cache.js';
+import type { LoadedPack, StoredPack } from './stored-pack.js';
 
 /**
  * Holds every job, either as an object or packed into bytes outside the JavaScript heap (ADR 0037). Which form a job has
@@ -52,18 +53,8 @@ export class JobStore {
     const stored = page.jobs[place];
     if (typeof stored === 'object') return stored;
     assert(stored === handle, 'J16 a job is in its page');
-    const { slot, index, fields, payload } = this.packedAt(page, place);
-    const { spec, principal, source, firing } = fields;
-    const job = JobEntry.of(fields, this.groupId, slot, index, this.specs.classify(spec), {
-      principal,
-      source,
-      firing,
-    });
-    job.handle = handle;
-    job.summedA = this.hashesA.get(handle);
-    job.summedB = this.hashesB.get(handle);
+    const job = this.entryOf(this.packedAt(page, place), handle);
     job.dueMs = job.nextDueMs;
-    job.markPacked(payload);
     return job;
   }
 
@@ -106,6 +97,24 @@ export class JobStore {
   add(job: JobEntry, page: JobPage): void {
     job.handle = this.handles.issue(job);
     this.append(job, page);
+  }
+
+  /**
+   * Makes a pack from a checkpoint the content of an empty page. Returns its jobs for the caller to index. The store
+   * doesn't keep those objects.
+   */
+  addPack({ pack, jobs, hashes }: LoadedPack, page: JobPage): JobEntry[] {
+    const entries = jobs.map((job, place) => {
+      const handle = this.handles.issue(job);
+      this.setPlace(handle, page, place);
+      this.hashesA.set(handle, hashes[2 * place] as number);
+      this.hashesB.set(handle, hashes[2 * place + 1] as number);
+      return this.entryOf(job, handle);
+    });
+    page.pack = pack;
+    page.jobs = entries.map(({ handle }) => handle);
+    page.size = entries.length;
+    return entries;
   }
 
   /** Moves a job that is not packed to the end of another page. */
@@ -160,6 +169,40 @@ export class JobStore {
         .map((job, place) => (typeof job === 'number' ? joinRow(packed[place] as PackedJob, this.groupId) : job))
         .filter((row) => row !== undefined);
     };
+  }
+
+  /** Captures a page with packed jobs as it is now. If the pack has to be built again, calling the result does that. */
+  capturePack(page: JobPage): () => StoredPack {
+    const { groupId } = this;
+    const pack = page.pack as JobPack;
+    const otherRows = page.objects.map((job) => job.toRow());
+    const places: number[] = [];
+    const hashes: number[] = [];
+    page.jobs.forEach((job, place) => {
+      if (typeof job !== 'number') return;
+      places.push(place);
+      hashes.push(this.hashesA.get(job), this.hashesB.get(job));
+    });
+    if (places.length === page.jobs.length) return () => ({ groupId, pack, hashes, otherRows });
+    // The pack may still hold the bytes of jobs that have changed or were deleted, which must not reach the disk.
+    return () => {
+      const jobs = unpackJobs(pack);
+      return { groupId, pack: packJobs(places.map((place) => jobs[place])), hashes, otherRows };
+    };
+  }
+
+  private entryOf({ slot, index, fields, payload }: PackedJob, handle: JobHandle): JobEntry {
+    const { spec, principal, source, firing } = fields;
+    const job = JobEntry.of(fields, this.groupId, slot, index, this.specs.classify(spec), {
+      principal,
+      source,
+      firing,
+    });
+    job.handle = handle;
+    job.summedA = this.hashesA.get(handle);
+    job.summedB = this.hashesB.get(handle);
+    job.markPacked(payload);
+    return job;
   }
 
   private append(job: JobEntry, page: JobPage): void {

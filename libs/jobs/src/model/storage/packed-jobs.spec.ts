@@ -1,5 +1,6 @@
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 import {
+  asRows,
   CheckpointedReplica,
   checkpointOf,
   recordsOf,
@@ -55,7 +56,7 @@ function restored(machine: CheckedJobsStateMachine): CheckedJobsStateMachine {
 }
 
 function pageSizes({ machine }: Driver): number[] {
-  const pages = [...machine.records()].filter(({ key }) => key.startsWith('j/'));
+  const pages = asRows(machine.records()).filter(({ key }) => key.startsWith('j/'));
   return pages.map(({ value }) => (value as [size: number])[0]);
 }
 

@@ -1,6 +1,9 @@
 import type { Base64, JobSpec } from '../records/job.js';
 
-/** Returns the bytes that a job carries: a handler's payload, a command's standard input or a request's body. */
+/**
+ * Returns the bytes that a job carries: a handler's payload, a command's standard input or a request's body. Stored
+ * packs keep these bytes apart from the spec, so the choice of the field must not change.
+ */
 export function payloadOf({ task }: JobSpec): Base64 {
   switch (task.kind) {
     case 'handler':

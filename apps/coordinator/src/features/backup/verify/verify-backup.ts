@@ -21,8 +21,8 @@ export interface BackupSummary {
 }
 
 /**
- * Decodes every record and checks the state hash, by building the state in memory as a restore does. Throws
- * `BackupError` if the backup is damaged.
+ * Decodes every record and checks the state hash, by building the state in memory as a restore does. Unlike a restore,
+ * it also hashes every waiting job again. Throws `BackupError` if the backup is damaged.
  */
 export async function verifyByRestoring(backup: BackupContent, clock: Clock): Promise<BackupSummary> {
   const { clusterId, groupId, madeAtMs, version, slot, stateHash, lostJobRecords = 0 } = backup.header;
@@ -32,7 +32,7 @@ export async function verifyByRestoring(backup: BackupContent, clock: Clock): Pr
   });
   const machine = await restoreState({ slot, stateHash }, records, {
     clock,
-    begin: () => beginJobsRestore({ groupId, maxFeatureLevel: MAX_FEATURE_LEVEL }, slot),
+    begin: () => beginJobsRestore({ groupId, maxFeatureLevel: MAX_FEATURE_LEVEL }, slot, { rehashesAllJobs: true }),
     decode: decodeStateRecord,
   }).catch((error: unknown) => {
     throw asBackupDamage(error);

@@ -38,7 +38,10 @@ export function textSurcharge(spec: JobSpec): number {
   const { task, labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs, onFailure } = spec;
   const payload = payloadOf(spec);
   const ofTask = task.kind === 'workflow' ? stepsSurcharge(task.steps) : extraBytes(task, payload);
-  const own = ofTask + extraBytes([labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs], '');
+  let own = ofTask;
+  for (const value of [labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs]) {
+    own += extraBytes(value, '');
+  }
   return (isParent(spec) ? HEAP_WEIGHT * own : own) + (onFailure === undefined ? 0 : textSurcharge(onFailure));
 }
 
@@ -83,7 +86,8 @@ function extraBytes(value: unknown, base64: string): number {
   if (typeof value === 'string') return value === base64 || !WIDE_CHARACTER.test(value) ? 0 : extraTextBytes(value);
   if (typeof value !== 'object' || value === null) return 0;
   let bytes = 0;
-  for (const element of Object.values(value)) bytes += extraBytes(element, base64);
+  // This runs for every job of a restart, and `Object.values` would take several times as long.
+  for (const name in value) bytes += extraBytes(value[name as keyof typeof value], base64);
   return bytes;
 }
 

@@ -85,10 +85,20 @@ export class JobIndex {
   }
 
   add(job: JobEntry): void {
+    this.addToListsById(job);
+    if (isIndexed(job)) this.uniqueKeys.add(job);
+  }
+
+  /** Like `add`, for a job from a checkpoint. The caller must afterwards call `uniqueKeys.finishRestore`. */
+  restore(job: JobEntry): void {
+    this.addToListsById(job);
+    if (isIndexed(job)) this.uniqueKeys.restore(job);
+  }
+
+  private addToListsById(job: JobEntry): void {
     if (job.part !== undefined) this.children.insert(job.handle);
     if (!isIndexed(job)) return;
     this.queues.add(job.terms.queue, job);
-    this.uniqueKeys.add(job);
     const scheduleId = scheduleIdOf(job);
     if (scheduleId !== undefined) this.schedules.add(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.add(workerId, job);

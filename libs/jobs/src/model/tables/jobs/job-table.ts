@@ -365,17 +365,24 @@ export class JobTable {
 
   /**
    * Indexes a job that was read from a checkpoint. Returns false if the job's id is already in the table.
-   * For a finished job, the caller must afterwards call `restoreFinished` too.
+   * The caller must afterwards call `finishRestore`, and for a finished job `restoreFinished` too.
    */
   restore(job: JobEntry): boolean {
     if (!this.jobs.insert(job.handle)) return false;
     this.count(job, job.state, 1);
     this.queues.of(job).moved(job, undefined, job.state);
-    this.timers.update(job);
+    this.timers.restore(job);
     this.schedules.file(job);
-    this.unique.update(job);
-    this.index.add(job);
+    this.unique.restore(job);
+    this.index.restore(job);
     return true;
+  }
+
+  /** Sorts the restored jobs into the indexes whose order is not that of their ids, pausing after each slice. */
+  *finishRestore(): Generator<void> {
+    yield* this.timers.finishRestore();
+    yield* this.unique.finishRestore();
+    yield* this.index.uniqueKeys.finishRestore();
   }
 
   /**

@@ -4,15 +4,18 @@ import type { JobHandle } from '../../storage/job-handles.js';
 import { JobList } from '../../storage/job-list.js';
 import type { JobStore } from '../../storage/job-store.js';
 import type { JobEntry } from '../../storage/job-entry.js';
+import { UnsortedJobs } from '../../storage/unsorted-jobs.js';
 
 /** The jobs that wait for a time, ordered by that time and then by id. The index is derived from the jobs. */
 export class JobTimers {
   /** Each job's due time, or 0 if it has no timer. */
   private readonly dueTimes = new Column(Float64Array);
   private readonly jobs: JobList;
+  private readonly restored: UnsortedJobs;
 
   constructor(private readonly store: JobStore) {
     this.jobs = new JobList(store.handles, this.dueTimes);
+    this.restored = new UnsortedJobs(this.jobs, this.dueTimes);
   }
 
   get size(): number {
@@ -47,6 +50,18 @@ export class JobTimers {
     job.dueMs = nextDueMs;
     this.dueTimes.set(handle, nextDueMs ?? 0);
     if (nextDueMs !== undefined) this.jobs.insert(handle);
+  }
+
+  /** Sets the timer of a job from a checkpoint. It takes effect in `finishRestore`. */
+  restore(job: JobEntry): void {
+    job.dueMs = job.nextDueMs;
+    if (job.dueMs === undefined) return;
+    this.dueTimes.set(job.handle, job.dueMs);
+    this.restored.add(job.handle);
+  }
+
+  finishRestore(): Generator<void> {
+    return this.restored.insertAll();
   }
 
   /** Returns the time under which the job is indexed, for invariant checks. */

@@ -4,6 +4,7 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import type { JobHandle, JobHandles } from '../../storage/job-handles.js';
 import { JobList } from '../../storage/job-list.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
+import { UnsortedJobs } from '../../storage/unsorted-jobs.js';
 
 const AFTER_ALL_JOBS: JobOrder = { slot: Infinity, index: 0 };
 
@@ -15,9 +16,11 @@ export class JobsByUniqueKey {
   private readonly hashes = new Column(Int32Array);
   private readonly lanes = new HashLanes();
   private readonly jobs: JobList;
+  private readonly restored: UnsortedJobs;
 
   constructor(handles: JobHandles) {
     this.jobs = new JobList(handles, this.hashes);
+    this.restored = new UnsortedJobs(this.jobs, this.hashes);
   }
 
   get size(): number {
@@ -28,6 +31,17 @@ export class JobsByUniqueKey {
     if (terms.uniqueKey === undefined) return;
     this.hashes.set(handle, this.hashOf(terms.uniqueKey));
     this.jobs.insert(handle);
+  }
+
+  /** Like `add`, for a job from a checkpoint. The job is found only after `finishRestore`. */
+  restore({ terms, handle }: JobEntry): void {
+    if (terms.uniqueKey === undefined) return;
+    this.hashes.set(handle, this.hashOf(terms.uniqueKey));
+    this.restored.add(handle);
+  }
+
+  finishRestore(): Generator<void> {
+    return this.restored.insertAll();
   }
 
   /** Removes a job from the index. Call this before the job's key changes. */

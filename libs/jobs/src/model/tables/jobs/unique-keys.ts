@@ -5,6 +5,7 @@ import type { JobSpec } from '../../records/job.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { JobList } from '../../storage/job-list.js';
 import type { JobStore } from '../../storage/job-store.js';
+import { UnsortedJobs } from '../../storage/unsorted-jobs.js';
 
 /** A unique key, and the queue in which it applies. */
 export type KeyInQueue = Pick<JobSpec, 'queue' | 'uniqueKey'>;
@@ -37,10 +38,12 @@ export class UniqueKeys {
   private readonly lanes = new HashLanes();
   private readonly startedJobs: JobList;
   private readonly pendingJobs: JobList;
+  private readonly restoredPending: UnsortedJobs;
 
   constructor(private readonly store: JobStore) {
     this.startedJobs = new JobList(store.handles, this.hashes);
     this.pendingJobs = new JobList(store.handles, this.hashes);
+    this.restoredPending = new UnsortedJobs(this.pendingJobs, this.hashes);
   }
 
   get jobCount(): number {
@@ -86,6 +89,19 @@ export class UniqueKeys {
     const jobs = hasStarted(job) ? this.startedJobs : this.pendingJobs;
     this.hashes.set(job.handle, this.hashOf(queue, uniqueKey));
     jobs.insert(job.handle);
+  }
+
+  /** Indexes a job from a checkpoint. A pending job is found only after `finishRestore`. */
+  restore(job: JobEntry): void {
+    const { queue, uniqueKey } = job.terms;
+    if (uniqueKey === undefined || FINAL_JOB_STATES.has(job.state)) return;
+    this.hashes.set(job.handle, this.hashOf(queue, uniqueKey));
+    if (hasStarted(job)) this.startedJobs.insert(job.handle);
+    else this.restoredPending.add(job.handle);
+  }
+
+  finishRestore(): Generator<void> {
+    return this.restoredPending.insertAll();
   }
 
   /** Removes a job from the index. Call this before the job's queue changes. */
