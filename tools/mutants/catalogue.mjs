@@ -24,6 +24,7 @@ import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
 import { SNAPSHOT_MUTANTS } from './catalogue/snapshots.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
 import { STORED_PACK_MUTANTS } from './catalogue/stored-packs.mjs';
+import { STREAM_MUTANTS } from './catalogue/streams.mjs';
 import { UNIQUE_JOB_MUTANTS } from './catalogue/unique-jobs.mjs';
 
 const number = ({ pitfall }) => Number(pitfall.slice(1));
@@ -41,6 +42,7 @@ export const MUTANTS = Object.freeze([
     ...MEMBER_MUTANTS,
     ...DISASTER_MUTANTS,
     ...STORAGE_MUTANTS,
+    ...STREAM_MUTANTS,
     ...LIVENESS_MUTANTS,
     ...FAIR_SHARE_MUTANTS,
     ...SCHEDULER_RULE_MUTANTS,

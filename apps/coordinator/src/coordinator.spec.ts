@@ -1,10 +1,12 @@
+import { once } from 'node:events';
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
-import { ClientPool, messagesOf } from '@synod/rpc';
+import { ClientPool, decodeStatus, messagesOf } from '@synod/rpc';
 import { services } from '@synod/wire';
+import type { WireSubmitStreamResponse } from '@synod/wire';
 import { Coordinator } from './coordinator.js';
 import type { Roster } from './kernel/members/roster.js';
 import { closeDurable, openDurable } from './kernel/storage/data-directory.js';
@@ -183,6 +185,37 @@ describe('a coordinator with a real data directory', () => {
     // Every acknowledged job must exist. A job whose call failed during the shutdown may exist too.
     expect(kept.length).toBeGreaterThanOrEqual(done + 1);
     expect(kept.length).toBeLessThanOrEqual(201);
+  });
+
+  it('refuses a job on a stream that names an unknown field, and sends the end of a job that is awaited', async () => {
+    const jobs = jobsAt(await (await coordinatorAt()).start('127.0.0.1:0'));
+    const { jobId } = await callPatiently(jobs, 'submitJob', { spec, idempotencyKey: 'known' });
+    await callPatiently(jobs, 'cancelJob', { jobId });
+    const stream = jobs.submitStream();
+    stream.end({
+      submissions: [
+        { requestId: 1, specs: [spec], usedFields: ['JobSpec.uniqueKey', 'JobSpec.moonPhase'], waitMs: 1 },
+        { requestId: 2, specs: [spec], usedFields: ['JobSpec.uniqueKey'], idempotencyKey: 'known', waitMs: 1 },
+      ],
+    });
+    const replies = [];
+    for await (const { answers, ends } of messagesOf<WireSubmitStreamResponse>(stream)) {
+      replies.push(...answers.map(({ error, jobIds }) => (error ? decodeStatus(error).reason : jobIds)), ...ends);
+    }
+    expect(replies).toMatchObject([
+      'FEATURE_LEVEL_TOO_LOW',
+      [jobId],
+      { requestId: '2', job: { jobId, state: 'JOB_STATE_CANCELLED' } },
+    ]);
+  });
+
+  it('ends an idle stream of submissions itself when it stops', async () => {
+    const coordinator = await coordinatorAt();
+    const stream = jobsAt(await coordinator.start('127.0.0.1:0')).submitStream();
+    const outcome = messagesOf(stream).next().catch(codeOf);
+    await once(stream, 'metadata');
+    await coordinator.stop();
+    expect(await outcome).toBe('SHUTTING_DOWN');
   });
 
   it('a start that fails (its port is taken) can be stopped, and leaves the directory free', async () => {

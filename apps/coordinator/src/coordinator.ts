@@ -1,6 +1,6 @@
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { createMetrics, systemRandom } from '@synod/observability';
-import { ownCertificate } from '@synod/rpc';
+import { LEADER_HEALTH_NAME, ownCertificate } from '@synod/rpc';
 import type { OwnCertificate, RpcServer } from '@synod/rpc';
 import { createBallastIfRoom, diskHealth } from '@synod/storage';
 import { createAccessCheck } from './api/access/access-check.js';
@@ -12,6 +12,7 @@ import { createGrpcApi } from './api/grpc/grpc-api.js';
 import { createHttpApi } from './api/http/http-api.js';
 import type { HttpServer } from './api/http/listener.js';
 import { createWebhookServer } from './api/http/webhook-server.js';
+import { eventLoopLoad, LeaderHints } from './api/leader-hints.js';
 import type { Rpcs } from './api/rpc.js';
 import { createFeatures } from './features.js';
 import type { FeatureOptions } from './features.js';
@@ -61,6 +62,7 @@ export class Coordinator {
   private readonly disk: DiskWatch;
   private readonly kernel: CoordinatorKernel;
   private readonly accessCheck: AccessCheck;
+  private readonly leaderHints: LeaderHints;
   private readonly grpc: RpcServer;
   private readonly http: HttpServer | undefined;
   private readonly webhookServer: HttpServer | undefined;
@@ -96,7 +98,16 @@ export class Coordinator {
     const accessCheck = createAccessCheck(kernel, { directory, security });
     const propose = proposeForCallers(timedProposals(kernel.propose, metrics, clock), kernel.view);
     const ownUrl = () => this.ownUrl;
-    const { features, rpcs, webhooks } = createFeatures(kernel, { propose, accessCheck, transport, ownUrl }, options);
+    const { leadership, identity } = kernel;
+    const leaderHints = new LeaderHints({
+      leadership,
+      nodeId: identity.nodeId,
+      clock,
+      timers,
+      sampleLoad: eventLoopLoad(),
+    });
+    const featureHost = { propose, accessCheck, transport, leaderHints, ownUrl };
+    const { features, rpcs, webhooks } = createFeatures(kernel, featureHost, options);
     kernel.install(features);
     kernel.registerMetrics(metrics);
 
@@ -130,6 +141,7 @@ export class Coordinator {
     this.disk = disk;
     this.kernel = kernel;
     this.accessCheck = accessCheck;
+    this.leaderHints = leaderHints;
   }
 
   /** The parts of this coordinator that may fail without stopping it. */
@@ -174,6 +186,7 @@ export class Coordinator {
     durable.history.start();
     this.started = true;
     this.followStartup();
+    this.leaderHints.start(() => this.grpc.setServing(LEADER_HEALTH_NAME, this.leaderHints.invitesCallers));
 
     const { appliedSlot } = kernel.view;
     logger.info(
@@ -209,6 +222,7 @@ export class Coordinator {
 
   private async stopOnce(): Promise<void> {
     this.stopStartupChecks?.();
+    this.leaderHints.stop();
     const { kernel } = this;
     const { durable, logger } = this.options;
     await kernel.handOver();

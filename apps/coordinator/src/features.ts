@@ -3,6 +3,7 @@ import type { AccessCheck } from './api/access/access-check.js';
 import type { Permissions } from './api/access/permissions.js';
 import { permissionsOf } from './api/api-permissions.js';
 import type { WebhookReceiver } from './api/http/webhook-route.js';
+import type { LeaderHints } from './api/leader-hints.js';
 import type { ProposeFor } from './api/rpc-context.js';
 import { mergeRpcs } from './api/rpc.js';
 import type { Rpcs } from './api/rpc.js';
@@ -75,6 +76,8 @@ export interface FeatureHost {
   readonly propose: ProposeFor;
   readonly accessCheck: AccessCheck;
   readonly transport: Transport;
+  /** Without hints, clients and workers stay at their coordinators. */
+  readonly leaderHints?: LeaderHints;
   /** The URL of this coordinator's HTTP server, once it listens. */
   readonly ownUrl: () => string | undefined;
 }
@@ -94,7 +97,7 @@ export interface Features {
  */
 export function createFeatures(
   kernel: Pick<CoordinatorKernel, 'createFeature'>,
-  { propose, accessCheck, transport, ownUrl }: FeatureHost,
+  { propose, accessCheck, transport, leaderHints, ownUrl }: FeatureHost,
   options: FeatureOptions,
 ): Features {
   const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
@@ -104,7 +107,7 @@ export function createFeatures(
   const workflows = kernel.createFeature('workflows', workflowsFeature, { findJob: taskStore.exports.findJob });
   const { findJob, readChildren } = workflows.exports;
   const events = kernel.createFeature('events', eventsFeature, { findJob });
-  const workers = kernel.createFeature('workers', workersFeature, { propose });
+  const workers = kernel.createFeature('workers', workersFeature, { propose, leaderHints });
   const logs = kernel.createFeature('logs', logsFeature, {
     findJob,
     readChildren,
@@ -123,6 +126,7 @@ export function createFeatures(
     workers: workers.exports,
     transport,
     failed: (call, status) => gate.failed(call, status),
+    leaderHints,
   });
   const deletions = kernel.createFeature('deletions', deletionsFeature, {
     deleteStored: taskStore.exports.deleteStored,

@@ -18,6 +18,8 @@ import {
   CoordinatorAddresses,
   followCertificate,
   Heartbeats,
+  invitesCallers,
+  LeaderSeeker,
   LogPusher,
   WorkerSession,
   type RpcSecurity,
@@ -240,9 +242,18 @@ function assemble(inputs: AgentInputs): AgentProcess {
   );
   const random = systemRandom;
   const toSession = (address: string) => connect(services.AgentService, address, security);
+  const leaderSeeker = new LeaderSeeker((address) => invitesCallers(address, security));
   const session: WorkerSession = new WorkerSession(
     options.id,
-    { timers, random, coordinators, outbox: agent.outbox, connect: toSession, followed: followedCluster(directory) },
+    {
+      timers,
+      random,
+      coordinators,
+      outbox: agent.outbox,
+      connect: toSession,
+      followed: followedCluster(directory),
+      leaderSeeker,
+    },
     owner,
   );
   const modules = { clock: systemClock, timers, random, logger: log };

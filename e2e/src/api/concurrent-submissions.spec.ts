@@ -1,12 +1,18 @@
+import { execFile } from 'node:child_process';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
 import { SynodClient, type JobSpec } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { LocalCluster } from '../index.js';
+import { LocalCluster, ROOT } from '../index.js';
 
+const execute = promisify(execFile);
+
+const BURST_CALLS = 10_000;
 const CALLS = 1_000;
 const INVALID = 400;
 const ABORTED = 600;
 
-describe('cluster (3 coordinators) whose leader is killed during 1,000 concurrent calls of submit', () => {
+describe('cluster (3 coordinators) and the calls of submit', () => {
   let cluster: LocalCluster;
   let client: SynodClient | undefined;
 
@@ -35,12 +41,32 @@ describe('cluster (3 coordinators) whose leader is killed during 1,000 concurren
     }
   }
 
+  it('a burst of 10,000 calls with a unique key each goes through', async () => {
+    const caller = clientStartingAt('c1');
+    client = caller;
+    const calls = Array.from({ length: BURST_CALLS }, (_, index) =>
+      caller.submit({ queue: 'burst', handler: { handler: 'nobody' }, uniqueKey: String(index) }),
+    );
+    const jobIds = new Set((await Promise.all(calls)).map(({ jobId }) => jobId));
+    expect(jobIds.size).toBe(BURST_CALLS);
+    expect(await caller.bulk.count({ queue: 'burst' })).toMatchObject({ total: BURST_CALLS });
+  });
+
+  it('a program that never closes its client gets its answers, and then exits', async () => {
+    const bundle = join(cluster.directory, 'unclosed-client.cjs');
+    const source = join(__dirname, 'programs/unclosed-client.ts');
+    const flags = ['--bundle', '--platform=node', '--log-level=error'];
+    await execute(join(ROOT, 'node_modules/.bin/esbuild'), [source, `--outfile=${bundle}`, ...flags]);
+    const { stdout } = await execute(process.execPath, [bundle, ...cluster.addresses], { timeout: HANG_LIMIT_MS });
+    expect(stdout).toBe('submitted');
+  });
+
   it.each([
     { through: 'leader', answersBeforeKill: 0 },
     { through: 'leader', answersBeforeKill: 10 },
     { through: 'follower', answersBeforeKill: 10 },
   ])(
-    'through the $through, after $answersBeforeKill answers: each call gets its own job exactly once, and an invalid job and an abort affect no other',
+    'the leader is killed after $answersBeforeKill of 1,000 answers through the $through: each call gets its own job exactly once, and an invalid job and an abort affect no other',
     async ({ through, answersBeforeKill }) => {
       const queue = `${through}-${answersBeforeKill}`;
       const leader = await cluster.leader();

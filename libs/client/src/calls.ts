@@ -44,6 +44,8 @@ export interface CallOptions {
 export interface TryOptions extends CallOptions {
   /** The minimum timeout per try, for slow calls such as a submission of thousands of jobs. Defaults to 0. */
   readonly enoughMs?: number;
+  /** If set, the first try waits for a permit. The wait counts against the call's deadline, not the try's timeout. */
+  readonly firstTries?: ConcurrencyLimiter | undefined;
 }
 
 export interface CallsSettings {
@@ -81,16 +83,16 @@ export class Calls {
    */
   async withFailover<Answer>(
     once: Once<Answer>,
-    { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0 }: TryOptions = {},
+    { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0, firstTries }: TryOptions = {},
   ): Promise<Answer> {
     const outage = this.outage(deadlineMs);
-    let releaseRetrySlot: (() => void) | undefined;
+    let releasePermit = firstTries && (await this.awaitFirstTry(firstTries, deadlineMs, signal));
     while (true) {
-      const tried = await this.tryOnce(once, outage, { signal, enoughMs }).finally(releaseRetrySlot);
+      const tried = await this.tryOnce(once, outage, { signal, enoughMs }).finally(releasePermit);
       if ('answer' in tried) return tried.answer;
       await outage.handleFailure(tried.fault, tried.coordinator, signal);
-      releaseRetrySlot = await this.retries.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
-      if (releaseRetrySlot === undefined) await outage.handleFailure(tried.fault, tried.coordinator, signal);
+      releasePermit = await this.retries.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
+      if (releasePermit === undefined) await outage.handleFailure(tried.fault, tried.coordinator, signal);
     }
   }
 
@@ -127,6 +129,23 @@ export class Calls {
     }
   }
 
+  private async awaitFirstTry(
+    firstTries: ConcurrencyLimiter,
+    deadlineMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<() => void> {
+    // A try that began just before the deadline would time out, and leave its outcome unknown.
+    const atMostMs = deadlineMs - usefulTryMs(deadlineMs);
+    const release = signal?.aborted ? undefined : await firstTries.enter({ timers: this.time, atMostMs, signal });
+    if (release !== undefined) return release;
+    if (signal?.aborted) throw abortedError(signal);
+    const message = "the call was not sent, because this client's earlier calls took until its deadline";
+    throw clientError('unavailable', `${message}: check the cluster, or raise deadlineMs`, {
+      reason: 'CLIENT_BUSY',
+      addresses: this.channels.addresses,
+    });
+  }
+
   private async tryOnce<Answer>(
     once: Once<Answer>,
     outage: Outage,
@@ -160,6 +179,11 @@ export class Calls {
   outage(deadlineMs: number): Outage {
     return new Outage(this.channels, this.settings, this.time, deadlineMs, () => this.everAnswered);
   }
+}
+
+/** The time that a try needs to have a fair chance of an answer, in a call with this deadline. */
+function usefulTryMs(deadlineMs: number): number {
+  return Math.min(FIRST_TRY_MS, deadlineMs / 4);
 }
 
 /**
@@ -264,7 +288,7 @@ export class Outage {
     await this.backoff.pause({ atLeastMs, atMostMs: leftMs, signal });
     // RESOURCE_EXHAUSTED tells the caller that the request had no effect. Don't retry it close to the deadline, because
     // a timeout would replace that answer with an unknown outcome.
-    const neededMs = fault.code === 'resourceExhausted' ? Math.min(FIRST_TRY_MS, this.deadlineMs / 4) : SHORTEST_TRY_MS;
+    const neededMs = fault.code === 'resourceExhausted' ? usefulTryMs(this.deadlineMs) : SHORTEST_TRY_MS;
     if (this.leftMs() < neededMs) throw this.unavailableError(this.lastServerError ?? fault);
   }
 

@@ -1,4 +1,4 @@
-import { callOnOwnConnection, connect } from '@synod/rpc';
+import { callOnOwnConnection, connect, invitesCallers, LeaderSeeker } from '@synod/rpc';
 import {
   services,
   type AccessServiceClient,
@@ -11,6 +11,7 @@ import {
   type QueueServiceClient,
   type ScheduleServiceClient,
   type WireGetJobLogsRequestInput,
+  type WireLeaderHint,
   type WireMakeBackupRequestInput,
   type WorkerServiceClient,
 } from '@synod/wire';
@@ -37,6 +38,8 @@ export interface Coordinator {
   readonly bundles: BundleServiceClient;
   readonly definitions: DefinitionServiceClient;
   readonly jobs: JobServiceClient;
+  /** The job service on a connection that doesn't keep the process alive, for a stream that stays open. */
+  readonly backgroundJobs: JobServiceClient;
   readonly notifications: NotificationServiceClient;
   readonly queues: QueueServiceClient;
   readonly workers: WorkerServiceClient;
@@ -49,7 +52,10 @@ type ServiceName = keyof typeof services;
 type AnyService = Parameters<typeof connect>[0];
 type ClientOf<Name extends ServiceName> = InstanceType<(typeof services)[Name]>;
 
-/** Lazily opened connections to the coordinators. All calls go to the same coordinator until it fails. */
+/**
+ * Lazily opened connections to the coordinators. All calls go to the same coordinator, until it fails or its hint leads
+ * to another.
+ */
 export class Channels {
   /** The open gRPC clients, keyed by service name and address. */
   private readonly clients = new Map<string, InstanceType<AnyService>>();
@@ -62,6 +68,9 @@ export class Channels {
    */
   private turn: Coordinator | undefined;
   private closed = false;
+  private readonly leaderSeeker = new LeaderSeeker((address) =>
+    invitesCallers(address, { insecure: false, ...this.security }),
+  );
 
   constructor(
     readonly addresses: readonly string[],
@@ -99,12 +108,16 @@ export class Channels {
    * fail early. The others are created on first use.
    */
   private coordinatorAt(address: string): Coordinator {
-    const clientOf = <Name extends ServiceName>(name: Name) => this.clientOf(name, address);
+    const clientOf = <Name extends ServiceName>(name: Name, inBackground = false) =>
+      this.clientOf(name, address, inBackground);
     return {
       address,
       jobs: clientOf('JobService'),
       get access() {
         return clientOf('AccessService');
+      },
+      get backgroundJobs() {
+        return clientOf('JobService', true);
       },
       get bundles() {
         return clientOf('BundleService');
@@ -133,13 +146,13 @@ export class Channels {
     };
   }
 
-  private clientOf<Name extends ServiceName>(name: Name, address: string): ClientOf<Name> {
+  private clientOf<Name extends ServiceName>(name: Name, address: string, inBackground: boolean): ClientOf<Name> {
     this.checkOpen();
-    const key = `${name} ${address}`;
+    const key = `${name} ${address} ${inBackground}`;
     try {
       const service: AnyService = services[name];
       if (!this.clients.has(key))
-        this.clients.set(key, connect(service, address, { insecure: false, ...this.security }));
+        this.clients.set(key, connect(service, address, { insecure: false, ...this.security }, { inBackground }));
     } catch (error) {
       throw toClientError(error);
     }
@@ -158,6 +171,16 @@ export class Channels {
     if (this.turn !== failed) return;
     this.turn = undefined;
     this.index += 1;
+  }
+
+  /** Moves to the leader, or back from it, after a hint of the coordinator at the address `from`. Never rejects. */
+  async followHint(hint: WireLeaderHint, from: string): Promise<void> {
+    const { turn } = this;
+    if (turn?.address !== from || this.closed) return;
+    const better = await this.leaderSeeker.follow(hint, from, this.order);
+    if (better === undefined || this.turn !== turn) return;
+    this.turn = undefined;
+    this.index = this.order.indexOf(better);
   }
 
   close(): void {

@@ -70,6 +70,7 @@ import { signalJob, type SignalOptions } from './signals.js';
 import { Workdays } from './workdays.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
 import { SingleJobs } from './submit/single-jobs.js';
+import { STREAMED_END } from './submit/streamed-end.js';
 import { Submitter, type SubmitterOptions } from './submitter.js';
 import { systemTime } from './system-time.js';
 import type { CertificateGrant, HandlerJob, JobSpec, LogOptions, WatchOptions } from './types.js';
@@ -463,11 +464,11 @@ export class SynodClient {
     spec: HandlerJob<Result>,
     { timeoutMs, ...options }: SubmitOptions & WaitOptions = {},
   ): Promise<Result> {
-    const { jobId } = await this.submit(spec, options);
+    const streamed = { [STREAMED_END]: {} };
+    const { jobId } = await this.submit(spec, { ...streamed, ...options });
     const { signal } = options;
-    return resultOf<Result>(
-      await this.wait(jobId, { ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) }),
-    );
+    const limits = { ...(signal && { signal }), ...(timeoutMs !== undefined && { timeoutMs }) };
+    return resultOf<Result>(await this.wait(jobId, { ...streamed, ...limits }));
   }
 
   /** Waits for a job to finish, and resolves with the job. The wait survives coordinator failures. */
@@ -674,6 +675,7 @@ export class SynodClient {
   /** Closes all connections, which fails any calls in progress. It is safe to call more than once. */
   close(): void {
     this.waits.close();
+    this.singleJobs.close();
     this.calls.channels.close();
   }
 }

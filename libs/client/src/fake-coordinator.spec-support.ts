@@ -1,10 +1,14 @@
 import { connect, createServer, type Server, type Socket } from 'node:net';
 import {
+  acceptStream,
   bidi,
   createRpcServer,
   clientStream,
+  encodeStatus,
+  LEADER_HEALTH_NAME,
   rpcError,
   serverStream,
+  toRpcError,
   unary,
   unimplemented,
   type RpcServer,
@@ -28,6 +32,7 @@ import {
   type WireSubmission,
   type WireSubmissionAnswerInput,
   type WireSubmitStreamRequest,
+  type WireSubmitStreamResponseInput,
   type WireWatchEventsRequest,
   type WireWatchEventsResponseInput,
   type WireWorkerInput,
@@ -49,12 +54,21 @@ export interface Duplex<Request, Response> extends Writer<Response> {
  */
 export interface FakeBehaviour {
   listWorkers?(request: WireListWorkersRequest): WireListWorkersResponseInput;
+  /** If true, the coordinators have no stream of submissions, as a client of `submit` finds them before version 0.3. */
+  readonly isOlder?: boolean;
+  /** Answers a SubmitJob call. Without `submitStream`, it also answers the submissions on a stream. */
   submitJob?(request: WireSubmitJobRequest, from: FakeCoordinator): { jobId: string; replayed?: boolean };
   submitJobs?(request: WireSubmitJobsRequest): { jobIds: string[] };
   /** Answers one submission on a stream. Return undefined to leave it unanswered, or throw to fail the stream. */
-  submitStream?(submission: WireSubmission, from: FakeCoordinator): WireSubmissionAnswerInput | undefined;
+  submitStream?(
+    submission: WireSubmission,
+    from: FakeCoordinator,
+    stream: Writer<WireSubmitStreamResponseInput>,
+  ): WireSubmissionAnswerInput | undefined;
   /** Called for each message on a SubmitStream call, with the number of job submissions in that message. */
-  submitMessage?(submissions: number): void;
+  submitMessage?(submissions: number, timeoutMs: number): void;
+  /** Called when a SubmitStream call begins. Throw to refuse it. */
+  submitStreamOpened?(): void;
   /** Called when the client has ended its side of a SubmitStream call. */
   submitStreamEnded?(): void;
   getJob?(jobId: string, from: FakeCoordinator): WireJobInput;
@@ -73,6 +87,7 @@ const notToday = () => rpcError('UNIMPLEMENTED', 'FAKE', 'this fake does not ans
 /** A fake coordinator that listens on loopback and has no cluster behind it. */
 export class FakeCoordinator {
   address = '';
+  isLeader = false;
   private server: RpcServer | undefined;
   private door: FrontDoor | undefined;
 
@@ -88,12 +103,17 @@ export class FakeCoordinator {
       submitJob: unary(async (request) => (behaviour.submitJob ?? fail)(request, this)),
       submitJobs: unary(async (request) => (behaviour.submitJobs ?? fail)(request)),
       submitStream: bidi((stream, call) => {
+        if (behaviour.isOlder) throw notToday();
+        behaviour.submitStreamOpened?.();
+        acceptStream(stream);
         let isAnyUnanswered = false;
-        stream.on('data', ({ submissions }: WireSubmitStreamRequest) => {
-          behaviour.submitMessage?.(submissions.length);
+        stream.on('data', ({ submissions, timeoutMs }: WireSubmitStreamRequest) => {
+          behaviour.submitMessage?.(submissions.length, timeoutMs);
           try {
             for (const submission of submissions) {
-              const answer = behaviour.submitStream?.(submission, this);
+              const answer = behaviour.submitStream
+                ? behaviour.submitStream(submission, this, stream)
+                : this.answerLikeCall(submission);
               if (answer === undefined) isAnyUnanswered = true;
               else stream.write({ answers: [answer] });
             }
@@ -148,6 +168,21 @@ export class FakeCoordinator {
     this.address = await this.door.open();
     this.server = server;
     return this;
+  }
+
+  private answerLikeCall({ requestId, specs, ...request }: WireSubmission): WireSubmissionAnswerInput {
+    try {
+      const { jobId, replayed } = (this.behaviour.submitJob ?? fail)({ spec: specs[0] ?? null, ...request }, this);
+      return { requestId, jobIds: [jobId], replayed };
+    } catch (error) {
+      return { requestId, error: encodeStatus(toRpcError(error).facts) };
+    }
+  }
+
+  /** Makes this coordinator say that it leads and has capacity to spare. */
+  lead(): void {
+    this.isLeader = true;
+    this.server?.setServing(LEADER_HEALTH_NAME, true);
   }
 
   /** Resolves when `count` client connections to this coordinator are open. */

@@ -1,12 +1,14 @@
 import { setMaxListeners } from 'node:events';
 import type { Timers } from '@synod/base';
 import { ConcurrencyLimiter } from '@synod/rpc';
-import type { Calls } from './calls.js';
+import { unlessAborted, type Calls } from './calls.js';
+import { jobFromWire } from './convert/job.js';
 import { EndWatch } from './end-watch.js';
 import { abortedError, clientError } from './errors.js';
 import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
 import { observeWait } from './observed-waits.js';
+import { STREAMED_END, type WithStreamedEnd } from './submit/streamed-end.js';
 import { isFinal } from './types.js';
 
 /**
@@ -14,7 +16,7 @@ import { isFinal } from './types.js';
  * finish quickly, so that one request is usually enough. The value must stay well below the client's timeout for a
  * request.
  */
-const SHORT_WAIT_MS = 500;
+export const SHORT_WAIT_MS = 500;
 /**
  * The maximum number of long-poll requests that may wait for jobs at the same time. Any additional job is awaited
  * through the event stream instead, because thousands of open requests would delay the client's other calls.
@@ -70,9 +72,12 @@ export class JobWaits {
   }
 
   /** Resolves with the job when it has finished. Retries indefinitely if coordinators fail. */
-  wait(jobId: string, options: WaitOptions): Promise<Job> {
+  wait(jobId: string, options: WaitOptions & WithStreamedEnd): Promise<Job> {
+    const expected = options[STREAMED_END]?.expected;
     const endObservation = observeWait(this.calls, jobId);
     const finished = withWaitLimits(this.calls.time, jobId, options, async (signal) => {
+      const streamed = expected?.jobId === jobId ? await unlessAborted(expected.job, signal) : null;
+      if (streamed !== null) return jobFromWire(streamed);
       if (jobId.includes('.')) return this.pollChildJob(jobId, signal);
       const job = (await this.shortWait(jobId, signal)) ?? (await this.end(jobId, signal));
       return isFinal(job.state) ? job : this.pollChildJob(`${job.parent}.${job.part}`, signal);

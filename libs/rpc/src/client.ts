@@ -9,6 +9,7 @@ import type {
   ServiceError,
 } from '@grpc/grpc-js';
 import { parseAddress } from './address.js';
+import { BackgroundCredentials } from './background-credentials.js';
 import { withToken } from './bearer.js';
 import { clusterKeyIn } from './cluster-key.js';
 import { HandshakeLimitedCredentials, limitWaitForConnection } from './connect-limit.js';
@@ -45,6 +46,8 @@ export interface ConnectOptions {
    * server sooner than a ping would, and pings would double the cost of the heartbeats.
    */
   readonly keepalive?: boolean;
+  /** If true, an open call doesn't keep the process alive. Such clients share a connection only with each other. */
+  readonly inBackground?: boolean;
 }
 
 const CHANNEL_OPTIONS: ChannelOptions = {
@@ -91,7 +94,8 @@ export function connect<C extends Client>(
     ...(security.token ? [withToken(security.token)] : []),
     limitWaitForConnection(() => client.getChannel().getTarget()),
   ];
-  const credentials = new HandshakeLimitedCredentials(channelCredentials(address, security));
+  const limited = new HandshakeLimitedCredentials(channelCredentials(address, security));
+  const credentials = options.inBackground === true ? new BackgroundCredentials(limited) : limited;
   const client: C = new service(address, credentials, {
     ...channelOptions,
     interceptors,
@@ -191,7 +195,7 @@ export function deadlineAfter(timeoutMs: number): number {
 }
 
 /** Converts the error of a call with a deadline. A timeout without a connection gets the reason CONNECT_TIMEOUT. */
-export function failureOf(client: Client, error: ServiceError, deadlineMs: number): RpcError {
+function failureOf(client: Client, error: ServiceError, deadlineMs: number): RpcError {
   if (error.code === status.DEADLINE_EXCEEDED && !isReady(client))
     return rpcError('DEADLINE_EXCEEDED', 'CONNECT_TIMEOUT', noConnection(client, deadlineMs));
   return toRpcError(error);

@@ -12,6 +12,11 @@ type Leave = () => void;
 /** A semaphore: admits a fixed number of callers at a time. The others wait in order of arrival. */
 export class ConcurrencyLimiter {
   private readonly waiting = new Set<() => void>();
+  /**
+   * Yields the callers in turn. A new iterator would skip the gaps that all earlier callers have left in the set, which
+   * takes quadratic time in a burst. This one must never reach the end, because it would then stay there.
+   */
+  private readonly inTurn = this.waiting.values();
 
   constructor(private free: number) {}
 
@@ -43,8 +48,7 @@ export class ConcurrencyLimiter {
   }
 
   private readonly leave: Leave = () => {
-    const [next] = this.waiting;
-    if (next === undefined) this.free += 1;
-    else next();
+    if (this.waiting.size === 0) this.free += 1;
+    else this.inTurn.next().value?.();
   };
 }

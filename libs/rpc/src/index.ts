@@ -8,7 +8,7 @@ export { followCertificate, ownCertificate } from './follow-certificate.js';
 export { ClientPool } from './client-pool.js';
 export { callUnary, connect } from './client.js';
 export type { ConnectOptions } from './client.js';
-export { openEncodedStream } from './encoded-stream.js';
+export { openStrictStream } from './encoded-stream.js';
 export type { EncodedStream } from './encoded-stream.js';
 export { AddressRotation, backoffMs, withFailover } from './failover.js';
 export type { FailoverTime } from './failover.js';
@@ -22,6 +22,8 @@ export {
   KNOWN_FIELDS_HEADER,
   knownFieldsMetadata,
 } from './known-fields.js';
+export { invitesCallers, LEADER_HEALTH_NAME } from './leader-probe.js';
+export { LeaderSeeker } from './leader-seeker.js';
 export { callOnOwnConnection } from './own-connection.js';
 export { plainSettingsOf } from './plain-settings.js';
 export type { PlainSettings } from './plain-settings.js';
@@ -45,7 +47,8 @@ export { decodeStatus, encodeStatus, toRpcError } from './status-details.js';
 export { certificatesIn, currentCopy } from './certificate-chain.js';
 export { refreshTlsFiles } from './tls-files.js';
 export type { OwnCertificate } from './tls-files.js';
-export { closed, messagesOf, tryWrite, writeWithBackpressure } from './streams.js';
+export { refuseUnknownFields } from './strict-calls.js';
+export { acceptStream, closed, messagesOf, tryWrite, writeWithBackpressure } from './streams.js';
 export { ConcurrencyLimiter } from './concurrency-limiter.js';
 export { CoordinatorAddresses } from './worker/coordinators.js';
 export { clusterOutdated, FollowedCluster } from './worker/followed-cluster.js';

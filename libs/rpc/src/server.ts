@@ -117,7 +117,7 @@ class GrpcServer implements RpcServer {
       };
       const accessGuard = guard?.(path);
       serve(name, path, accessGuard);
-      if (!method.requestStream) serve(`${name}Strict`, strictPathOf(path), strictGuard(accessGuard));
+      serve(`${name}Strict`, strictPathOf(path), strictGuard(accessGuard));
     }
     this.#server.addService(definition, implementation);
     return this;

@@ -1,3 +1,4 @@
+import { Metadata } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ClientReadableStream, ServerDuplexStream, ServerReadableStream } from '@grpc/grpc-js';
 import { MAX_QUEUED_MESSAGES } from './limits.js';
 import { unavailable } from './rpc-error.js';
@@ -67,6 +68,11 @@ function isOpen(stream: OutgoingStream<unknown>): boolean {
 
 function streamClosed() {
   return unavailable('STREAM_CLOSED', 'The stream closed before the message was sent: open another one.');
+}
+
+/** Sends a server's response headers at once, which tells the client that its stream has passed the access check. */
+export function acceptStream(stream: { sendMetadata(metadata: Metadata): void }): void {
+  stream.sendMetadata(new Metadata());
 }
 
 /** Resolves when a stream has ended, for whatever reason; never rejects. */

@@ -37,15 +37,20 @@ export function fieldsInHeader({ metadata }: Pick<CallContext, 'metadata'>, head
 /** Extends a method's guard for its strict path: a call that uses a field unknown to this server is refused. */
 export function strictGuard(guard: CallGuard | undefined): CallGuard {
   return (call) => {
-    const unknown = fieldsInHeader(call, USED_FIELDS_HEADER).filter((name) => !isAddedField(name));
-    if (unknown.length > 0) throw serverTooOld(unknown);
+    refuseUnknownFields(fieldsInHeader(call, USED_FIELDS_HEADER));
     return guard?.(call);
   };
 }
 
+/** Throws FEATURE_LEVEL_TOO_LOW unless this server knows all the added fields that a request says it uses. */
+export function refuseUnknownFields(usedFields: readonly string[]): void {
+  const unknown = usedFields.filter((name) => !isAddedField(name));
+  if (unknown.length > 0) throw serverTooOld(unknown);
+}
+
 /**
  * Creates the client hook that sends requests with new fields to the strict path. `interceptors` are the client's own.
- * A stream of requests is never strict, because its path is chosen before its messages are known.
+ * The hook leaves a stream of requests alone, because its path is chosen before its messages are known.
  */
 export function strictWhenNeeded(
   definition: ServiceDefinition,

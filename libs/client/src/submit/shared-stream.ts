@@ -1,108 +1,204 @@
-import { decodeStatus, openEncodedStream, type EncodedStream } from '@synod/rpc';
+import timers from 'node:timers';
+import type { CancelTimer, Clock, Timers } from '@synod/base';
+import { decodeStatus, openStrictStream, type EncodedStream } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type {
-  JobServiceClient,
+  WireJob,
+  WireLeaderHint,
   WireSubmissionAnswer,
   WireSubmitJobResponse,
   WireSubmitStreamResponse,
 } from '@synod/wire';
+import type { Coordinator } from '../channels.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../faults.js';
+import { packSubmissions, type EncodedSubmission, type TimedSubmission } from './encoded-submission.js';
 
-/** A message is sent as soon as it has this many submissions, so that a coordinator never reads too many at once. */
-const FULL_MESSAGE_SUBMISSIONS = 256;
-/** A message is sent as soon as it has this size, which is well below the 8 MiB limit. */
-const FULL_MESSAGE_BYTES = 1024 * 1024;
+/** Node's own timer functions, which stay the same when a user's test installs fake timers. */
+const { setInterval: setRealInterval, clearInterval: clearRealInterval } = timers;
 
-/** The submission of one job, encoded as a SubmitStreamRequest. Several of these in a row are one valid message. */
-export interface EncodedSubmission {
-  readonly requestId: string;
-  readonly bytes: Buffer;
+/** A stream ends when it was not used between two checks, so that a client that is never closed leaves nothing open. */
+const IDLE_CHECK_MS = 30_000;
+
+export interface StreamedAnswer {
+  readonly response: WireSubmitJobResponse;
+  /**
+   * Set if the submission has a `waitMs`. Resolves with the finished job, or with null if the job must be fetched.
+   * Rejects if the coordinator fails.
+   */
+  readonly end: Promise<WireJob | null> | undefined;
 }
 
-interface Caller {
-  resolve(response: WireSubmitJobResponse): void;
-  reject(error: SynodClientError): void;
+interface Waiter<Reply> {
+  readonly resolve: (reply: Reply) => void;
+  readonly reject: (error: SynodClientError) => void;
+  readonly cancelTimeout: CancelTimer;
+}
+
+interface Caller extends Waiter<StreamedAnswer>, TimedSubmission {
+  readonly timeoutMs: number;
 }
 
 /**
- * One SubmitStream call that carries the jobs of several `submit` calls. The submissions of one turn of the event loop
- * share a message. The stream ends itself when all are answered, so that it never keeps the process alive.
+ * One SubmitStream call that carries the jobs of a client's `submit` and `run` calls (ADR 0070). The submissions of one
+ * turn of the event loop share a message. Nothing is sent before the coordinator has accepted the stream, so a stream
+ * that is refused leaves no doubt about any job. The stream keeps the process alive only while a caller waits.
  */
 export class SharedStream {
+  readonly address: string;
   private readonly stream: EncodedStream;
+  /** The callers that wait for an answer, and those that wait for their job's end, by request id. */
   private readonly callers = new Map<string, Caller>();
-  private unsent: Buffer[] = [];
-  private unsentBytes = 0;
+  private readonly endWaiters = new Map<string, Waiter<WireJob | null>>();
+  private readonly unsent = new Set<Caller>();
+  /** The stream's connection doesn't keep the process alive. This timer does, while it is referenced. */
+  private readonly idleCheck = setRealInterval(() => this.checkIdle(), IDLE_CHECK_MS);
+  private wasUsed = false;
+  private isAccepted = false;
   private isFlushPlanned = false;
-  private isEnded = false;
-  /** The error with which the whole stream failed, if it did. */
-  failure: SynodClientError | undefined;
+  private isRetired = false;
+  private isClosed = false;
+  private hasTimedOut = false;
 
-  constructor(jobs: JobServiceClient, deadlineMs: number) {
-    this.stream = openEncodedStream(jobs, services.JobService.service.SubmitStream, {
-      deadlineMs,
-      onResponse: (response) => this.answered(response),
+  constructor(
+    coordinator: Coordinator,
+    private readonly time: Clock & Timers,
+    private readonly onHint: (hint: WireLeaderHint) => void,
+  ) {
+    this.address = coordinator.address;
+    this.idleCheck.unref();
+    this.stream = openStrictStream(coordinator.backgroundJobs, services.JobService.service.SubmitStream, {
+      onAccepted: () => {
+        this.isAccepted = true;
+        this.flush();
+      },
+      onResponse: (response) => this.received(response),
       onClose: (error) => this.closed(error),
     });
   }
 
   /** Whether the stream takes more submissions. */
   get isOpen(): boolean {
-    return !this.isEnded;
+    return !this.isRetired && !this.isClosed;
   }
 
-  /** Rejects with a `SynodClientError` if this submission is refused, or if the stream fails before it is answered. */
-  submit({ requestId, bytes }: EncodedSubmission): Promise<WireSubmitJobResponse> {
-    this.unsent.push(bytes);
-    this.unsentBytes += bytes.length;
-    if (this.unsent.length >= FULL_MESSAGE_SUBMISSIONS || this.unsentBytes >= FULL_MESSAGE_BYTES) this.flush();
-    else this.planFlush();
-    return new Promise((resolve, reject) => this.callers.set(requestId, { resolve, reject }));
+  /** Rejects with a `SynodClientError` if this submission is refused or times out, or if the stream fails first. */
+  submit(submission: EncodedSubmission, timeoutMs: number): Promise<StreamedAnswer> {
+    this.wasUsed = true;
+    this.idleCheck.ref();
+    this.planFlush();
+    return new Promise((resolve, reject) => {
+      const timeoutAtMs = this.time.monotonicMs() + timeoutMs;
+      const cancelTimeout = this.time.after(timeoutMs, () => this.timedOut(submission.requestId));
+      const caller = { submission, timeoutMs, timeoutAtMs, resolve, reject, cancelTimeout };
+      this.callers.set(submission.requestId, caller);
+      this.unsent.add(caller);
+    });
   }
 
-  /** Takes no more submissions. The submissions so far still get their answers. */
-  end(): void {
-    if (this.isEnded) return;
-    this.flush();
-    this.isEnded = true;
-    this.stream.end();
+  /** Takes no more submissions. The stream ends when no caller waits any more. */
+  retire(): void {
+    this.isRetired = true;
+    this.releaseIfIdle();
+  }
+
+  private checkIdle(): void {
+    if (!this.wasUsed) this.retire();
+    this.wasUsed = false;
+  }
+
+  private releaseIfIdle(): void {
+    if (this.isClosed || this.callers.size > 0 || this.endWaiters.size > 0) return;
+    this.idleCheck.unref();
+    if (!this.isRetired) return;
+    this.isClosed = true;
+    clearRealInterval(this.idleCheck);
+    // A coordinator that hangs would never end its side of the stream.
+    if (this.hasTimedOut) this.stream.cancel();
+    else this.stream.end();
   }
 
   private planFlush(): void {
-    if (this.isFlushPlanned) return;
+    if (this.isFlushPlanned || !this.isAccepted) return;
     this.isFlushPlanned = true;
     setImmediate(() => {
       this.isFlushPlanned = false;
-      if (this.callers.size === 0) this.end();
-      else this.flush();
+      this.flush();
     });
   }
 
   private flush(): void {
-    if (this.unsent.length > 0 && !this.isEnded) this.stream.write(Buffer.concat(this.unsent, this.unsentBytes));
-    this.unsent = [];
-    this.unsentBytes = 0;
+    for (const message of packSubmissions(this.unsent, this.time.monotonicMs())) this.stream.write(message);
+    this.unsent.clear();
   }
 
-  private answered({ answers }: WireSubmitStreamResponse): void {
-    for (const { requestId, jobIds, replayed, handlerConflict, error } of answers) {
-      const caller = this.callers.get(requestId);
-      this.callers.delete(requestId);
-      if (error) caller?.reject(refusalOf(error));
-      else caller?.resolve({ jobId: jobIds[0] ?? '', replayed, handlerConflict });
-    }
-    // The callers may submit their next jobs in this turn of the event loop. If none does, the stream ends.
-    if (this.callers.size === 0) this.planFlush();
+  private received({ answers, ends, leaderHint }: WireSubmitStreamResponse): void {
+    for (const answer of answers) this.answered(answer);
+    for (const { requestId, job } of ends) take(this.endWaiters, requestId)?.resolve(job);
+    this.releaseIfIdle();
+    if (leaderHint !== 'LEADER_HINT_UNSPECIFIED') this.onHint(leaderHint);
   }
 
+  private answered({ requestId, jobIds, replayed, duplicates, handlerConflict, error }: WireSubmissionAnswer): void {
+    const caller = take(this.callers, requestId);
+    if (caller === undefined) return;
+    if (error) return caller.reject(refusalOf(error));
+    const response = { jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0, handlerConflict };
+    caller.resolve({ response, end: caller.submission.waitMs > 0 ? this.awaitEnd(caller) : undefined });
+  }
+
+  private awaitEnd({ submission: { requestId, waitMs }, timeoutMs }: Caller): Promise<WireJob | null> {
+    return new Promise((resolve, reject) => {
+      const cancelTimeout = this.time.after(Math.max(timeoutMs, 2 * waitMs), () => this.timedOut(requestId));
+      this.endWaiters.set(requestId, { resolve, reject, cancelTimeout });
+    });
+  }
+
+  private timedOut(requestId: string): void {
+    const caller = take(this.callers, requestId);
+    const wasUnsent = caller !== undefined && this.unsent.delete(caller);
+    (caller ?? take(this.endWaiters, requestId))?.reject(wasUnsent ? notConnected(this.address) : notAnswered());
+    this.hasTimedOut = true;
+    this.retire();
+  }
+
+  /**
+   * Fails all callers. The error of a job that was sent carries its idempotency key, which marks the outcome as unknown:
+   * a coordinator cuts off a stream whose token expires, for example, even if it has just accepted some of the jobs.
+   */
   private closed(error: unknown): void {
-    this.isEnded = true;
-    if (this.callers.size === 0) return;
-    this.failure = toClientError(error ?? clientError('unavailable', 'the coordinator ended the stream'));
-    for (const caller of this.callers.values()) caller.reject(this.failure);
-    this.callers.clear();
+    this.isClosed = true;
+    clearRealInterval(this.idleCheck);
+    const failure = toClientError(error ?? clientError('unavailable', 'the coordinator ended the stream'));
+    for (const [requestId, caller] of this.callers) {
+      const { idempotencyKey } = caller.submission;
+      const facts = { ...failure.facts, idempotencyKey, cause: failure };
+      const reason = this.unsent.delete(caller) ? failure : clientError(failure.code, failure.message, facts);
+      take(this.callers, requestId)?.reject(reason);
+    }
+    for (const requestId of this.endWaiters.keys()) take(this.endWaiters, requestId)?.reject(failure);
   }
+}
+
+/** Removes a waiter, and cancels its timeout. */
+function take<Taken extends { readonly cancelTimeout: CancelTimer }>(
+  waiters: Map<string, Taken>,
+  requestId: string,
+): Taken | undefined {
+  const waiter = waiters.get(requestId);
+  waiters.delete(requestId);
+  waiter?.cancelTimeout();
+  return waiter;
+}
+
+function notConnected(address: string): SynodClientError {
+  const message = `No connection to ${address} in time: is the host up, and does a firewall let the port through?`;
+  return clientError('deadlineExceeded', message, { reason: 'CONNECT_TIMEOUT' });
+}
+
+function notAnswered(): SynodClientError {
+  const message = 'No answer came in time: the outcome is unknown.';
+  return clientError('deadlineExceeded', message, { reason: 'DEADLINE_EXCEEDED' });
 }
 
 /**

@@ -1,15 +1,24 @@
 import { encodeStatus, invalidArgument, rpcError } from '@synod/rpc';
 import { HANG_LIMIT_MS, STEPPED_TIME, VirtualClock } from '@synod/testkit';
 import type { WireSubmission } from '@synod/wire';
-import { SynodClient, type SynodClientModules } from '../client.js';
+import { SynodClient } from '../client.js';
 import type { SynodClientError } from '../errors.js';
-import { FakeCoordinator, Signal, type FakeBehaviour } from '../fake-coordinator.spec-support.js';
+import { FakeCoordinator, Signal, wireJob, type FakeBehaviour } from '../fake-coordinator.spec-support.js';
 import type { JobSpec } from '../types.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 
+/** The timeout of each try. Time stands still for the client unless a test moves `time`. */
+const TRY_MS = HANG_LIMIT_MS / 4;
+const MAX_FIRST_TRIES = 512;
+
 const fakes: FakeCoordinator[] = [];
 const clients: SynodClient[] = [];
+let time: VirtualClock;
+
+beforeEach(() => {
+  time = new VirtualClock();
+});
 
 afterEach(async () => {
   for (const client of clients.splice(0)) client.close();
@@ -24,15 +33,10 @@ const accept = (submission: WireSubmission) => ({
 });
 const failureOf = (call: Promise<unknown>) => call.catch((error: unknown) => error) as Promise<SynodClientError>;
 
-/** Time stands still for the client unless a test moves it, so a slow machine causes no retries and no new streams. */
-function patient(): SynodClientModules {
-  return { time: new VirtualClock(), minTryMs: HANG_LIMIT_MS };
-}
-
 /**
  * By default, the coordinators answer with `own-COMMAND` on a SubmitJob call, and with `shared-COMMAND` on a stream.
  */
-async function clientWith(behaviour: FakeBehaviour, modules = patient()): Promise<SynodClient> {
+async function clientWith(behaviour: FakeBehaviour): Promise<SynodClient> {
   const whole: FakeBehaviour = {
     submitJob: ({ spec }) => ({ jobId: `own-${spec?.exec?.command}` }),
     submitStream: accept,
@@ -41,7 +45,8 @@ async function clientWith(behaviour: FakeBehaviour, modules = patient()): Promis
   const started = await Promise.all(['c1', 'c2'].map((id) => new FakeCoordinator(id, whole).start()));
   fakes.push(...started);
   const addresses = started.map((fake) => fake.address);
-  const client = new SynodClient({ addresses, deadlineMs: HANG_LIMIT_MS, submitter: 'billing' }, modules);
+  const options = { addresses, deadlineMs: HANG_LIMIT_MS, submitter: 'billing' };
+  const client = new SynodClient(options, { time, minTryMs: TRY_MS });
   clients.push(client);
   return client;
 }
@@ -51,22 +56,39 @@ async function idsOf(client: SynodClient, specs: readonly JobSpec[]): Promise<st
   return results.map(({ jobId }) => jobId);
 }
 
-describe('concurrent calls of submit', () => {
-  it('share one message, while a lone call opens no stream', async () => {
-    const messages: number[] = [];
-    const client = await clientWith({ submitMessage: (submissions) => messages.push(submissions) });
-    expect(await idsOf(client, [job('a')])).toEqual(['own-a']);
-    expect(await idsOf(client, ['b', 'c', 'd', 'e'].map(job))).toEqual(['own-b', 'shared-c', 'shared-d', 'shared-e']);
-    expect(messages).toEqual([3]);
+describe('calls of submit', () => {
+  it('use one stream, however long the pauses between them, until the client is closed', async () => {
+    let streams = 0;
+    const ended = new Signal();
+    const client = await clientWith({
+      submitStreamOpened: () => (streams += 1),
+      submitStreamEnded: () => ended.resolve(),
+    });
+    expect(await idsOf(client, [job('a')])).toEqual(['shared-a']);
+    time.advance(HANG_LIMIT_MS);
+    expect(await idsOf(client, [job('b')])).toEqual(['shared-b']);
+    expect(streams).toBe(1);
+    client.close();
+    await ended.happened;
   });
 
-  it('fill several messages when they are many or large', async () => {
+  it('share messages, which are limited in number and size', async () => {
     const messages: number[] = [];
     const client = await clientWith({ submitMessage: (submissions) => messages.push(submissions) });
-    const small = Array.from({ length: 301 }, () => job('a'));
+    const small = Array.from({ length: 300 }, () => job('a'));
     const large = Array.from({ length: 20 }, () => ({ exec: { command: 'b', stdin: Buffer.alloc(60_000) } }));
     await idsOf(client, [...small, ...large]);
     expect(messages).toEqual([256, 44 + 18, 2]);
+  });
+
+  it('tell the coordinator their own timeouts', async () => {
+    const messages: number[][] = [];
+    const client = await clientWith({ submitMessage: (...message) => messages.push(message) });
+    await Promise.all([undefined, undefined, 300].map((deadlineMs) => client.submit(job('a'), { deadlineMs })));
+    expect(messages).toEqual([
+      [2, TRY_MS],
+      [1, 300],
+    ]);
   });
 
   it('keep their own keys, sources and answers', async () => {
@@ -77,15 +99,14 @@ describe('concurrent calls of submit', () => {
         return { ...accept(submission), replayed: submission.idempotencyKey === 'known' };
       },
     });
-    const [, known, fresh] = await Promise.all([
-      client.submit(job('a')),
+    const [known, fresh] = await Promise.all([
       client.submit(job('b'), { idempotencyKey: 'known', idempotencyKeyLifetimeMs: 5_000, file: 'b.yaml' }),
       client.submit(job('c')),
     ]);
     expect(known).toEqual({ jobId: 'shared-b', replayed: true });
     expect(fresh).toEqual({ jobId: 'shared-c', replayed: false });
     expect(seen).toMatchObject([
-      { idempotencyKey: 'known', idempotencyKeyLifetimeMs: '5000', submitter: 'billing', file: 'b.yaml' },
+      { idempotencyKey: 'known', idempotencyKeyLifetimeMs: '5000', submitter: 'billing', file: 'b.yaml', waitMs: 0 },
       {
         idempotencyKey: expect.stringMatching(/^synod-auto-.{36}$/) as string,
         idempotencyKeyLifetimeMs: '3600000',
@@ -94,45 +115,105 @@ describe('concurrent calls of submit', () => {
     ]);
   });
 
-  it('send each job as it was at the call, even if the caller then reuses its buffer', async () => {
+  it('name the newer fields that their jobs use, and learn of duplicates', async () => {
     const client = await clientWith({
+      submitStream: ({ requestId, usedFields }) => ({ requestId, jobIds: [usedFields.join()], duplicates: [0] }),
+    });
+    const result = await client.submit({ ...job('a'), uniqueKey: 'k' });
+    expect(result).toEqual({ jobId: 'JobSpec.uniqueKey', replayed: false, duplicate: true });
+  });
+
+  it.each([
+    ['on a stream', false],
+    ['to a coordinator without the stream', true],
+  ])('send each job %s as it was at the call, even if the caller then reuses its buffer', async (_way, isOlder) => {
+    const client = await clientWith({
+      isOlder,
+      submitJob: ({ spec }) => ({ jobId: String(spec?.exec?.stdin[0]) }),
       submitStream: ({ requestId, specs }) => ({ requestId, jobIds: [String(specs[0]?.exec?.stdin[0])] }),
     });
     const stdin = Buffer.alloc(1);
     const calls = [0, 1, 2].map((byte) => client.submit({ exec: { command: 'a', stdin: stdin.fill(byte) } }));
-    expect(await Promise.all(calls)).toMatchObject([{}, { jobId: '1' }, { jobId: '2' }]);
+    expect(await Promise.all(calls)).toMatchObject([{ jobId: '0' }, { jobId: '1' }, { jobId: '2' }]);
   });
 
-  it.each<[string, JobSpec]>([
-    ['a large job', { exec: { command: 'b', stdin: Buffer.alloc(100_000) } }],
-    ['a job with a field that the first 0.2 release lacks', { exec: { command: 'b', script: 'echo hello' } }],
-  ])('leave %s to a call of its own', async (_name, spec) => {
-    const client = await clientWith({});
-    expect(await idsOf(client, [job('a'), spec, job('c')])).toEqual(['own-a', 'own-b', 'shared-c']);
+  it('leave a large job to a call of its own', async () => {
+    const large = { exec: { command: 'b', stdin: Buffer.alloc(100_000) } };
+    expect(await idsOf(await clientWith({}), [job('a'), large, job('c')])).toEqual(['shared-a', 'own-b', 'shared-c']);
   });
 
-  it('end their stream after the last answer, so that the process can exit', async () => {
-    const ended = new Signal();
-    const client = await clientWith({ submitStreamEnded: () => ended.resolve() });
-    await idsOf(client, ['a', 'b'].map(job));
-    await ended.happened;
-    expect(await idsOf(client, [job('c')])).toEqual(['own-c']);
+  it('stay at a coordinator without the stream, and use calls of their own', async () => {
+    const client = await clientWith({ isOlder: true, submitJob: (_request, from) => ({ jobId: from.id }) });
+    const [first] = await idsOf(client, [job('a')]);
+    expect(await idsOf(client, ['b', 'c'].map(job))).toEqual([first, first]);
+  });
+
+  it('move to the leader after a hint, and to another coordinator when the leader dies', async () => {
+    const client = await clientWith({
+      submitJob: (_request, from) => ({ jobId: from.id }),
+      submitStream({ requestId }, from, stream) {
+        if (fakes.some((fake) => fake.isLeader && fake !== from)) stream.write({ leaderHint: 'LEADER_HINT_FIND' });
+        return { requestId, jobIds: [from.id] };
+      },
+    });
+    const answerer = async () => (await client.submit(job('a'))).jobId;
+    const first = await answerer();
+    const leader = fakes.find(({ id }) => id !== first) as FakeCoordinator;
+    leader.lead();
+    let answered = first;
+    while (answered !== leader.id) answered = await answerer();
+    await leader.kill();
+    expect(await answerer()).toBe(first);
   });
 });
 
-describe('calls of submit one after another', () => {
-  it('move to a stream in a loop, and back after a pause', async () => {
-    const client = await clientWith({});
-    const ids: string[] = [];
-    for (let count = 0; count < 10; count += 1) ids.push((await client.submit(job('a'))).jobId);
-    expect(ids).toEqual([...Array<string>(8).fill('own-a'), 'shared-a', 'shared-a']);
-    await new Promise((resolve) => setImmediate(resolve));
-    expect(await idsOf(client, [job('b')])).toEqual(['own-b']);
+describe('a burst of submit calls', () => {
+  const burst = (count: number) => Array.from({ length: count }, (_, index) => job(String(index)));
+
+  /** Starts as many calls as may be in progress, and resolves when the coordinator has got them. It answers none. */
+  async function clientWithFullWindow(): Promise<SynodClient> {
+    const full = new Signal();
+    let received = 0;
+    const client = await clientWith({
+      submitStream() {
+        received += 1;
+        if (received === MAX_FIRST_TRIES) full.resolve();
+        return undefined;
+      },
+    });
+    for (const spec of burst(MAX_FIRST_TRIES)) void failureOf(client.submit(spec));
+    await full.happened;
+    return client;
+  }
+
+  it('goes through on the stream, though it is larger than the number of calls in progress', async () => {
+    const specs = burst(MAX_FIRST_TRIES + 10);
+    expect(await idsOf(await clientWith({}), specs)).toEqual(specs.map(({ exec }) => `shared-${exec?.command}`));
+  });
+
+  it('lets a call that waits for its turn reach its deadline, with no doubt about its outcome', async () => {
+    const client = await clientWithFullWindow();
+    const failure = failureOf(client.submit(job('late'), { deadlineMs: 100 }));
+    time.advance(100);
+    expect((await failure).facts).toMatchObject({
+      code: 'unavailable',
+      reason: 'CLIENT_BUSY',
+      idempotencyKey: undefined,
+    });
+  });
+
+  it('lets a call that waits for its turn be aborted', async () => {
+    const client = await clientWithFullWindow();
+    const abort = new AbortController();
+    const early = failureOf(client.submit(job('early'), { signal: abort.signal }));
+    abort.abort();
+    const late = failureOf(client.submit(job('late'), { signal: abort.signal }));
+    expect(await Promise.all([early, late])).toMatchObject([{ code: 'cancelled' }, { code: 'cancelled' }]);
   });
 });
 
 describe('one of several concurrent calls of submit', () => {
-  it('fails alone if its job is invalid, with the error of a lone call', async () => {
+  it('fails alone if its job is invalid, with the error of a SubmitJob call', async () => {
     const { facts } = invalidArgument([{ field: 'specs[0].queue', description: 'is too long' }]);
     const client = await clientWith({
       submitStream: (submission) =>
@@ -140,11 +221,7 @@ describe('one of several concurrent calls of submit', () => {
           ? { requestId: submission.requestId, error: encodeStatus(facts) }
           : accept(submission),
     });
-    const [, error, other] = await Promise.all([
-      client.submit(job('a')),
-      failureOf(client.submit(job('bad'))),
-      client.submit(job('c')),
-    ]);
+    const [error, other] = await Promise.all([failureOf(client.submit(job('bad'))), client.submit(job('c'))]);
     expect(error.message).toBe('spec.queue: is too long');
     expect(error.facts).toMatchObject({
       code: 'invalidArgument',
@@ -157,46 +234,28 @@ describe('one of several concurrent calls of submit', () => {
   it('fails alone if its job cannot be encoded', async () => {
     const client = await clientWith({});
     const broken = { exec: { command: 'b' }, labels: 'none' } as unknown as JobSpec;
-    const alone = await failureOf(client.submit(broken));
-    const [, error, other] = await Promise.all([
-      client.submit(job('a')),
-      failureOf(client.submit(broken)),
-      client.submit(job('c')),
-    ]);
-    expect(error.code).toBe(alone.code);
-    expect(other.jobId).toBe('shared-c');
+    const outcomes = await Promise.allSettled([client.submit(broken), client.submit(job('c'))]);
+    expect(outcomes).toMatchObject([{ status: 'rejected' }, { value: { jobId: 'shared-c' } }]);
   });
 
   it('is aborted alone', async () => {
-    const client = await clientWith({});
     const abort = new AbortController();
-    const calls = Promise.all([
-      client.submit(job('a')),
-      failureOf(client.submit(job('b'), { signal: abort.signal })),
-      client.submit(job('c')),
-    ]);
-    abort.abort();
-    expect(await calls).toMatchObject([{ jobId: 'own-a' }, { code: 'cancelled' }, { jobId: 'shared-c' }]);
+    const client = await clientWith({ submitMessage: () => abort.abort() });
+    const calls = [failureOf(client.submit(job('b'), { signal: abort.signal })), client.submit(job('c'))];
+    expect(await Promise.all(calls)).toMatchObject([{ code: 'cancelled' }, { jobId: 'shared-c' }]);
   });
 
-  it('reaches its deadline alone', async () => {
-    const client = await clientWith(
-      {
-        submitJob({ spec }) {
-          if (spec?.exec?.command === 'hasty') throw rpcError('UNAVAILABLE', 'NO_LEADER', 'no leader');
-          return { jobId: 'own' };
-        },
-        submitStream: (submission) => (commandOf(submission) === 'hasty' ? undefined : accept(submission)),
+  it('reaches its deadline alone, with the key under which to repeat it', async () => {
+    const client = await clientWith({
+      submitStream(submission) {
+        if (commandOf(submission) !== 'hasty') return accept(submission);
+        time.advance(50);
+        return undefined;
       },
-      { minTryMs: HANG_LIMIT_MS },
-    );
-    const calls = Promise.all([
-      client.submit(job('a')),
-      client.submit(job('b')),
-      failureOf(client.submit(job('hasty'), { deadlineMs: 50 })),
-      client.submit(job('d')),
-    ]);
-    expect(await calls).toMatchObject([{}, { jobId: 'shared-b' }, { code: 'unavailable' }, { jobId: 'shared-d' }]);
+    });
+    const hasty = failureOf(client.submit(job('hasty'), { deadlineMs: 50, idempotencyKey: 'key' }));
+    expect(await idsOf(client, [job('d')])).toEqual(['shared-d']);
+    expect((await hasty).facts).toMatchObject({ code: 'unavailable', idempotencyKey: 'key' });
   });
 
   it('is retried alone after a temporary refusal', async () => {
@@ -207,32 +266,31 @@ describe('one of several concurrent calls of submit', () => {
           ? { requestId: submission.requestId, error: encodeStatus(facts) }
           : accept(submission),
     });
-    expect(await idsOf(client, ['a', 'b', 'c'].map(job))).toEqual(['own-a', 'own-b', 'shared-c']);
+    expect(await idsOf(client, ['a', 'b', 'c'].map(job))).toEqual(['shared-a', 'own-b', 'shared-c']);
   });
 });
 
-describe('when the shared stream fails', () => {
-  it.each<[string, (fake: FakeCoordinator) => unknown]>([
-    ['dies', (fake) => fake.kill()],
-    ['hangs', () => jest.advanceTimersByTime(HANG_LIMIT_MS / 4)],
-  ])('because its coordinator %s, the calls go to another under the same keys', async (_name, fail) => {
+const FAULTS: [string, (fake: FakeCoordinator) => unknown][] = [
+  ['dies', (fake) => fake.kill()],
+  ['hangs', () => time.advance(TRY_MS)],
+];
+
+describe('when the stream fails', () => {
+  it.each(FAULTS)('because its coordinator %s, the calls go to another under the same keys', async (_name, fail) => {
     const streamed = new Signal<FakeCoordinator>();
     const keys: string[] = [];
-    const client = await clientWith(
-      {
-        submitJob: ({ idempotencyKey }, from) => ({ jobId: `${from.id} ${idempotencyKey}` }),
-        submitStream({ idempotencyKey }, from) {
-          if (keys.push(idempotencyKey) === 2) streamed.resolve(from);
-          return undefined;
-        },
+    const client = await clientWith({
+      submitJob: ({ idempotencyKey }, from) => ({ jobId: `${from.id} ${idempotencyKey}` }),
+      submitStream({ idempotencyKey }, from) {
+        if (keys.push(idempotencyKey) === 2) streamed.resolve(from);
+        return undefined;
       },
-      { minTryMs: HANG_LIMIT_MS / 4 },
-    );
-    const ids = idsOf(client, ['a', 'b', 'c'].map(job));
+    });
+    const ids = idsOf(client, ['a', 'b'].map(job));
     const first = await streamed.happened;
     await fail(first);
     const other = first.id === 'c1' ? 'c2' : 'c1';
-    expect((await ids).slice(1)).toEqual(keys.map((key) => `${other} ${key}`));
+    expect(await ids).toEqual(keys.map((key) => `${other} ${key}`));
   });
 
   it('because the token expired meanwhile, the error has the key with which to repeat the call', async () => {
@@ -241,21 +299,64 @@ describe('when the shared stream fails', () => {
         throw rpcError('UNAUTHENTICATED', 'TOKEN_EXPIRED', 'the token has expired');
       },
     });
-    await client.submit(job('a'));
-    const [, error] = await Promise.all([
-      client.submit(job('b')),
-      failureOf(client.submit(job('c'), { idempotencyKey: 'key-c' })),
-    ]);
+    const error = await failureOf(client.submit(job('c'), { idempotencyKey: 'key-c' }));
     expect(error.facts).toMatchObject({ code: 'unauthenticated', reason: 'TOKEN_EXPIRED', idempotencyKey: 'key-c' });
   });
 
   it('because the token was never valid, the error leaves no doubt about the outcome', async () => {
-    const refuse = () => {
-      throw rpcError('UNAUTHENTICATED', 'TOKEN_INVALID', 'the token is unknown');
-    };
-    const client = await clientWith({ submitJob: refuse, submitStream: refuse });
+    const client = await clientWith({
+      submitStreamOpened() {
+        throw rpcError('UNAUTHENTICATED', 'TOKEN_INVALID', 'the token is unknown');
+      },
+    });
     const errors = await Promise.all(['a', 'b'].map((command) => failureOf(client.submit(job(command)))));
     const refused = { code: 'unauthenticated', reason: 'TOKEN_INVALID', idempotencyKey: undefined };
     expect(errors.map(({ facts }) => facts)).toMatchObject([refused, refused]);
+  });
+});
+
+describe('a call of run', () => {
+  const SPEC = { handler: { handler: 'echo' } };
+  const jobWithResult = (result: string) =>
+    wireJob('j1', 'JOB_STATE_SUCCEEDED', { attempts: [{ attempt: 1, result: Buffer.from(result) }] });
+  const getJob = (_jobId: string, from: FakeCoordinator) => jobWithResult(`fetched from ${from.id}`);
+
+  it.each([
+    ['gets its result on the stream', jobWithResult('streamed'), /^streamed$/],
+    ['fetches a job that the stream does not deliver', null, /^fetched/],
+  ])('%s', async (_claim, ended, result) => {
+    const client = await clientWith({
+      getJob,
+      submitStream({ requestId, waitMs }, _from, stream) {
+        stream.write({ answers: [{ requestId, jobIds: ['j1'] }] });
+        if (waitMs > 0) stream.write({ ends: [{ requestId, job: ended }] });
+        return undefined;
+      },
+    });
+    expect(await client.run(SPEC)).toMatch(result);
+  });
+
+  /** Starts a call whose job is accepted, and whose end never comes. Resolves once the client has the answer. */
+  async function waitingRun(timeoutMs = Infinity) {
+    const client = await clientWith({
+      getJob,
+      submitStream: ({ requestId }, from) => ({ requestId, jobIds: [from.id] }),
+    });
+    const result = client.run(SPEC, { timeoutMs });
+    const { jobId } = await client.submit(SPEC);
+    await new Promise((resolve) => setImmediate(resolve));
+    return { result, coordinator: fakes.find(({ id }) => id === jobId) as FakeCoordinator };
+  }
+
+  it.each(FAULTS)('gets its result from another coordinator if its own %s', async (_name, fail) => {
+    const { result, coordinator } = await waitingRun();
+    await fail(coordinator);
+    expect(await result).toBe(`fetched from ${coordinator.id === 'c1' ? 'c2' : 'c1'}`);
+  });
+
+  it('stops waiting on the stream at its own timeout', async () => {
+    const { result } = await waitingRun(100);
+    time.advance(100);
+    await expect(result).rejects.toMatchObject({ code: 'waitTimedOut' });
   });
 });

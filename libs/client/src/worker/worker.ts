@@ -8,6 +8,8 @@ import {
   connect,
   CoordinatorAddresses,
   Heartbeats,
+  invitesCallers,
+  LeaderSeeker,
   LogPusher,
   ReportOutbox,
   WorkerLease,
@@ -172,6 +174,7 @@ export class SynodWorker {
         random: { nextUint32: () => randomInt(2 ** 32) },
         connect: (address) => connect(service, address, security, { ownConnection: true }),
         followed: this.followed,
+        leaderSeeker: new LeaderSeeker((address) => invitesCallers(address, security)),
       },
       {
         hello: () => this.hello(),

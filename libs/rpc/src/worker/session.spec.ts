@@ -13,6 +13,7 @@ class Scene {
   readonly opened: string[] = [];
   readonly session: WorkerSession;
   breakStream: () => void = () => undefined;
+  receive: (message: object) => void = () => undefined;
 
   constructor() {
     const coordinators = new CoordinatorAddresses();
@@ -26,6 +27,7 @@ class Scene {
         coordinators,
         outbox: new ReportOutbox(nothing),
         followed: new FollowedCluster(),
+        leaderSeeker: { follow: () => Promise.resolve('three') },
         connect: (address) => ({ session: () => this.open(address), close: nothing }),
       },
       { hello: () => ({}), welcomed: nothing, received: nothing, closed: nothing },
@@ -34,11 +36,18 @@ class Scene {
     this.clock.advance(1);
   }
 
+  /** Opens the session, and acknowledges reports with a hint. */
+  hint(leaderHint: string): void {
+    this.receive({ welcome: { clusterId: 'k1', base: '0' } });
+    this.receive({ reportsAcknowledged: { sequences: [], leaderHint } });
+  }
+
   private open(address: string): SessionStream {
     this.opened.push(address);
     return {
       on: (event: string, listener: (argument: never) => void) => {
         if (event === 'status') this.breakStream = listener as () => void;
+        if (event === 'data') this.receive = listener as (message: object) => void;
       },
       write: () => undefined,
       end: () => undefined,
@@ -53,9 +62,20 @@ describe('the session of a worker', () => {
     ['stays at its coordinator when it is renewed', ({ session }) => session.renew(), ['one', 'one']],
     ['leaves a silent one for one that answers', ({ session }) => session.leave('one', 'three'), ['one', 'three']],
     ['stays when another one is silent', ({ session }) => session.leave('two', 'three'), ['one']],
-  ])('%s', (_what, happen, opened) => {
+    ['moves to the leader after a hint', (scene) => scene.hint('LEADER_HINT_FIND'), ['one', 'three']],
+    ['stays without a hint', (scene) => scene.hint('LEADER_HINT_UNSPECIFIED'), ['one']],
+    [
+      'ignores the hint of a session that has broken since',
+      (scene) => {
+        scene.hint('LEADER_HINT_FIND');
+        scene.breakStream();
+      },
+      ['one', 'two'],
+    ],
+  ])('%s', async (_what, happen, opened) => {
     const scene = new Scene();
     happen(scene);
+    await new Promise((resolve) => setImmediate(resolve));
     scene.clock.advance(1_000);
     expect(scene.opened).toEqual(opened);
   });

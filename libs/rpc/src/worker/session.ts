@@ -5,11 +5,14 @@ import type {
   WireAssignment,
   WireAttemptRefInput,
   WireHelloInput,
+  WireLeaderHint,
+  WireReportsAcknowledged,
   WireSessionRequestInput,
   WireSessionResponse,
   WireWelcome,
 } from '@synod/wire';
 import { backoffMs } from '../failover.js';
+import type { LeaderSeeker } from '../leader-seeker.js';
 import { unavailable } from '../rpc-error.js';
 import { toRpcError } from '../status-details.js';
 import type { CoordinatorAddresses } from './coordinators.js';
@@ -39,6 +42,8 @@ export interface SessionModules {
   readonly coordinators: CoordinatorAddresses;
   readonly outbox: ReportOutbox;
   readonly followed: FollowedCluster;
+  /** Without a seeker, the session ignores hints about the leader. */
+  readonly leaderSeeker?: Pick<LeaderSeeker, 'follow'>;
   /** Opens a connection to the coordinator at this address. Throws if that is impossible. */
   readonly connect: (address: string) => SessionChannel;
 }
@@ -99,7 +104,7 @@ export class WorkerSession {
   #open = false;
   #failures = 0;
   #address: string | undefined;
-  /** The coordinator to connect to next, set by {@link leave}. */
+  /** The coordinator to connect to next, set by {@link leave} or after a hint about the leader. */
   #nextAddress: string | undefined;
   #stopped = false;
   #flushing = false;
@@ -279,7 +284,7 @@ export class WorkerSession {
   #receive(message: WireSessionResponse, address: string): void {
     try {
       if (message.welcome) this.#welcomed(message.welcome, address);
-      else if (message.reportsAcknowledged) this.#acknowledged(message.reportsAcknowledged.sequences);
+      else if (message.reportsAcknowledged) this.#acknowledged(message.reportsAcknowledged, address);
       else {
         let before: WireAssignment | undefined;
         for (const it of message.assignments?.assignments ?? []) {
@@ -345,7 +350,8 @@ export class WorkerSession {
     this.#reportedUnhealthy ||= this.#unhealthyReason !== undefined;
   }
 
-  #acknowledged(sequences: readonly string[]): void {
+  #acknowledged({ sequences, leaderHint }: WireReportsAcknowledged, address: string): void {
+    if (leaderHint !== 'LEADER_HINT_UNSPECIFIED') void this.#followHint(leaderHint, address);
     for (const sequence of sequences) {
       this.modules.outbox.acknowledged(Number(sequence));
       if (Number(sequence) === this.#drainSequence) for (const decided of this.#drained.splice(0)) decided();
@@ -353,6 +359,14 @@ export class WorkerSession {
     this.#endSilence();
     this.#awaitAcknowledgement();
     this.flush();
+  }
+
+  async #followHint(hint: WireLeaderHint, address: string): Promise<void> {
+    const stream = this.#stream;
+    const better = await this.modules.leaderSeeker?.follow(hint, address, this.modules.coordinators.all);
+    if (better === undefined || this.#stream !== stream || !this.#open) return;
+    this.#nextAddress = better;
+    this.renew();
   }
 
   #sendReports(): void {

@@ -4696,6 +4696,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "uint64",
                   "id": 1
+                },
+                "leaderHint": {
+                  "type": "LeaderHint",
+                  "id": 2
                 }
               }
             },
@@ -5049,6 +5053,10 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "Submission",
                   "id": 1
+                },
+                "timeoutMs": {
+                  "type": "uint32",
+                  "id": 2
                 }
               }
             },
@@ -5078,6 +5086,15 @@ const schema: unknown = {
                 "file": {
                   "type": "string",
                   "id": 6
+                },
+                "usedFields": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 7
+                },
+                "waitMs": {
+                  "type": "uint32",
+                  "id": 8
                 }
               }
             },
@@ -5087,7 +5104,35 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "SubmissionAnswer",
                   "id": 1
+                },
+                "ends": {
+                  "rule": "repeated",
+                  "type": "JobEnd",
+                  "id": 2
+                },
+                "leaderHint": {
+                  "type": "LeaderHint",
+                  "id": 3
                 }
+              }
+            },
+            "JobEnd": {
+              "fields": {
+                "requestId": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "job": {
+                  "type": "Job",
+                  "id": 2
+                }
+              }
+            },
+            "LeaderHint": {
+              "values": {
+                "LEADER_HINT_UNSPECIFIED": 0,
+                "LEADER_HINT_FIND": 1,
+                "LEADER_HINT_LEAVE": 2
               }
             },
             "SubmissionAnswer": {

@@ -115,6 +115,7 @@ import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_Http
 import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output as _synod_v1_IntervalTiming__Output } from './synod/v1/IntervalTiming.js';
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
 import type { JobCount as _synod_v1_JobCount, JobCount__Output as _synod_v1_JobCount__Output } from './synod/v1/JobCount.js';
+import type { JobEnd as _synod_v1_JobEnd, JobEnd__Output as _synod_v1_JobEnd__Output } from './synod/v1/JobEnd.js';
 import type { JobFilter as _synod_v1_JobFilter, JobFilter__Output as _synod_v1_JobFilter__Output } from './synod/v1/JobFilter.js';
 import type { JobServiceClient as _synod_v1_JobServiceClient, JobServiceDefinition as _synod_v1_JobServiceDefinition } from './synod/v1/JobService.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
@@ -391,6 +392,7 @@ export interface ProtoGrpcType {
       IntervalTiming: MessageTypeDefinition<_synod_v1_IntervalTiming, _synod_v1_IntervalTiming__Output>
       Job: MessageTypeDefinition<_synod_v1_Job, _synod_v1_Job__Output>
       JobCount: MessageTypeDefinition<_synod_v1_JobCount, _synod_v1_JobCount__Output>
+      JobEnd: MessageTypeDefinition<_synod_v1_JobEnd, _synod_v1_JobEnd__Output>
       JobFilter: MessageTypeDefinition<_synod_v1_JobFilter, _synod_v1_JobFilter__Output>
       JobGrouping: EnumTypeDefinition
       JobService: SubtypeConstructor<typeof grpc.Client, _synod_v1_JobServiceClient> & { service: _synod_v1_JobServiceDefinition }
@@ -399,6 +401,7 @@ export interface ProtoGrpcType {
       JobView: EnumTypeDefinition
       JoinGroupRequest: MessageTypeDefinition<_synod_v1_JoinGroupRequest, _synod_v1_JoinGroupRequest__Output>
       JoinGroupResponse: MessageTypeDefinition<_synod_v1_JoinGroupResponse, _synod_v1_JoinGroupResponse__Output>
+      LeaderHint: EnumTypeDefinition
       LimitsPolicy: EnumTypeDefinition
       ListJobsRequest: MessageTypeDefinition<_synod_v1_ListJobsRequest, _synod_v1_ListJobsRequest__Output>
       ListJobsResponse: MessageTypeDefinition<_synod_v1_ListJobsResponse, _synod_v1_ListJobsResponse__Output>

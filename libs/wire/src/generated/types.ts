@@ -180,6 +180,8 @@ export type { SubmitJobsResponse as WireSubmitJobsResponseInput, SubmitJobsRespo
 export type { SubmitStreamRequest as WireSubmitStreamRequestInput, SubmitStreamRequest__Output as WireSubmitStreamRequest } from './synod/v1/SubmitStreamRequest.js';
 export type { Submission as WireSubmissionInput, Submission__Output as WireSubmission } from './synod/v1/Submission.js';
 export type { SubmitStreamResponse as WireSubmitStreamResponseInput, SubmitStreamResponse__Output as WireSubmitStreamResponse } from './synod/v1/SubmitStreamResponse.js';
+export type { JobEnd as WireJobEndInput, JobEnd__Output as WireJobEnd } from './synod/v1/JobEnd.js';
+export type { LeaderHint as WireLeaderHintInput, LeaderHint__Output as WireLeaderHint } from './synod/v1/LeaderHint.js';
 export type { SubmissionAnswer as WireSubmissionAnswerInput, SubmissionAnswer__Output as WireSubmissionAnswer } from './synod/v1/SubmissionAnswer.js';
 export type { GetJobRequest as WireGetJobRequestInput, GetJobRequest__Output as WireGetJobRequest } from './synod/v1/GetJobRequest.js';
 export type { GetJobResponse as WireGetJobResponseInput, GetJobResponse__Output as WireGetJobResponse } from './synod/v1/GetJobResponse.js';

@@ -156,6 +156,10 @@ export const ENUM_NAMES = {
     missed: 'FIRING_OUTCOME_MISSED',
     notTaken: 'FIRING_OUTCOME_NOT_TAKEN',
   },
+  LeaderHint: {
+    find: 'LEADER_HINT_FIND',
+    leave: 'LEADER_HINT_LEAVE',
+  },
   JobView: {
     full: 'JOB_VIEW_FULL',
     summary: 'JOB_VIEW_SUMMARY',

@@ -5,6 +5,7 @@ import type { AccessMode, TokenRecord } from '@synod/jobs';
 import { CallContext } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import { advance, codeOf } from '../../testing/basics.spec-support.js';
+import { callerOf } from './caller.js';
 import { Gate } from './gate.js';
 import { PUBLIC, READ } from './permissions.js';
 import type { Permission } from './permissions.js';
@@ -62,7 +63,7 @@ function aGate() {
     await Promise.resolve()
       .then(() => gate.guard(method, PERMISSIONS[method])(context))
       .catch((error: unknown) => context.fail(error));
-    return found;
+    return Object.assign(found, { principal: () => callerOf(context)?.principal });
   };
   return { clock, state, gate, call };
 }
@@ -112,6 +113,17 @@ describe('the gate', () => {
     state.mode = 'tokens';
     gate.sweep();
     expect([known.outcome, unknown.outcome]).toEqual(['open', 'TOKEN_MISSING']);
+  });
+
+  it('names the caller of a stream in an open cluster as soon as its token is known', async () => {
+    const { clock, state, call } = aGate();
+    state.mode = 'open';
+    state.token = undefined;
+    const stream = await call('watchEvents');
+    expect(stream.principal()).toBe('');
+    state.token = TOKEN;
+    await advance(clock, 500, 500);
+    expect(stream.principal()).toMatch(/^token ann /);
   });
 
   it('serves only health checks after 10 s without a leader, and everything once there is a leader again', async () => {

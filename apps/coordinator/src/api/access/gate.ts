@@ -137,6 +137,8 @@ export class Gate {
     const nowMs = this.modules.clock.monotonicMs();
     if (this.mode === 'open') {
       this.lastOpenAtMs = nowMs;
+      // A client's stream may last for days. Its token may have become known, or invalid, since the stream began.
+      for (const gated of this.open) if (gated.digest !== undefined && !gated.permission.inner) this.judge(gated);
       return;
     }
     const isCutOff = this.isUnconfirmed && nowMs - this.lastOpenAtMs > MAX_UNCONFIRMED_MS;

@@ -41,18 +41,39 @@ describe('a stream of requests and answers', () => {
 
   const open = (stream: TestStream, maxInFlight: number, answer: (request: number) => Promise<number>) => {
     const abort = new AbortController();
+    const draining = new AbortController();
     const failures: unknown[] = [];
     const fail = (error: unknown): void => void failures.push(error);
     const done = answerEach<number, number, number, number>(
       stream as never,
       { signal: abort.signal, fail },
-      { maxInFlight, requestsOf: (request) => [request], answer, repliesOf: (answers) => answers },
+      {
+        maxInFlight,
+        draining: draining.signal,
+        requestsOf: (request) => [request],
+        answer,
+        repliesOf: (answers) => answers,
+      },
     );
     let ended = false;
     void done.then(() => (ended = true));
-    return { abort, failures, ended: () => ended };
+    return { abort, draining, failures, ended: () => ended };
   };
   const turn = () => new Promise((resolve) => setImmediate(resolve));
+
+  it('starts no more requests during a shutdown, and fails the stream once the others are answered', async () => {
+    const stream = new TestStream(10);
+    const due: ((answer: number) => void)[] = [];
+    const { draining, failures } = open(stream, 2, () => new Promise((resolve) => due.push(resolve)));
+    await turn();
+    draining.abort();
+    due[0]?.(0);
+    await turn();
+    expect([due.length, failures]).toEqual([2, []]);
+    due[1]?.(1);
+    await turn();
+    expect([stream.written, failures.map(codeOf)]).toEqual([[0, 1], ['shuttingDown']]);
+  });
 
   it('limits the requests in flight, and writes answers as they become ready', async () => {
     const stream = new TestStream(10);

@@ -1,4 +1,5 @@
 import type { ServerDuplexStream } from '@grpc/grpc-js';
+import { RequestRefusedError } from '@synod/contracts';
 import { messagesOf } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 
@@ -6,6 +7,11 @@ import type { CallContext } from '@synod/rpc';
 export interface AnswerOptions<Message, Request, Answer, Reply> {
   /** The number of unanswered requests at which reading pauses, even within a message, to bound memory use. */
   readonly maxInFlight: number;
+  /**
+   * When this signal aborts, no more requests are started. The stream fails with `shuttingDown` as soon as the others
+   * are answered, so that a client which keeps its stream open doesn't delay a shutdown.
+   */
+  readonly draining?: AbortSignal;
   /**
    * Waits until a message may be decoded, if it has to wait. Resolves with a function to call when all of the message's
    * requests are answered.
@@ -31,8 +37,9 @@ export interface AnswerOptions<Message, Request, Answer, Reply> {
 export async function answerEach<Message, Request, Answer, Reply>(
   stream: ServerDuplexStream<Message, Reply>,
   call: Pick<CallContext, 'signal' | 'fail'>,
-  { maxInFlight, admit, makeRoom, requestsOf, answer, repliesOf }: AnswerOptions<Message, Request, Answer, Reply>,
+  options: AnswerOptions<Message, Request, Answer, Reply>,
 ): Promise<void> {
+  const { maxInFlight, draining, admit, makeRoom, requestsOf, answer, repliesOf } = options;
   let inFlight = 0;
   let blocked = false;
   let ready: Answer[] = [];
@@ -42,7 +49,12 @@ export async function answerEach<Message, Request, Answer, Reply>(
     blocked = false;
     wake();
   });
+  const failIfDrained = (): void => {
+    if (draining?.aborted === true && inFlight === 0) call.fail(new RequestRefusedError({ code: 'shuttingDown' }));
+  };
+  draining?.addEventListener('abort', failIfDrained);
   call.signal.addEventListener('abort', () => {
+    draining?.removeEventListener('abort', failIfDrained);
     wake();
   });
   const write = (): void => {
@@ -50,6 +62,7 @@ export async function answerEach<Message, Request, Answer, Reply>(
     ready = [];
     for (const reply of repliesOf(answers)) if (stream.writable) blocked = !stream.write(reply);
     inFlight -= answers.length;
+    failIfDrained();
     wake();
   };
   const answered = (response: Answer): void => {
@@ -63,6 +76,7 @@ export async function answerEach<Message, Request, Answer, Reply>(
     call.fail(error);
     wake();
   };
+  failIfDrained();
   for await (const message of messagesOf(stream)) {
     const admitted = admit?.(message);
     const release = admitted && (await admitted);
@@ -73,7 +87,7 @@ export async function answerEach<Message, Request, Answer, Reply>(
       freeRoom = room && (await room);
       for (const request of await requestsOf(message)) {
         while (inFlight >= maxInFlight && !call.signal.aborted) await changed();
-        if (inFlight >= maxInFlight) break;
+        if (inFlight >= maxInFlight || draining?.aborted === true) break;
         inFlight += 1;
         answers.push(answer(request).then(answered, failed));
       }

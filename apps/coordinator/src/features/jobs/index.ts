@@ -1,3 +1,4 @@
+import { setMaxListeners } from 'node:events';
 import { errorDescriber } from '../../api/describe-refusal.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { History } from '../../kernel/history/history.js';
@@ -28,6 +29,7 @@ export interface JobsOptions {
    * gRPC server's own reporting of failed calls doesn't see it.
    */
   readonly failed: JobRpcModules['failed'];
+  readonly leaderHints?: JobRpcModules['leaderHints'];
 }
 
 /**
@@ -36,7 +38,7 @@ export interface JobsOptions {
  */
 export function jobsFeature(
   kernel: Kernel,
-  { propose, findJob, finishedJobs, listStored, workers, transport, failed }: JobsOptions,
+  { propose, findJob, finishedJobs, listStored, workers, transport, failed, leaderHints }: JobsOptions,
 ) {
   const { view, reads, jobChanges, pacing, memoryCheck, workingMemory, clock, timers, logger } = kernel;
   const timeAdvancer = new TimeAdvancer({
@@ -48,6 +50,9 @@ export function jobsFeature(
     propose: kernel.proposeAsLeader,
   });
   kernel.onApplied(() => timeAdvancer.wake());
+  const draining = new AbortController();
+  // Every open stream of submissions listens to this signal.
+  setMaxListeners(0, draining.signal);
   return {
     rpcs: jobRpcs({
       view,
@@ -59,6 +64,8 @@ export function jobsFeature(
       memoryCheck,
       workingMemory,
       failed,
+      leaderHints,
+      draining: draining.signal,
       describe: errorDescriber(kernel),
       history: finishedJobs,
       listStored,
@@ -72,6 +79,7 @@ export function jobsFeature(
     }),
     leaderTasks: [timeAdvancer],
     metrics: (registry) => addJobMetrics(registry, view),
+    drain: () => draining.abort(),
   } satisfies Feature;
 }
 

@@ -12,21 +12,12 @@ import {
 import type { ListJobsQuery } from '@synod/contracts';
 import { estimateBytes } from '@synod/jobs';
 import type { JobRecord, SubmitJobs } from '@synod/jobs';
-import { callUnary, encodedBidi, encodedUnary, encodeStatus, RpcError, toRpcError, unary } from '@synod/rpc';
+import { callUnary, encodedUnary, RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { hasDemands } from '@synod/scheduling';
-import type {
-  services,
-  StatusDescription,
-  WireJobSpecInput,
-  WireListJobsRequest,
-  WireListJobsResponseInput,
-  WireSubmissionAnswerInput,
-  WireSubmitStreamResponseInput,
-} from '@synod/wire';
+import type { services, WireJobSpecInput, WireListJobsRequest, WireListJobsResponseInput } from '@synod/wire';
 import { checkQueue, findJobFor, maySee, maySeeSpec, queuesOf } from '../../api/access/caller.js';
 import { ANY_TOKEN, READ, RELAYED, SUBMIT, SUBMIT_MANY } from '../../api/access/permissions.js';
-import { answerEach } from '../../api/grpc/answer-each.js';
 import { duration } from '../../api/http/query-time.js';
 import { notKeptOf, ofPage } from '../../api/not-kept.js';
 import { isRelayed, relayedMetadata } from '../../api/relayed.js';
@@ -37,9 +28,7 @@ import { listJobs } from '../../kernel/history/list-jobs.js';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
 import type { MemoryCheck } from '../../kernel/memory/memory-check.js';
 import type { CountLoaded, ReadMemory } from '../../kernel/memory/read-memory.js';
-import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
-import type { Pacing } from '../../kernel/pacing.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import type { LivenessReader } from '../workers/index.js';
 import { checkStepsInSlices, listChildren, withPendingReasons } from '../workflows/index.js';
@@ -55,43 +44,31 @@ import { explainJobHandler, queueDefaults } from './explain-job.js';
 import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { historyIncomplete } from './matching-jobs.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
-import { readEncodedSubmission, readSubmission } from './read-submission.js';
+import { readEncodedSubmission } from './read-submission.js';
 import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
 import type { StoredJobsModules } from './stored-jobs.js';
-import { roomFor, submissionsIn } from './stream-submissions.js';
-import type { StreamedSubmission } from './stream-submissions.js';
 import type { Submissions, Submitted } from './submissions.js';
 import { submitRoute } from './submit-route.js';
+import { submitStreamHandler } from './submit-stream.js';
+import type { SubmitStreamModules } from './submit-stream.js';
 import { untilEnded } from './until-ended.js';
 
-export interface JobRpcModules extends DeleteModules, Pick<StoredJobsModules, 'listStored'> {
+export interface JobRpcModules extends DeleteModules, SubmitStreamModules, Pick<StoredJobsModules, 'listStored'> {
   readonly submissions: Submissions;
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly workingMemory: Pick<WorkingMemory, 'enter' | 'beginRead' | 'waitForCheckpoint'>;
-  readonly pacing: Pick<Pacing, 'begin'>;
-  readonly jobChanges: Pick<JobChanges, 'ended'>;
+  readonly jobChanges: Pick<JobChanges, 'ended' | 'watch'>;
   readonly history: Pick<History, 'list' | 'horizon'>;
   /** The finished jobs on this coordinator's own disk. Excludes jobs that are kept only in an external database. */
   readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing' | 'losses' | 'horizon'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly wallMs: () => number;
-  readonly describe: (error: unknown) => StatusDescription | undefined;
-  /** Called when one submission on a SubmitStream call fails. The stream itself stays open for further submissions. */
-  readonly failed: (call: CallContext, status: StatusDescription) => void;
   /**
    * While this coordinator's history of finished jobs is incomplete, requests that need the history are forwarded to
    * other coordinators. This function then returns clients for those coordinators. At other times it returns undefined.
    */
   readonly relayedElsewhere: () => readonly InstanceType<(typeof services)['JobService']>[] | undefined;
 }
-
-/**
- * The most unanswered submissions on one SubmitStream call. At this limit, the coordinator stops reading from the
- * stream until it has answered some.
- */
-const MAX_STREAM_IN_FLIGHT = 256;
-/** The most job ids in one response message. An id takes 24 bytes, and a message is limited to 8 MiB. */
-const MAX_BUNDLED_JOB_IDS = 50_000;
 
 export function jobRpcs(modules: JobRpcModules) {
   return defineRpcs({
@@ -104,12 +81,9 @@ export function jobRpcs(modules: JobRpcModules) {
       permission: SUBMIT,
       handler: unary(async (request, call) => {
         if (request.spec?.workflow) await checkStepsInSlices(request.spec, queueDefaults(modules.view));
-        const submitted = await submit(
-          modules,
-          submitJobFromWire(request, queueDefaults(modules.view)),
-          call,
-          () => 'spec',
-        );
+        const submitted = await submit(modules, submitJobFromWire(request, queueDefaults(modules.view)), call, {
+          fieldOf: () => 'spec',
+        });
         return singleAnswer(submitted);
       }),
     },
@@ -128,18 +102,9 @@ export function jobRpcs(modules: JobRpcModules) {
 
     submitStream: {
       permission: SUBMIT_MANY,
-      handler: encodedBidi((stream, call) => {
-        const read = streamReader(modules);
-        return answerEach(stream, call, {
-          maxInFlight: MAX_STREAM_IN_FLIGHT,
-          admit: ({ length }) =>
-            length < LARGE_REQUEST_BYTES ? undefined : modules.workingMemory.enter(length, { signal: call.signal }),
-          makeRoom: (message) => roomFor(message, call.signal),
-          requestsOf: submissionsIn,
-          answer: (submission) => answerOnStream(modules, submission, read, call),
-          repliesOf: bundles,
-        });
-      }),
+      handler: submitStreamHandler(modules, (submission, call, remainingMs) =>
+        submit(modules, submission, call, { remainingMs }),
+      ),
     },
 
     getJob: {
@@ -357,13 +322,13 @@ async function submit(
   modules: JobRpcModules,
   submission: SubmitJobs,
   call: CallContext,
-  fieldOf = (index: number) => `specs[${index}]`,
+  { fieldOf = (index: number) => `specs[${index}]`, remainingMs = () => call.remainingMs } = {},
 ): Promise<SubmitAnswer> {
   if (submission.specs.some(hasDemands)) {
-    await modules.reads.pass(leaderWaitMs(call.remainingMs));
+    await modules.reads.pass(leaderWaitMs(remainingMs()));
     await checkHoldable(modules.view, submission.specs, fieldOf);
   }
-  const submitted = await modules.submissions.submit(readableBy(modules.view, submission), call);
+  const submitted = await modules.submissions.submit(readableBy(modules.view, submission), call, remainingMs());
   const { jobIds, replayed, duplicates, handlerConflict } = submitted;
   if (duplicates === undefined) return { jobIds: [...jobIds], replayed };
   return { jobIds: [...jobIds], replayed, duplicates: [...duplicates], ...(handlerConflict && { handlerConflict }) };
@@ -375,57 +340,4 @@ function singleAnswer({ jobIds, replayed, duplicates, handlerConflict }: SubmitA
     replayed,
     ...(duplicates && { duplicate: true, handlerConflict: handlerConflict ?? null }),
   };
-}
-
-type ReadSubmission = (submission: StreamedSubmission) => Promise<SubmitJobs>;
-
-/**
- * Returns a function that validates the submissions of one stream. Those with workflows take turns, because each may
- * grow to megabytes with what its steps inherit, and one message can hold hundreds of them.
- */
-function streamReader({ view, pacing }: JobRpcModules): ReadSubmission {
-  let lastTurn: Promise<unknown> = Promise.resolve();
-  return (submission) => {
-    const read = () => readSubmission(submission, queueDefaults(view), pacing.begin());
-    if (!submission.specs.some(({ workflow }) => workflow)) return read();
-    const command = lastTurn.then(read);
-    lastTurn = command.then(
-      () => undefined,
-      () => undefined,
-    );
-    return command;
-  };
-}
-
-async function answerOnStream(
-  modules: JobRpcModules,
-  submission: StreamedSubmission,
-  read: ReadSubmission,
-  call: CallContext,
-): Promise<WireSubmissionAnswerInput> {
-  const { requestId } = submission;
-  try {
-    if (submission.refusal !== undefined) throw submission.refusal;
-    const command = await read(submission);
-    return { requestId, ...(await submit(modules, command, call)) };
-  } catch (error) {
-    const status = modules.describe(error) ?? toRpcError(error).facts;
-    modules.failed(call, status);
-    return { requestId, error: encodeStatus(status) };
-  }
-}
-
-function bundles(answers: readonly WireSubmissionAnswerInput[]): WireSubmitStreamResponseInput[] {
-  const messages: { answers: WireSubmissionAnswerInput[] }[] = [];
-  let room = 0;
-  for (const answer of answers) {
-    const size = 1 + (answer.jobIds?.length ?? 0);
-    if (size > room) {
-      messages.push({ answers: [] });
-      room = MAX_BUNDLED_JOB_IDS;
-    }
-    messages.at(-1)?.answers.push(answer);
-    room -= size;
-  }
-  return messages;
 }

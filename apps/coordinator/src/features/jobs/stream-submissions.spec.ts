@@ -5,12 +5,20 @@ const specs = Array.from({ length: 3_000 }, () => ({ exec: { command: 'true' } }
 const encode = (...requestIds: string[]) =>
   loadWire().messages.SubmitStreamRequest.serialize({
     submissions: requestIds.map((requestId) => ({ requestId, specs })),
+    timeoutMs: 1_000,
   });
 const limits = { maxDecodedBytes: 2 ** 20, maxListItems: 100_000 };
+
+afterEach(() => jest.restoreAllMocks());
 
 describe('a message on a stream of submissions', () => {
   it('is decoded if it fits', async () => {
     expect(await submissionsIn(encode('7'))).toMatchObject([{ requestId: '7', specs: { length: 3_000 } }]);
+  });
+
+  it('gives its submissions a deadline from its timeout', async () => {
+    jest.spyOn(Date, 'now').mockReturnValue(5_000);
+    expect(await submissionsIn(encode('7'))).toMatchObject([{ deadlineMs: 6_000 }]);
   });
 
   it('has each of its submissions refused if it is too large to decode', async () => {

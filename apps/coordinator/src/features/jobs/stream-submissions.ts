@@ -10,10 +10,14 @@ import type { SlicedWork } from '../../kernel/slices.js';
 export interface StreamedSubmission extends WireSubmission {
   /** Set if the submission's message is too large to decode. The specs are then left out. */
   readonly refusal?: Error;
+  /** When the client stops waiting for the answer, in Unix milliseconds. Set if its message has a timeout. */
+  readonly deadlineMs?: number;
 }
 
 /** The number of the field `SubmitStreamRequest.submissions`. */
 const SUBMISSIONS_FIELD = 1;
+/** The first byte of the field `SubmitStreamRequest.timeout_ms`, which is a varint with the number 2. */
+const TIMEOUT_TAG = 16;
 /** The first byte of the field `Submission.request_id`, which is a varint with the number 1. */
 const REQUEST_ID_TAG = 8;
 /** The tag and the longest varint. */
@@ -43,13 +47,18 @@ export async function submissionsIn(
     return runInSlices(refuseEach(message, refusal as Error));
   }
   const request = await runInSlices(decodeMessage('SubmitStreamRequest', message));
-  return (request as unknown as WireSubmitStreamRequest).submissions;
+  const { submissions, timeoutMs } = request as unknown as WireSubmitStreamRequest;
+  if (timeoutMs === 0) return submissions;
+  const deadline = { deadlineMs: Date.now() + timeoutMs };
+  return submissions.map((submission) => Object.assign(submission, deadline));
 }
 
 function* refuseEach(message: Uint8Array, refusal: Error): SlicedWork<StreamedSubmission[]> {
   const empty = codecOf('Submission').deserialize(Buffer.alloc(0)) as unknown as WireSubmission;
   const refused: StreamedSubmission[] = [];
   for (const field of messageFields(message)) {
+    yield 1 / FIELDS_PER_UNIT;
+    if (field[0] === TIMEOUT_TAG) continue;
     const submission = messageIn(field, SUBMISSIONS_FIELD);
     const requestId = submission && (yield* requestIdIn(submission));
     if (requestId === undefined || refused.length === MAX_REFUSED_SUBMISSIONS) throw refusal;

@@ -62,9 +62,9 @@ export class Submissions {
    * Submits the jobs, and resolves once they all exist in this coordinator's state. Rejects if the command can't be
    * written to the log, or is refused.
    */
-  async submit(submission: SubmitJobs, call: CallContext): Promise<Submitted> {
+  async submit(submission: SubmitJobs, call: CallContext, remainingMs = call.remainingMs): Promise<Submitted> {
     const { view, clock } = this.modules;
-    const endMs = clock.monotonicMs() + leaderWaitMs(call.remainingMs);
+    const endMs = clock.monotonicMs() + leaderWaitMs(remainingMs);
     const isStaged = submission.specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL;
     if (isStaged) refuseUniqueKeys(submission.specs);
     const reply = await (isStaged ? this.stageInTurn(submission, call, endMs) : this.propose(submission, call, endMs));

@@ -11,6 +11,7 @@ import {
 import type { ActiveAttempt, AttemptRef, Command, CommandReply, JobsView, WorkerDescription } from '@synod/jobs';
 import { clusterOutdated, failedPrecondition, invalidArgument, resourceExhausted, rpcError } from '@synod/rpc';
 import type { WireHello, WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
+import type { Adviser, LeaderHints } from '../../api/leader-hints.js';
 import type { Component } from '../../kernel/components/component.js';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
@@ -67,6 +68,7 @@ export interface AgentSessionModules {
   readonly opened: (session: AgentSession) => void;
   /** Returns undefined if this coordinator keeps no copies of output. */
   readonly outputCopier?: (() => OutputCopier | undefined) | undefined;
+  readonly leaderHints?: Pick<LeaderHints, 'adviser'> | undefined;
 }
 
 /**
@@ -90,6 +92,11 @@ const MAX_UNSENT_MESSAGES = 1_024;
  * the worker.
  */
 const MAX_REPORTS_IN_FLIGHT = 64;
+/**
+ * In a cluster with more workers than this, none is sent to the leader. Their heartbeats would add to its load, and all
+ * of them would have to reconnect when it fails.
+ */
+const MAX_WORKERS_AT_LEADER = 100;
 
 /** The phase of a worker's session. The comment on AgentService in the proto file describes each phase. */
 type SessionState = 'opening' | 'open' | 'closing' | 'ended';
@@ -117,11 +124,14 @@ export class AgentSession {
    */
   private readonly waiting: Iterator<WireSessionResponseInput>[] = [];
   private isStreamFull = false;
+  private readonly advise: Adviser | undefined;
 
   constructor(
     private readonly stream: SessionStream,
     private readonly modules: AgentSessionModules,
-  ) {}
+  ) {
+    this.advise = modules.leaderHints?.adviser(() => modules.view.onlineWorkers <= MAX_WORKERS_AT_LEADER);
+  }
 
   get worker(): WorkerDescription | undefined {
     return this.description;
@@ -318,8 +328,8 @@ export class AgentSession {
       .then(
         (replies) => {
           const refused = replies.find((reply) => reply.type === 'refused');
-          if (refused === undefined) this.write({ reportsAcknowledged: { sequences: [message.sequence] } });
-          else this.end(new CommandRefusedError(refused.refusal));
+          if (refused !== undefined) return this.end(new CommandRefusedError(refused.refusal));
+          this.write({ reportsAcknowledged: { sequences: [message.sequence], leaderHint: this.advise?.() } });
         },
         // The reports could not be applied, because this coordinator is stopping or has no leader. End the session: the
         // worker then resends the reports in a new one.

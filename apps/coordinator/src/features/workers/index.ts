@@ -30,6 +30,7 @@ export interface WorkersOptions {
   readonly propose: ProposeFor;
   /** If the cluster has more workers than this, they are asked to send heartbeats less often. Tests lower it. */
   readonly manyWorkers?: number;
+  readonly leaderHints?: AgentSessionModules['leaderHints'];
 }
 
 /** What the workers feature exports to other features. */
@@ -113,7 +114,7 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     evictor: new WorkerEvictor({ view, clock, logger, propose: proposeAsLeader }),
     onAvailable: (listener) => availableListeners.push(listener),
   };
-  const session = sessionModules(kernel, sessions, urgency);
+  const session = { ...sessionModules(kernel, sessions, urgency), leaderHints: options.leaderHints };
   const endSessions = (): void => sessions.stop(new RequestRefusedError({ code: 'shuttingDown' }));
   return {
     rpcs: defineRpcs({

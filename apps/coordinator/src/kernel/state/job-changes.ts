@@ -67,20 +67,27 @@ export class JobChanges {
   /** Resolves at the next change of the job, after `orAfterMs`, or when `signal` aborts. */
   next(jobId: JobId, signal: AbortSignal, orAfterMs: number): Promise<void> {
     if (signal.aborted) return Promise.resolve();
-    for (const listener of this.waitListeners) listener();
     return new Promise((resolve) => {
-      const waiting = this.waiting.get(jobId) ?? new Set();
-      this.waiting.set(jobId, waiting);
       const wake = (): void => {
         cancel();
         signal.removeEventListener('abort', wake);
-        waiting.delete(wake);
-        if (waiting.size === 0 && this.waiting.get(jobId) === waiting) this.waiting.delete(jobId);
+        stopWatching();
         resolve();
       };
       const cancel = this.timers.after(orAfterMs, wake);
       signal.addEventListener('abort', wake);
-      waiting.add(wake);
+      const stopWatching = this.watch(jobId, wake);
     });
+  }
+
+  /** Calls `listener` whenever the job may have changed, until the returned function is called. */
+  watch(jobId: JobId, listener: () => void): () => void {
+    const waiting = this.waiting.get(jobId) ?? new Set();
+    this.waiting.set(jobId, waiting.add(listener));
+    for (const onWait of this.waitListeners) onWait();
+    return () => {
+      waiting.delete(listener);
+      if (waiting.size === 0 && this.waiting.get(jobId) === waiting) this.waiting.delete(jobId);
+    };
   }
 }

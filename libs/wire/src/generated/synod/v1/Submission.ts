@@ -10,6 +10,8 @@ export interface Submission {
   'idempotencyKeyLifetimeMs'?: (number | string | Long) | undefined;
   'submitter'?: (string) | undefined;
   'file'?: (string) | undefined;
+  'usedFields'?: readonly (string)[] | undefined;
+  'waitMs'?: (number) | undefined;
 }
 
 export interface Submission__Output {
@@ -19,4 +21,6 @@ export interface Submission__Output {
   'idempotencyKeyLifetimeMs': (string);
   'submitter': (string);
   'file': (string);
+  'usedFields': (string)[];
+  'waitMs': (number);
 }

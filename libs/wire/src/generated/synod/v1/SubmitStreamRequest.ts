@@ -4,8 +4,10 @@ import type { Submission as _synod_v1_Submission, Submission__Output as _synod_v
 
 export interface SubmitStreamRequest {
   'submissions'?: readonly (_synod_v1_Submission)[] | undefined;
+  'timeoutMs'?: (number) | undefined;
 }
 
 export interface SubmitStreamRequest__Output {
   'submissions': (_synod_v1_Submission__Output)[];
+  'timeoutMs': (number);
 }

@@ -306,7 +306,8 @@ class Reports(Message):
 
 class ReportsAcknowledged(Message):
     sequences: Sequence[int]
-    def __init__(self, *, sequences: Sequence[int] | None = ...) -> None: ...
+    leader_hint: int
+    def __init__(self, *, sequences: Sequence[int] | None = ..., leader_hint: int | None = ...) -> None: ...
 
 class RetryAdvice(Message):
     is_final: bool
@@ -452,6 +453,9 @@ EXECUTION_MODE_UNSPECIFIED: int
 EXECUTION_MODE_ONE_LIVE_HOLDER: int
 EXECUTION_MODE_AT_LEAST_ONCE: int
 EXECUTION_MODE_AT_MOST_ONCE: int
+LEADER_HINT_UNSPECIFIED: int
+LEADER_HINT_FIND: int
+LEADER_HINT_LEAVE: int
 LIMITS_POLICY_UNSPECIFIED: int
 LIMITS_POLICY_REQUIRE: int
 LIMITS_POLICY_PREFER: int
