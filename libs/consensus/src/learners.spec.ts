@@ -196,7 +196,7 @@ describe('learners in a cluster', () => {
     cluster.crash('l1');
     const leader = cluster.start();
     for (let sent = 0; sent < 600; sent += 1) {
-      cluster.propose(leader.nodeId, 'v'.repeat(40_000));
+      cluster.propose(leader.nodeId, 'v'.repeat(10_000));
       cluster.settle();
     }
     cluster.run(300);

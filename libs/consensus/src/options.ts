@@ -118,9 +118,10 @@ export const MAX_TICK_INTERVAL_MS = 50;
  * When a lagging non-voting member downloads a snapshot instead of the log entries that it lacks. Either condition is
  * enough:
  * - It lacks more than `slots` entries.
- * - It lacks more than `largeSlots` entries, and their estimated total size exceeds `bytes`.
+ * - It lacks more than `largeSlots` entries, and their estimated total size exceeds `bytes`. That many bytes can
+ *   submit 80,000 jobs, and applying those takes several times as long as loading them from a snapshot.
  */
-export const SNAPSHOT_FOR_NEWCOMERS = { slots: 10_000, largeSlots: 500, bytes: 16 * MIB } as const;
+export const SNAPSHOT_FOR_NEWCOMERS = { slots: 10_000, largeSlots: 500, bytes: 4 * MIB } as const;
 
 /**
  * How often a member polls all other members: once in this many election rounds. In the rounds between, it polls only

@@ -140,6 +140,7 @@ export class SnapshotFetcher implements SnapshotPort {
     try {
       await this.cleared;
       if (!this.modules.hasRoom()) throw new Error('there is no room on the disk for a snapshot');
+      logger.info({ peer }, 'this coordinator is far behind and fetches a snapshot');
       const { offer, incoming } = await this.receive(peer, aboveSlot, abort);
       logger.info({ peer, slot: offer.slot, records: offer.records }, 'a snapshot was received and is being restored');
       // Whether the snapshot turns out intact or damaged, there is nothing left to resume.
