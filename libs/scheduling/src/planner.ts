@@ -172,8 +172,9 @@ export class Planner {
   }
 
   /**
-   * Chooses a worker for a job that is about to be submitted (ADR 0069). Returns undefined if the job can't start at
-   * once, if its policy isn't `leastLoaded`, or if it would compete with a ready job for its queue or that worker.
+   * Chooses a worker for a job that is about to be submitted (ADR 0069). Returns undefined if the job can neither
+   * start at once nor be prefetched, if its policy isn't `leastLoaded`, or if it would compete with a ready job for its
+   * queue or that worker.
    *
    * The result has a made-up job id, and reserves capacity until the caller passes it to {@link settled}. If the state
    * machine has accepted it, also call {@link passTurn}.
@@ -191,7 +192,10 @@ export class Planner {
     this.plannedSubmissions += 1;
     const readyClass = futureJobClass(spec, `submission ${this.plannedSubmissions}`);
     const round = this.beginRound(view, eligible);
-    const workerIndex = this.chooseWorker(round, readyClass, readyClass.first(), []);
+    const holds = new HoldRound(round, view.workerHolds, this.options.holds.nowMs);
+    const workerIndex =
+      this.chooseWorker(round, readyClass, readyClass.first(), []) ??
+      new PrefetchRound(round, this.options.prefetch, holds).chooseForSubmission(readyClass, spec);
     this.pools.dropUnused(round.roundNumber);
     if (workerIndex === undefined) return undefined;
     if (rivals.some((rival) => workerFits(round.workers[workerIndex] as WorkerRecord, rival))) return undefined;

@@ -1,7 +1,7 @@
 import { featureLabels } from '@synod/jobs';
-import type { ProposedAssignment } from '@synod/jobs';
+import type { JobSpec, ProposedAssignment } from '@synod/jobs';
 import { Planner } from './planner.js';
-import { Cluster, everyone } from './planner.spec-support.js';
+import { aSpec, Cluster, everyone } from './planner.spec-support.js';
 
 /** Returns a cluster with a worker of capacity 2 for each entry of `depths`, in which all jobs are short. */
 function scene(depths: Readonly<Record<string, number>>) {
@@ -11,6 +11,7 @@ function scene(depths: Readonly<Record<string, number>>) {
   const planner = new Planner({
     prefetch: {
       kindOf: (jobId) => (cluster.machine.mayPrefetch(jobId) ? 'short' : undefined),
+      kindOfSubmission: () => 'short',
       depths: () => new Map(Object.entries(depths)),
     },
   });
@@ -21,7 +22,8 @@ function scene(depths: Readonly<Record<string, number>>) {
     planner.settled(plan);
     return plan;
   };
-  return { cluster, propose, assign };
+  const place = (changes: Partial<JobSpec> = {}) => planner.planSubmission(cluster.machine, everyone, aSpec(changes));
+  return { cluster, propose, assign, place };
 }
 
 function prefetchers(plan: readonly ProposedAssignment[]): string[] {
@@ -44,6 +46,25 @@ describe('prefetching', () => {
     cluster.finishAll('w1', 3);
     expect(prefetchers(propose())).toHaveLength(3);
     expect(propose()).toEqual([]);
+  });
+
+  it('gives a job that is being submitted to a full worker, up to the worker’s depth', () => {
+    const { place } = scene({ w1: 1 });
+    const placed = [place(), place(), place(), place()];
+    expect(placed.map((assignment) => assignment && assignment.prefetch === true)).toEqual([
+      false,
+      false,
+      true,
+      undefined,
+    ]);
+  });
+
+  it('gives no job that is being submitted to a full worker that a ready job waits for', () => {
+    const { cluster, assign, place } = scene({ w1: 2 });
+    cluster.submit(2);
+    cluster.submit(1, { queue: 'other', mode: 'atMostOnce' });
+    expect(assign()).toHaveLength(2);
+    expect(place()).toBeUndefined();
   });
 
   it('leaves out workers that are cordoned, silent or unfit', () => {

@@ -1,5 +1,5 @@
 import { isSchedulable, prefetchLimit, workerFits } from '@synod/jobs';
-import type { JobId, ReadyClass, WorkerRecord } from '@synod/jobs';
+import type { JobId, JobSpec, ReadyClass, WorkerRecord } from '@synod/jobs';
 import type { PlanRound } from './plan-round.js';
 import type { HoldRound } from './worker-holds/hold-round.js';
 
@@ -7,11 +7,17 @@ import type { HoldRound } from './worker-holds/hold-round.js';
 export interface PrefetchView {
   /** Returns a key that a ready job shares with similar jobs, or undefined if the job must not be prefetched. */
   kindOf(jobId: JobId): string | undefined;
+  /** Returns the key that a job with this spec will have once it is submitted. */
+  kindOfSubmission(spec: JobSpec): string | undefined;
   /** Returns, for each worker that should prefetch jobs of this kind, how many attempts it may have waiting. */
   depths(kind: string): ReadonlyMap<string, number>;
 }
 
-export const NO_PREFETCH: PrefetchView = { kindOf: () => undefined, depths: () => new Map() };
+export const NO_PREFETCH: PrefetchView = {
+  kindOf: () => undefined,
+  kindOfSubmission: () => undefined,
+  depths: () => new Map(),
+};
 
 interface Candidate {
   readonly workerIndex: number;
@@ -38,7 +44,18 @@ export class PrefetchRound {
    * job.
    */
   choose(readyClass: ReadyClass, jobId: JobId): number | undefined {
-    const kind = this.view.kindOf(jobId);
+    return this.chooseForKind(readyClass, this.view.kindOf(jobId));
+  }
+
+  /**
+   * Like {@link choose}, for a job that is being submitted. The state machine decides later whether the job may be
+   * prefetched. A job with resources never may, and would reserve resources that the worker doesn't have free.
+   */
+  chooseForSubmission(readyClass: ReadyClass, spec: JobSpec): number | undefined {
+    return spec.resources === undefined ? this.chooseForKind(readyClass, this.view.kindOfSubmission(spec)) : undefined;
+  }
+
+  private chooseForKind(readyClass: ReadyClass, kind: string | undefined): number | undefined {
     const candidates = kind === undefined ? [] : this.candidatesFor(readyClass, kind);
     for (let next = candidates.shift(); next !== undefined; next = candidates.shift()) {
       const { workerIndex, maxLoad } = next;

@@ -91,6 +91,13 @@ export const LONE_JOB_MUTANTS = [
     ...IN_PLANNER,
   }),
   mutant({
+    id: 'p29-prefetch-dropped',
+    title: 'the leader chooses a full worker for a submission, but does not mark the job as prefetched',
+    quietBecause: 'the worker has room',
+    edits: [edit(PLACER, ', ...(prefetch && { prefetch })', '')],
+    ...IN_PLACER,
+  }),
+  mutant({
     id: 'p29-worker-before-level',
     title: 'the leader adds a worker to a submission that older members must read',
     quietBecause: 'the cluster is at the newest level',

@@ -1,6 +1,6 @@
 import type { Clock } from '@synod/base';
 import { prefetchLimit } from '@synod/jobs';
-import type { AppliedEntry, AttemptReport, CommandEnvelope, JobId, JobRecord, JobsView } from '@synod/jobs';
+import type { AppliedEntry, AttemptReport, CommandEnvelope, JobId, JobRecord, JobSpec, JobsView } from '@synod/jobs';
 import { ShortJobs } from '@synod/scheduling';
 import type { PrefetchView } from '@synod/scheduling';
 import { taskKeyOf } from './task-key.js';
@@ -44,6 +44,10 @@ export class PrefetchObserver implements PrefetchView {
     if (this.shortJobs.isEmpty || !view.mayPrefetch(jobId)) return undefined;
     const job = view.job(jobId);
     return job && kindOf(job);
+  }
+
+  kindOfSubmission(spec: JobSpec): string {
+    return kindOf({ spec });
   }
 
   depths(kind: string): ReadonlyMap<string, number> {

@@ -1,6 +1,6 @@
 import type { Proposal } from '@synod/consensus';
 import { decodeCommand, encodeCommand, stampCommand } from '@synod/contracts';
-import { MAX_FEATURE_LEVEL } from '@synod/jobs';
+import { featureLabels, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { Command, JobSpec } from '@synod/jobs';
 import { Planner } from '@synod/scheduling';
 import { VirtualClock } from '@synod/testkit';
@@ -27,7 +27,11 @@ class TestLeader {
   private readonly view = this.state.machine;
   private readonly log: Proposal[] = [];
   private readonly liveness = new WorkerLiveness(this.clock);
-  readonly planner = new Planner();
+  /** How many jobs each worker should prefetch. */
+  readonly depths = new Map<string, number>();
+  readonly planner = new Planner({
+    prefetch: { kindOf: () => 'short', kindOfSubmission: () => 'short', depths: () => this.depths },
+  });
   readonly loop = new PlannerLoop({
     planner: this.planner,
     throttle: { allowed: (unapplied) => this.allowedAttempts - unapplied, started: () => undefined },
@@ -123,6 +127,17 @@ describe('placing a job on its submission', () => {
     });
     expect(workerIds).toEqual(['w1', 'w2', 'w2', 'w1']);
     expect(leader.state.machine.counts().succeeded).toBe(3);
+  });
+
+  it('lets a full worker prefetch a short job in the entry that submits it', () => {
+    const worker = aWorker('w1', { incarnation: 1, labels: featureLabels(['prefetch']) });
+    leader.state.apply({ type: 'openAgentSession', worker, held: [] });
+    leader.depths.set('w1', 1);
+    for (let job = 0; job < 2 * worker.capacity + 2; job += 1) {
+      leader.receive(LONE);
+      leader.applyLog();
+    }
+    expect(leader.state.machine.counts()).toMatchObject({ assigned: 2 * worker.capacity + 1, ready: 1 });
   });
 
   it('releases the worker if the log refuses the command', () => {

@@ -63,8 +63,8 @@ export class SubmissionPlacer {
   ): AmendedBatch | undefined {
     const planned = this.modules.plannerLoop.planSubmission(spec);
     if (planned === undefined) return undefined;
-    const { workerId, workerIncarnation, choice } = planned.assignment;
-    const proposedWorker = { workerId, workerIncarnation, ...(choice && { choice }) };
+    const { workerId, workerIncarnation, choice, prefetch } = planned.assignment;
+    const proposedWorker = { workerId, workerIncarnation, ...(choice && { choice }), ...(prefetch && { prefetch }) };
     const amended = encodeCommand({ ...envelope, body: Object.assign({}, body, { proposedWorker }) });
     this.inFlight += 1;
     return {

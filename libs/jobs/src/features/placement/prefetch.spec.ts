@@ -163,3 +163,27 @@ describe('a prefetched attempt', () => {
     expect(driver.job(jobId).lostAttempts).toBe(1);
   });
 });
+
+describe('a job that is submitted with a full worker that should prefetch it', () => {
+  function assignedCount(driver: Driver, changes: Partial<JobSpec> = {}): number {
+    const proposedWorker = { workerId: 'w1', workerIncarnation: 1, prefetch: true } as const;
+    const submit = () =>
+      driver.command({ type: 'submitJobs', specs: [aSpec(changes)], idempotencyKey: '', proposedWorker });
+    return driver.eventsOf(submit).filter(({ type }) => type === 'attemptAssigned').length;
+  }
+
+  it('is prefetched by the entry that creates it, up to the worker’s limit', () => {
+    const driver = full({ level: 13 });
+    expect(Array.from({ length: 5 }, () => assignedCount(driver))).toEqual([1, 1, 1, 1, 0]);
+  });
+
+  it('is left to the planner if it may not be prefetched', () => {
+    expect(assignedCount(full({ level: 13 }), { mode: 'atMostOnce' })).toBe(0);
+  });
+
+  it('does not pass a ready job that waits for the worker', () => {
+    const driver = full({ level: 13 });
+    driver.submitOne({ queue: 'other', mode: 'atMostOnce' });
+    expect(assignedCount(driver)).toBe(0);
+  });
+});

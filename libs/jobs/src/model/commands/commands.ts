@@ -36,7 +36,13 @@ import { nodeRecord, workerDescription, workerScheduling } from '../records/work
 // All commands, as they are stored in the log. A new field must be optional, go at the end of its record, and
 // declare its feature level with `since`.
 
-const proposedWorker = record({ workerId: text, workerIncarnation: count, choice: optional(workerChoice) });
+const proposedWorker = record({
+  workerId: text,
+  workerIncarnation: count,
+  choice: optional(workerChoice),
+  /** If true, the job may be assigned even though the worker is full. */
+  prefetch: optional(only(true)),
+});
 /** The worker that the leader has chosen for a job that doesn't exist yet. */
 export type ProposedWorker = ValueOf<typeof proposedWorker>;
 

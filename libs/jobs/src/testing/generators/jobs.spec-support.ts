@@ -102,6 +102,7 @@ function submissionWithWorker(situation: Situation): SubmitJobs {
     proposedWorker: {
       workerId: worker?.workerId ?? 'nobody',
       workerIncarnation: seenRevision(situation, worker?.incarnation),
+      ...(worker !== undefined && worker.activeAttempts >= worker.capacity && { prefetch: true }),
     },
   };
 }
