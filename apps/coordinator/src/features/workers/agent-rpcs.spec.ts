@@ -60,6 +60,7 @@ describe('services over gRPC', () => {
             propose,
             readPoint: () => Promise.resolve(),
             foundOutdated: () => undefined,
+            leaderHints: { adviser: (mayMove) => () => (mayMove?.() ? 'LEADER_HINT_FIND' : undefined) },
             opened: (session) => {
               sessions.opened(session);
             },
@@ -122,6 +123,14 @@ describe('services over gRPC', () => {
     call.write({});
     expect(await status).toMatchObject({ code: 3 });
     expect(sessions.count).toBe(0);
+  });
+
+  it('an acknowledgement carries the hint about the leader to a worker of a small cluster', async () => {
+    const { call, seen } = openSession({});
+    await seen('welcome');
+    const acknowledged = new Promise((resolve) => call.once('data', resolve));
+    call.write({ reports: { sequence: 1, reports: [] } });
+    expect(await acknowledged).toMatchObject({ reportsAcknowledged: { leaderHint: 'LEADER_HINT_FIND' } });
   });
 
   it('goodbye ends the stream with OK and marks the worker as left', async () => {

@@ -26,15 +26,7 @@ export function sessionModulesFor(
   propose: ProposeFor,
 ): AgentSessionModules {
   return {
-    coordinatorId: shared.coordinatorId,
-    clusterId: shared.clusterId,
-    base: shared.base,
-    view: shared.view,
-    logger: shared.logger,
-    component: shared.component,
-    readPoint: shared.readPoint,
-    opened: shared.opened,
-    outputCopier: shared.outputCopier,
+    ...shared,
     propose: async (command, timeoutMs) => {
       const { token, endedBy } = callerOf(call) ?? {};
       if (endedBy !== undefined) throw endedBy;
