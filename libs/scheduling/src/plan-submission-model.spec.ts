@@ -42,16 +42,14 @@ class Leader extends Cluster {
 
   endAttempts(workerId: string, outcome: 'succeeded' | 'lost'): void {
     const end = { outcome, exitCode: undefined, signal: '', message: '', result: '', stdoutTail: '', stderrTail: '' };
-    const reports = this.machine
-      .activeAttempts(workerId)
-      .map(({ jobId, attempt, fencingToken }) => ({
-        jobId,
-        attempt,
-        fencingToken,
-        startedAtMs: 1,
-        finishedAtMs: 2,
-        end,
-      }));
+    const reports = this.machine.activeAttempts(workerId).map(({ jobId, attempt, fencingToken }) => ({
+      jobId,
+      attempt,
+      fencingToken,
+      startedAtMs: 1,
+      finishedAtMs: 2,
+      end,
+    }));
     this.propose({ type: 'reportAttempts', workerId, incarnation: 1, reports });
   }
 
