@@ -1,4 +1,4 @@
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { createReadStream, existsSync, mkdtempSync, rmSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -12,7 +12,8 @@ import { openMember } from '../../open-member.js';
 import type { OpenMemberOptions } from '../../open-member.js';
 import { quiet } from '../../testing/basics.spec-support.js';
 import { backupFile, backupParts, replacing } from './backups.spec-support.js';
-import type { BackupParts } from './backups.spec-support.js';
+
+const RELEASED_BACKUP = join(__dirname, '../../../testdata/level-12.backup');
 
 let folder: string;
 let durable: Durable | undefined;
@@ -27,9 +28,9 @@ afterEach(async () => {
   rmSync(folder, { recursive: true });
 });
 
-async function restore(parts: BackupParts): Promise<Durable> {
+async function restore(backup: AsyncIterable<Buffer>): Promise<Durable> {
   const file = join(folder, 'synod.backup');
-  await writeFile(file, backupFile(parts));
+  await writeFile(file, backup);
   durable = await openMember({
     directory: join(folder, 'data'),
     id: 'c1',
@@ -45,22 +46,28 @@ async function restore(parts: BackupParts): Promise<Durable> {
 }
 
 describe('restoring a backup', () => {
-  it('leaves a checkpoint from which a restart loads the same held state', async () => {
-    const { checkpoint, checkpointed, log } = await restore(backupParts());
+  it.each([
+    ['this version', () => backupFile(backupParts())],
+    ['a released version', () => createReadStream(RELEASED_BACKUP)],
+  ])('a backup of %s leaves a checkpoint from which a restart loads the same held state', async (_, backup) => {
+    const { checkpoint, checkpointed, log } = await restore(backup());
     const { base = 0 } = log.identity;
     const modules = { ...restoreModules(systemClock, MAX_FEATURE_LEVEL), logger: quiet };
     const loaded = await loadCheckpoint(checkpoint, base, modules);
     expect(loaded?.appliedSlot).toBe(base + 1);
     expect(loaded?.stateHash()).toBe(checkpointed?.stateHash());
     expect(loaded?.hold).toBeDefined();
-    expect(loaded?.counts().ready).toBe(3);
+    const { waiting = 0, ready = 0, assigned = 0, running = 0 } = loaded?.counts() ?? {};
+    expect(waiting + ready + assigned + running).toBe(3);
   });
 
   it.each([
     ['another state than its header names', backupParts(replacing('reports', 'exports'))],
     ['one record twice', backupParts((records) => [...records.slice(1), ...records.slice(-1)])],
   ])('leaves no checkpoint if the backup holds %s', async (_, parts) => {
-    await expect(restore(parts)).rejects.toMatchObject({ facts: { code: 'invalidValue', option: 'restore' } });
+    await expect(restore(backupFile(parts))).rejects.toMatchObject({
+      facts: { code: 'invalidValue', option: 'restore' },
+    });
     expect(existsSync(join(folder, 'data', 'image'))).toBe(false);
   });
 });
