@@ -10,7 +10,6 @@ import { areDifferentStates } from '../model/rows/state-hash.js';
 import { COUNTERS_KEY, parseCheckpointKey } from '../model/rows/checkpoint-keys.js';
 import { readPage } from '../model/rows/page-records.js';
 import { asCheckpointDamage, checkpointDamaged } from './restore-state.js';
-import type { RestoreChecks } from './restore-jobs.js';
 import type { RowKind } from '../model/rows/rows.js';
 import type { StateRecord } from '../model/rows/state-record.js';
 
@@ -27,10 +26,7 @@ export class StateCheck {
   private counters: StateCounters | undefined = undefined;
 
   /** `slot` is the last log slot that the checkpoint includes. */
-  constructor(
-    private readonly slot: number,
-    private readonly checks: RestoreChecks = { rehashesAllJobs: true },
-  ) {}
+  constructor(private readonly slot: number) {}
 
   add({ key, value }: StateRecord): void {
     try {
@@ -64,7 +60,7 @@ export class StateCheck {
     const { hasCurrentHashes, hashes, otherRows } = stored;
     for (const row of hasCurrentHashes ? otherRows : rowsOfPack(stored)) this.hash.mixValue(JOB_ROWS, row);
     if (!hasCurrentHashes) return;
-    if (this.checks.rehashesAllJobs) checkStoredHashes(stored);
+    checkStoredHashes(stored);
     for (let at = 0; at < hashes.length; at += 2) this.hash.mixHash(hashes[at] as number, hashes[at + 1] as number);
   }
 }
