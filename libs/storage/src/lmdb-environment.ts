@@ -120,7 +120,8 @@ function openReading(root: RootDatabase<Buffer, Buffer>): EnvironmentReading {
       let bytes = 0;
       const start = after === undefined ? {} : { start: after, exclusiveStart: true };
       for (const { key, value } of tree.getRange({ transaction, limit, ...start })) {
-        found.push({ key: Buffer.from(key), value: Buffer.from(value) });
+        // With the binary encoding, the package lmdb has copied the value already.
+        found.push({ key: Buffer.from(key), value });
         bytes += value.length;
         if (bytes >= maxBytes) break;
       }
