@@ -13,8 +13,8 @@ import { check, requireRestored } from './checks.js';
 /** How thoroughly a checkpoint is checked while it is read. */
 export interface RestoreChecks {
   /**
-   * Whether every packed job is hashed again, which takes several times as long. Otherwise the hashes that are stored
-   * with a pack are trusted if the pack's checksum is right (ADR 0073).
+   * Whether every packed job is hashed again, which takes much longer. Otherwise the hashes that are stored with a
+   * pack are trusted if the pack's checksum is right (ADR 0073).
    */
   readonly rehashesAllJobs: boolean;
 }
