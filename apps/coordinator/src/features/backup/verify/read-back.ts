@@ -1,10 +1,13 @@
 import { spawn } from 'node:child_process';
 import type { ChildProcess } from 'node:child_process';
+import { constants, getPriority, setPriority } from 'node:os';
 import type { Writable } from 'node:stream';
 import { failedPrecondition } from '@synod/rpc';
 import { VERIFIER_PROGRAM } from './verifier-program.js';
 
 const MAX_MESSAGE_CHARACTERS = 600;
+/** How much nicer the child is than the coordinator. On a busy core, it still gets a tenth of another process's time. */
+const ADDED_NICENESS = 10;
 
 /**
  * Passes the bytes of a backup through, while a child process decodes every record in them and checks the state hash.
@@ -20,6 +23,7 @@ export async function* readBack(pieces: AsyncIterable<Buffer>, passphrase: strin
     env: { ...process.env, NODE_OPTIONS: '' },
   });
   const failure = failureOf(child);
+  lowerPriority(child);
   const throwIfFailed = async (): Promise<void> => {
     const reason = await failure;
     if (reason === undefined) return;
@@ -49,6 +53,16 @@ export async function* readBack(pieces: AsyncIterable<Buffer>, passphrase: strin
     if (heldBack !== undefined) yield heldBack;
   } finally {
     child.kill('SIGKILL');
+  }
+}
+
+/** Lets the coordinator's requests go before the check, which keeps a core busy for as long as the backup takes. */
+function lowerPriority({ pid }: ChildProcess): void {
+  if (pid === undefined) return;
+  try {
+    setPriority(pid, Math.min(getPriority() + ADDED_NICENESS, constants.priority.PRIORITY_LOW));
+  } catch {
+    // The child has exited already, or the system forbids the call. The check is as good at any priority.
   }
 }
 
