@@ -114,7 +114,10 @@ export class Catchup {
     if (this.fetch?.peer === from) this.fetch = undefined;
     const before = this.acceptor.chosenThroughSlot;
     const bytes = body.entries.reduce((sum, { entry }) => sum + entrySizeBytes(entry), 0);
+    const isFirstReply = this.bytesPerSlot === 0;
     if (bytes > 0) this.bytesPerSlot = bytes / body.entries.length;
+    // The first reply shows how large the entries are. Applying them is wasted work if a snapshot replaces the result.
+    if (isFirstReply && this.preferSnapshot()) return;
     for (const { slot, entry } of this.mayTake ? body.entries : []) {
       if (slot !== this.acceptor.chosenThroughSlot + 1) continue;
       this.acceptor.takeChosen(slot, entry);
@@ -162,9 +165,17 @@ export class Catchup {
    */
   private get isFarBehind(): boolean {
     if (this.env.membership.selfVotes || this.snapshots.hasInstalled) return false;
-    const slots = this.highestKnownChosen - this.acceptor.chosenThroughSlot;
+    const { chosenThroughSlot } = this.acceptor;
+    const slots = this.highestKnownChosen - chosenThroughSlot;
     const { slots: most, largeSlots, bytes } = SNAPSHOT_FOR_NEWCOMERS;
-    return slots > most || (slots > largeSlots && slots * this.bytesPerSlot > bytes);
+    return slots > most || (slots > Math.min(largeSlots, chosenThroughSlot) && slots * this.bytesPerSlot > bytes);
+  }
+
+  /** Requests a snapshot if this node is far behind. Returns true if that snapshot is on its way. */
+  private preferSnapshot(): boolean {
+    if (!this.isFarBehind) return false;
+    this.snapshots.request(this.sourcesOf(this.acceptor.chosenThroughSlot + 1).holders);
+    return this.snapshots.isUnderWay;
   }
 
   /**
@@ -185,10 +196,7 @@ export class Catchup {
   private choosePeer(fromSlot: Slot, preferred: NodeId | undefined): NodeId | undefined {
     const { env } = this;
     const { able, holders, onlySnapshots: needed } = this.sourcesOf(fromSlot);
-    if (!needed && this.isFarBehind) {
-      this.snapshots.request(holders);
-      if (this.snapshots.isUnderWay) return undefined;
-    }
+    if (!needed && this.preferSnapshot()) return undefined;
     if (needed && !this.snapshotNeeded) env.counters.snapshotsNeeded += 1;
     this.snapshotNeeded = needed;
     if (needed) this.snapshots.request(holders);

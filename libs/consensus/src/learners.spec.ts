@@ -190,13 +190,19 @@ describe('learners in a cluster', () => {
     },
   );
 
-  it('(N=3, 1 learner) one that lacks few slots but many bytes takes a snapshot', () => {
+  it.each([
+    { has: 700, lacks: 600, entryBytes: 10_000, snapshots: 1 },
+    { has: 0, lacks: 100, entryBytes: 60_000, snapshots: 1 },
+    { has: 700, lacks: 100, entryBytes: 60_000, snapshots: 0 },
+  ])('(N=3, 1 learner) one that has $has slots and lacks $lacks large ones takes $snapshots snapshots', (given) => {
     const options = { maxEntryCommands: 1, maxEntryBytes: 2 ** 18, maxTransferBytes: 2 ** 18 };
     const cluster = new TestCluster({ learners: 1, options });
-    cluster.crash('l1');
     const leader = cluster.start();
-    for (let sent = 0; sent < 600; sent += 1) {
-      cluster.propose(leader.nodeId, 'v'.repeat(10_000));
+    cluster.propose(leader.nodeId, ...Array.from({ length: given.has }, (_value, index) => `v${index}`));
+    cluster.run(300);
+    cluster.crash('l1');
+    for (let sent = 0; sent < given.lacks; sent += 1) {
+      cluster.propose(leader.nodeId, 'v'.repeat(given.entryBytes));
       cluster.settle();
     }
     cluster.run(300);
@@ -204,7 +210,8 @@ describe('learners in a cluster', () => {
     cluster.restart('l1');
     cluster.run(2_000);
     expect(cluster.node('l1').texts).toHaveLength(leader.texts.length);
-    expect(cluster.node('l1').count('snapshotsInstalled')).toBe(1);
+    expect(cluster.node('l1').count('snapshotsInstalled')).toBe(given.snapshots);
+    expect(cluster.node('l1').count('entriesFetched')).toBe(given.snapshots === 0 ? given.lacks : 0);
   });
 
   it('(N=3, 2 crashed, 2 learners) nothing is chosen without a quorum of voters', () => {

@@ -118,8 +118,9 @@ export const MAX_TICK_INTERVAL_MS = 50;
  * When a lagging non-voting member downloads a snapshot instead of the log entries that it lacks. Either condition is
  * enough:
  * - It lacks more than `slots` entries.
- * - It lacks more than `largeSlots` entries, and their estimated total size exceeds `bytes`. That many bytes can
- *   submit 80,000 jobs, and applying those takes several times as long as loading them from a snapshot.
+ * - It lacks more than `largeSlots` entries or most of the log, and the estimated size of what it lacks exceeds
+ *   `bytes`. That many bytes can submit 80,000 jobs, and applying those takes several times as long as loading them
+ *   from a snapshot.
  */
 export const SNAPSHOT_FOR_NEWCOMERS = { slots: 10_000, largeSlots: 500, bytes: 4 * MIB } as const;
 
