@@ -47,4 +47,11 @@ export const STORED_PACK_MUTANTS = [
     edits: [edit(jobs('model/storage/job-store.ts'), 'places.length === page.jobs.length', 'places.length > 0')],
     ...IN_STATE,
   }),
+  mutant({
+    id: 'p10-escaped-text-counts-as-plain',
+    title: 'a restart charges no memory for the characters that JSON escapes',
+    quietBecause: 'no text has such a character',
+    edits: [edit(jobs('model/storage/job-pack.ts'), ' || byte === BACKSLASH', '')],
+    ...IN_STATE,
+  }),
 ];

@@ -5,6 +5,7 @@ import { waitProperties } from '../model/records/wait-reasons.js';
 import { readPage } from '../model/rows/page-records.js';
 import { isPackable, JOB_ROWS } from '../model/storage/job-entry.js';
 import type { JobEntry, JobRow } from '../model/storage/job-entry.js';
+import { hasOnlyPlainTexts } from '../model/storage/job-pack.js';
 import { checkStoredHashes, isStoredPack, readStoredPack, rowsOfPack } from '../model/storage/stored-pack.js';
 import type { LoadedPack } from '../model/storage/stored-pack.js';
 import { hasChildren } from '../model/tables/jobs/parents.js';
@@ -55,7 +56,9 @@ export class JobsOfCheckpoint {
   private restore(number: number, stored: LoadedPack | undefined, rows: readonly JobRow[]): boolean {
     const others = rows.map((row) => this.entryOf(row));
     const packed = this.state.jobRows.restore(number, stored, others);
-    return packed !== undefined && packed.every((job) => this.index(job)) && others.every((job) => this.index(job));
+    if (packed === undefined) return false;
+    const hasPlainTexts = stored !== undefined && hasOnlyPlainTexts(stored.pack);
+    return packed.every((job) => this.index(job, hasPlainTexts)) && others.every((job) => this.index(job));
   }
 
   private entryOf(row: JobRow): JobEntry {
@@ -66,7 +69,7 @@ export class JobsOfCheckpoint {
   }
 
   /** Returns false if the job's id is taken. */
-  private index(job: JobEntry): boolean {
+  private index(job: JobEntry, hasPlainTexts = false): boolean {
     const { state } = this;
     if (job.finishedOrder > 0) {
       this.finished.push(job);
@@ -75,7 +78,7 @@ export class JobsOfCheckpoint {
     if (job.activeAttempt !== undefined) this.active.push(job);
     if (job.part === undefined) state.bundles.retain(job.specWithoutPackedPayload);
     else this.liveChildren.push(job);
-    state.backlog.add(job);
+    state.backlog.add(job, hasPlainTexts);
     if (job.state === 'running' && hasChildren(job)) state.parents.running.set(job.jobId, job);
     return state.jobs.restore(job);
   }

@@ -103,6 +103,19 @@ describe('a stored pack', () => {
     expect(viewOf(restore(machine, [...machine.records()]))).toBe(viewOf(machine));
   });
 
+  it.each(['plain', 'é', '語', '"', '\\', '\n', '\u0001', '\u007f', '\ud800'])(
+    'with the text %j is charged the same memory after a restart',
+    (text) => {
+      const driver = new Driver();
+      driver.raiseLevel();
+      driver.submit(aSpec(), aSpec({ labels: { note: text } }));
+      const records = [...driver.machine.records()];
+      expect(packsOf(records)).toHaveLength(1);
+      // The invariants compute each job's charge again.
+      expect(() => restore(driver.machine, records).checkInvariants()).not.toThrow();
+    },
+  );
+
   it('is refused if any byte has changed, or if it was cut off', () => {
     const { machine } = twoPacks();
     const [, pack] = packsOf(machine.records()) as [Uint8Array, Uint8Array];

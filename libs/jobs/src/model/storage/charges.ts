@@ -186,6 +186,7 @@ export function valueBytes(value: unknown): number {
   if (typeof value === 'string') return value.length;
   if (typeof value !== 'object' || value === null) return 0;
   let bytes = 0;
-  for (const element of Object.values(value)) if (element !== undefined) bytes += ELEMENT_BYTES + valueBytes(element);
+  const elements: readonly unknown[] = Array.isArray(value) ? value : Object.values(value);
+  for (const element of elements) if (element !== undefined) bytes += ELEMENT_BYTES + valueBytes(element);
   return bytes;
 }

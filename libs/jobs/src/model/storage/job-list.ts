@@ -64,17 +64,17 @@ export class JobList {
 
   /** Returns false and changes nothing if the list has a job with the same sort key. */
   insert(handle: JobHandle): boolean {
-    const key = this.keyOf(handle);
-    const { chunkAt, offset } = this.seek(key);
-    const chunk = this.chunks[chunkAt];
-    if (chunk === undefined) {
+    if (this.sortsAfterAll(handle)) {
       this.append(handle);
-    } else if (this.compare(chunk.at(offset), key) === 0) {
-      return false;
-    } else if (chunk.size === CHUNK_CAPACITY) {
-      this.split(chunkAt);
-      return this.insert(handle);
     } else {
+      const key = this.keyOf(handle);
+      const { chunkAt, offset } = this.seek(key);
+      const chunk = this.chunk(chunkAt);
+      if (this.compare(chunk.at(offset), key) === 0) return false;
+      if (chunk.size === CHUNK_CAPACITY) {
+        this.split(chunkAt);
+        return this.insert(handle);
+      }
       chunk.insert(offset, handle);
     }
     this.count += 1;
@@ -142,6 +142,15 @@ export class JobList {
   private compare(handle: JobHandle, { rank, slot, index }: SortKey): number {
     const { slots, indexes } = this.handles;
     return (this.ranks?.get(handle) ?? 0) - rank || slots.get(handle) - slot || indexes.get(handle) - index;
+  }
+
+  /** Most jobs join at the end. Unlike `seek`, this test allocates nothing. */
+  private sortsAfterAll(handle: JobHandle): boolean {
+    const last = this.last();
+    if (last === undefined) return true;
+    const { slots, indexes } = this.handles;
+    const byRank = this.ranks === undefined ? 0 : this.ranks.get(handle) - this.ranks.get(last);
+    return (byRank || slots.get(handle) - slots.get(last) || indexes.get(handle) - indexes.get(last)) > 0;
   }
 
   /** Finds the first job that doesn't sort before `key`. Most jobs join at the end and leave at the start. */

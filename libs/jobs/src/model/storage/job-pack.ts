@@ -39,6 +39,8 @@ export type PackedJobs = readonly (PackedJob | undefined)[];
 const packedRows = orUndefined(record({ slot: integer, index: integer, fields: JOB_ROWS.shape }));
 /** Stands in place of a payload's length when the previous job has the same payload. */
 const SAME_PAYLOAD = -1;
+const BACKSLASH = 0x5c;
+const LAST_ASCII = 0x7f;
 
 export function splitJob(job: JobEntry): JobToPack {
   const { slot, index, spec } = job;
@@ -98,6 +100,16 @@ export function unpackJobs(pack: JobPack): PackedJobs {
   const hasItsPayloads = offset === pack.length && lengths.every((length) => length >= SAME_PAYLOAD);
   if (!hasItsPayloads) throw damaged('has a pack with other payloads than it lists');
   return jobs;
+}
+
+/** Whether all texts in a pack's rows are plain: they are ASCII, and JSON escapes none of their characters. */
+export function hasOnlyPlainTexts(pack: JobPack): boolean {
+  const jsonLength = pack.indexOf(0);
+  for (let at = 0; at < jsonLength; at += 1) {
+    const byte = pack[at] as number;
+    if (byte > LAST_ASCII || byte === BACKSLASH) return false;
+  }
+  return true;
 }
 
 /** Parses a JSON array in UTF-8. Throws `recordDamaged` for anything else. */

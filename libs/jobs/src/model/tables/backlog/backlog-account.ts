@@ -41,11 +41,14 @@ export class BacklogAccount {
     return this.settings?.value.memoryLimits ?? NO_LIMITS;
   }
 
-  /** Charges a job that has been created, reopened, replaced or restored. */
-  add(job: JobEntry): void {
+  /**
+   * Charges a job that has been created, reopened, replaced or restored. A caller that knows that the job has only plain
+   * texts (see `hasOnlyPlainTexts`) saves the search for characters that take more than one byte.
+   */
+  add(job: JobEntry, hasPlainTexts = false): void {
     const charge = jobCharge(job);
     this.chargedBytes += charge;
-    this.memory.countJob(job, charge, 1);
+    this.memory.countJob(job, charge, 1, hasPlainTexts);
     this.shared.count(job, 1);
     if (job.parts !== undefined) job.parts.onResize = this.resultsResized;
   }

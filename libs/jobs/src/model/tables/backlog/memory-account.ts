@@ -20,10 +20,10 @@ export class MemoryAccount {
   unwrittenBytes = 0;
 
   /** Adds or takes back an unfinished job. `charge` is what the backlog's budget charges for the job. */
-  countJob(job: JobEntry, charge: number, sign: 1 | -1): void {
+  countJob(job: JobEntry, charge: number, sign: 1 | -1, hasPlainTexts = false): void {
     const results = resultsCharge(job.parts?.keptUnits ?? 0);
     // A child job shares the texts of its parent, and a payload has no surcharge.
-    const surcharge = job.part === undefined ? textSurcharge(job.specWithoutPackedPayload) : 0;
+    const surcharge = job.part === undefined && !hasPlainTexts ? textSurcharge(job.specWithoutPackedPayload) : 0;
     this.place(job, sign * (charge - attemptsCharge(job) - results + surcharge));
     this.countResults(sign * results);
     this.countAttempts(job, sign);

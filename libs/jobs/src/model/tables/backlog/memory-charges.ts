@@ -86,7 +86,7 @@ function extraBytes(value: unknown, base64: string): number {
   if (typeof value === 'string') return value === base64 || !WIDE_CHARACTER.test(value) ? 0 : extraTextBytes(value);
   if (typeof value !== 'object' || value === null) return 0;
   let bytes = 0;
-  // This runs for every job of a restart, and `Object.values` would take several times as long.
+  // This runs for every submitted job, and `Object.values` would take several times as long.
   for (const name in value) bytes += extraBytes(value[name as keyof typeof value], base64);
   return bytes;
 }

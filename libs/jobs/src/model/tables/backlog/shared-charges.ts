@@ -14,6 +14,8 @@ export class SharedCharges {
   private readonly limitKeys = new DistinctCounter();
   private readonly classes = new DistinctCounter();
   private readonly lanes = new HashLanes();
+  /** Jobs mostly come and go in runs of one class, whose key is then hashed once. */
+  private lastClass: { readonly key: string; readonly hash: number } | undefined = undefined;
 
   get bytes(): number {
     return limitKeysCharge(this.limitKeys.size) + jobClassesCharge(this.classes.size);
@@ -21,7 +23,10 @@ export class SharedCharges {
 
   count({ classKey, terms: { queue, limitKey } }: JobEntry, change: 1 | -1): void {
     const { lanes } = this;
-    this.classes.count(lanes.begin(0).text(classKey).finish().a, change);
+    if (this.lastClass?.key !== classKey) {
+      this.lastClass = { key: classKey, hash: lanes.begin(0).text(classKey).finish().a };
+    }
+    this.classes.count(this.lastClass.hash, change);
     if (limitKey !== undefined) this.limitKeys.count(lanes.begin(0).text(queue).text(limitKey).finish().a, change);
   }
 }

@@ -98,9 +98,9 @@ export class ReadyIndex {
       readyClass = new ReadyClassEntry(classKey, job.spec, this.lists);
       this.byKey.set(classKey, readyClass);
     }
-    const first = readyClass.ready.first();
-    const leads = first === undefined || isAssignedFirst(job, first);
-    if (leads && first !== undefined) this.inOrder.remove(readyClass);
+    const isNew = readyClass.ready.size === 0;
+    const leads = isNew || isAssignedFirst(job, readyClass);
+    if (leads && !isNew) this.inOrder.remove(readyClass);
     assert(readyClass.ready.insert(job), 'job is ready once', () => job.jobId);
     if (leads) this.file(readyClass, job);
     this.count += 1;
