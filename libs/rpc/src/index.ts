@@ -48,7 +48,7 @@ export { certificatesIn, currentCopy } from './certificate-chain.js';
 export { refreshTlsFiles } from './tls-files.js';
 export type { OwnCertificate } from './tls-files.js';
 export { refuseUnknownFields } from './strict-calls.js';
-export { acceptStream, closed, messagesOf, tryWrite, writeWithBackpressure } from './streams.js';
+export { acceptStream, closed, messagesOf, tryWrite, writeAfterOthers, writeWithBackpressure } from './streams.js';
 export { ConcurrencyLimiter } from './concurrency-limiter.js';
 export { CoordinatorAddresses } from './worker/coordinators.js';
 export { clusterOutdated, FollowedCluster } from './worker/followed-cluster.js';

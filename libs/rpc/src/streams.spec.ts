@@ -1,7 +1,9 @@
+import { Writable } from 'node:stream';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
 import { STEPPED_TIME } from '@synod/testkit';
 import type { WireGetJobLogsRequest, WireGetJobLogsResponseInput } from '@synod/wire';
-import { bidi, closed, messagesOf, serverStream, tryWrite, writeWithBackpressure } from './index.js';
+import { bidi, closed, messagesOf, serverStream, tryWrite, writeAfterOthers, writeWithBackpressure } from './index.js';
 import { Bench, failure } from './rpc.spec-support.js';
 
 jest.useFakeTimers(STEPPED_TIME);
@@ -100,6 +102,38 @@ describe('tryWrite', () => {
     call.cancel();
     await end;
     expect(tryWrite(stream, CHUNK)).toBe(false);
+  });
+});
+
+describe('writeAfterOthers', () => {
+  function streamInto(sent: string[]): Writable {
+    return new Writable({
+      objectMode: true,
+      write: (message: string, _encoding, done) => {
+        sent.push(message);
+        done();
+      },
+    });
+  }
+
+  it('sends its messages in order, after what other streams write in the same turn', async () => {
+    const sent: string[] = [];
+    const [worker, client] = [streamInto(sent), streamInto(sent)];
+    writeAfterOthers(worker, 'assignment');
+    writeAfterOthers(worker, 'acknowledgement');
+    process.nextTick(() => client.write('answer'));
+    await nextTurn();
+    expect(sent).toEqual(['answer', 'assignment', 'acknowledgement']);
+  });
+
+  it('loses no message when the stream ends in the same turn, and takes none afterwards', async () => {
+    const sent: string[] = [];
+    const stream = streamInto(sent);
+    expect(writeAfterOthers(stream, 'last')).toBe(true);
+    stream.end();
+    expect(writeAfterOthers(stream, 'late')).toBe(false);
+    await nextTurn();
+    expect(sent).toEqual(['last']);
   });
 });
 

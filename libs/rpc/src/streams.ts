@@ -1,3 +1,4 @@
+import type { Writable } from 'node:stream';
 import { Metadata } from '@grpc/grpc-js';
 import type { ClientDuplexStream, ClientReadableStream, ServerDuplexStream, ServerReadableStream } from '@grpc/grpc-js';
 import { MAX_QUEUED_MESSAGES } from './limits.js';
@@ -60,6 +61,22 @@ export function tryWrite<Message>(
   if (!isOpen(stream) || stream.writableLength >= maxQueued) return false;
   stream.write(message);
   return true;
+}
+
+/**
+ * Writes a message, but encodes and sends it only at the end of this turn of the event loop. What other streams write
+ * in this turn goes out first. Returns false if the stream is full or has ended.
+ */
+export function writeAfterOthers<Message>(
+  stream: Pick<Writable, 'writable' | 'writableCorked' | 'cork' | 'uncork'> & { write(message: Message): boolean },
+  message: Message,
+): boolean {
+  if (!stream.writable) return false;
+  if (stream.writableCorked === 0) {
+    stream.cork();
+    setImmediate(() => stream.uncork());
+  }
+  return stream.write(message);
 }
 
 function isOpen(stream: OutgoingStream<unknown>): boolean {

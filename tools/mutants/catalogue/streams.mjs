@@ -40,6 +40,20 @@ export const STREAM_MUTANTS = [
     quiet: [testsNamed('apps/coordinator', 'gets a job when it finishes', 'streamed-ends.spec')],
   }),
   mutant({
+    id: 'p7-end-overtakes-its-answer',
+    title: 'the end of a job that had finished before is written ahead of the answer, so the client ignores it',
+    quietBecause: 'every job finishes after its answer',
+    edits: [
+      edit(
+        'apps/coordinator/src/features/jobs/streamed-ends.ts',
+        'process.nextTick(() => process.nextTick(() => this.writeReady()))',
+        'process.nextTick(() => this.writeReady())',
+      ),
+    ],
+    dies: [tests('apps/coordinator', 'streamed-ends.spec')],
+    quiet: [testsNamed('apps/coordinator', 'gets a job when it finishes', 'streamed-ends.spec')],
+  }),
+  mutant({
     id: 'p20-all-callers-sent-to-the-leader',
     title: 'a follower sends all of its callers to a new leader at once',
     quietBecause: 'a coordinator has few callers',

@@ -40,8 +40,8 @@ interface Caller extends Waiter<StreamedAnswer>, TimedSubmission {
 }
 
 /**
- * One SubmitStream call that carries the jobs of a client's `submit` and `run` calls (ADR 0070). The submissions of one
- * turn of the event loop share a message. Nothing is sent before the coordinator has accepted the stream, so a stream
+ * One SubmitStream call that carries the jobs of a client's `submit` and `run` calls (ADR 0070). Submissions that are
+ * made together share a message. Nothing is sent before the coordinator has accepted the stream, so a stream
  * that is refused leaves no doubt about any job. The stream keeps the process alive only while a caller waits.
  */
 export class SharedStream {
@@ -118,9 +118,14 @@ export class SharedStream {
     else this.stream.end();
   }
 
+  /**
+   * Sends the first submissions of this turn of the event loop in the next tick, so that a lone job doesn't wait for
+   * the process's other I/O. The later submissions share a message at the end of the turn.
+   */
   private planFlush(): void {
     if (this.isFlushPlanned || !this.isAccepted) return;
     this.isFlushPlanned = true;
+    process.nextTick(() => this.flush());
     setImmediate(() => {
       this.isFlushPlanned = false;
       this.flush();

@@ -20,7 +20,7 @@ class Scene {
   readonly jobChanges = new JobChanges(this.clock);
   isStreamFull = false;
   mayRead = true;
-  private readonly written: WireJobEndInput[] = [];
+  readonly written: WireJobEndInput[] = [];
   readonly ends = new StreamedEnds({
     view: { job: () => this.job },
     jobChanges: this.jobChanges,
@@ -62,6 +62,16 @@ it('a stream gets a job when it finishes, and not at an earlier change', async (
 
 it('a stream gets a job at once that had finished before', async () => {
   expect(await new Scene(FINISHED).add().sent()).toEqual([true]);
+});
+
+it('a finished job is sent behind an answer that is written in the next tick, and still in the same turn', async () => {
+  await nextTurn();
+  const scene = new Scene(FINISHED).add();
+  const sentInTurn = nextTurn().then(() => scene.written.length);
+  // The answer becomes ready later than the end, but in the same run of promise callbacks.
+  for (let callback = 0; callback < 100; callback += 1) await Promise.resolve();
+  const sentBeforeAnswer = await new Promise((resolve) => process.nextTick(() => resolve(scene.written.length)));
+  expect([sentBeforeAnswer, await sentInTurn]).toEqual([0, 1]);
 });
 
 it('a wait ends without the job when its time is up', async () => {

@@ -40,8 +40,8 @@ export class StreamedEnds {
   constructor(private readonly modules: StreamedEndsModules) {}
 
   /**
-   * Sends one JobEnd for this submission, when the job finishes or after `waitMs`. It is written in a later turn of the
-   * event loop, and so after the submission's answer.
+   * Sends one JobEnd for this submission, when the job finishes or after `waitMs`. It is written after the
+   * submission's answer.
    */
   add(requestId: string, jobId: JobId, waitMs: number): void {
     this.unsentCount += 1;
@@ -102,13 +102,16 @@ export class StreamedEnds {
 
   private send(end: WireJobEndInput): void {
     if (this.ready.push(end) > 1) return;
-    setImmediate(() => {
-      const ends = this.ready;
-      this.ready = [];
-      this.readyBytes = 0;
-      this.modules.write(ends);
-      this.unsentCount -= ends.length;
-      if (this.unsentCount === 0) this.onAllSent?.();
-    });
+    // `answerEach` writes answers in the next tick, so the tick after that comes behind the submission's answer.
+    process.nextTick(() => process.nextTick(() => this.writeReady()));
+  }
+
+  private writeReady(): void {
+    const ends = this.ready;
+    this.ready = [];
+    this.readyBytes = 0;
+    this.modules.write(ends);
+    this.unsentCount -= ends.length;
+    if (this.unsentCount === 0) this.onAllSent?.();
   }
 }

@@ -1,6 +1,6 @@
 import { attemptRefFromWire, ballotToWire, heartbeatFromWire, RequestRefusedError } from '@synod/contracts';
 import type { Command, CommandReply } from '@synod/jobs';
-import { bidi, checkCallerName, messagesOf, resourceExhausted, tryWrite, unary } from '@synod/rpc';
+import { bidi, checkCallerName, messagesOf, resourceExhausted, tryWrite, unary, writeAfterOthers } from '@synod/rpc';
 import type { WireHeartbeatRequest } from '@synod/wire';
 import { WORK } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
@@ -106,7 +106,8 @@ function sessionHandler({ sessions, session: shared, proposeFor }: AgentRpcModul
         get unsent() {
           return stream.writableLength;
         },
-        write: (response) => stream.writable && stream.write(response),
+        // A log entry often has both an answer for a client and a message for a worker. The client's goes out first.
+        write: (response) => writeAfterOthers(stream, response),
         end: () => stream.end(),
         fail: (error) => {
           call.fail(error);

@@ -1,4 +1,5 @@
 import { EventEmitter } from 'node:events';
+import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Message } from '@synod/consensus';
 import { failedPrecondition, unavailable } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
@@ -22,6 +23,7 @@ class TestCall extends EventEmitter {
   }
 }
 
+const nextTick = () => new Promise((resolve) => process.nextTick(resolve));
 const poll = (pollRound: number): Message => message({ type: 'poll', pollRound });
 const accept = (bytes: number): Message =>
   message({
@@ -68,6 +70,23 @@ describe('peer sender', () => {
     sender.send(poll(3));
     await settled();
     expect(rounds()).toEqual([[1, 2], [3]]);
+  });
+
+  it('the news that an entry is chosen waits for the end of the turn, unless another message takes it along', async () => {
+    const { sender, calls } = setUp();
+    const sizes = () => calls[0]?.requests.map(({ length }) => length);
+    const chosen = message({ type: 'chosen', ballot: ballot(1), chosenThroughSlot: 1 });
+    sender.send(chosen);
+    await nextTick();
+    expect(sizes()).toEqual([]);
+    await nextTurn();
+    expect(sizes()).toEqual([1]);
+    sender.send(chosen);
+    sender.send(accept(1));
+    await nextTick();
+    expect(sizes()).toEqual([1, 2]);
+    await nextTurn();
+    expect(sizes()).toEqual([1, 2]);
   });
 
   it('large messages are split into requests that the transport carries, in order', async () => {

@@ -92,7 +92,10 @@ export class PeerSender {
     if (bytes > MESSAGE_BYTES && this.queuedBytes >= MAX_QUEUED_BYTES) return;
     this.queue.push(message);
     this.queuedBytes += bytes;
-    if (!this.blocked) this.flusher.request();
+    if (this.blocked) return;
+    // `chosen` waits for the end of this turn, so that the leader's answers to its own callers go out first.
+    if (message.body.type === 'chosen') setImmediate(() => this.flush());
+    else this.flusher.request();
   }
 
   private connect(): void {
