@@ -118,7 +118,8 @@ describe('writeAfterOthers', () => {
 
   it('sends its messages in order, after what other streams write in the same turn', async () => {
     const sent: string[] = [];
-    const [worker, client] = [streamInto(sent), streamInto(sent)];
+    const worker = streamInto(sent);
+    const client = streamInto(sent);
     writeAfterOthers(worker, 'assignment');
     writeAfterOthers(worker, 'acknowledgement');
     process.nextTick(() => client.write('answer'));
