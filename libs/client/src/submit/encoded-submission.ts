@@ -14,7 +14,7 @@ export interface SingleJobRequest {
 
 /** The submission of one job, encoded as a SubmitStreamRequest. Several of these in a row are one valid message. */
 export interface EncodedSubmission {
-  readonly requestId: string;
+  readonly requestId: number;
   readonly idempotencyKey: string;
   /** How long the coordinator waits for the job to finish, after its answer. With 0, it sends no JobEnd. */
   readonly waitMs: number;
@@ -36,7 +36,7 @@ export function encodeSubmission(
     ];
     const bytes = services.JobService.service.SubmitStream.requestSerialize({ submissions });
     if (bytes.length > MAX_SHARED_BYTES) return undefined;
-    return { requestId: String(requestId), idempotencyKey, waitMs, bytes };
+    return { requestId, idempotencyKey, waitMs, bytes };
   } catch {
     // The job's own call fails in the same way, and reports the error.
     return undefined;

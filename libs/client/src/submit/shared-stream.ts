@@ -1,4 +1,5 @@
 import timers from 'node:timers';
+import { SlidingWindow } from '@synod/base';
 import type { CancelTimer, Clock, Timers } from '@synod/base';
 import { decodeStatus, openStrictStream, type EncodedStream } from '@synod/rpc';
 import { services } from '@synod/wire';
@@ -48,9 +49,9 @@ export class SharedStream {
   readonly address: string;
   private readonly stream: EncodedStream;
   /** The callers that wait for an answer, and those that wait for their job's end, by request id. */
-  private readonly callers = new Map<string, Caller>();
-  private readonly endWaiters = new Map<string, Waiter<WireJob | null>>();
-  private readonly unsent = new Set<Caller>();
+  private readonly callers = new SlidingWindow<Caller>();
+  private readonly endWaiters = new Map<number, Waiter<WireJob | null>>();
+  private unsent = new Set<Caller>();
   /** The stream's connection doesn't keep the process alive. This timer does, while it is referenced. */
   private readonly idleCheck = setRealInterval(() => this.checkIdle(), IDLE_CHECK_MS);
   private wasUsed = false;
@@ -134,18 +135,18 @@ export class SharedStream {
 
   private flush(): void {
     for (const message of packSubmissions(this.unsent, this.time.monotonicMs())) this.stream.write(message);
-    this.unsent.clear();
+    this.unsent = new Set();
   }
 
   private received({ answers, ends, leaderHint }: WireSubmitStreamResponse): void {
     for (const answer of answers) this.answered(answer);
-    for (const { requestId, job } of ends) take(this.endWaiters, requestId)?.resolve(job);
+    for (const { requestId, job } of ends) take(this.endWaiters, Number(requestId))?.resolve(job);
     this.releaseIfIdle();
     if (leaderHint !== 'LEADER_HINT_UNSPECIFIED') this.onHint(leaderHint);
   }
 
   private answered({ requestId, jobIds, replayed, duplicates, handlerConflict, error }: WireSubmissionAnswer): void {
-    const caller = take(this.callers, requestId);
+    const caller = take(this.callers, Number(requestId));
     if (caller === undefined) return;
     if (error) return caller.reject(refusalOf(error));
     const response = { jobId: jobIds[0] ?? '', replayed, duplicate: duplicates.length > 0, handlerConflict };
@@ -159,7 +160,7 @@ export class SharedStream {
     });
   }
 
-  private timedOut(requestId: string): void {
+  private timedOut(requestId: number): void {
     const caller = take(this.callers, requestId);
     const wasUnsent = caller !== undefined && this.unsent.delete(caller);
     (caller ?? take(this.endWaiters, requestId))?.reject(wasUnsent ? notConnected(this.address) : notAnswered());
@@ -175,8 +176,8 @@ export class SharedStream {
     this.isClosed = true;
     clearRealInterval(this.idleCheck);
     const failure = toClientError(error ?? clientError('unavailable', 'the coordinator ended the stream'));
-    for (const [requestId, caller] of this.callers) {
-      const { idempotencyKey } = caller.submission;
+    for (const caller of this.callers.values()) {
+      const { requestId, idempotencyKey } = caller.submission;
       const facts = { ...failure.facts, idempotencyKey, cause: failure };
       const reason = this.unsent.delete(caller) ? failure : clientError(failure.code, failure.message, facts);
       take(this.callers, requestId)?.reject(reason);
@@ -187,8 +188,8 @@ export class SharedStream {
 
 /** Removes a waiter, and cancels its timeout. */
 function take<Taken extends { readonly cancelTimeout: CancelTimer }>(
-  waiters: Map<string, Taken>,
-  requestId: string,
+  waiters: Pick<SlidingWindow<Taken>, 'get' | 'delete'>,
+  requestId: number,
 ): Taken | undefined {
   const waiter = waiters.get(requestId);
   waiters.delete(requestId);

@@ -83,13 +83,12 @@ export function returnsJson(handler: Handler): boolean {
 function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: unknown): unknown {
   const place = placeInHandler('payload', name);
   const { text, changes } = payload === undefined ? { text: undefined, changes: [] } : writeJson(payload, 'payload');
-  const copy = (): unknown => (text === undefined ? undefined : JSON.parse(text));
   if (schema === ANY) {
     warnOfChanges(place, changes);
-    return copy();
+    return parsePayload(text);
   }
   // The schema gets a copy of its own, because it may change its input.
-  const input = copy();
+  const input = parsePayload(text);
   const checked = whenResolved(schema['~standard'].validate(input), (validation) => {
     if (validation.issues !== undefined) {
       // A change, such as a Set that became {}, is the likely reason.
@@ -101,7 +100,11 @@ function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: u
     warnOfDroppedFields(place, validated);
   });
   if (isPromiseLike(checked)) checked.then(undefined, () => undefined);
-  return copy();
+  return parsePayload(text);
+}
+
+function parsePayload(text: string | undefined): unknown {
+  return text === undefined ? undefined : JSON.parse(text);
 }
 
 /** Validates a result, and encodes it as JSON. Strings are encoded too, so that the caller gets the same value back. */

@@ -20,6 +20,7 @@ import { BLOCKED_BEFORE_START } from './standby/messages.js';
 import type { StandbyThread } from './standby/standby-thread.js';
 import type { StartQueue } from './start-queue.js';
 import type { Subprocesses } from './subprocesses.js';
+import { createsOwnContext } from './typed-handler.js';
 
 /** Runs one attempt of a job. Throwing fails the attempt. A handler must stop when `context.signal` aborts. */
 export type Handler = (context: HandlerContext) => HandlerResult;
@@ -62,7 +63,7 @@ const FRESH_LEASE_SHARE = 0.6;
 
 /** Runs this worker's attempts, and tracks each from its assignment until its final report is acknowledged. */
 export class AttemptRunner {
-  private readonly held = new Map<string, HeldAttempt>();
+  private held = new Map<string, HeldAttempt>();
   /**
    * The attempts whose start has not been reported yet. The periodic `sweep()` reports them. An attempt that finishes
    * before the next sweep sends only its final report.
@@ -110,8 +111,13 @@ export class AttemptRunner {
   assign(assignment: WireAssignment): void {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
     const { clock, lease, queue, logOutput, waits } = this.modules;
-    const onUncaughtError = (error: unknown): void => this.uncaughtError(attempt, error);
-    const attempt = new HeldAttempt(assignment, clock, onUncaughtError, logOutput, waits);
+    const attempt: HeldAttempt = new HeldAttempt(
+      assignment,
+      clock,
+      (error) => this.uncaughtError(attempt, error),
+      logOutput,
+      waits,
+    );
     // This worker's lease (its permission to run jobs) may have expired, so the job may already be running elsewhere.
     // Ignore the assignment and open a new session, in which the coordinator resends the assignments that are still
     // valid. Until then, ignore later assignments too. Accepting a later one would raise `highestToken`, and the resent
@@ -169,7 +175,8 @@ export class AttemptRunner {
     }
     let result: HandlerResult;
     try {
-      result = runInScope(attempt, () => handler(contextOf(attempt, attempt.payload)));
+      const context = createsOwnContext(handler) ? attempt : contextOf(attempt, attempt.payload);
+      result = runInScope(attempt, () => handler(context));
       // Even the test for a promise can throw, because `then` may be a getter.
       if (isPromiseLike(result)) {
         attempt.promise = Promise.resolve(result);
@@ -367,6 +374,8 @@ export class AttemptRunner {
    */
   sweep(): void {
     const nowMs = this.modules.clock.monotonicMs();
+    // A long-lived map keeps its deleted values alive until the next full garbage collection: see `SlidingWindow`.
+    this.held = new Map(this.held);
     const recent = this.recent;
     this.recent = [];
     for (const attempt of recent) if (!attempt.ended) this.modules.report(attempt.fencingToken, startReport(attempt));

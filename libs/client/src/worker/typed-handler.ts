@@ -25,6 +25,12 @@ export const INVALID_PAYLOAD = 'InvalidPayload';
 const MAX_CHECKED_FIELDS = 100;
 
 const decoder = new TextDecoder('utf-8', { fatal: true });
+const typedHandlers = new WeakSet<Handler>();
+
+/** Whether the handler creates a context of its own for the user's code, and so needs none from the worker. */
+export function createsOwnContext(handler: Handler): boolean {
+  return typedHandlers.has(handler);
+}
 
 /**
  * Creates a handler with a typed JSON payload. `run` receives the output of `schema` as its payload. If the payload is
@@ -36,7 +42,7 @@ export function typedHandler<Payload>(
   run: (context: TypedContext<Payload> & RetryMethods) => HandlerResult,
 ): Handler {
   const checkedFields = new Set<string>();
-  return (context) => {
+  const handler: Handler = (context) => {
     const { payloadText, value } = readPayload(context);
     return whenResolved(schema['~standard'].validate(value), (validation) => {
       const payload = payloadOf(validation, context);
@@ -44,6 +50,8 @@ export function typedHandler<Payload>(
       return run(Object.assign(contextOf(context, payload), { payloadText }));
     });
   };
+  typedHandlers.add(handler);
+  return handler;
 }
 
 /**

@@ -1,3 +1,4 @@
+import { SlidingWindow } from '@synod/base';
 import type { WireAttemptReportInput } from '@synod/wire';
 
 /**
@@ -30,7 +31,7 @@ export class ReportOutbox {
   /** Reports not yet sent, in order. */
   #waiting: Reports = new Map();
   /** Unacknowledged batches, by sequence number. */
-  readonly #inFlight = new Map<number, Reports>();
+  #inFlight = new SlidingWindow<Reports>();
   #sequence = 0;
   /** While true, reports accumulate and no batch is sent. */
   paused = false;
@@ -71,6 +72,8 @@ export class ReportOutbox {
       batch.set(key, report);
       this.#waiting.delete(key);
     }
+    // A long-lived map keeps its deleted values alive until the next full garbage collection: see `SlidingWindow`.
+    if (this.#waiting.size === 0) this.#waiting = new Map();
     return { sequence: this.#send(batch), reports: [...batch.values()] };
   }
 
@@ -91,7 +94,7 @@ export class ReportOutbox {
   /** Requeues the unacknowledged reports after the session has ended. */
   sessionLost(): void {
     this.#waiting = new Map([...this.#inFlight.values(), this.#waiting].flatMap((reports) => [...reports]));
-    this.#inFlight.clear();
+    this.#inFlight = new SlidingWindow();
   }
 
   #send(reports: Reports): number {
