@@ -139,7 +139,16 @@ export {
 export { LOG_ENTRY_MAX_BYTES, SPEC_MAX_BYTES, SUBMIT_MAX_BYTES } from './limits.js';
 export { decodeJobRecords, encodeJobRecords, encodeJobRecordsWithin } from './job-blocks.js';
 export { decodeJobJson, encodeJobJson } from './job-json.js';
-export { decodeCommand, encodeCommand, mayBeSubmission, stampCommand } from './log-codec.js';
+export {
+  decodeCommand,
+  decodeCommands,
+  encodeCommand,
+  encodeCommands,
+  isJoined,
+  MAX_JOINED_COMMANDS,
+  mayBeSubmission,
+  stampCommand,
+} from './log-codec.js';
 export { decodeJobRecord } from './job-record-codec.js';
 export {
   ballotFromWire,

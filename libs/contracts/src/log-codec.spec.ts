@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import type { CommandEnvelope, JobSpec, SubmitJobs } from '@synod/jobs';
 import { COMMAND_TYPES } from '@synod/jobs';
-import { anyEnvelope, contractError } from './contracts.spec-support.js';
+import { anyEnvelope, anySpec, contractError } from './contracts.spec-support.js';
 import { GOLDEN_CHILD_JOB_COMMANDS } from './golden-child-jobs.spec-support.js';
 import { GOLDEN_COMMANDS } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
@@ -21,7 +21,14 @@ import { GOLDEN_BACKLOG_COMMANDS } from './golden-backlog.spec-support.js';
 import { GOLDEN_DELETION_COMMANDS } from './golden-deletions.spec-support.js';
 import { GOLDEN_WORKDAYS_COMMANDS } from './golden-workdays.spec-support.js';
 import { GOLDEN_WORKER_HOLD_COMMANDS } from './golden-worker-holds.spec-support.js';
-import { decodeCommand, encodeCommand, mayBeSubmission, stampCommand } from './index.js';
+import {
+  decodeCommand,
+  decodeCommands,
+  encodeCommand,
+  encodeCommands,
+  mayBeSubmission,
+  stampCommand,
+} from './index.js';
 
 const bytesOf = (json: unknown, prefix = '\u00010001763800000000') => Buffer.from(prefix + JSON.stringify(json));
 const GOLDEN = [
@@ -182,5 +189,54 @@ describe('a command in the log', () => {
       code: 'commandTooLarge',
       limitBytes: 4_194_304,
     });
+  });
+});
+
+describe('joined commands in the log', () => {
+  const anySubmission = fc
+    .tuple(anyEnvelope, anySpec, fc.string())
+    .map(([envelope, spec, idempotencyKey]): CommandEnvelope => ({
+      ...envelope,
+      body: { type: 'submitJobs', specs: [spec], idempotencyKey },
+    }));
+  const joinedOf = (json: unknown) => bytesOf(json, '\u00030001763800000000');
+  const columnsOf = (type: string) => [[0], [1], [''], [''], [['c1'], [1], [7, 8], [7]], [type, [0, [5]]]];
+
+  it('are the same when they are read again, and all get the new timestamp', () => {
+    fc.assert(
+      fc.property(fc.array(anySubmission, { minLength: 1, maxLength: 4 }), (envelopes) => {
+        const stamped = envelopes.map((envelope) => ({ ...envelope, stampMs: 5 }));
+        expect(decodeCommands(stampCommand(encodeCommands(envelopes), 5))).toStrictEqual(stamped);
+      }),
+      { numRuns: 40 },
+    );
+  });
+
+  it('keep the format in which they were first written', () => {
+    const envelopes = [7, 8].map((sequence): CommandEnvelope => ({
+      groupId: 0,
+      version: 1,
+      stampMs: 1_763_800_000_000,
+      principal: '',
+      traceContext: '',
+      origin: { nodeId: 'c1', incarnation: 1, sequence, acknowledgedBelow: 7 },
+      body: { type: 'setFeatureLevel', level: 5 },
+    }));
+    expect(Buffer.from(encodeCommands(envelopes)).toString()).toBe(
+      joinedOf([2, columnsOf('setFeatureLevel')]).toString(),
+    );
+  });
+
+  it('stop the replica if their type is unknown', () => {
+    expect(contractError(() => decodeCommands(joinedOf([2, columnsOf('splitGroup')]))).code).toBe('unknownCommand');
+  });
+
+  it.each<[string, unknown]>([
+    ['no list', null],
+    ['no columns', [2]],
+    ['a wrong count', [3, columnsOf('setFeatureLevel')]],
+    ['a huge count', [2 ** 40, columnsOf('setFeatureLevel')]],
+  ])('are damaged if they have %s', (_, json) => {
+    expect(contractError(() => decodeCommands(joinedOf(json))).code).toBe('damagedCommand');
   });
 });

@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { COMMAND_VERSION, isCommandType, readOne, unstampedEnvelope, writeOne } from '@synod/jobs';
+import { COMMAND_VERSION, isCommandType, readAll, readOne, unstampedEnvelope, writeOne } from '@synod/jobs';
 import type { Command, CommandEnvelope } from '@synod/jobs';
 import { ContractError } from './errors.js';
 import { leastBytes } from './least-bytes.js';
@@ -11,13 +11,20 @@ import { decodeReleasedCommand, RELEASED_FORMAT_VERSION } from './released/log-c
 // everything else. The JSON holds arrays of field values without field names (see `record-declarations/` in
 // `@synod/jobs`). JSON is used because Node parses it quickly and people can read it. The timestamp is kept outside the
 // JSON so that the leader can set it without decoding the command.
+//
+// Several commands of one type can be joined (ADR 0074). They share the format version and the timestamp, and the JSON
+// holds their number and their columns. A value that is the same in all of them is written and read only once.
 
 const FORMAT_VERSION = 2;
+const JOINED_FORMAT_VERSION = 3;
+/** The most commands that are joined. */
+export const MAX_JOINED_COMMANDS = 64;
 /**
  * The format version as a one-byte string. It is a string so that it can be concatenated with the rest of the command,
  * and the whole encoded by a single `Buffer.from` call.
  */
 const FORMAT_PREFIX = String.fromCharCode(FORMAT_VERSION);
+const JOINED_FORMAT_PREFIX = String.fromCharCode(JOINED_FORMAT_VERSION);
 /** The width of a command's timestamp, in decimal digits. Sixteen digits can hold any safe integer. */
 const STAMP_DIGITS = 16;
 const HEAD_BYTES = 1 + STAMP_DIGITS;
@@ -32,6 +39,25 @@ export function encodeCommand(envelope: CommandEnvelope): Uint8Array {
   const bytes = Buffer.from(FORMAT_PREFIX + stampText(envelope.stampMs) + JSON.stringify(columns), 'utf8');
   checkFits(envelope.body, bytes.length);
   return bytes;
+}
+
+/**
+ * Encodes commands of one type as one item of a log entry. They all get the timestamp of the first. The caller makes
+ * sure that they fit in an entry, and that the cluster has reached `JOINED_COMMANDS_LEVEL`.
+ */
+export function encodeCommands(envelopes: readonly CommandEnvelope[]): Uint8Array {
+  const [first] = envelopes;
+  assert(first !== undefined && envelopes.length <= MAX_JOINED_COMMANDS, 'joined commands can be read back');
+  if (envelopes.length === 1) return encodeCommand(first);
+  const haveOneType = envelopes.every(({ body }) => body.type === first.body.type);
+  assert(haveOneType, 'joined commands have one type');
+  const json = JSON.stringify([envelopes.length, unstampedEnvelope.write(envelopes)]);
+  return Buffer.from(JOINED_FORMAT_PREFIX + stampText(first.stampMs) + json, 'utf8');
+}
+
+/** Whether an item of a log entry holds more than one command. */
+export function isJoined(bytes: Uint8Array): boolean {
+  return bytes[0] === JOINED_FORMAT_VERSION;
 }
 
 function checkFits(command: Command, sizeBytes: number): void {
@@ -68,8 +94,27 @@ function stampText(stampMs: number): string {
   return String(stampMs).padStart(STAMP_DIGITS, '0');
 }
 
+/** Decodes an item of a log entry, which holds one command or several joined ones. Throws like `decodeCommand`. */
+export function decodeCommands(bytes: Uint8Array): readonly CommandEnvelope[] {
+  if (!isJoined(bytes)) return [decodeCommand(bytes)];
+  const json = parseJsonFrom(bytes, HEAD_BYTES, damagedCommand);
+  const stampMs = readStamp(bytes);
+  const [count, columns] = Array.isArray(json) ? (json as readonly unknown[]) : [];
+  if (!isJoinedCount(count) || !Array.isArray(columns)) throw damagedCommand('joined commands');
+  stopIfUnknown(columns);
+  try {
+    return readAll(unstampedEnvelope, columns, count).map((envelope) => Object.assign(envelope, { stampMs }));
+  } catch (cause) {
+    throw damagedCommand('envelope', cause);
+  }
+}
+
+function isJoinedCount(count: unknown): count is number {
+  return typeof count === 'number' && Number.isInteger(count) && count >= 2 && count <= MAX_JOINED_COMMANDS;
+}
+
 /**
- * Decodes a command from the log. Throws `damagedCommand` if the bytes are corrupt. Throws `unknownCommand` if a newer
+ * Decodes a command that is not joined with others. Throws `damagedCommand` if the bytes are corrupt. Throws `unknownCommand` if a newer
  * release wrote the command, in which case the replica must stop without applying it.
  */
 export function decodeCommand(bytes: Uint8Array): CommandEnvelope {

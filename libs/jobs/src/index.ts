@@ -53,6 +53,7 @@ export {
   FEATURE_LEVELS,
   ACCESS_LEVEL,
   ASSIGN_ON_SUBMISSION_LEVEL,
+  JOINED_COMMANDS_LEVEL,
   CLEAN_RETRIES_LEVEL,
   COMPONENT_ALERTS_LEVEL,
   FIRST_FEATURE_LEVEL,
@@ -83,6 +84,7 @@ export { FINAL_JOB_STATES, jobRecord } from './model/records/job.js';
 export { laneOf, maxRunningOf } from './model/records/run-lanes.js';
 export { firingWeight } from './features/schedules/firing-weight.js';
 export { estimateSpecsBytes } from './model/records/specs-bytes.js';
+export { specCharge } from './model/storage/charges.js';
 export { estimateBytes } from './record-declarations/estimate-bytes.js';
 export { readAll, readOne, writeOne } from './record-declarations/shape.js';
 export type { Shape, ValueOf } from './record-declarations/shape.js';

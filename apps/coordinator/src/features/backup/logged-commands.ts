@@ -1,6 +1,6 @@
 import { commandsOf } from '@synod/consensus';
 import type { Entry } from '@synod/consensus';
-import { decodeCommand } from '@synod/contracts';
+import { decodeCommands } from '@synod/contracts';
 import type { Command, CommandEnvelope } from '@synod/jobs';
 
 /** One command of a log entry. It has either an `envelope`, or a `problem` that says why it can't be decoded. */
@@ -9,13 +9,17 @@ export type LoggedCommand = { readonly sizeBytes: number } & (
   | { readonly envelope: undefined; readonly problem: string }
 );
 
-/** Decodes each command of an entry by itself, so that one that can't be decoded doesn't hide the others. */
+/**
+ * Decodes each item of an entry by itself, so that one that can't be decoded doesn't hide the others. Joined commands
+ * each count an equal share of their item's size.
+ */
 export function loggedCommands(entry: Entry): readonly LoggedCommand[] {
-  return commandsOf(entry).map((bytes) => {
+  return commandsOf(entry).flatMap((bytes): LoggedCommand[] => {
     try {
-      return { sizeBytes: bytes.length, envelope: decodeCommand(bytes) };
+      const envelopes = decodeCommands(bytes);
+      return envelopes.map((envelope) => ({ sizeBytes: Math.round(bytes.length / envelopes.length), envelope }));
     } catch (error) {
-      return { sizeBytes: bytes.length, envelope: undefined, problem: (error as Error).message };
+      return [{ sizeBytes: bytes.length, envelope: undefined, problem: (error as Error).message }];
     }
   });
 }

@@ -5,7 +5,7 @@ import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { succeed } from '@synod/consensus';
 import type { FormerGroup, Slot } from '@synod/consensus';
-import { decodeCommand } from '@synod/contracts';
+import { decodeCommands } from '@synod/contracts';
 import type { JobsView } from '@synod/jobs';
 import type { RpcSecurity } from '@synod/rpc';
 import type { LogIdentity } from '@synod/storage';
@@ -183,7 +183,7 @@ async function readFormerState(
       });
       return { ...found, identity };
     }
-    const state = new ReplicatedState(newMachine(modules.featureLevel, identity.base), decodeCommand);
+    const state = new ReplicatedState(newMachine(modules.featureLevel, identity.base), decodeCommands);
     state.onApplied((applied) => history.retired(applied.slot, applied.retired));
     const restoring = restoreModules(modules.clock, modules.featureLevel);
     const written = (): Promise<void> => history.written();

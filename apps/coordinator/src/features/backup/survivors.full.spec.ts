@@ -4,7 +4,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Slot } from '@synod/consensus';
-import { decodeCommand, encodeCommand } from '@synod/contracts';
+import { decodeCommands, encodeCommand } from '@synod/contracts';
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
 import { newMachine } from '../../kernel/replica/replication.js';
@@ -82,7 +82,7 @@ describe('recovery of a group of five with several survivors', () => {
     };
     const { identityIfNew: _, ...options } = optionsOf(id);
     const durable = await recoverGroup({ ...options, survivors, acceptLoss }, modules);
-    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, durable.log.identity.base), decodeCommand);
+    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, durable.log.identity.base), decodeCommands);
     const written = () => durable.history.written();
     const restoring = restoreModules(systemClock, MAX_FEATURE_LEVEL);
     await recoverState({

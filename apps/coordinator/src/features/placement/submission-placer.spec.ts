@@ -1,5 +1,5 @@
 import type { Proposal } from '@synod/consensus';
-import { decodeCommand, encodeCommand, stampCommand } from '@synod/contracts';
+import { decodeCommand, decodeCommands, encodeCommand, encodeCommands, stampCommand } from '@synod/contracts';
 import { featureLabels, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { Command, JobSpec } from '@synod/jobs';
 import { Planner } from '@synod/scheduling';
@@ -83,8 +83,8 @@ class TestLeader {
     const from = this.log.length;
     const encoded = commands.map((command) => (command instanceof Uint8Array ? command : this.encode(command)));
     this.proposals.submit(encoded, () => undefined);
-    return this.log.slice(from).flatMap(({ command }) => {
-      const { body } = decodeCommand(command);
+    const envelopes = this.log.slice(from).flatMap(({ command }) => decodeCommands(command));
+    return envelopes.flatMap(({ body }) => {
       return body.type === 'submitJobs' && body.proposedWorker ? [body.proposedWorker.workerId] : [];
     });
   }
@@ -138,6 +138,13 @@ describe('placing a job on its submission', () => {
       leader.applyLog();
     }
     expect(leader.state.machine.counts()).toMatchObject({ assigned: 2 * worker.capacity + 1, ready: 1 });
+  });
+
+  it('leaves joined submissions to the planner', () => {
+    const joined = encodeCommands([LONE, LONE].map((body) => decodeCommand(leader.encode(body))));
+    const fail = jest.spyOn(leader.component, 'fail');
+    expect(leader.receive(joined)).toEqual([]);
+    expect(fail).not.toHaveBeenCalled();
   });
 
   it('releases the worker if the log refuses the command', () => {

@@ -1,4 +1,4 @@
-import { decodeCommand, encodeCommand, mayBeSubmission } from '@synod/contracts';
+import { decodeCommand, encodeCommand, isJoined, mayBeSubmission } from '@synod/contracts';
 import { ASSIGN_ON_SUBMISSION_LEVEL, parseJobId } from '@synod/jobs';
 import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView, SubmitJobs } from '@synod/jobs';
 import type { Planner } from '@synod/scheduling';
@@ -79,7 +79,7 @@ export class SubmissionPlacer {
 
 /** Returns the batch's submission if the batch submits exactly one job. */
 function findLoneSubmission(commands: readonly Uint8Array[]): LoneSubmission | undefined {
-  if (commands.some(({ length }) => length > MAX_COMMAND_BYTES)) return undefined;
+  if (commands.some(({ length }) => length > MAX_COMMAND_BYTES) || commands.some(isJoined)) return undefined;
   const index = commands.findIndex(mayBeSubmission);
   const command = commands[index];
   if (command === undefined || commands.findLastIndex(mayBeSubmission) !== index) return undefined;

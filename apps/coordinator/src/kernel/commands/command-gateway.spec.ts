@@ -1,5 +1,5 @@
 import { RequestRefusedError } from '@synod/contracts';
-import { CLIENT_SESSION_WINDOW } from '@synod/jobs';
+import { CLIENT_SESSION_WINDOW, JOINED_COMMANDS_LEVEL } from '@synod/jobs';
 import type { Command, CommandEnvelope, CommandReply, JobSpec } from '@synod/jobs';
 import { VirtualClock } from '@synod/testkit';
 import { codeOf, quiet, settled, stateOf, watched } from '../../testing/basics.spec-support.js';
@@ -47,7 +47,9 @@ describe('command gateway', () => {
 
   const gatewayWith = (limits: Partial<GatewayLimits> = {}, isCatchingUp = () => false): CommandGateway => {
     const options = { groupId: 0, nodeId: 'c1', incarnation: 3, ...DEFAULT_GATEWAY_LIMITS, ...limits };
-    const gateway = new CommandGateway(options, { clock, timers: clock, logger: quiet, encode, isCatchingUp });
+    // Submissions are not joined at this level, so `encode` sees every command.
+    const view = { featureLevel: JOINED_COMMANDS_LEVEL - 1 };
+    const gateway = new CommandGateway(options, { clock, timers: clock, logger: quiet, encode, view, isCatchingUp });
     gateways.push(gateway);
     return gateway;
   };

@@ -1,15 +1,20 @@
 import { SlidingWindow } from '@synod/base';
 import type { CancelTimer, Clock, Logger, Timers } from '@synod/base';
 import { RequestRefusedError } from '@synod/contracts';
-import type { Command, CommandEnvelope, CommandReply } from '@synod/jobs';
+import type { Command, CommandEnvelope, CommandReply, JobsView } from '@synod/jobs';
 import { COMMAND_VERSION } from '@synod/jobs';
 import type { CommandRoute } from './command-route.js';
 import type { GatewayOptions, ProposeOptions } from './gateway-options.js';
+import { joinableBytes, joinCommands } from './join-commands.js';
+import type { LogItem } from './join-commands.js';
 import { TurnFlusher } from '../turn-flusher.js';
 
 interface Pending {
   readonly sequence: number;
-  readonly bytes: Uint8Array;
+  /** The encoded command. A command that may be joined with its neighbours is encoded only when it is sent. */
+  readonly command: Uint8Array | CommandEnvelope;
+  /** The size of the encoded command, or an estimate of it. */
+  readonly sizeBytes: number;
   /** How many jobs the command submits. */
   readonly jobs: number;
   readonly options: ProposeOptions;
@@ -35,6 +40,7 @@ export interface GatewayModules {
   readonly logger: Logger;
   /** Encodes a command for the log. Throws if the command can't be stored in a log entry. */
   readonly encode: (envelope: CommandEnvelope) => Uint8Array;
+  readonly view: Pick<JobsView, 'featureLevel'>;
   /**
    * Returns true while this replica is far behind the leader. A command then takes long to be applied here even though
    * it has reached the log. So a late command is not assumed to be lost, and is not resent.
@@ -107,11 +113,23 @@ export class CommandGateway {
     if (options.sheddable && this.isFull()) return Promise.reject(overloaded());
     return new Promise((resolve, reject) => {
       const sequence = this.nextSequence;
-      const bytes = this.encode(body, options, sequence);
+      const { command, sizeBytes } = this.prepare(this.envelopeOf(body, options, sequence));
       this.nextSequence += 1;
       const cancelTimeout = (): void => undefined;
       const jobs = 'specs' in body ? body.specs.length : 0;
-      this.add({ sequence, bytes, jobs, options, resolve, reject, cancelTimeout, sentAtMs: 0, batch: 0, sends: 0 });
+      this.add({
+        sequence,
+        command,
+        sizeBytes,
+        jobs,
+        options,
+        resolve,
+        reject,
+        cancelTimeout,
+        sentAtMs: 0,
+        batch: 0,
+        sends: 0,
+      });
     });
   }
 
@@ -188,14 +206,21 @@ export class CommandGateway {
     return this.lowest;
   }
 
-  private encode(
+  private prepare(envelope: CommandEnvelope): Pick<Pending, 'command' | 'sizeBytes'> {
+    const estimatedBytes = joinableBytes(envelope.body, this.modules.view.featureLevel);
+    if (estimatedBytes !== undefined) return { command: envelope, sizeBytes: estimatedBytes };
+    const bytes = this.modules.encode(envelope);
+    return { command: bytes, sizeBytes: bytes.length };
+  }
+
+  private envelopeOf(
     body: Command,
     { principal = '', traceContext = '', caller }: ProposeOptions,
     sequence: number,
-  ): Uint8Array {
+  ): CommandEnvelope {
     const { groupId, nodeId, incarnation } = this.options;
     const origin = { nodeId, incarnation, sequence, acknowledgedBelow: this.lowestPending() };
-    return this.modules.encode({
+    return {
       groupId,
       version: COMMAND_VERSION,
       stampMs: 0,
@@ -204,7 +229,7 @@ export class CommandGateway {
       traceContext,
       origin,
       body,
-    });
+    };
   }
 
   private add(pending: Pending): void {
@@ -215,7 +240,7 @@ export class CommandGateway {
       });
     }
     this.pending.set(pending.sequence, pending);
-    this.pendingBytes += pending.bytes.length;
+    this.pendingBytes += pending.sizeBytes;
     const { maxWaiting, maxWaitMs } = this.options;
     if (pending.options.mayWait !== true || this.nextSequence - this.firstWaiting > maxWaiting) this.sendWaiting();
     else this.cancelWait ??= this.modules.timers.after(maxWaitMs, () => this.sendWaiting());
@@ -245,7 +270,7 @@ export class CommandGateway {
   private forget(pending: Pending): void {
     this.pending.delete(pending.sequence);
     this.toResend.delete(pending);
-    this.pendingBytes -= pending.bytes.length;
+    this.pendingBytes -= pending.sizeBytes;
     if (pending.sequence < this.nextToSend) this.jobsInFlight -= pending.jobs;
     pending.cancelTimeout();
   }
@@ -257,7 +282,7 @@ export class CommandGateway {
   private flush(): void {
     const { route } = this;
     if (route === undefined || this.stopped || this.cancelBackoff !== undefined) return;
-    const toSend = this.takeSendable();
+    const toSend = joinCommands(this.takeSendable());
     for (let from = 0; from < toSend.length;) {
       let bytes = 0;
       let end = from;
@@ -287,7 +312,8 @@ export class CommandGateway {
     return sendable;
   }
 
-  private send(route: CommandRoute, commands: readonly Pending[]): void {
+  private send(route: CommandRoute, items: readonly LogItem<Pending>[]): void {
+    const commands = items.flatMap((item) => item.commands);
     const batch = ++this.batches;
     const now = this.modules.clock.monotonicMs();
     for (const pending of commands) {
@@ -295,8 +321,8 @@ export class CommandGateway {
       pending.batch = batch;
       pending.sends += 1;
     }
-    const bytes = commands.map((pending) => pending.bytes);
-    const size = bytes.reduce((sum, { length }) => sum + length, 0);
+    const bytes = items.map((item) => item.bytes);
+    const size = commands.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
     const { unanswered } = this;
     unanswered.bytes += size;
     route.send(bytes, (outcome) => {

@@ -1,7 +1,7 @@
 import type { Clock, Logger, Timers } from '@synod/base';
 import { createReplica, DEFAULT_REPLICA_OPTIONS, memberSet } from '@synod/consensus';
 import type { Message, NodeId, Slot } from '@synod/consensus';
-import { decodeCommand, encodeCommand, encodeStateChange, RequestRefusedError, stampCommand } from '@synod/contracts';
+import { decodeCommands, encodeCommand, encodeStateChange, RequestRefusedError, stampCommand } from '@synod/contracts';
 import { createJobsStateMachine, MAX_FEATURE_LEVEL, neededFeatureLevel } from '@synod/jobs';
 import type { Command, CommandReply, JobsStateMachine, JobsView } from '@synod/jobs';
 import type { DiskLevel, CheckpointStore, LogStore, RecoveredLog } from '@synod/storage';
@@ -96,7 +96,7 @@ export function newMachine(featureLevel: number, base = 0): JobsStateMachine {
 export function buildReplication(modules: ReplicationModules): Replication {
   const { log, clock, timers, logger } = modules;
   const { nodeId } = log.identity;
-  const state = new ReplicatedState(newMachine(modules.featureLevel, log.identity.base), decodeCommand);
+  const state = new ReplicatedState(newMachine(modules.featureLevel, log.identity.base), decodeCommands);
   const board = new LeadershipBoard();
   const health = new NodeHealth({
     clock,
@@ -106,7 +106,7 @@ export function buildReplication(modules: ReplicationModules): Replication {
   });
   const gateway = new CommandGateway(
     { groupId: GROUP_ID, nodeId, incarnation: log.incarnation, ...DEFAULT_GATEWAY_LIMITS },
-    { clock, timers, logger, encode: encodeCommand, isCatchingUp: () => refusal() === 'catchingUp' },
+    { clock, timers, logger, encode: encodeCommand, view: state.view, isCatchingUp: () => refusal() === 'catchingUp' },
   );
   const link = new LeaderLink({
     open: modules.openForward,

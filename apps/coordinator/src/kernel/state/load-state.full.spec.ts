@@ -2,7 +2,7 @@ import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { LogWrite } from '@synod/consensus';
-import { ContractError, decodeCommand, encodeStateChange } from '@synod/contracts';
+import { ContractError, decodeCommands, encodeStateChange } from '@synod/contracts';
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
 import { quiet } from '../../testing/basics.spec-support.js';
@@ -51,7 +51,7 @@ describe('loading the state from a data directory', () => {
   const restart = async (restoring: RestoreModules): Promise<ReplicatedState> => {
     await closeDurable(durable);
     await open();
-    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, BASE), decodeCommand);
+    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL, BASE), decodeCommands);
     const { log, checkpoint } = durable;
     await recoverState({ log, checkpoint, state, restoring, logger: quiet, written: () => Promise.resolve() });
     return state;

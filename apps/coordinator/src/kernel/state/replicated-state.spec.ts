@@ -5,7 +5,7 @@ import { ReplicatedState, repliesTo } from './replicated-state.js';
 
 describe('replicated state', () => {
   function setUp() {
-    const decode = (bytes: Uint8Array) => JSON.parse(Buffer.from(bytes).toString()) as CommandEnvelope;
+    const decode = (bytes: Uint8Array) => [JSON.parse(Buffer.from(bytes).toString()) as CommandEnvelope];
     return new ReplicatedState(createJobsStateMachine(), decode);
   }
 

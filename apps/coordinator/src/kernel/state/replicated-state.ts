@@ -27,7 +27,7 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
 
   constructor(
     readonly machine: Machine,
-    private readonly decode: (command: Uint8Array) => CommandEnvelope,
+    private readonly decode: (item: Uint8Array) => readonly CommandEnvelope[],
   ) {
     this.view = machine;
   }
@@ -78,18 +78,22 @@ export class ReplicatedState<Machine extends JobsStateMachine = JobsStateMachine
 
   private applyToMachine(slot: Slot, entry: Entry): { applied: AppliedEntry; envelopes: readonly CommandEnvelope[] } {
     const { machine } = this;
-    const commands = commandsOf(entry);
+    const items = commandsOf(entry);
+    let undecodedCount = items.length;
     const envelopes: CommandEnvelope[] = [];
     try {
-      for (const command of commands) envelopes.push(this.decode(command));
+      for (const item of items) {
+        envelopes.push(...this.decode(item));
+        undecodedCount -= 1;
+      }
       const applied = entry.kind === 'members' ? machine.applyMembers(slot, entry.set) : machine.apply(slot, envelopes);
       return { applied, envelopes };
     } catch (error) {
       if (needsNewerVersion(error)) throw error;
       this.failed = true;
-      const isDecoded = envelopes.length === commands.length;
+      const isDecoded = undecodedCount === 0;
       const place = isDecoded ? machine.interruption : { commandIndex: envelopes.length, subject: undefined };
-      throw entryFailure({ slot, commandCount: commands.length, envelopes, ...place }, error);
+      throw entryFailure({ slot, commandCount: envelopes.length + undecodedCount, envelopes, ...place }, error);
     }
   }
 

@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, retries that a handler asks for or rules out, assigning a job in the entry that submits it, and recovery before a slot',
+      'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, retries that a handler asks for or rules out, assigning a job in the entry that submits it, joined commands in the log, and recovery before a slot',
   },
 ];
 
@@ -163,6 +163,9 @@ export const RETRY_ADVICE_LEVEL = 13;
 
 /** The feature level from which a job can be assigned in the log entry that submits it. */
 export const ASSIGN_ON_SUBMISSION_LEVEL = 13;
+
+/** The feature level from which the log may hold joined commands, which older coordinators can't read. */
+export const JOINED_COMMANDS_LEVEL = 13;
 
 /** The feature level from which a checkpoint stores waiting jobs as packs, which older coordinators can't read. */
 export const STORED_PACKS_LEVEL = 13;

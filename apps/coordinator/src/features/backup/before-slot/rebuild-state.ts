@@ -2,7 +2,7 @@ import type { Clock, Logger } from '@synod/base';
 import { UsageError } from '@synod/config';
 import { NOOP } from '@synod/consensus';
 import type { Slot } from '@synod/consensus';
-import { decodeCommand } from '@synod/contracts';
+import { decodeCommands } from '@synod/contracts';
 import { newMachine } from '../../../kernel/replica/replication.js';
 import { restoreModules } from '../../../kernel/snapshots/catch-up.js';
 import { loadCheckpoint } from '../../../kernel/state/load-state.js';
@@ -30,7 +30,7 @@ export async function rebuildStateBefore(
   log: MergedLog,
   { clock, logger, featureLevel }: RebuildModules,
 ): Promise<{ readonly state: ReplicatedState; readonly skippedSlots: readonly Slot[] }> {
-  const state = new ReplicatedState(newMachine(featureLevel, ownLog.identity.base), decodeCommand);
+  const state = new ReplicatedState(newMachine(featureLevel, ownLog.identity.base), decodeCommands);
   state.onApplied(({ slot, retired }) => {
     // The caller may go on to try omitted entries, whose jobs don't belong in the history.
     if (slot < beforeSlot) history.retired(slot, retired);

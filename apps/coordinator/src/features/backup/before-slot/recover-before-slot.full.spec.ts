@@ -4,7 +4,7 @@ import type { AddressInfo, Server } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import type { Entry } from '@synod/consensus';
-import { decodeCommand } from '@synod/contracts';
+import { decodeCommands } from '@synod/contracts';
 import { MAX_FEATURE_LEVEL, mintJobId } from '@synod/jobs';
 import type { Command, JobSpec, JobsStateMachine } from '@synod/jobs';
 import { newMachine } from '../../../kernel/replica/replication.js';
@@ -52,7 +52,7 @@ describe('recovery to the state before a slot', () => {
   /** Lets a stopped member apply its entries, write its history and checkpoint, and trim its log. */
   async function applyAt(id: string, entries: readonly Entry[], trimmedThroughSlot = 0): Promise<void> {
     const durable = await openDurable(optionsOf(id), REAL_MODULES);
-    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL), decodeCommand);
+    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL), decodeCommands);
     state.onApplied(({ slot, retired }) => durable.history.retired(slot, retired));
     entries.forEach((entry, index) => state.apply(index + 1, entry));
     await replaceCheckpoint(durable.checkpoint, state.machine);
@@ -204,7 +204,7 @@ describe('recovery to the state before a slot', () => {
       jitterMs: 0,
     } as const;
     const kept = [...start(), entryOf(submit(workflow), { type: 'setSchedule', scheduleId: 's', spec, paused: false })];
-    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL), decodeCommand);
+    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL), decodeCommands);
     kept.forEach((entry, index) => state.apply(index + 1, entry));
     const due = {
       scheduleId: 's',

@@ -1,10 +1,18 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { decodeCommand, encodeCommands } from '@synod/contracts';
 import type { Command } from '@synod/jobs';
 import { closeDurable, openDurable } from '../../../kernel/storage/data-directory.js';
 import { aFinishedJob, aSpec } from '../../../testing/basics.spec-support.js';
-import { entryOf, filesOf, memberOptions, REAL_MODULES, writeMember } from '../stopped-members.spec-support.js';
+import {
+  encoded,
+  entryOf,
+  filesOf,
+  memberOptions,
+  REAL_MODULES,
+  writeMember,
+} from '../stopped-members.spec-support.js';
 import { inspectLog } from './inspect-log.js';
 
 const SECRET = 'hunter2';
@@ -32,6 +40,16 @@ describe('inspecting the log of a stopped member', () => {
       },
     ]);
     expect(filesOf(directory)).toEqual(before);
+  });
+
+  it('lists each of several joined commands', async () => {
+    const submissions = ['a', 'b'].map((queue) =>
+      decodeCommand(encoded({ type: 'submitJobs', specs: [aSpec({ queue })], idempotencyKey: '' })),
+    );
+    await writeMember(memberOptions(root, 'c1'), [entryOf(encodeCommands(submissions))]);
+    expect((await inspect(1)).entries).toMatchObject([
+      { commandCount: 2, commands: [{ target: '1 job in queue a' }, { target: '1 job in queue b' }] },
+    ]);
   });
 
   it('masks secret values, token hashes, keys, the URLs of receivers and the files of bundles', async () => {

@@ -2,7 +2,7 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'nod
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import { gunzipSync } from 'node:zlib';
-import { decodeCommand, decodeStateRecord } from '@synod/contracts';
+import { decodeCommands, decodeStateRecord } from '@synod/contracts';
 import { beginJobsRestore, MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { JobsStateMachine } from '@synod/jobs';
 import { systemClock, systemTimers } from '@synod/observability';
@@ -53,7 +53,7 @@ describe('a data directory of version 0.1', () => {
   });
 
   const recovered = async (checkpoint: Durable['checkpoint']): Promise<JobsStateMachine> => {
-    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL), decodeCommand);
+    const state = new ReplicatedState(newMachine(MAX_FEATURE_LEVEL), decodeCommands);
     await recoverState({
       log: durable.log,
       checkpoint,
