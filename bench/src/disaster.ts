@@ -4,6 +4,7 @@ import { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
 import { setTimeout as pause } from 'node:timers/promises';
 import { LoadUnderTest, LocalCluster, untilWithin } from '@synod/e2e';
+import { measureEachBuild } from './backlog/each-build.js';
 import { checkpointsWritten, submitSeparate } from './backlog/separate-jobs.js';
 import { longestHoldMs } from './event-loop.js';
 import { mostJobsPerS } from './most-jobs.js';
@@ -14,6 +15,7 @@ import type { Row } from './report.js';
 export interface DisasterOptions {
   /** How many waiting jobs the benchmark submits before it measures. Each has its own job spec. */
   readonly backlogJobs: number;
+  readonly beside: string | undefined;
 }
 
 const BASELINE_MS = 20_000;
@@ -25,8 +27,13 @@ const NEEDED_BYTES = 4 * 2 ** 30;
 /**
  * Measures disaster recovery with a large backlog: taking a backup, replacing a member and restoring from the backup.
  */
-export async function measureDisaster({ backlogJobs }: DisasterOptions): Promise<Row[]> {
+export function measureDisaster({ backlogJobs, beside }: DisasterOptions): Promise<Row[]> {
+  return measureEachBuild(beside, (apps) => measureBuild(apps, backlogJobs));
+}
+
+async function measureBuild(apps: string, backlogJobs: number): Promise<Row[]> {
   const cluster = await LocalCluster.start({
+    apps,
     coordinators: 3,
     joining: 2,
     agents: 0,

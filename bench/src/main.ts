@@ -37,7 +37,7 @@ const OPTIONS = defineOptions({
     }),
     beside: option.string({
       summary:
-        'life, workflow, peers, single, timeline: another built checkout of Synod, to be measured beside this one',
+        'life, workflow, peers, single, timeline, python, restart, disaster: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
     }),
     plainSeconds: option.integer({

@@ -3,9 +3,14 @@ import { LocalCluster, untilWithin } from '@synod/e2e';
 import { ownMemoryMib } from '../process-costs.js';
 import { timed } from '../report.js';
 import type { Row } from '../report.js';
+import { measureEachBuild } from './each-build.js';
 import { heapMib, longestTurnMs, withProbes } from './probes.js';
 import { checkpointsWritten, numberOfPayload, payloadJob, PAYLOAD_HANDLER, submitSeparate } from './separate-jobs.js';
 import type { BacklogOptions } from './separate-jobs.js';
+
+export interface RestartOptions extends BacklogOptions {
+  readonly beside: string | undefined;
+}
 
 const ID = 'c1';
 const RUN_JOBS = 100_000;
@@ -14,8 +19,13 @@ const SAMPLE_INTERVAL_MS = 100;
 const LIMIT_MS = 1_800_000;
 
 /** Fills one coordinator with waiting jobs, kills and restarts it, and runs the oldest jobs. */
-export async function measureRestart({ backlogJobs }: BacklogOptions): Promise<Row[]> {
+export function measureRestart({ backlogJobs, beside }: RestartOptions): Promise<Row[]> {
+  return measureEachBuild(beside, (apps) => measureBuild(apps, backlogJobs));
+}
+
+async function measureBuild(apps: string, backlogJobs: number): Promise<Row[]> {
   const cluster = await LocalCluster.start({
+    apps,
     coordinators: 1,
     agents: 0,
     coordinatorWrapper: withProbes,

@@ -89,7 +89,8 @@ export class BuildCluster {
   }
 }
 
-function appsOf(checkout: string): string {
+/** The folder with a checkout's coordinator. Throws if the checkout isn't built. */
+export function appsOf(checkout: string): string {
   const apps = join(resolve(checkout), 'dist/apps');
   if (existsSync(join(apps, 'coordinator/main.cjs'))) return apps;
   throw new Error(`${checkout} is no built checkout of Synod: there, run npm ci and npx nx build coordinator`);

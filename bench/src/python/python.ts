@@ -11,6 +11,7 @@ export interface PythonOptions {
   /** The number of jobs that a turn submits in batches. Default: 2,000. */
   readonly jobs: number | undefined;
   readonly processes: number;
+  readonly beside: string | undefined;
 }
 
 type Workload = 'batches' | 'plain';
@@ -23,9 +24,9 @@ const WARM_UP_MS = 5_000;
 const WARM_UP_JOBS = 50;
 
 /** Compares Synod's Python library with Celery and RQ, on jobs whose handler does nothing. */
-export function measurePython({ rounds, jobs = 2_000, processes }: PythonOptions): Promise<Row[]> {
+export function measurePython({ rounds, jobs = 2_000, processes, beside }: PythonOptions): Promise<Row[]> {
   return withResources(async (keep) => {
-    const contenders = await startContenders(processes, keep);
+    const contenders = await startContenders(processes, beside, keep);
     for (const contender of contenders) await warmUp(contender);
     const results = await takeTurns(SCENARIO, contenders, rounds, async (contender) => ({
       ...(await measure(contender, 'batches', jobs)),
