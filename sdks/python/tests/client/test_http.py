@@ -1,3 +1,7 @@
+import gzip
+import zlib
+from collections.abc import Callable
+
 import pytest
 
 from synod import errors
@@ -33,6 +37,11 @@ def parsed(*parts: bytes) -> Response:
 )
 def test_a_url_gives_the_host_header_and_the_start_of_the_path(url: str, start: bytes) -> None:
     assert encoded(Request("GET", "/v1/jobs"), url).startswith(start)
+
+
+def test_a_host_name_that_python_would_turn_into_another_is_refused() -> None:
+    with pytest.raises(errors.InvalidArgumentError, match="xn--"):
+        encoded(Request("GET", "/"), "http://straße.invalid")
 
 
 def test_a_query_has_the_notation_of_the_api() -> None:
@@ -83,3 +92,34 @@ def test_a_response_is_parsed_wherever_its_bytes_are_split(data: bytes, keeps_co
 def test_an_incomplete_or_malformed_response_is_a_failure_of_its_connection(data: bytes, message: str) -> None:
     with pytest.raises(TransportError, match=message):
         parsed(data)
+
+
+@pytest.mark.parametrize(("encoding", "compress"), [(b"gzip", gzip.compress), (b"deflate", zlib.compress)])
+def test_a_compressed_body_is_decompressed_as_it_arrives(encoding: bytes, compress: Callable[[bytes], bytes]) -> None:
+    head = HEAD + b"Content-Encoding: " + encoding + b"\r\n\r\n"
+    response = Response()
+    body = b""
+    for byte in head + compress(b"body"):
+        response.feed(bytes([byte]))
+        body += response.take_body()
+    assert body == b"body"
+    with pytest.raises(TransportError, match="decompressed"):
+        parsed(head + b"body").take_body()
+
+
+class InterruptedResponse(Response):
+    def on_header(self, name: bytes, value: bytes) -> None:
+        raise KeyboardInterrupt
+
+
+def test_an_interrupt_during_parsing_reaches_the_caller() -> None:
+    with pytest.raises(KeyboardInterrupt):
+        InterruptedResponse().feed(HEAD + b"\r\n")
+
+
+def test_an_interrupt_during_parsing_also_ends_a_call_in_an_except_block() -> None:
+    try:
+        raise ValueError
+    except ValueError:
+        with pytest.raises((KeyboardInterrupt, InterruptedError)):
+            InterruptedResponse().feed(HEAD + b"\r\n")

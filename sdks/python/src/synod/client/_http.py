@@ -1,6 +1,8 @@
 """Encodes HTTP/1.1 requests and parses responses. This module does no I/O."""
 
 import ssl
+import sys
+import zlib
 from collections.abc import Mapping
 from dataclasses import dataclass
 from typing import NamedTuple
@@ -11,6 +13,8 @@ from synod.errors import InvalidArgumentError
 
 _METHODS_WITH_BODY = frozenset({"POST", "PUT", "PATCH"})
 _MAX_HEAD_BYTES = 100 * 1024
+_GZIP_OR_DEFLATE = zlib.MAX_WBITS + 32
+"""Makes zlib recognize either format by its first bytes."""
 
 
 class TransportError(Exception):
@@ -72,6 +76,8 @@ class Response:
         self._headers: dict[bytes, bytes] = {}
         self._head_bytes = 0
         self._chunks: list[bytes] = []
+        self._decompressor: zlib._Decompress | None = None
+        self._has_second_response = False
         self._parser = httptools.HttpResponseParser(self)
 
     def feed(self, data: bytes) -> None:
@@ -79,10 +85,9 @@ class Response:
         if not data:
             self._connection_closed()
             return
-        try:
-            self._parser.feed_data(data)
-        except (httptools.HttpParserError, httptools.HttpParserUpgrade) as error:
-            raise TransportError(f"the answer is not valid HTTP: {error.__context__ or error}") from None
+        self._parse(data)
+        if self._has_second_response:
+            raise TransportError("there are two responses to one request")
         if not self.has_head:
             self._head_bytes += len(data)
             if self._head_bytes > _MAX_HEAD_BYTES:
@@ -93,14 +98,16 @@ class Response:
         return self._headers.get(name.lower().encode(), b"").decode("latin-1")
 
     def take_body(self) -> bytes:
-        """Return the part of the body that has arrived since the last call."""
+        """Return the part of the body that has arrived since the last call. Raises `TransportError`."""
         body = b"".join(self._chunks)
         self._chunks.clear()
-        return body
+        try:
+            return self._decompressor.decompress(body) if self._decompressor else body
+        except zlib.error as error:
+            raise TransportError(f"the answer can't be decompressed: {error}") from None
 
     def on_message_begin(self) -> None:
-        if self.is_complete:
-            raise TransportError("there are two responses to one request")
+        self._has_second_response = self.is_complete
         # An interim response, such as 103 Early Hints, may have come first.
         self.reason = ""
         self._headers.clear()
@@ -114,6 +121,9 @@ class Response:
     def on_headers_complete(self) -> None:
         self.status = self._parser.get_status_code()
         self.has_head = self.status >= 200
+        # The client asks for no compression, but a proxy may compress all the same.
+        if self._headers.get(b"content-encoding", b"").lower() in (b"gzip", b"deflate"):
+            self._decompressor = zlib.decompressobj(_GZIP_OR_DEFLATE)
 
     def on_body(self, chunk: bytes) -> None:
         self._chunks.append(chunk)
@@ -122,6 +132,19 @@ class Response:
         if self.has_head:
             self.is_complete = True
             self.keeps_connection = self._parser.should_keep_alive()
+
+    def _parse(self, data: bytes) -> None:
+        callers_error = sys.exc_info()[1]
+        try:
+            self._parser.feed_data(data)
+        except httptools.HttpParserCallbackError as error:
+            # The callbacks never fail, so a signal handler has interrupted one, as with KeyboardInterrupt. httptools
+            # passes that exception as the context, which Python overwrites if the caller is in an `except` block.
+            if error.__context__ is None or error.__context__ is callers_error:
+                raise InterruptedError("a signal handler raised an exception during the call") from error
+            raise error.__context__ from None
+        except (httptools.HttpParserError, httptools.HttpParserUpgrade) as error:
+            raise TransportError(f"the answer is not valid HTTP: {error}") from None
 
     def _connection_closed(self) -> None:
         if not self.has_head:

@@ -91,10 +91,7 @@ def _url_of(address: str, scheme: str, insecure: bool) -> str:
 
 def _endpoint_of(url: str, ssl_context: ssl.SSLContext | None) -> Endpoint:
     parts = urlsplit(url)
-    try:
-        host = (parts.hostname or "").encode("idna").decode()
-    except UnicodeError:
-        raise InvalidArgumentError.for_field("address", f"{parts.hostname!r} is not a valid host name") from None
+    host = _ascii_host(parts.hostname or "")
     default_port = _DEFAULT_PORTS[parts.scheme]
     port = default_port if parts.port is None else parts.port
     name = f"[{host}]" if ":" in host else host
@@ -106,6 +103,17 @@ def _endpoint_of(url: str, ssl_context: ssl.SSLContext | None) -> Endpoint:
         base_path=quote(parts.path, safe="/%:@!$&'()*+,;="),
         ssl_context=ssl_context if parts.scheme == "https" else None,
     )
+
+
+def _ascii_host(host: str) -> str:
+    try:
+        encoded = host.encode("idna")
+        # Python's codec follows the standard of 2003, which turns straße.example into another host, strasse.example.
+        if not host.isascii() and encoded.decode("idna") != host:
+            raise InvalidArgumentError.for_field("address", f"write {host!r} in its ASCII form, with xn--")
+    except UnicodeError:
+        raise InvalidArgumentError.for_field("address", f"{host!r} is not a valid host name") from None
+    return encoded.decode()
 
 
 def _is_loopback(host: str) -> bool:

@@ -39,8 +39,9 @@ def _check_role(certificate: Any) -> None:
 
 
 class _RoleCheckingSocket(ssl.SSLSocket):
-    def do_handshake(self, block: bool = False) -> None:
-        super().do_handshake(block)
+    def do_handshake(self, *args: Any, **kwargs: Any) -> None:
+        # gevent replaces the base class with one whose method takes no arguments.
+        super().do_handshake(*args, **kwargs)
         _check_role(self.getpeercert())
 
 
