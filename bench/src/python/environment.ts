@@ -1,7 +1,7 @@
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, readFileSync, renameSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { existsSync, readFileSync, realpathSync, renameSync, rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { ROOT } from '@synod/e2e';
 
 const REQUIREMENTS = join(ROOT, 'tools/peers/requirements.txt');
@@ -9,7 +9,7 @@ const CACHE = join(ROOT, 'node_modules/.cache/synod/peers');
 
 /** Installs a checkout's Python library into its cache, unless it is there. Returns the path of a Python that has it. */
 export function installSynod(checkout: string): string {
-  return run(process.execPath, [resolve(checkout, 'tools/python.mjs')]).trim();
+  return run(process.execPath, [join(realpathSync(checkout), 'tools/python.mjs')]).trim();
 }
 
 /** Installs Celery and RQ for this Python into the cache, unless they are there. Returns their folder. */
