@@ -1,5 +1,7 @@
 import { readFileSync } from 'node:fs';
+import { connect } from 'node:net';
 import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
 import { EventReader, HttpBench } from '../../testing/http.spec-support.js';
 import type { Answer } from '../../testing/http.spec-support.js';
 
@@ -378,6 +380,18 @@ describe('the server', () => {
     expect(fieldsOf(await bench.post('/v1/jobs', manyBytes))).toEqual(['jobs']);
     const payload = 'A'.repeat(8_000_000);
     expect(fieldsOf(await bench.post('/v1/jobs', { handler: { handler: 'x', payload } }))).toEqual(['handler.payload']);
+  });
+
+  it.each([
+    ['announces its size', 'Content-Length: 16777216\r\n\r\n', ''],
+    ['is chunked', 'Transfer-Encoding: chunked\r\n\r\n1000000\r\n', '\r\n0\r\n\r\n'],
+  ])('a client can finish sending a body that is too large and %s, and then read why', async (_, framing, end) => {
+    const { hostname, host, port } = new URL(bench.url);
+    const socket = connect(Number(port), hostname);
+    socket.write(`POST /v1/jobs HTTP/1.1\r\nHost: ${host}\r\nContent-Type: application/json\r\n${framing}`);
+    socket.write(Buffer.alloc(2 ** 24, ' '));
+    socket.write(`${end}GET /v1/queues HTTP/1.1\r\nHost: ${host}\r\nConnection: close\r\n\r\n`);
+    expect((await text(socket)).match(/HTTP\/1.1 \d+/g)).toEqual(['HTTP/1.1 413', 'HTTP/1.1 200']);
   });
 
   it('headers that are too large are a problem like any other', async () => {

@@ -132,7 +132,11 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     });
   }
   addWebhookRoute(app, modules);
-  app.setErrorHandler((error, _request, reply) => sendProblem(reply, toProblem(error, modules)));
+  app.setErrorHandler((error, request, reply) => {
+    const problem = toProblem(error, modules);
+    if (problem.status === 413) discardBody(request, reply);
+    return sendProblem(reply, problem);
+  });
   app.setNotFoundHandler((request, reply) => {
     const { json, contentType } = noSuchPath(request.method, request.originalUrl);
     return reply.status(404).type(contentType).send(lineOf(json));
@@ -273,6 +277,15 @@ function fail(
   } else {
     void sendProblem(reply, problem);
   }
+}
+
+/**
+ * Reads and drops the rest of a refused body, until the request's timeout at most. Fastify would close the connection,
+ * and a client that is still sending would then see a reset instead of the answer.
+ */
+function discardBody(request: FastifyRequest, reply: FastifyReply): void {
+  reply.removeHeader('connection');
+  request.raw.resume();
 }
 
 function headersOf({ headers = {} }: Route, request: FastifyRequest): Record<string, string> {
