@@ -50,6 +50,7 @@ export class Catchup {
     private readonly env: Environment,
     private readonly acceptor: Acceptor,
     private readonly snapshots: SnapshotFetch,
+    private readonly base: Slot,
   ) {}
 
   /** True while this replica can only catch up through a snapshot. */
@@ -168,7 +169,8 @@ export class Catchup {
     const { chosenThroughSlot } = this.acceptor;
     const slots = this.highestKnownChosen - chosenThroughSlot;
     const { slots: most, largeSlots, bytes } = SNAPSHOT_FOR_NEWCOMERS;
-    return slots > most || (slots > Math.min(largeSlots, chosenThroughSlot) && slots * this.bytesPerSlot > bytes);
+    const lacksMostOfLog = slots > chosenThroughSlot - this.base;
+    return slots > most || ((slots > largeSlots || lacksMostOfLog) && slots * this.bytesPerSlot > bytes);
   }
 
   /** Requests a snapshot if this node is far behind. Returns true if that snapshot is on its way. */

@@ -73,7 +73,7 @@ export function createComponents(config: ReplicaConfig, durable: DurableState): 
   const acceptor = new Acceptor(env, durable);
   const fitness = new Fitness(env);
   const snapshots = new SnapshotFetch(env, acceptor);
-  const catchup = new Catchup(env, acceptor, snapshots);
+  const catchup = new Catchup(env, acceptor, snapshots, config.base ?? 0);
   const repair = new Repair(env, acceptor, catchup, durable.damagedSlots ?? []);
   const membershipSync = new MembershipSync(env, acceptor);
   return {

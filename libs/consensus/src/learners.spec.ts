@@ -1,4 +1,4 @@
-import { ballot, TestCluster } from './cluster.spec-support.js';
+import { ballot, commands, emptyDisk, TestCluster } from './cluster.spec-support.js';
 import { Solo } from './solo.spec-support.js';
 import { hasCaughtUp } from './status.js';
 import type { PeerStatus } from './status.js';
@@ -15,6 +15,19 @@ describe('a learner, by itself', () => {
     expect(solo.sent('accepted')).toMatchObject([{ to: 'c2', body: { slots: [1] } }]);
     solo.receive('c2', { type: 'chosen', ballot: b2, chosenThroughSlot: 1 });
     expect(solo.take('apply')).toHaveLength(1);
+  });
+
+  it('takes a snapshot instead of a few large entries when it is new, whatever slot the log starts at', () => {
+    const base = 10 ** 14;
+    const durable = { ...emptyDisk(), chosenThroughSlot: base, imageSlot: base };
+    const solo = new Solo({ nodeId: 'l1', learners: ['l1'], base, durable });
+    const log = { ballot: b2, chosenThroughSlot: base + 100 };
+    solo.tick();
+    solo.reply('c3', { chosenThroughSlot: log.chosenThroughSlot });
+    solo.receive('c2', { type: 'chosen', ...log });
+    const entries = [{ slot: base + 1, entry: commands('v'.repeat(60_000)) }];
+    solo.receive('c2', { type: 'fetched', ...log, entries, trimmedThroughSlot: 0 });
+    expect(solo.take('fetchSnapshot')).toMatchObject([{ aboveSlot: base }]);
   });
 
   it('gives no promise and confirms no leader', () => {

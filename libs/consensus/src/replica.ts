@@ -3,7 +3,7 @@ import type { ReplicaOptions } from './options.js';
 import { createComponents } from './components.js';
 import { PaxosReplica } from './paxos-replica.js';
 import type { ReplicaStatus } from './status.js';
-import type { MemberSet, NodeId } from './types.js';
+import type { MemberSet, NodeId, Slot } from './types.js';
 
 export interface ReplicaConfig {
   readonly clusterId: string;
@@ -14,6 +14,8 @@ export interface ReplicaConfig {
    * node has lost its data (invariant I10).
    */
   readonly storageId: string;
+  /** The group's slots are numbered above this one. Default 0. */
+  readonly base?: Slot | undefined;
   /** The group's members after applying the log through `DurableState.chosenThroughSlot`. */
   readonly members: MemberSet;
   /**

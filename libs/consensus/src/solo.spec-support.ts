@@ -23,6 +23,7 @@ export interface SoloOptions {
   /** If true, the replica starts without knowing the id of any peer's disk (its storage id). */
   readonly strangers?: boolean;
   readonly featureLevel?: number;
+  readonly base?: Slot;
   /** The node id of the replica under test. Default c1. Set it to test another node, such as a non-voting one. */
   readonly nodeId?: NodeId;
 }
@@ -53,6 +54,7 @@ export class Solo {
         storageId: `disk-${nodeId}`,
         members: memberSet(members, learners),
         featureLevel: given.featureLevel,
+        base: given.base,
         priority,
         options: { ...TEST_OPTIONS, ...options },
       },

@@ -390,7 +390,7 @@ function newReplica(
   inForce: JobsView['members'],
   recovered: RecoveredLog,
 ) {
-  const { clusterId, groupId, nodeId, storageId, joined } = log.identity;
+  const { clusterId, groupId, nodeId, storageId, base, joined } = log.identity;
   const first = joined === undefined ? membersOf(log.identity) : memberSet([], [], -1);
   return createReplica(
     {
@@ -399,6 +399,7 @@ function newReplica(
       nodeId,
       storageId,
       featureLevel,
+      base,
       members: inForce ?? first,
       contacts: roster.set,
       // `priority` is part of every Paxos ballot that this node creates. Set it to the membership version at which this
