@@ -102,6 +102,17 @@ describe('virtual clock', () => {
     expect(clock.wallMs()).toBeCloseTo(1_010.1);
   });
 
+  it('runs no timer early when only cancelled timers are due', () => {
+    const clock = new VirtualClock();
+    let fired = false;
+    clock.after(100, () => (fired = true));
+    clock.after(5, () => undefined)();
+    clock.advance(10);
+    clock.after(5, () => undefined)();
+    expect(clock.advanceUntil(() => fired, 10)).toBe(false);
+    expect(clock.nowMs).toBe(20);
+  });
+
   it('repeats until cancelled; cancelling twice or after the event is fine', () => {
     const clock = new VirtualClock();
     let count = 0;

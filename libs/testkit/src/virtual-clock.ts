@@ -81,7 +81,7 @@ export class VirtualClock implements Clock, Timers {
   /** Advances time by `durationMs`, and runs all events that are due in that period. */
   advance(durationMs: number): void {
     const endMs = this.now + durationMs;
-    while ((this.events.first?.atMs ?? Infinity) <= endMs) this.step();
+    while (this.isEventDueBy(endMs)) this.step();
     this.now = endMs;
   }
 
@@ -89,13 +89,19 @@ export class VirtualClock implements Clock, Timers {
   advanceUntil(condition: () => boolean, limitMs: number): boolean {
     const endMs = this.now + limitMs;
     while (!condition()) {
-      if ((this.events.first?.atMs ?? Infinity) > endMs) {
+      if (!this.isEventDueBy(endMs)) {
         this.now = endMs;
         return condition();
       }
       this.step();
     }
     return true;
+  }
+
+  private isEventDueBy(endMs: number): boolean {
+    // A cancelled event must not count: `step` would skip it, and run a later event too early.
+    while (this.events.first !== undefined && this.events.first.callback === undefined) this.events.pop();
+    return this.events.first !== undefined && this.events.first.atMs <= endMs;
   }
 
   private at(atMs: number, callback: () => void): CancelTimer {
