@@ -68,6 +68,8 @@ export interface AgentSessionModules {
   readonly opened: (session: AgentSession) => void;
   /** Returns undefined if this coordinator keeps no copies of output. */
   readonly outputCopier?: (() => OutputCopier | undefined) | undefined;
+  /** Whether a command may wait for the next log entry. By default, none may. */
+  readonly mayWait?: (command: Command) => boolean;
   readonly leaderHints?: Pick<LeaderHints, 'adviser'> | undefined;
 }
 

@@ -165,6 +165,7 @@ function sessionModules(
     component,
     propose: (command, timeoutMs) =>
       propose(command, { sheddable: false, timeoutMs, mayWait: urgency.mayWait(command) }),
+    mayWait: (command) => urgency.mayWait(command),
     readPoint: () => reads.pass(READ_WAIT_MS),
     foundOutdated: (workerId, found) => {
       if (!sessions.noteOutdated(found)) return;

@@ -30,9 +30,9 @@ export function sessionModulesFor(
     propose: async (command, timeoutMs) => {
       const { token, endedBy } = callerOf(call) ?? {};
       if (endedBy !== undefined) throw endedBy;
-      return token === undefined
-        ? shared.propose(command, timeoutMs)
-        : propose(boundTo(token, command), { sheddable: false, timeoutMs }, call);
+      if (token === undefined) return shared.propose(command, timeoutMs);
+      const mayWait = shared.mayWait?.(command) ?? false;
+      return propose(boundTo(token, command), { sheddable: false, timeoutMs, mayWait }, call);
     },
     // A worker's first message can reveal that this cluster has lost recent state. The holder of an access token could
     // forge such a message, so ignore this evidence from callers that authenticated with a token.
