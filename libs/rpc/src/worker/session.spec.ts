@@ -63,6 +63,14 @@ describe('the session of a worker', () => {
     ['leaves a silent one for one that answers', ({ session }) => session.leave('one', 'three'), ['one', 'three']],
     ['stays when another one is silent', ({ session }) => session.leave('two', 'three'), ['one']],
     ['moves to the leader after a hint', (scene) => scene.hint('LEADER_HINT_FIND'), ['one', 'three']],
+    [
+      'stays after a hint if the worker is draining',
+      (scene) => {
+        scene.hint('LEADER_HINT_FIND');
+        void scene.session.drain('shutting down');
+      },
+      ['one'],
+    ],
     ['stays without a hint', (scene) => scene.hint('LEADER_HINT_UNSPECIFIED'), ['one']],
     [
       'ignores the hint of a session that has broken since',

@@ -365,6 +365,8 @@ export class WorkerSession {
     const stream = this.#stream;
     const better = await this.modules.leaderSeeker?.follow(hint, address, this.modules.coordinators.all);
     if (better === undefined || this.#stream !== stream || !this.#open) return;
+    // A draining worker is about to say goodbye, and can't do so between two sessions.
+    if (this.#draining !== undefined) return;
     this.#nextAddress = better;
     this.renew();
   }
