@@ -3,7 +3,16 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { ServerDuplexStream, ServerWritableStream } from '@grpc/grpc-js';
 import { STEPPED_TIME } from '@synod/testkit';
 import type { WireGetJobLogsRequest, WireGetJobLogsResponseInput } from '@synod/wire';
-import { bidi, closed, messagesOf, serverStream, tryWrite, writeAfterOthers, writeWithBackpressure } from './index.js';
+import {
+  acceptStream,
+  bidi,
+  closed,
+  messagesOf,
+  serverStream,
+  tryWrite,
+  writeAfterOthers,
+  writeWithBackpressure,
+} from './index.js';
 import { Bench, failure } from './rpc.spec-support.js';
 
 jest.useFakeTimers(STEPPED_TIME);
@@ -102,6 +111,21 @@ describe('tryWrite', () => {
     call.cancel();
     await end;
     expect(tryWrite(stream, CHUNK)).toBe(false);
+  });
+});
+
+describe('acceptStream', () => {
+  it.each([
+    ['SubmitStreamStrict', ['headers', {}]],
+    ['SubmitStream', ['headers']],
+  ])('opens %s with %j, so that no proxy holds back the headers that a client waits for', (method, expected) => {
+    const sent: unknown[] = [];
+    acceptStream({
+      getPath: () => `/synod.v1.JobService/${method}`,
+      sendMetadata: () => sent.push('headers'),
+      write: (message) => sent.push(message),
+    });
+    expect(sent).toEqual(expected);
   });
 });
 

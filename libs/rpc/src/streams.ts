@@ -4,6 +4,7 @@ import type { ClientDuplexStream, ClientReadableStream, ServerDuplexStream, Serv
 import { MAX_QUEUED_MESSAGES } from './limits.js';
 import { unavailable } from './rpc-error.js';
 import { toRpcError } from './status-details.js';
+import { isStrictPath } from './strict-calls.js';
 
 /** The writable side of any grpc-js stream, of clients and servers. */
 export interface OutgoingStream<Message> {
@@ -87,9 +88,18 @@ function streamClosed() {
   return unavailable('STREAM_CLOSED', 'The stream closed before the message was sent: open another one.');
 }
 
-/** Sends a server's response headers at once, which tells the client that its stream has passed the access check. */
-export function acceptStream(stream: { sendMetadata(metadata: Metadata): void }): void {
+/**
+ * Sends a server's response headers at once, which tells the client that its stream has passed the access check. Some
+ * proxies hold headers back until a message follows, so a stream on a strict path also gets an empty message. Released
+ * clients use the usual path, and may not expect one.
+ */
+export function acceptStream(stream: {
+  getPath(): string;
+  sendMetadata(metadata: Metadata): void;
+  write(message: object): unknown;
+}): void {
   stream.sendMetadata(new Metadata());
+  if (isStrictPath(stream.getPath())) stream.write({});
 }
 
 /** Resolves when a stream has ended, for whatever reason; never rejects. */

@@ -28,6 +28,10 @@ export function strictPathOf(path: string): string {
   return `${path}Strict`;
 }
 
+export function isStrictPath(path: string): boolean {
+  return path.endsWith('Strict');
+}
+
 /** Returns the names in a header that holds a comma-separated list of fields. */
 export function fieldsInHeader({ metadata }: Pick<CallContext, 'metadata'>, header: string): string[] {
   const names = metadata.get(header).flatMap((value) => value.toString().split(','));
