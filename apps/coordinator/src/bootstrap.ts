@@ -13,6 +13,8 @@ import { signingPlan } from './features/join/signing-options.js';
 import { archiveSettings } from './features/logs/archive/archive-options.js';
 import { openLogArchive } from './features/logs/archive/open-log-archive.js';
 import { notifySettings } from './features/notifications/notify-options.js';
+import { Keyring } from './features/secrets/keyring.js';
+import { secretsKeySource } from './features/secrets/keys/key-options.js';
 import { checkStores } from './features/task-store/store-options.js';
 import { webhookSettings } from './features/webhooks/webhook-options.js';
 import { endProcess, writeToStderr } from './kernel/death.js';
@@ -55,6 +57,7 @@ export async function bootstrap(
   const webhooks = webhookSettings(options, security);
   const signing = signingPlan(options);
   if (signing !== undefined) await readAuthority(signing);
+  const keySource = secretsKeySource(options);
   // A coordinator serves all gRPC services, and loading their definitions together is faster than one at a time.
   loadWire();
   const { data: directory, clusterName, autoJoin } = options;
@@ -119,6 +122,7 @@ export async function bootstrap(
     backupPlan: backups,
     bundles: options,
     signingPlan: signing,
+    keyring: new Keyring(keySource),
     autoJoin,
     featureLevel,
     die: (reason, cause, slot) => {

@@ -33,6 +33,7 @@ import { peersFeature } from './features/peers/index.js';
 import { placementFeature } from './features/placement/index.js';
 import { queuesFeature } from './features/queues/index.js';
 import { schedulesFeature } from './features/schedules/index.js';
+import type { Keyring } from './features/secrets/keyring.js';
 import { statsFeature } from './features/stats/index.js';
 import { taskStoreFeature } from './features/task-store/index.js';
 import type { TaskStoreOptions } from './features/task-store/index.js';
@@ -63,6 +64,8 @@ export interface FeatureOptions {
   readonly bundles?: BundleSettings | undefined;
   /** The certificate authority's files. If undefined, this coordinator signs no certificates. */
   readonly signingPlan?: SigningPlan | undefined;
+  /** The keys for named secrets. If undefined, this coordinator has none. */
+  readonly keyring?: Keyring | undefined;
   /** Whether new members may join with their certificate alone. */
   readonly autoJoin?: boolean;
   /** The settings for sending email and exporting traces. If undefined, neither is sent. */

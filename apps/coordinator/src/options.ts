@@ -18,6 +18,7 @@ import { BUNDLE_OPTIONS } from './features/bundles/bundle-options.js';
 import { SIGNING_OPTIONS } from './features/join/signing-options.js';
 import { ARCHIVE_OPTIONS } from './features/logs/archive/archive-options.js';
 import { NOTIFY_OPTIONS } from './features/notifications/notify-options.js';
+import { SECRETS_KEY_OPTIONS } from './features/secrets/keys/key-options.js';
 import { STORE_OPTIONS } from './features/task-store/store-options.js';
 import { WEBHOOK_OPTIONS } from './features/webhooks/webhook-options.js';
 import { DEFAULT_HISTORY_LIMITS } from './kernel/history/history.js';
@@ -171,6 +172,7 @@ export const COORDINATOR_OPTIONS = defineOptions({
     ...PEER_OPTIONS,
     ...ACCESS_OPTIONS,
     ...SIGNING_OPTIONS,
+    ...SECRETS_KEY_OPTIONS,
     ...LOG_OPTIONS,
   },
 });
