@@ -28,6 +28,7 @@ const ORDER = [
   'features/placement',
   'features/parameters',
   'features/notifications',
+  'features/secrets',
   'features/sweeps',
 
   'life-cycle',

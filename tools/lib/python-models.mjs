@@ -31,6 +31,7 @@ const INPUTS = {
   PreviewOptions: { from: ['PreviewScheduleRequest'] },
   StatsOptions: { from: ['GetStatsRequest'] },
   Definition: {},
+  SecretUpdate: { from: ['SetSecretRequest'], omit: ['name'] },
 };
 
 /** The Python names of the messages that the client returns. They become dataclasses, with the messages in them. */
@@ -55,6 +56,9 @@ const RESULTS = {
   TriggerScheduleResponse: 'TriggerResult',
   BackfillScheduleResponse: 'BackfillResult',
   PreviewScheduleResponse: 'SchedulePreview',
+  Secret: 'Secret',
+  SetSecretResponse: 'SecretChange',
+  DeleteSecretResponse: 'SecretDeletion',
   Worker: 'Worker',
   GetClusterStatusResponse: 'ClusterStatus',
   GetStatsResponse: 'JobStats',

@@ -24,6 +24,7 @@ import { addScheduleCommand } from './commands/schedule.js';
 import { addSchemaCommand } from './commands/schema.js';
 import { addSetupCommand } from './commands/setup.js';
 import { addStatsCommands } from './commands/stats.js';
+import { addSecretCommand } from './commands/secret.js';
 import { addSubmitCommand } from './commands/submit.js';
 import { addTlsCommand } from './commands/tls.js';
 import { addTokenCommand } from './commands/token.js';
@@ -107,6 +108,7 @@ function addCommands(root: UsageCommand, session: CliSession, dev: DevCommandMod
   root.commandsGroup('Sign in and control access:');
   addLoginCommands(root, session);
   addTokenCommand(root, session);
+  addSecretCommand(root, session);
   addAuditCommand(root, session);
 
   root.commandsGroup('Set up:');

@@ -34,6 +34,7 @@ import { placementFeature } from './features/placement/index.js';
 import { queuesFeature } from './features/queues/index.js';
 import { schedulesFeature } from './features/schedules/index.js';
 import type { Keyring } from './features/secrets/keyring.js';
+import { secretsFeature } from './features/secrets/index.js';
 import { statsFeature } from './features/stats/index.js';
 import { taskStoreFeature } from './features/task-store/index.js';
 import type { TaskStoreOptions } from './features/task-store/index.js';
@@ -110,7 +111,9 @@ export function createFeatures(
   const workflows = kernel.createFeature('workflows', workflowsFeature, { findJob: taskStore.exports.findJob });
   const { findJob, readChildren } = workflows.exports;
   const events = kernel.createFeature('events', eventsFeature, { findJob });
-  const workers = kernel.createFeature('workers', workersFeature, { propose, leaderHints });
+  const secrets = kernel.createFeature('secrets', secretsFeature, { propose, keyring: options.keyring });
+  const { withSecretValues } = secrets.exports;
+  const workers = kernel.createFeature('workers', workersFeature, { propose, leaderHints, withSecretValues });
   const logs = kernel.createFeature('logs', logsFeature, {
     findJob,
     readChildren,
@@ -213,6 +216,7 @@ export function createFeatures(
     taskStore,
     workflows,
     events,
+    secrets,
     workers,
     logs,
     placement,

@@ -12,7 +12,7 @@ const OF_NO_QUEUE = names(
 );
 const READER = [
   ...OF_NO_QUEUE,
-  ...names('listScheduleRuns getRecentRuns'),
+  ...names('listScheduleRuns getRecentRuns listSecrets'),
   ...names('getJobTimeline getTaskMap listStuckJobs'),
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
   previewSchedule getQueue explainQueue listQueues showPlacement simulatePlacement
@@ -31,6 +31,7 @@ const OPERATOR = [
   ...SUBMITTER,
   ...names(`setQueue pauseQueue resumeQueue resetQueue redriveQueue setWorkerScheduling transferLeadership
   getAccessReport listAudit setNotification deleteNotification testNotification redriveNotification`),
+  ...names('setSecret deleteSecret'),
 ];
 const WORKER = names('getCaller checkFence session heartbeat pushLogs');
 const ADMIN = [
@@ -109,9 +110,11 @@ describe('every method and route of a coordinator with TLS and tokens', () => {
     const filtered = names(
       'listJobs listQueues listSchedules watchEvents previewSchedule countJobs getStats getCalendar getRecentRuns',
     );
+    // These requests name a secret that doesn't exist. named-secrets.spec.ts tries the secret of another queue.
+    const ofSecrets = names('listSecrets setSecret deleteSecret');
     expect(await tryAll(closed.ann, red.token)).toMatchObject({
       ...only(
-        [...OF_NO_QUEUE, ...filtered, 'listStuckJobs', 'checkJobFile', 'uploadBundle'],
+        [...OF_NO_QUEUE, ...filtered, ...ofSecrets, 'listStuckJobs', 'checkJobFile', 'uploadBundle'],
         'WRONG_QUEUE',
         'WRONG_ROLE',
       ),

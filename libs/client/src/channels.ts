@@ -10,6 +10,7 @@ import {
   type PlacementServiceClient,
   type QueueServiceClient,
   type ScheduleServiceClient,
+  type SecretServiceClient,
   type WireGetJobLogsRequestInput,
   type WireLeaderHint,
   type WireMakeBackupRequestInput,
@@ -46,6 +47,7 @@ export interface Coordinator {
   readonly cluster: ClusterServiceClient;
   readonly placement: PlacementServiceClient;
   readonly schedules: ScheduleServiceClient;
+  readonly secrets: SecretServiceClient;
 }
 
 type ServiceName = keyof typeof services;
@@ -142,6 +144,9 @@ export class Channels {
       },
       get schedules() {
         return clientOf('ScheduleService');
+      },
+      get secrets() {
+        return clientOf('SecretService');
       },
     };
   }

@@ -66,6 +66,7 @@ import { readProgress, type JobProgress, type ProgressOptions } from './progress
 import { Definitions } from './definitions.js';
 import { QueuesClient } from './queues.js';
 import { Schedules } from './schedules.js';
+import { Secrets } from './secrets.js';
 import { signalJob, type SignalOptions } from './signals.js';
 import { Workdays } from './workdays.js';
 import { warnOfHandlerConflict } from './submit/handler-conflict.js';
@@ -188,6 +189,8 @@ export class SynodClient {
   readonly schedules: Schedules;
   /** Manages the sets of working days that schedules refer to. */
   readonly workdays: Workdays;
+  /** Manages named secrets, which the cluster keeps encrypted. */
+  readonly secrets: Secrets;
   /** Uploads and downloads the archives of files that travel with jobs. */
   readonly bundles: Bundles;
   private readonly calls: Calls;
@@ -226,6 +229,7 @@ export class SynodClient {
     this.definitions = new Definitions(this.calls, this.submittedBy);
     this.schedules = new Schedules(this.calls, this.submittedBy);
     this.workdays = new Workdays(this.calls);
+    this.secrets = new Secrets(this.calls);
     this.bundles = new Bundles(this.calls);
     this.bulk = new JobSets(this.calls);
     this.notifications = new Notifications(this.calls);

@@ -6,6 +6,7 @@ import { describeBacklogRefusal, describeMemoryRefusal } from './describe-backlo
 import { describeBundleRefusal } from './describe-bundle-refusal.js';
 import { describeCapRefusal } from './describe-cap-refusal.js';
 import { describeDeletionRefusal } from './describe-deletion-refusal.js';
+import { describeSecretRefusal } from './describe-secret-refusal.js';
 import { conflictText } from './definition-conflicts.js';
 import { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 import type { ContractFacts, RequestRefusal } from './errors.js';
@@ -96,6 +97,12 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'bundleUploadLost':
     case 'bundleBudgetExceeded':
       return describeBundleRefusal(refusal);
+    case 'secretUnknown':
+    case 'secretIncomplete':
+    case 'secretUnavailable':
+    case 'tooManySecrets':
+    case 'secretsFull':
+      return describeSecretRefusal(refusal);
     case 'definitionConflict': {
       const { cause, kind, name } = refusal.conflict;
       const message = `The ${kind} ${name} ${conflictText(refusal.conflict)}: look at the difference, then decide.`;

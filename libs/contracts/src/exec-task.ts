@@ -9,7 +9,7 @@ import { base64, enumValue, inside, messageReader, orNone, text } from './reader
 import type { Rule } from './reader.js';
 import { readRemoteFiles } from './remote-files.js';
 import { USER_RULE } from './rules.js';
-import { checkNamedValues, secretFiles, secretNames, unmasked } from './secrets.js';
+import { checkNamedValues, secretReferences, secretNames, unmasked } from './secrets.js';
 import type { Violations } from './violations.js';
 
 const ANY_TEXT = { maxCharacters: Number.MAX_SAFE_INTEGER };
@@ -26,7 +26,7 @@ const path =
 const readVariables: Rule<ExecTask['env']> = (value, violations, prefix, field) =>
   violations.map(prefix, field, value, ENV_MAX, envProblem);
 const readDirectory = path(text(ANY_TEXT));
-const readSecretFiles = secretFiles(secretVariableProblem);
+const readSecretReferences = secretReferences(secretVariableProblem);
 const readSecretNames = secretNames(secretVariableProblem);
 
 const readFields = messageReader<ExecTask>('ExecTask', {
@@ -38,7 +38,7 @@ const readFields = messageReader<ExecTask>('ExecTask', {
   stdin: unmasked(base64(PAYLOAD_MAX_BYTES)),
   user: text(USER_RULE),
   limits: inside(readExecLimits),
-  secrets: readSecretFiles,
+  secrets: readSecretReferences,
   secretEnv: readSecretNames,
   script: orNone(readScript),
   files: readBundles,
@@ -94,7 +94,7 @@ export function readEnvironment(wire: Environment, prefix: string, violations: V
   const environment = {
     env: readVariables(wire.env, violations, prefix, 'env'),
     cwd: readDirectory(wire.cwd, violations, prefix, 'cwd'),
-    secrets: readSecretFiles(wire.secrets, violations, prefix, 'secrets'),
+    secrets: readSecretReferences(wire.secrets, violations, prefix, 'secrets'),
     secretEnv: readSecretNames(wire.secretEnv, violations, prefix, 'secret_env'),
   };
   checkEnvironment(environment, prefix, violations);
@@ -106,7 +106,7 @@ function checkEnvironment(environment: Environment, prefix: string, violations: 
   if (cwd !== '' && !cwd.startsWith('/')) {
     violations.add(prefix, 'cwd', 'is relative: give an absolute path, or none for a directory of the attempt');
   }
-  checkNamedValues({ field: 'env', values: env, marked: secretEnv, files: secrets }, prefix, violations);
+  checkNamedValues({ field: 'env', values: env, marked: secretEnv, references: secrets }, prefix, violations);
 }
 
 function readArguments(value: unknown, violations: Violations, prefix: string, field: string): readonly string[] {

@@ -12,7 +12,7 @@ import {
 } from '@synod/wire';
 import { httpUrl } from './http-url.js';
 import { base64, integer, messageReader, orNone } from './reader.js';
-import { checkNamedValues, secretFiles, secretNames, unmasked } from './secrets.js';
+import { checkNamedValues, secretReferences, secretNames, unmasked } from './secrets.js';
 import { shown } from './violations.js';
 import type { Violations } from './violations.js';
 
@@ -49,7 +49,7 @@ const readFields = messageReader<HttpTask>('HttpTask', {
   expectedStatuses: readStatuses,
   requestTimeoutMs: integer({ min: 1, max: TIMEOUT_MAX_MS, fallback: REQUEST_TIMEOUT_DEFAULT_MS, unit: 'ms' }),
   maxRedirects: integer({ min: 0, max: REDIRECTS_MAX }),
-  secrets: secretFiles(headerNameProblem),
+  secrets: secretReferences(headerNameProblem),
   secretHeaders: secretNames(headerNameProblem),
   maxSnoozes: orNone(integer({ min: 0, max: HTTP_SNOOZES_MAX })),
 });
@@ -59,8 +59,8 @@ export function readHttpTask(wire: object, prefix: string, violations: Violation
   if ((task.body !== '' || task.secretBody) && BODILESS.includes(task.method)) {
     violations.add(prefix, 'body', `can't go with ${task.method}: leave it out, or use POST`);
   }
-  const { headers: values, secretHeaders: marked, secrets: files } = task;
-  checkNamedValues({ field: 'headers', values, marked, files }, prefix, violations);
+  const { headers: values, secretHeaders: marked, secrets: references } = task;
+  checkNamedValues({ field: 'headers', values, marked, references }, prefix, violations);
   return task;
 }
 

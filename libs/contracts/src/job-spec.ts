@@ -2,11 +2,12 @@ import type { HandlerTask, JobSpec, Parameter, Task } from '@synod/jobs';
 import {
   featureLabels,
   featureOfLabel,
+  filterSecrets,
+  labelsForSecrets,
   neededFeatures,
-  namesSecrets,
+  namesSecretFiles,
   CHILD_JOBS_LABEL,
   SECRETS_LABEL,
-  SECRETS_LABELS,
   withInputs,
 } from '@synod/jobs';
 import {
@@ -155,7 +156,8 @@ export function readJobSpec(
     ? readOnFailure(onFailureInheritance(wire.onFailure, wire), prefix, violations, defaults)
     : undefined;
   if (onFailure !== undefined) spec.onFailure = onFailure;
-  if (namesSecrets(task)) spec.workerLabels = { ...spec.workerLabels, ...SECRETS_LABELS };
+  const secretLabels = labelsForSecrets(task);
+  if (secretLabels !== undefined) spec.workerLabels = { ...spec.workerLabels, ...secretLabels };
   const features = neededFeatures(task, fields.startToCloseTimeoutMs);
   if (features.length > 0) spec.workerLabels = { ...spec.workerLabels, ...featureLabels(features) };
   const own = hasParameters(wire) ? readSubmittedParameters(wire, prefix, violations) : undefined;
@@ -266,8 +268,11 @@ function readOnFailure(
   refuseUniqueKey(spec, 'onFailure', field, violations);
   const { task } = spec;
   checkRoom(violations, field, 'labels', spec.labels, ON_FAILURE_LABELS_MAX);
-  if (task.kind === 'exec') checkRoom(violations, field, 'exec.env', task.env, ON_FAILURE_ENV_MAX);
-  if (task.kind === 'http') checkRoom(violations, field, 'http.headers', task.headers, ON_FAILURE_HEADERS_MAX);
+  if (task.kind !== 'exec' && task.kind !== 'http') return spec;
+  // A worker gets each named secret as a variable or a header.
+  const named = filterSecrets(task.secrets, (name) => name !== undefined);
+  if (task.kind === 'exec') checkRoom(violations, field, 'exec.env', { ...task.env, ...named }, ON_FAILURE_ENV_MAX);
+  else checkRoom(violations, field, 'http.headers', { ...task.headers, ...named }, ON_FAILURE_HEADERS_MAX);
   return spec;
 }
 
@@ -298,7 +303,7 @@ export function jobSpecToWire(spec: JobSpec): WireJobSpecInput {
   else if (task.kind === 'http') wire.http = writeHttpTask(task);
   else if (task.kind === 'wait') wire.wait = writeWaitTask(task);
   else wire.workflow = { steps: task.steps.map((step) => ({ ...step, job: jobSpecToWire(step.job) })) };
-  if (namesSecrets(task)) wire.workerLabels = without(SECRETS_LABEL, spec.workerLabels);
+  if (namesSecretFiles(task)) wire.workerLabels = without(SECRETS_LABEL, spec.workerLabels);
   wire.workerLabels = without(CHILD_JOBS_LABEL, wire.workerLabels);
   for (const label in spec.workerLabels) {
     if (featureOfLabel(label) !== undefined) wire.workerLabels = without(label, wire.workerLabels);

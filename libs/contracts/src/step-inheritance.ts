@@ -1,6 +1,6 @@
-import { estimateBytes, staysOnWorkersOf } from '@synod/jobs';
+import { estimateBytes, filterSecrets, staysOnWorkersOf } from '@synod/jobs';
 import type { BundleRef } from '@synod/jobs';
-import { inheritedEnvironment, STEPS_MAX } from '@synod/wire';
+import { DEFAULT_QUEUE, inheritedEnvironment, STEPS_MAX } from '@synod/wire';
 import type { Environment, WireExecTask, WireJobSpec, WireStep } from '@synod/wire';
 import { checkFilesAndCwd, readBundles, withInheritedFiles } from './bundles.js';
 import { readImage } from './containers.js';
@@ -49,8 +49,11 @@ export function onFailureInheritance(own: WireJobSpec, wire: WireJobSpec): WireJ
   if (!job.exec || environment === undefined) return job;
   const needsOwnDirectory = job.exec.files.length > 0 || job.exec.fetch.length > 0;
   // Other workers than those of the workflow may lack its directory and its secret files.
-  const reachable = staysOnWorkersOf(wire, own) ? environment : { ...environment, cwd: '', secrets: {} };
-  const outer = needsOwnDirectory ? { ...reachable, cwd: '' } : reachable;
+  const reachesHost = staysOnWorkersOf(wire, own);
+  // Another queue may not be granted the workflow's named secrets.
+  const sharesQueue = (own.queue || DEFAULT_QUEUE) === (wire.queue || steps[0]?.job?.queue || DEFAULT_QUEUE);
+  const secrets = filterSecrets(environment.secrets, (name) => (name === undefined ? reachesHost : sharesQueue));
+  const outer = { ...environment, secrets, cwd: reachesHost && !needsOwnDirectory ? environment.cwd : '' };
   return { ...job, exec: { ...job.exec, ...inheritedEnvironment(job.exec, outer) } };
 }
 

@@ -236,8 +236,10 @@ export { LONG_LIST_ITEMS } from './record-declarations/records.js';
 export { SECRET_COLUMN } from './record-declarations/cells.js';
 export {
   jobWithoutSecrets,
+  labelsForSecrets,
   lacksSecrets,
-  namesSecrets,
+  namedSecretsOf,
+  namesSecretFiles,
   SECRET_MASK,
   SECRET_MASK_BASE64,
   SECRETS_LABEL,
@@ -246,6 +248,11 @@ export {
   usesSecrets,
   withoutSecrets,
 } from './model/records/secrets.js';
+export { filterSecrets, secretNameOf, secretNamesIn } from './model/records/secret-references.js';
+export type { EncryptedValue, NamedSecret, SetSecret } from './model/records/named-secret.js';
+export { NAMED_SECRETS_LEVEL } from './model/records/feature-levels.js';
+export { unavailableSecretText } from './features/secrets/grants.js';
+export type { SecretsView } from './features/secrets/secrets-view.js';
 export { isAuditPage } from './model/tables/audit-table.js';
 export { MAX_PREFETCHED, prefetchLimit } from './features/placement/prefetch.js';
 export {

@@ -4,7 +4,7 @@ type Texts = Readonly<Record<string, string>>;
 export interface Environment {
   readonly env?: Texts | undefined;
   readonly cwd?: string | undefined;
-  /** Maps variable names to the names of secret files on the agent. */
+  /** Maps variable names to secrets: files on the agent, or `cluster:NAME`. */
   readonly secrets?: Texts | undefined;
   /** The names of the variables in `env` whose values are secret. */
   readonly secretEnv?: readonly string[] | undefined;

@@ -265,8 +265,18 @@ export const TOKEN_MAX_QUEUES = 100;
 /** The maximum lifetime of an access token: ten years. */
 export const TOKEN_TTL_MAX_MS = 3_650 * 86_400_000;
 
-/** A task may use at most this many secret files, and may mark at most this many variables or headers as secret. */
+/** A task may refer to at most this many secrets, and may mark at most this many variables or headers as secret. */
 export const SECRETS_MAX = 64;
+export const SECRET_NAME_MAX_CHARACTERS = 128;
+/** The largest value of a named secret: half of Linux's limit for an environment variable. */
+export const SECRET_VALUE_MAX_BYTES = 64 * KIB;
+/** The most queues that a named secret is granted to. */
+export const SECRET_QUEUES_MAX = 100;
+/**
+ * The length below which a secret is not masked. A shorter text occurs in ordinary output by chance, and readers could
+ * guess the secret from where the masks appear.
+ */
+export const MASKED_VALUE_MIN_BYTES = 4;
 
 /**
  * A label name that stops older coordinators from accepting a job with secrets. They don't support secrets, so they

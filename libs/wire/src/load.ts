@@ -16,6 +16,7 @@ import type { ProtoGrpcType as PaxosTypes } from './generated/paxos_service.js';
 import type { ProtoGrpcType as QueueTypes } from './generated/queue_service.js';
 import type { ProtoGrpcType as RegistryTypes } from './generated/registry_service.js';
 import type { ProtoGrpcType as ScheduleTypes } from './generated/schedule_service.js';
+import type { ProtoGrpcType as SecretTypes } from './generated/secret_service.js';
 import type { ProtoGrpcType as StatusTypes } from './generated/status.js';
 import type { ProtoGrpcType as WorkerTypes } from './generated/worker_service.js';
 
@@ -30,6 +31,7 @@ type SynodTypes = JobTypes['synod']['v1'] &
   QueueTypes['synod']['v1'] &
   RegistryTypes['synod']['v1'] &
   ScheduleTypes['synod']['v1'] &
+  SecretTypes['synod']['v1'] &
   WorkerTypes['synod']['v1'] &
   ClusterTypes['synod']['v1'];
 type RpcTypes = StatusTypes['google']['rpc'] & ErrorDetailTypes['google']['rpc'];
@@ -132,6 +134,9 @@ export const services: Services = {
   },
   get ScheduleService() {
     return loadService('ScheduleService');
+  },
+  get SecretService() {
+    return loadService('SecretService');
   },
   get WorkerService() {
     return loadService('WorkerService');

@@ -115,7 +115,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   },
 };
 
-const WITH_OWN_SPEC = ['apply', 'diff', 'validate', 'schedule', 'import', 'login', 'workdays'];
+const WITH_OWN_SPEC = ['apply', 'diff', 'validate', 'schedule', 'import', 'login', 'workdays', 'secret'];
 const names = Object.keys(ROWS);
 const line = commandLine;
 

@@ -10,7 +10,7 @@ export interface CliIo {
   readonly stdout: Sink;
   readonly stderr: Sink;
   readonly stdin: AsyncIterable<Uint8Array | string>;
-  /** Prompts for a line without echoing it. Absent if standard input isn't a terminal. */
+  /** Prompts for a line without echoing it. Pasted lines are all returned. Absent if standard input isn't a terminal. */
   readonly askHidden?: ((prompt: string) => Promise<string>) | undefined;
   readonly env: Readonly<Record<string, string | undefined>>;
   /** How long a command may wait before it tells the user what it is waiting for. */

@@ -64,13 +64,24 @@ function exitOnUnhandledSignals(): void {
   }
 }
 
+/** How long the next line of a pasted text may take to arrive. */
+const PASTE_GAP_MS = 50;
+
 function askHidden(prompt: string): Promise<string> {
   // `output` is deliberately left out, so that the typed secret isn't echoed.
   const lines = createInterface({ input: process.stdin, terminal: true });
   process.stderr.write(prompt);
   return new Promise<string>((resolve) => {
-    lines.once('line', resolve);
-    lines.once('close', () => resolve(''));
+    // The rest of a pasted text is read too. Otherwise it would be dropped in silence, or be run by the shell.
+    const entered: string[] = [];
+    const finish = () => resolve([...entered, lines.line].join('\n').replace(/\n+$/, ''));
+    let timer: NodeJS.Timeout | undefined;
+    lines.on('line', (line) => {
+      entered.push(line);
+      clearTimeout(timer);
+      timer = setTimeout(finish, PASTE_GAP_MS);
+    });
+    lines.once('close', () => resolve(entered.join('\n')));
     lines.once('SIGINT', () => process.exit(EXIT.interrupted));
   }).finally(() => {
     lines.close();

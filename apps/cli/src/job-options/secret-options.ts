@@ -24,9 +24,9 @@ export function addSecretFlags(command: Command, env: NodeJS.ProcessEnv): void {
     command.addOption(parse === undefined ? flag : flag.argParser(parse));
   };
   add(
-    '--secret <name=file>',
-    "set an environment variable or request header from a file in the agent's --secrets directory; may be " +
-      'repeated',
+    '--secret <name=secret>',
+    'set an environment variable or request header from a secret: cluster:NAME for a named secret, or a file in ' +
+      "the agent's --secrets directory; may be repeated",
     keyValue('--secret'),
   );
   add(

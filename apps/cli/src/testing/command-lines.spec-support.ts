@@ -90,6 +90,9 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'workdays list': [],
   'workdays show': ['de'],
   'workdays delete': ['de'],
+  'secret set': ['db', '--keep-value', '--queue', 'etl'],
+  'secret list': [],
+  'secret delete': ['db'],
   'import crontab': ['-', '--pin', 'any'],
 };
 

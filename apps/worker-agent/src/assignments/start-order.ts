@@ -2,7 +2,7 @@ import { join } from 'node:path';
 import { assert } from '@synod/base';
 import { fencingTokenFromString, fencingTokenToString } from '@synod/contracts';
 import type { AttemptRef, ExecTask, FencingToken, HttpTask } from '@synod/jobs';
-import { namesSecrets, secretValues } from '@synod/jobs';
+import { namesSecretFiles, secretValues } from '@synod/jobs';
 import { containerRefusal, type ContainerRules } from '../containers/container-rules.js';
 import type { HttpRules, RequestOrder, StartOrder } from '../guard/guard-protocol.js';
 import type { AssignedSpec } from './assigned-spec.js';
@@ -51,7 +51,7 @@ export function refusalOf({ task }: AssignedSpec, rules: WorkerRules): string | 
   if (task.kind === 'workflow') return 'a workflow is run by its steps';
   if (task.kind === 'wait') return 'a wait step needs no worker';
   if (task.kind === 'handler') return 'this worker calls no handlers';
-  if (namesSecrets(task) && secrets === undefined) return 'the job names secrets, and this agent has no --secrets';
+  if (namesSecretFiles(task) && secrets === undefined) return 'the job names secrets, and this agent has no --secrets';
   if (task.kind === 'exec' && task.image !== undefined && containers !== undefined) {
     const refusal = containerRefusal(task.image, task.network, containers);
     if (refusal !== undefined) return refusal;

@@ -1,7 +1,7 @@
 import { assert, type Clock, type Logger, type Timers } from '@synod/base';
 import { attemptReportToWire, compareFencingTokens } from '@synod/contracts';
 import type { AttemptRef, AttemptReport, FencingToken } from '@synod/jobs';
-import { namesSecrets } from '@synod/jobs';
+import { namesSecretFiles } from '@synod/jobs';
 import { ReportOutbox, WorkerLease } from '@synod/rpc';
 import type {
   AgentMessage,
@@ -424,7 +424,7 @@ export class WorkerAgent {
   #lacks({ task, webhookBody }: AssignedSpec): boolean {
     const { guard } = this.modules;
     if (guard.supports === undefined || !guard.isConnected()) return false;
-    if (namesSecrets(task) && !guard.supports('secrets')) return true;
+    if (namesSecretFiles(task) && !guard.supports('secrets')) return true;
     if (webhookBody !== undefined && !guard.supports('webhooks')) return true;
     const usesProxy = this.options.rules?.http.proxy?.isEnabled === true;
     if (task.kind === 'http' && usesProxy && !guard.supports('proxy')) return true;

@@ -1,11 +1,6 @@
 import { isUtf8 } from 'node:buffer';
+import { MASKED_VALUE_MIN_BYTES } from '@synod/wire/limits';
 import { quotedForms } from './quoted-forms.js';
-
-/**
- * The length below which a secret is not masked. A shorter text occurs in ordinary output by chance, and readers could
- * guess the secret from where the masks appear.
- */
-const MIN_VALUE_BYTES = 4;
 
 /** The length below which one line of a secret is not masked on its own. Such lines are mostly `}`, `true` or `done`. */
 const MIN_LINE_BYTES = 6;
@@ -21,7 +16,7 @@ const MAX_DERIVED_BYTES = 1024 * 1024;
  * them. Whitespace around a value or a line is not part of it, so an indented value is found too.
  */
 export function secretForms(secrets: readonly Buffer[]): Buffer[] {
-  const values = secrets.map(trimmed).filter(({ length }) => length >= MIN_VALUE_BYTES);
+  const values = secrets.map(trimmed).filter(({ length }) => length >= MASKED_VALUE_MIN_BYTES);
   const texts = values.filter((value) => isUtf8(value)).map((value) => value.toString());
   const forms = [...values];
   const seen = new Set(values.map((value) => value.toString('latin1')));
@@ -32,7 +27,7 @@ export function secretForms(secrets: readonly Buffer[]): Buffer[] {
     seen.add(key);
     if (form.length > freeBytes) break;
     freeBytes -= form.length;
-    if (form.length >= MIN_VALUE_BYTES) forms.push(form);
+    if (form.length >= MASKED_VALUE_MIN_BYTES) forms.push(form);
   }
   return forms;
 }

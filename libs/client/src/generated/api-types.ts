@@ -375,9 +375,9 @@ export interface ExecTaskSpec {
   /** Resource limits for the process. Defaults to the agent's own limits. */
   readonly limits?: ExecLimits;
   /**
-   * Environment variables whose values the agent reads from files in its `--secrets` directory. Maps variable
-   * names to file names, such as `PGPASSWORD` to `db-password`. At most 64. The job waits for an agent that has a
-   * secrets directory.
+   * Environment variables whose values are secrets, at most 64. `cluster:db-password` refers to a named secret,
+   * which must be granted to the job's queue. `db-password` refers to a file in the agent's `--secrets`
+   * directory, and makes the job wait for an agent that has such a directory.
    */
   readonly secrets?: Readonly<Record<string, string>>;
   /**
@@ -446,8 +446,8 @@ export interface HttpTaskSpec {
    */
   readonly maxRedirects?: number;
   /**
-   * Headers whose values the agent reads from files in its `--secrets` directory. Maps header names to file
-   * names, such as `Authorization` to `hook-token`. At most 64.
+   * Headers whose values are secrets, at most 64. `cluster:hook-token` refers to a named secret, and `hook-token`
+   * to a file in the agent's `--secrets` directory.
    */
   readonly secrets?: Readonly<Record<string, string>>;
   /**
@@ -999,7 +999,7 @@ export interface WorkflowTaskSpec {
   readonly env?: Readonly<Record<string, string>>;
   /** The working directory of every step that runs a command and sets none. */
   readonly cwd?: string;
-  /** Variables that are read from secret files, as in an exec task, for every step that runs a command. */
+  /** Variables whose values are secrets, as in an exec task, for every step that runs a command. */
   readonly secrets?: Readonly<Record<string, string>>;
   /**
    * The names of the variables in `env` whose values are secret. A step's own value for such a name is secret
@@ -2057,6 +2057,33 @@ export interface RefusedDelivery {
   readonly event: string;
   /** The size of the body. */
   readonly sizeBytes: number;
+}
+
+/** A named secret, without its value. */
+export interface Secret {
+  readonly name: string;
+  /** The queues whose jobs may use the secret. */
+  readonly queues: readonly string[];
+  /** When the value or the queues were last set, in Unix milliseconds. */
+  readonly updatedAtMs: number;
+  /** Who set them. Empty if the caller was anonymous. */
+  readonly updatedBy: string;
+  /** Identifies the key that the value is encrypted with. */
+  readonly keyFingerprint: string;
+}
+
+/** The result of setting a secret. */
+export interface SecretChange {
+  /** What the call did to the secret: `created` or `updated`. */
+  readonly change: string;
+  /** What a person should know, such as which schedules can no longer use the secret. */
+  readonly warnings: readonly string[];
+}
+
+/** The result of deleting a secret. */
+export interface SecretDeletion {
+  /** What a person should know, such as which schedules still refer to the secret. */
+  readonly warnings: readonly string[];
 }
 
 /** The signal that a `wait` step was given. */

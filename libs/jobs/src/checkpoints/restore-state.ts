@@ -82,6 +82,7 @@ export class StateRestore {
     yield* state.keys.finishRestore();
     state.keyDrops.finishRestore();
     state.sweeps.finishRestore();
+    state.secrets.finishRestore();
     state.deletions.finishRestore();
     for (const table of [state.audit, state.notifications, state.incidents, state.outbox, state.staged, state.workdays])
       table.finishRestore();
@@ -139,6 +140,8 @@ export class StateRestore {
           return rows.deliveries.restore(number, value, (row) => this.state.deliveries.restore(row));
         case 's':
           return rows.sessions.restore(number, value, (row) => requireRestored(sessions.restore(row)));
+        case 'se':
+          return rows.secrets.restore(number, value, (row) => requireRestored(this.state.secrets.restore(row)));
         case 't':
           return rows.schedules.restore(number, value, (row) => {
             check(row.ledger.length <= MAX_KEPT_DECISIONS, 'has too many decisions');

@@ -1,7 +1,8 @@
 import { featureLabels, neededFeatures } from '../features/placement/worker-features.js';
 import type { ExecTask, JobSpec, Task } from '../model/records/job.js';
 import { visibleLabels } from '../model/records/resources.js';
-import { namesSecrets, SECRETS_LABELS } from '../model/records/secrets.js';
+import { filterSecrets, secretNamesIn } from '../model/records/secret-references.js';
+import { labelsForSecrets, SECRETS_LABELS } from '../model/records/secrets.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 
 // An `onFailure` command gets the environment of the failed command only when that command fails. So a stored schedule
@@ -22,15 +23,21 @@ type WorkerLimits = Pick<JobSpec, 'workerLabels' | 'constraints'>;
 /**
  * Returns the failed job's task, as far as the `onFailure` job `heir` may inherit it. A working directory and secret
  * files are on a host, and a command doesn't start without them. So they are left out if the failed command couldn't
- * start, or if it was limited to certain workers and `heir` is not.
+ * start, or if it was limited to certain workers and `heir` is not. A named secret is left out unless `heir` `mayUse` it.
  */
-export function inheritableTask({ spec, attempts }: Pick<JobEntry, 'spec' | 'attempts'>, heir: JobSpec): Task {
+export function inheritableTask(
+  { spec, attempts }: Pick<JobEntry, 'spec' | 'attempts'>,
+  heir: JobSpec,
+  mayUse: (secretName: string) => boolean,
+): Task {
   const { task } = spec;
   const last = attempts.at(-1);
   const couldNotStart = last?.startedAtMs === undefined && last?.end?.exitCode === CANNOT_START;
-  if (task.kind !== 'exec' || (!couldNotStart && staysOnWorkersOf(spec, heir))) return task;
-  const { secrets: _, ...others } = task;
-  return { ...others, cwd: '' };
+  if (task.kind !== 'exec') return task;
+  const reachesHost = !couldNotStart && staysOnWorkersOf(spec, heir);
+  const { secrets: references, cwd, ...others } = task;
+  const secrets = filterSecrets(references, (name) => (name === undefined ? reachesHost : mayUse(name)));
+  return { ...others, cwd: reachesHost ? cwd : '', ...(Object.keys(secrets).length > 0 && { secrets }) };
 }
 
 /** Whether `heir` has all the worker labels and constraints that a user gave to `job`. */
@@ -52,7 +59,7 @@ export function withEnvironmentOf(failed: Task, spec: JobSpec): JobSpec {
   if (failed.kind !== 'exec' || own.kind !== 'exec') return spec;
   const task = { ...own, ...variablesOf(failed, own), ...directoryOf(failed, own) };
   if (!fitsWorkers(task)) return spec;
-  const needs = { ...(namesSecrets(task) && SECRETS_LABELS), ...featureLabels(neededFeatures(task)) };
+  const needs = { ...labelsForSecrets(task), ...featureLabels(neededFeatures(task)) };
   return { ...spec, task, workerLabels: { ...spec.workerLabels, ...needs } };
 }
 
@@ -83,10 +90,12 @@ function directoryOf(failed: ExecTask, own: ExecTask): Partial<Pick<ExecTask, 'c
 }
 
 function fitsWorkers({ env, secrets = {}, secretEnv = [], files = [] }: ExecTask): boolean {
+  // A worker gets each named secret as a variable that is marked as secret.
+  const namedCount = secretNamesIn(secrets).length;
   return (
-    Object.keys(env).length <= MAX_VARIABLES &&
+    Object.keys(env).length + namedCount <= MAX_VARIABLES &&
     Object.keys(secrets).length <= MAX_SECRETS &&
-    secretEnv.length <= MAX_SECRETS &&
+    secretEnv.length + namedCount <= MAX_SECRETS &&
     files.length <= MAX_BUNDLES
   );
 }

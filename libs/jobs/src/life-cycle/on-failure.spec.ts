@@ -12,6 +12,7 @@ type Settings = Partial<ExecTask>;
 const command = (settings: Settings): JobSpec => aSpec({ task: { ...(aSpec().task as ExecTask), ...settings } });
 const bundle = (sha256: string) => ({ sha256, paths: [] });
 const inherit = (failed: Settings, own: Settings) => withEnvironmentOf(command(failed).task, command(own));
+const anySecret = () => true;
 const manyVariables = Object.fromEntries(Array.from({ length: 996 }, (_, index) => [`V${index}`, '']));
 
 describe('an on-failure command', () => {
@@ -59,20 +60,20 @@ describe('the directory and the secret files of a failed command', () => {
     'reach only an on-failure command that is limited to the same workers (%j)',
     (limits) => {
       const job = { spec: { ...failed, ...limits }, attempts: [] };
-      expect(inheritableTask(job, aSpec())).toEqual(withoutHost);
-      expect(inheritableTask(job, aSpec(limits))).toEqual(failed.task);
+      expect(inheritableTask(job, aSpec(), anySecret)).toEqual(withoutHost);
+      expect(inheritableTask(job, aSpec(limits), anySecret)).toEqual(failed.task);
     },
   );
 
   it('are inherited whatever features the command needed', () => {
     const spec = { ...failed, workerLabels: { ...SECRETS_LABELS, ...featureLabels(['files', 'params']) } };
-    expect(inheritableTask({ spec, attempts: [] }, aSpec())).toEqual(failed.task);
+    expect(inheritableTask({ spec, attempts: [] }, aSpec(), anySecret)).toEqual(failed.task);
   });
 
   it('are not inherited if the worker could not start the command', () => {
     const attempt = new AttemptEntry(1, { generation: 0, counter: 1 }, 'w1', 1, 0);
     attempt.close({ ...lostEnd('working directory /srv does not exist'), outcome: 'failed', exitCode: 126 }, 1);
-    expect(inheritableTask({ spec: failed, attempts: [attempt] }, aSpec())).toEqual(withoutHost);
+    expect(inheritableTask({ spec: failed, attempts: [attempt] }, aSpec(), anySecret)).toEqual(withoutHost);
   });
 });
 

@@ -1,5 +1,7 @@
 import { unreachable } from '@synod/base';
 import { carriedInputs, withInputs } from '../features/parameters/run-inputs.js';
+import { isGranted } from '../features/secrets/grants.js';
+import type { JobsState } from '../model/jobs-state.js';
 import { CARRIED_INPUTS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobId, JobSpec, Task } from '../model/records/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
@@ -14,9 +16,13 @@ export const FAILED_JOB_HEADER = 'Synod-Failed-Job-Id';
  * Returns the spec of the job that follows the failure of `failed`, given its definition. The job gets the inputs of
  * the failed run, and the failed job's id in its labels and in its task's environment or headers.
  */
-export function onFailureSpec(defined: JobSpec, failed: JobEntry, featureLevel: number): JobSpec {
+export function onFailureSpec(state: JobsState, defined: JobSpec, failed: JobEntry): JobSpec {
+  const { featureLevel } = state;
+  const mayUse = (secretName: string) => isGranted(state, secretName, defined.queue);
   const spec =
-    featureLevel >= CARRIED_INPUTS_LEVEL ? withEnvironmentOf(inheritableTask(failed, defined), defined) : defined;
+    featureLevel >= CARRIED_INPUTS_LEVEL
+      ? withEnvironmentOf(inheritableTask(failed, defined, mayUse), defined)
+      : defined;
   const labels = { ...spec.labels, [FAILED_JOB_LABEL]: failed.jobId };
   const task = withFailedJob(spec.task, failed.jobId);
   return withInputs({ ...spec, labels, task }, carriedInputs(failed, featureLevel));

@@ -442,7 +442,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   const { onFailure } = job.spec;
   const hasFailed = final === 'failed' || final === 'expired';
   if (onFailure === undefined || !hasFailed || job.cancelRequested) return;
-  const spec = state.specs.share(onFailureSpec(onFailure, job, state.featureLevel));
+  const spec = state.specs.share(onFailureSpec(state, onFailure, job));
   const { principal, source } = job.submittedBy;
   beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
 }

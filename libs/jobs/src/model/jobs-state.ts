@@ -15,6 +15,7 @@ import {
   userOfIncident,
   userOfMessage,
 } from './records/notification.js';
+import { namedSecret } from './records/named-secret.js';
 import type { JobsOptions } from './records/options.js';
 import { Parents } from './tables/jobs/parents.js';
 import { count } from '../record-declarations/cells.js';
@@ -107,6 +108,7 @@ export class JobsState {
     applied: new RowTable(keyedRowKind('r', appliedRecord), this.hash),
     deliveries: new RowTable(DELIVERY_ROWS, this.hash),
     sessions: new RowTable(SESSION_ROWS, this.hash),
+    secrets: new RowTable(keyedRowKind('se', namedSecret), this.hash),
     schedules: new RowTable(SCHEDULE_ROWS, this.hash),
     audit: new RowTable(AUDIT_ROWS, this.hash),
     notifications: new RowTable(keyedRowKind('v', notificationRecord), this.hash),
@@ -143,6 +145,7 @@ export class JobsState {
   readonly applied = new KeyedRows(this.rows.applied, (applied) => definitionKey(applied));
   readonly notifications = new KeyedRows(this.rows.notifications, ({ name }) => name);
   readonly workdays = new KeyedRows(this.rows.workdays, ({ name }) => name);
+  readonly secrets = new KeyedRows(this.rows.secrets, ({ name }) => name);
   readonly incidents = new SharedRows(
     this.rows.incidents,
     (incident) => placeOfIncident(incident),

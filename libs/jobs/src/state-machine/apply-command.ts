@@ -36,6 +36,7 @@ import {
 import { deliverWebhook } from '../features/webhooks/deliver-webhook.js';
 import { recordRefusedDeliveries } from '../features/webhooks/record-refused-deliveries.js';
 import { deleteWorkdays, setWorkdays } from '../features/workdays/handlers.js';
+import { deleteSecret, rekeySecret, setSecret } from '../features/secrets/handlers.js';
 import { setFeatureLevel } from '../features/feature-levels/set-feature-level.js';
 import { setWorkerHolds } from '../features/worker-holds/set-worker-holds.js';
 import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
@@ -146,6 +147,12 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return setWorkdays(state, entry, body);
     case 'deleteWorkdays':
       return deleteWorkdays(state, body);
+    case 'setSecret':
+      return setSecret(state, body, envelope);
+    case 'deleteSecret':
+      return deleteSecret(state, body);
+    case 'rekeySecret':
+      return rekeySecret(state, body);
     case 'stageBundle':
       return stageBundle(state, body, envelope);
     case 'commitBundle':

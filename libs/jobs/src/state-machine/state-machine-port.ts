@@ -15,6 +15,7 @@ import type { QueueRetention } from '../model/records/retention.js';
 import type { SharingView } from '../model/tables/queues/sharing.js';
 import type { DefinitionsView } from '../features/definitions/definitions-view.js';
 import type { KeptRunsView } from '../features/schedules/kept-runs-view.js';
+import type { SecretsView } from '../features/secrets/secrets-view.js';
 import type { Omission } from '../features/backup/begin-hold.js';
 import type { DeletionsView } from '../model/tables/deletion-table.js';
 import type { Hold } from '../model/tables/hold-row.js';
@@ -73,6 +74,7 @@ export interface JobsView {
   readonly sharing: SharingView;
   readonly access: AccessView;
   readonly bundles: BundlesView;
+  readonly secrets: SecretsView;
   readonly keptRuns: KeptRunsView;
   readonly notifications: NotificationsView;
   /** Returns the job that an earlier webhook delivery with one of these fingerprints started, if it is remembered. */

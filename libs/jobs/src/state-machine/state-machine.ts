@@ -40,6 +40,7 @@ import { memoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
 import { assignOnSubmission } from '../features/jobs/assign-on-submission.js';
 import { submissionRefusal } from '../features/jobs/submit-jobs.js';
+import { secretsView } from '../features/secrets/secrets-view.js';
 import type { WorkdaySet } from '../model/records/workdays.js';
 import type { AppliedEntry, Interruption, JobsStateMachine } from './state-machine-port.js';
 import type { ActiveAttempt } from '../model/storage/attempt-entry.js';
@@ -125,6 +126,7 @@ class StateMachine implements CheckedJobsStateMachine {
   readonly access = accessView(() => this.state);
   readonly workerHolds = workerHoldsView(() => this.state);
   readonly bundles = bundlesView(() => this.state);
+  readonly secrets = secretsView(() => this.state);
   readonly keptRuns = keptRunsView(() => this.state);
   readonly idempotencyKeys = keysView(() => this.state);
   readonly memory = memoryView(() => this.state);

@@ -14,6 +14,7 @@ import { JOB_GENERATORS } from './generators/jobs.spec-support.js';
 import { NOTIFICATION_GENERATORS } from './generators/notifications.spec-support.js';
 import { QUEUE_GENERATORS } from './generators/queues.spec-support.js';
 import { SCHEDULE_GENERATORS } from './generators/schedules.spec-support.js';
+import { SECRET_GENERATORS } from './generators/secrets.spec-support.js';
 import type { Generators } from './generators/situation.spec-support.js';
 import { WORKER_GENERATORS } from './generators/workers.spec-support.js';
 import { START_MS } from './machine.spec-support.js';
@@ -46,6 +47,7 @@ export const GENERATORS: Generators<CommandType> = {
   ...ACCESS_GENERATORS,
   ...CLUSTER_GENERATORS,
   ...DELETION_GENERATORS,
+  ...SECRET_GENERATORS,
 };
 
 /** How often a type of command is drawn, relative to the others. The default is 1. */
@@ -65,6 +67,7 @@ const WEIGHTS: Partial<Record<CommandType, number>> = {
   setQueue: 2,
   release: 2,
   setWorkdays: 2,
+  setSecret: 2,
   setNotification: 2,
   reviewIncidents: 2,
   reportMessage: 3,

@@ -27,6 +27,8 @@ const PREREQUISITES: Partial<Record<CommandType, CommandType>> = {
   deregisterNode: 'registerNode',
   revokeToken: 'createToken',
   deleteWorkdays: 'setWorkdays',
+  deleteSecret: 'setSecret',
+  rekeySecret: 'setSecret',
   confirmPurge: 'deleteJob',
   forgetDeletions: 'deleteJob',
 };
@@ -202,6 +204,7 @@ function contentOf(machine: CheckedJobsStateMachine): string {
     machine.queues().map(({ settings, paused }) => [settings, paused]),
     machine.listSchedules('', 1_000),
     machine.workdaySets(),
+    machine.secrets.all(),
     [
       machine.deletions.after(0),
       machine.deletions.purgedThroughOrder('c1'),

@@ -10157,6 +10157,116 @@ const schema: unknown = {
                   "id": 1
                 }
               }
+            },
+            "SecretService": {
+              "methods": {
+                "SetSecret": {
+                  "requestType": "SetSecretRequest",
+                  "responseType": "SetSecretResponse"
+                },
+                "ListSecrets": {
+                  "requestType": "ListSecretsRequest",
+                  "responseType": "ListSecretsResponse"
+                },
+                "DeleteSecret": {
+                  "requestType": "DeleteSecretRequest",
+                  "responseType": "DeleteSecretResponse"
+                }
+              }
+            },
+            "Secret": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "queues": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                },
+                "updatedAtMs": {
+                  "type": "int64",
+                  "id": 3
+                },
+                "updatedBy": {
+                  "type": "string",
+                  "id": 4
+                },
+                "keyFingerprint": {
+                  "type": "string",
+                  "id": 5
+                }
+              }
+            },
+            "SetSecretRequest": {
+              "oneofs": {
+                "_value": {
+                  "oneof": [
+                    "value"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "value": {
+                  "type": "string",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "queues": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "SetSecretResponse": {
+              "fields": {
+                "change": {
+                  "type": "string",
+                  "id": 1
+                },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "ListSecretsRequest": {
+              "fields": {}
+            },
+            "ListSecretsResponse": {
+              "fields": {
+                "secrets": {
+                  "rule": "repeated",
+                  "type": "Secret",
+                  "id": 1
+                }
+              }
+            },
+            "DeleteSecretRequest": {
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                }
+              }
+            },
+            "DeleteSecretResponse": {
+              "fields": {
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                }
+              }
             }
           }
         }

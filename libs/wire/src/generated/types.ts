@@ -410,6 +410,14 @@ export type { ListNodesRequest as WireListNodesRequestInput, ListNodesRequest__O
 export type { ListNodesResponse as WireListNodesResponseInput, ListNodesResponse__Output as WireListNodesResponse } from './synod/v1/ListNodesResponse.js';
 export type { WatchNodesRequest as WireWatchNodesRequestInput, WatchNodesRequest__Output as WireWatchNodesRequest } from './synod/v1/WatchNodesRequest.js';
 export type { WatchNodesResponse as WireWatchNodesResponseInput, WatchNodesResponse__Output as WireWatchNodesResponse } from './synod/v1/WatchNodesResponse.js';
+export type { SecretServiceClient, SecretServiceDefinition } from './synod/v1/SecretService.js';
+export type { Secret as WireSecretInput, Secret__Output as WireSecret } from './synod/v1/Secret.js';
+export type { SetSecretRequest as WireSetSecretRequestInput, SetSecretRequest__Output as WireSetSecretRequest } from './synod/v1/SetSecretRequest.js';
+export type { SetSecretResponse as WireSetSecretResponseInput, SetSecretResponse__Output as WireSetSecretResponse } from './synod/v1/SetSecretResponse.js';
+export type { ListSecretsRequest as WireListSecretsRequestInput, ListSecretsRequest__Output as WireListSecretsRequest } from './synod/v1/ListSecretsRequest.js';
+export type { ListSecretsResponse as WireListSecretsResponseInput, ListSecretsResponse__Output as WireListSecretsResponse } from './synod/v1/ListSecretsResponse.js';
+export type { DeleteSecretRequest as WireDeleteSecretRequestInput, DeleteSecretRequest__Output as WireDeleteSecretRequest } from './synod/v1/DeleteSecretRequest.js';
+export type { DeleteSecretResponse as WireDeleteSecretResponseInput, DeleteSecretResponse__Output as WireDeleteSecretResponse } from './synod/v1/DeleteSecretResponse.js';
 export type { Code as WireCodeInput, Code__Output as WireCode } from './google/rpc/Code.js';
 export type { ErrorInfo as WireErrorInfoInput, ErrorInfo__Output as WireErrorInfo } from './google/rpc/ErrorInfo.js';
 export type { RetryInfo as WireRetryInfoInput, RetryInfo__Output as WireRetryInfo } from './google/rpc/RetryInfo.js';

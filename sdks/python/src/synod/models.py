@@ -361,9 +361,9 @@ class ExecTask(TypedDict, total=False):
     limits: ExecLimits
     """Resource limits for the process. Defaults to the agent's own limits."""
     secrets: Mapping[str, str]
-    """Environment variables whose values the agent reads from files in its `--secrets` directory. Maps
-    variable names to file names, such as `PGPASSWORD` to `db-password`. At most 64. The job waits for an
-    agent that has a secrets directory."""
+    """Environment variables whose values are secrets, at most 64. `cluster:db-password` refers to a named
+    secret, which must be granted to the job's queue. `db-password` refers to a file in the agent's
+    `--secrets` directory, and makes the job wait for an agent that has such a directory."""
     secret_env: Sequence[str]
     """The names of the variables in `env` whose values are secret. Anyone who reads the job sees the
     placeholder `[synod:secret]` instead of the value. A request that updates a schedule may send the
@@ -496,8 +496,8 @@ class HttpTask(TypedDict, total=False):
     other response. A redirect to a private network address is followed in only two cases: the origin and
     IP address stay the same, or the worker is configured to allow such redirects."""
     secrets: Mapping[str, str]
-    """Headers whose values the agent reads from files in its `--secrets` directory. Maps header names to
-    file names, such as `Authorization` to `hook-token`. At most 64."""
+    """Headers whose values are secrets, at most 64. `cluster:hook-token` refers to a named secret, and
+    `hook-token` to a file in the agent's `--secrets` directory."""
     secret_headers: Sequence[str]
     """The names of the `headers` whose values are secret. Anyone who reads the job sees `[synod:secret]`
     instead of the value."""
@@ -534,7 +534,7 @@ class WorkflowTask(TypedDict, total=False):
     cwd: str
     """The working directory of every step that runs a command and sets none."""
     secrets: Mapping[str, str]
-    """Variables that are read from secret files, as in an exec task, for every step that runs a command."""
+    """Variables whose values are secrets, as in an exec task, for every step that runs a command."""
     secret_env: Sequence[str]
     """The names of the variables in `env` whose values are secret. A step's own value for such a name is
     secret too."""
@@ -752,7 +752,7 @@ class WorkflowOptions(TypedDict, total=False):
     cwd: str
     """The working directory of every step that runs a command and sets none."""
     secrets: Mapping[str, str]
-    """Variables that are read from secret files, as in an exec task, for every step that runs a command."""
+    """Variables whose values are secrets, as in an exec task, for every step that runs a command."""
     secret_env: Sequence[str]
     """The names of the variables in `env` whose values are secret. A step's own value for such a name is
     secret too."""
@@ -1327,6 +1327,15 @@ class NotificationSpec(TypedDict, total=False):
     signing_key: str
     """The key that signs webhooks: `whsec_` followed by 24 to 64 bytes in base64. If empty, the
     notification keeps its current key. If it has no key yet, one is generated."""
+
+
+class SecretUpdate(TypedDict, total=False):
+    """The fields of the message SetSecretRequest."""
+
+    value: str
+    """Up to 64 KiB of text, which jobs get unchanged. If unset, an existing secret keeps its value."""
+    queues: Sequence[str]
+    """The queues whose jobs may use the secret, at most 100. If empty, an existing secret keeps its queues."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2139,6 +2148,39 @@ class SchedulePreview:
 
     nominal: Sequence[dt.datetime] = dataclasses.field(default_factory=list)
     """The scheduled times, in ascending order."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Secret:
+    """A named secret, without its value."""
+
+    name: str = ""
+    queues: Sequence[str] = dataclasses.field(default_factory=list)
+    """The queues whose jobs may use the secret."""
+    updated_at: dt.datetime = EPOCH
+    """When the value or the queues were last set."""
+    updated_by: str = ""
+    """Who set them. Empty if the caller was anonymous."""
+    key_fingerprint: str = ""
+    """Identifies the key that the value is encrypted with."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SecretChange:
+    """The result of setting a secret."""
+
+    change: str = ""
+    """What the call did to the secret: `created` or `updated`."""
+    warnings: Sequence[str] = dataclasses.field(default_factory=list)
+    """What a person should know, such as which schedules can no longer use the secret."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class SecretDeletion:
+    """The result of deleting a secret."""
+
+    warnings: Sequence[str] = dataclasses.field(default_factory=list)
+    """What a person should know, such as which schedules still refer to the secret."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

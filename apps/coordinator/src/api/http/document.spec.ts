@@ -56,6 +56,7 @@ describe('the OpenAPI document', () => {
       'NotificationService',
       'BundleService',
       'DefinitionService',
+      'SecretService',
     ];
     const methods = client.flatMap((name) => Object.keys(services[name as 'JobService'].service));
     const missing = methods

@@ -45,7 +45,7 @@ export class PlanChecks {
   /** Returns why the cluster would refuse a command. Call it once for each change, in the order of the plan. */
   problemOf(command: DefinitionCommand, action: DefinitionAction): string | undefined {
     const overLimit = action === 'create' ? this.countCreation(definitionIdOf(command)) : undefined;
-    const refusal = overLimit ?? this.brokenReference(command);
+    const refusal = overLimit ?? this.brokenReference(command) ?? this.unavailableSecret(command);
     return refusal && describeError(new CommandRefusedError(refusal))?.message;
   }
 
@@ -95,6 +95,10 @@ export class PlanChecks {
       name,
       this.view.workdaySets().filter((set) => set.name !== name),
     );
+  }
+
+  private unavailableSecret(command: DefinitionCommand): CommandRefusal | undefined {
+    return command.type === 'setSchedule' ? this.view.secrets.refusalOf(command.spec.job) : undefined;
   }
 
   /** Returns the working days that an existing schedule uses once the plan is carried out. */

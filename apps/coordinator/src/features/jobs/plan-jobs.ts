@@ -40,11 +40,13 @@ export function planJobsHandler({ view, reads, pacing, memoryCheck }: PlanModule
     const jobs: WirePlannedJobInput[] = [];
     let rejectionBytes = 0;
     for (const [index, spec] of specs.entries()) {
+      const withoutSecret = view.secrets.refusalOf(spec);
+      const refused = withoutSecret && { outcome: 'refused', message: causeOf(withoutSecret) };
       for (const { workers: search, ...planned } of plan.outcomes(spec, Date.now())) {
         // Thousands of steps would each repeat which workers lack what, and the response would fit no message.
         rejectionBytes += estimateBytes(search?.rejections);
         const workers = search && rejectionBytes > PAGE_MAX_BYTES ? { ...search, rejections: [] } : search;
-        if (jobs.push({ index, workers, ...planned }) % CHECKS_PER_TURN === 0) await yieldToEventLoop();
+        if (jobs.push({ index, workers, ...planned, ...refused }) % CHECKS_PER_TURN === 0) await yieldToEventLoop();
       }
     }
     return { jobs: refusal === undefined ? jobs : allRefused(jobs, refusal) };
@@ -65,12 +67,16 @@ function checkStepCount(specs: readonly WireJobSpec[]): void {
  * might fit no message. A job that is refused for a cause of its own keeps that cause.
  */
 function allRefused(jobs: readonly WirePlannedJobInput[], refusal: CommandRefusal): WirePlannedJobInput[] {
-  const cause = describeError(new CommandRefusedError(refusal))?.message;
+  const cause = causeOf(refusal);
   const first = jobs.find(({ outcome }) => outcome !== 'refused');
   return jobs.map((job) => {
     if (job.outcome === 'refused') return job;
     return { ...job, outcome: 'refused', message: job === first ? cause : 'there is no room for the whole submission' };
   });
+}
+
+function causeOf(refusal: CommandRefusal): string | undefined {
+  return describeError(new CommandRefusedError(refusal))?.message;
 }
 
 /**

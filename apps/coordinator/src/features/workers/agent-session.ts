@@ -16,6 +16,7 @@ import type { Component } from '../../kernel/components/component.js';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { assignmentMessages, reportChunks } from './session-messages.js';
+import type { WithSecretValues } from './session-messages.js';
 import { supportedReports } from './supported-reports.js';
 
 /** The stream that connects a session to its worker. */
@@ -71,6 +72,7 @@ export interface AgentSessionModules {
   /** Whether a command may wait for the next log entry. By default, none may. */
   readonly mayWait?: (command: Command) => boolean;
   readonly leaderHints?: Pick<LeaderHints, 'adviser'> | undefined;
+  readonly withSecretValues?: WithSecretValues | undefined;
 }
 
 /**
@@ -168,7 +170,7 @@ export class AgentSession {
     const { view, component } = this.modules;
     const leftOut = (jobId: string, error: unknown): void =>
       component.fail(error, `could not send the job ${jobId} to its worker`);
-    this.send(assignmentMessages(this.stillActive(attempts), view, leftOut));
+    this.send(assignmentMessages(this.stillActive(attempts), view, leftOut, this.modules.withSecretValues));
   }
 
   /** Called when the stream has room again. */

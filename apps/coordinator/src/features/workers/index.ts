@@ -31,6 +31,7 @@ export interface WorkersOptions {
   /** If the cluster has more workers than this, they are asked to send heartbeats less often. Tests lower it. */
   readonly manyWorkers?: number;
   readonly leaderHints?: AgentSessionModules['leaderHints'];
+  readonly withSecretValues?: AgentSessionModules['withSecretValues'];
 }
 
 /** What the workers feature exports to other features. */
@@ -114,7 +115,8 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     evictor: new WorkerEvictor({ view, clock, logger, propose: proposeAsLeader }),
     onAvailable: (listener) => availableListeners.push(listener),
   };
-  const session = { ...sessionModules(kernel, sessions, urgency), leaderHints: options.leaderHints };
+  const { leaderHints, withSecretValues } = options;
+  const session = { ...sessionModules(kernel, sessions, urgency), leaderHints, withSecretValues };
   const endSessions = (): void => sessions.stop(new RequestRefusedError({ code: 'shuttingDown' }));
   return {
     rpcs: defineRpcs({

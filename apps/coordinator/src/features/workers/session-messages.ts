@@ -2,7 +2,7 @@ import { splitBySize } from '@synod/base';
 import { assignmentToWire } from '@synod/contracts';
 import type { AssignedAttempt } from '@synod/contracts';
 import { RETRY_ADVICE_LEVEL } from '@synod/jobs';
-import type { ActiveAttempt, AttemptReport, JobId, JobsView } from '@synod/jobs';
+import type { ActiveAttempt, AttemptReport, JobId, JobSpec, JobsView } from '@synod/jobs';
 import { messageBytes, REPLY_ITEM_MAX_BYTES } from '@synod/wire';
 import type { WireAssignmentInput, WireSessionResponseInput } from '@synod/wire';
 
@@ -19,6 +19,9 @@ const RETRY_ADVICE_BYTES = 300;
 /** The most bytes that one UTF-16 code unit takes when it is escaped in JSON. */
 const ESCAPED_BYTES = 6;
 
+/** Returns a spec with the values of its named secrets, or the same spec if it has none. Throws if one is unavailable. */
+export type WithSecretValues = (spec: JobSpec) => JobSpec;
+
 /**
  * Packs assignments into messages, keeping their order. Each message is built only when it is asked for. An assignment
  * that can't be converted is passed to `leftOut`, so that it doesn't hold up the others.
@@ -27,16 +30,21 @@ export function* assignmentMessages(
   attempts: Iterable<ActiveAttempt>,
   view: Pick<JobsView, 'partInput' | 'featureLevel'>,
   leftOut: (jobId: JobId, error: unknown) => void,
+  withSecretValues: WithSecretValues = (spec) => spec,
 ): Generator<WireSessionResponseInput, void, undefined> {
   const acceptsRetryAdvice = view.featureLevel >= RETRY_ADVICE_LEVEL;
   let assignments: WireAssignmentInput[] = [];
   let bytes = 0;
   let before: AssignedAttempt | undefined;
+  let storedSpecBefore: JobSpec | undefined;
   for (const active of attempts) {
     let attempt: AssignedAttempt;
     let wire: WireAssignmentInput;
     try {
-      attempt = withInput(active, view);
+      // The tasks of an array must keep sharing one spec, so that a message holds it only once.
+      const spec =
+        before !== undefined && active.spec === storedSpecBefore ? before.spec : withSecretValues(active.spec);
+      attempt = withInput(spec === active.spec ? active : { ...active, spec }, view);
       wire = assignmentToWire(attempt, before, acceptsRetryAdvice);
       bytes += sizeOf(wire);
     } catch (error) {
@@ -54,6 +62,7 @@ export function* assignmentMessages(
     }
     assignments.push(wire);
     before = attempt;
+    storedSpecBefore = active.spec;
   }
   if (assignments.length > 0) yield { assignments: { assignments } };
 }

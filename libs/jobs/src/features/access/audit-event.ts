@@ -78,6 +78,14 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
       return auditEvent('cluster', `workdays ${command.name}`, 'set');
     case 'deleteWorkdays':
       return auditEvent('cluster', `workdays ${command.name}`, 'deleted');
+    case 'setSecret': {
+      const detail = given({ value: command.encrypted && 'set', queues: command.queues?.join(' ') });
+      return auditEvent('cluster', `secret ${command.name}`, 'set', detail);
+    }
+    case 'deleteSecret':
+      return auditEvent('cluster', `secret ${command.name}`, 'deleted');
+    case 'rekeySecret':
+      return auditEvent('cluster', 'secrets', 'rekeyed', given({ key: command.encrypted.keyFingerprint }));
     case 'reviewIncidents':
     case 'reportMessage':
     case 'openAgentSession':

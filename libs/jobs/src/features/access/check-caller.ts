@@ -56,6 +56,11 @@ function checkWorker(state: JobsState, command: Command, tokenId: string | undef
 /** Returns all queues that a command touches, either by name or through the jobs and schedules that it changes. */
 function queuesOf(state: JobsState, command: Command): readonly (string | undefined)[] {
   if (command.type === 'deleteJob') return command.queues;
+  if (command.type === 'setSecret' || command.type === 'deleteSecret' || command.type === 'rekeySecret') {
+    // Whoever may change a secret's queues can obtain its value, so the token must cover the present ones too.
+    const wanted = command.type === 'setSecret' ? command.queues : undefined;
+    return [...(wanted ?? []), ...(state.secrets.get(command.name)?.queues ?? [])];
+  }
   const specs: readonly (JobSpec | undefined)[] = [
     ...('specs' in command ? command.specs : []),
     ...('specs' in command

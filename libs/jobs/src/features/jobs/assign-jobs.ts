@@ -5,8 +5,9 @@ import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import { mayPrefetch, prefetchLimit } from '../placement/prefetch.js';
 import { hasResources } from '../../model/records/resources.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { assignJob } from '../../life-cycle/transitions.js';
+import { assignJob, failJob } from '../../life-cycle/transitions.js';
 import { workerFits } from '../placement/worker-fit.js';
+import { refusalOfTask, unavailableSecretText } from '../secrets/grants.js';
 import { acceptsEarlierPlan } from '../unique-jobs/duplicates.js';
 
 /** Applies each proposed assignment that is still valid, and refuses the others individually. */
@@ -15,7 +16,7 @@ export function assignJobs(state: JobsState, entry: EntryContext, command: Assig
   return { type: 'jobsAssigned', refusals };
 }
 
-/** Assigns one job, or returns why the proposal is refused. */
+/** Assigns one job, or returns why the proposal is refused. A job that can't have its named secrets fails instead. */
 export function assign(
   state: JobsState,
   entry: EntryContext,
@@ -42,6 +43,11 @@ export function assign(
   if (isFull && !(proposed.prefetch && mayPrefetch(state, job))) return 'workerFull';
   if (isFull && worker.activeJobs.size >= capacity + prefetchLimit(worker.description)) return 'workerFull';
   if (!hasResources(worker.description.labels, job.spec.resources, worker.held)) return 'workerFull';
+  const withoutSecret = refusalOfTask(state, job.spec.task, job.spec.queue);
+  if (withoutSecret !== undefined) {
+    failJob(state, entry, job, unavailableSecretText(withoutSecret));
+    return 'jobChanged';
+  }
   assignJob(state, entry, job, worker, proposed.choice);
   return undefined;
 }

@@ -6,6 +6,7 @@ import { placementOf } from '../../model/records/placement.js';
 import type { WorkerDescription } from '../../model/records/worker.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { workerFits } from '../placement/worker-fit.js';
+import { refusalOfTask } from '../secrets/grants.js';
 import { assign } from './assign-jobs.js';
 
 // A job that can start at once is assigned in the log entry that submits it (ADR 0069). The leader chooses the worker
@@ -28,6 +29,8 @@ export function assignOnSubmission(state: JobsState, entry: EntryContext): void 
     if (job?.state !== 'ready' || worker === undefined) continue;
     const { policy } = placementOf(job.terms, state.queues.find(job.terms.queue)?.setup?.settings.placement);
     if (policy !== 'leastLoaded' || hasRival(state, entry, job, worker)) continue;
+    // No job may fail here, because nothing would start the child jobs of its `onFailure` job after the last command.
+    if (refusalOfTask(state, job.spec.task, job.spec.queue) !== undefined) continue;
     assign(state, entry, { jobId, jobRevision: job.revision, ...proposed });
   }
 }

@@ -19,6 +19,7 @@ import { endWait, releaseUniqueKey, reopenJob } from '../../life-cycle/transitio
 import { isRetryAwaitingTurn } from '../../life-cycle/turns.js';
 import { correctWorkflow, isCorrectionOf } from '../workflows/correct-workflow.js';
 import { keepBundlesOfRun } from '../schedules/keep-runs.js';
+import { refusalOfMove, refusalOfSpec, refusalOfTask } from '../secrets/grants.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import { waitProperties } from '../../model/records/wait-reasons.js';
@@ -46,6 +47,7 @@ export function retryJob(
     const refused =
       refuseReopening(state, job.toRecord(), command.corrected) ??
       refuseByBundles(state, job.spec, command, envelope) ??
+      refuseBySecrets(state, job.spec, command) ??
       refuseTakenKey(state, command.corrected ?? job.terms) ??
       refuseOverCaps(state, [command.corrected ?? job.spec]);
     if (refused !== undefined) return refused;
@@ -78,6 +80,7 @@ function runAgain(
   const refused =
     refuseReopening(state, ended, command.corrected) ??
     refuseByBundles(state, ended.spec, command, envelope) ??
+    refuseBySecrets(state, ended.spec, command) ??
     refuseTakenKey(state, command.corrected ?? ended.spec) ??
     refuseOverCaps(state, [command.corrected ?? ended.spec]);
   if (refused !== undefined) return refused;
@@ -98,6 +101,12 @@ function refuseByBundles(
     : refuseForeignBundles(state, corrected, envelope, spec);
 }
 
+/** The steps of an unchanged workflow are checked only at their assignment, because most of them may not run again. */
+function refuseBySecrets(state: JobsState, spec: JobSpec, { corrected }: RetryJob): StoredReply | undefined {
+  const refusal = corrected ? refusalOfSpec(state, corrected) : refusalOfTask(state, spec.task, spec.queue);
+  return refusal && { type: 'refused', refusal };
+}
+
 function reopen(state: JobsState, entry: EntryContext, job: JobEntry, command: RetryJob, principal: string): void {
   const { corrected, source } = command;
   if (corrected !== undefined && hasChildren(job)) correctWorkflow(state, job, corrected, { principal, source });
@@ -115,7 +124,7 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   const { terms: before } = job;
   const reply =
     refuseMoveToTakenKey(state, job, command) ??
-    refuseMoveOverCap(state, job, command) ??
+    refuseMove(state, job, command) ??
     changePriorityOrQueue(state, entry, job, command);
   if (reply.type === 'refused') return reply;
   if (delayMs !== undefined) changeDelay(state, entry, job, delayMs);
@@ -125,13 +134,14 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   return changed(job);
 }
 
-/** Refuses to move a job or a step into a queue that is at its cap. */
-function refuseMoveOverCap(state: JobsState, job: JobEntry, { queue, part }: ChangeJob): StoredReply | undefined {
+/** Refuses to move a job or a step into a queue that is not granted its named secrets, or that is at its cap. */
+function refuseMove(state: JobsState, job: JobEntry, { queue, part }: ChangeJob): StoredReply | undefined {
   // A job that can't move at all gets a refusal that says so, and no advice to try again.
   if (FINAL_JOB_STATES.has(job.state) || job.activeAttempt !== undefined) return undefined;
   const moved = part === undefined ? job.spec : job.parts?.steps[part]?.job;
   if (queue === undefined || moved === undefined || queue === moved.queue) return undefined;
-  return refuseOverCap(state, queue, 1);
+  const refusal = refusalOfMove(state, moved, queue);
+  return refusal === undefined ? refuseOverCap(state, queue, 1) : { type: 'refused', refusal };
 }
 
 function refuseMoveToTakenKey(

@@ -2,6 +2,7 @@ import type { CommandEnvelope, StageJobs } from '../../model/commands/commands.j
 import { specsCharge } from '../../model/storage/charges.js';
 import { refuseOverMemory } from '../backlog/memory-limits.js';
 import { refuseSubmittedBundles } from '../bundles/check-bundles.js';
+import { refuseUngrantedSecrets } from '../secrets/grants.js';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { StoredReply } from '../../model/commands/replies.js';
@@ -25,7 +26,10 @@ export function stageJobs(
   if (specs.some(hasUniqueKey)) return { type: 'refused', refusal: { code: 'stagedJobsLost' } };
   const { maxStagedJobs: limit } = state.options;
   if (state.staged.jobCount + specs.length > limit) return { type: 'refused', refusal: { code: 'tooManyJobs', limit } };
-  const refused = refuseSubmittedBundles(state, { specs }, envelope) ?? refuseOverMemory(state, specsCharge(specs));
+  const refused =
+    refuseSubmittedBundles(state, { specs }, envelope) ??
+    refuseUngrantedSecrets(state, specs) ??
+    refuseOverMemory(state, specsCharge(specs));
   if (refused !== undefined) return refused;
   state.staged.set({ order: state.nextOrder(), stagingId, specs, atMs: entry.timeMs });
   return { type: 'jobsStaged' };

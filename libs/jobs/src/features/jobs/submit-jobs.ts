@@ -16,6 +16,7 @@ import type { StagedSlice } from '../../model/tables/jobs/staged-jobs.js';
 import type { DuplicateJobs } from '../../model/records/unique-job.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import { createRunCopy, firingOfCopy } from '../schedules/copy-run.js';
+import { refuseUngrantedSecrets } from '../secrets/grants.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
 import { noteProposedWorker } from './assign-on-submission.js';
@@ -44,6 +45,7 @@ export function submitJobs(
   const answer =
     answerOfKey(state, entry, idempotencyKey, hashes, count) ??
     refuseSubmittedBundles(state, command, { caller }) ??
+    refuseUngrantedSecrets(state, command.specs) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
     refusalByBudget(state, command.specs, slices) ??
     refusalByCaps(state, newSpecs, slices);

@@ -11,6 +11,7 @@ import { scheduleGrowth } from '../backlog/limits.js';
 import { scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
 import { refuseDefinition } from '../backlog/memory-limits.js';
 import { refuseForeignBundles } from '../bundles/check-bundles.js';
+import { refuseUngrantedSecrets } from '../secrets/grants.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
 import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
@@ -41,7 +42,10 @@ export function setSchedule(
     return { type: 'refused', refusal: workdaysUnknown(spec.workdays, state.workdays.all()) };
   }
   const growth = scheduleGrowth(state, command);
-  const refused = refuseForeignBundles(state, spec.job, { caller }, known?.job) ?? refuseDefinition(state, growth);
+  const refused =
+    refuseForeignBundles(state, spec.job, { caller }, known?.job) ??
+    refuseUngrantedSecrets(state, [spec.job]) ??
+    refuseDefinition(state, growth);
   if (refused !== undefined) return refused;
   const { spec: job } = specs.share(spec.job);
   const rules = rulesOf(spec);

@@ -3,6 +3,7 @@ import { commitBundleCommand, stageBundleCommand } from '../records/bundle.js';
 import { confirmPurgeCommand, deleteJobCommand, forgetDeletionsCommand } from '../records/deletion.js';
 import { applyTerms } from '../records/definition.js';
 import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec, retryAdvice } from '../records/job.js';
+import { deleteSecretCommand, rekeySecretCommand, setSecretCommand } from '../records/named-secret.js';
 import { NOTIFICATION_COMMANDS } from './notification-commands.js';
 import { workerChoice } from '../records/placement.js';
 import { queueSettings } from '../records/queue.js';
@@ -526,6 +527,9 @@ export const COMMANDS = {
   confirmPurge: since(13, confirmPurgeCommand),
   forgetDeletions: since(13, forgetDeletionsCommand),
   recordRefusedDeliveries: since(13, recordRefusedDeliveriesCommand),
+  setSecret: since(13, setSecretCommand),
+  deleteSecret: since(13, deleteSecretCommand),
+  rekeySecret: since(13, rekeySecretCommand),
 };
 
 export const command = choice('type', COMMANDS);

@@ -141,6 +141,13 @@ const commandRefusal = choice('code', {
   /** A set of working days can't be deleted, because `count` schedules use it. `scheduleIds` names the first few. */
   workdaysInUse: record({ code: only('workdaysInUse'), name: text, scheduleIds: texts, count }),
   tooManyWorkdays: record({ code: only('tooManyWorkdays'), limit: count }),
+  secretUnknown: record({ code: only('secretUnknown'), name: text }),
+  /** The secret doesn't exist yet, and the command lacks something that a new secret needs. */
+  secretIncomplete: record({ code: only('secretIncomplete'), name: text, missing: word('value', 'queues') }),
+  /** A job in `queue` refers to a secret that doesn't exist, or that is not granted to that queue. */
+  secretUnavailable: record({ code: only('secretUnavailable'), name: text, queue: text, exists: flag }),
+  tooManySecrets: record({ code: only('tooManySecrets'), limit: count }),
+  secretsFull: record({ code: only('secretsFull'), limitBytes: count }),
   /** The caller has not uploaded this bundle, or not recently. `paths` are the first paths that the job shows for it. */
   bundleNotUploaded: record({ code: only('bundleNotUploaded'), sha256: text, paths: texts }),
   /** A finished job can't run again, because this bundle is no longer stored. */
@@ -253,6 +260,7 @@ export const storedReply = choice('type', {
   notificationRedriven: record({ type: only('notificationRedriven'), redriven: count }),
   backlogBudgetSet: record({ type: only('backlogBudgetSet') }),
   workdaysChanged: record({ type: only('workdaysChanged'), change: scheduleChange }),
+  secretChanged: record({ type: only('secretChanged'), change: word('created', 'updated', 'deleted') }),
   /** The reply to a chunk of a bundle's archive. The upload continues at the offset `receivedBytes`. */
   bundleStaged: record({ type: only('bundleStaged'), receivedBytes: count }),
   bundleCommitted: record({ type: only('bundleCommitted'), keptUntilMs: count }),

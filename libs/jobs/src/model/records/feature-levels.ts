@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, retries that a handler asks for or rules out, assigning a job in the entry that submits it, joined commands in the log, and recovery before a slot',
+      'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, turns among the runs of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, named secrets, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, retries that a handler asks for or rules out, assigning a job in the entry that submits it, joined commands in the log, and recovery before a slot',
   },
 ];
 
@@ -130,6 +130,9 @@ export const KEY_POOLS_LEVEL = 13;
 
 /** The feature level from which a retry inherits nothing from an earlier stop, and can start at several steps. */
 export const CLEAN_RETRIES_LEVEL = 13;
+
+/** The feature level from which the cluster keeps named secrets. */
+export const NAMED_SECRETS_LEVEL = 13;
 
 /** The feature level from which a degraded component of a coordinator raises an alert. */
 export const COMPONENT_ALERTS_LEVEL = 13;

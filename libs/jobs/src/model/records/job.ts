@@ -21,6 +21,7 @@ import { choice, encodedOnce, hashedOnce, list, record } from '../../record-decl
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since, sinceIf } from '../../record-declarations/since.js';
 import { isSimpleCondition } from './conditions.js';
+import { secretNamesIn } from './secret-references.js';
 import { duplicatePolicy } from './unique-job.js';
 import { waitReason } from './wait-reasons.js';
 
@@ -113,6 +114,8 @@ const mount = record({
 /** A file or directory of the worker's host that a container sees. */
 export type Mount = ValueOf<typeof mount>;
 
+const secretReferences = sinceIf(13, (references) => secretNamesIn(references).length > 0, labels);
+
 const execTask = record({
   kind: only('exec'),
   command: text,
@@ -127,11 +130,8 @@ const execTask = record({
   user: text,
   /** Resource limits for the process. If absent, the process inherits the agent's limits. */
   limits: optional(execLimits),
-  /**
-   * Maps the name of an environment variable to the name of a secret file on the worker. The worker reads the
-   * variable's value from that file.
-   */
-  secrets: added(since(7, labels)),
+  /** Maps the name of an environment variable to its secret: a file on the worker, or `cluster:NAME`. */
+  secrets: added(since(7, secretReferences)),
   /**
    * The variables in `env` whose values are secret, so API responses hide them. If present, the list is sorted and not
    * empty.
@@ -176,11 +176,8 @@ const httpTask = record({
   requestTimeoutMs: count,
   /** The most redirects to follow. With 0, a redirect is treated like any other response. */
   maxRedirects: count,
-  /**
-   * Maps the name of an HTTP header to the name of a secret file on the worker. The worker reads the header's value
-   * from that file.
-   */
-  secrets: added(since(7, labels)),
+  /** Maps the name of an HTTP header to its secret: a file on the worker, or `cluster:NAME`. */
+  secrets: added(since(7, secretReferences)),
   /** The headers whose values are secret, so API responses hide them. If present, the list is sorted and not empty. */
   secretHeaders: added(since(7, secretMark(texts))),
   secretBody: added(since(7, secretMark(only(true)))),

@@ -1,4 +1,6 @@
 import type { Base64, JobRecord, JobSpec, Task } from './job.js';
+import { secretNameOf, secretNamesIn } from './secret-references.js';
+import { CHILD_JOBS_LABEL } from './workflow.js';
 
 /** The text that replaces a secret value when a job is shown to users. */
 export const SECRET_MASK = '[synod:secret]';
@@ -29,11 +31,11 @@ export function jobWithoutSecrets(job: JobRecord): JobRecord {
 }
 
 /**
- * Returns true if the job uses secrets: either values in the spec that are marked as secret, or secret files on the
- * agent.
+ * Returns true if the job uses secrets: values in the spec that are marked as secret, named secrets, or secret files
+ * on the agent.
  */
 export function usesSecrets(spec: JobSpec): boolean {
-  return someTask(spec, hasMarks) || someTask(spec, namesSecrets);
+  return someTask(spec, hasMarks) || someTask(spec, (task) => referencesOf(task) !== undefined);
 }
 
 /**
@@ -48,8 +50,33 @@ export function lacksSecrets(spec: JobSpec): boolean {
 }
 
 /** Whether the task needs secret files from its agent. */
-export function namesSecrets(task: Task): boolean {
-  return (task.kind === 'exec' || task.kind === 'http') && task.secrets !== undefined;
+export function namesSecretFiles(task: Task): boolean {
+  const references = referencesOf(task);
+  return references !== undefined && Object.values(references).some((it) => secretNameOf(it) === undefined);
+}
+
+const NO_NAMES: readonly string[] = [];
+
+/** Returns the names of the named secrets that the task refers to. Those of a workflow's steps are not included. */
+export function namedSecretsOf(task: Task): readonly string[] {
+  const references = referencesOf(task);
+  return references === undefined ? NO_NAMES : secretNamesIn(references);
+}
+
+/**
+ * Returns the labels that a worker needs for the task's `secrets`, or undefined if the task has none. Agents of version
+ * 0.1 would not mask a named secret, and only the label for child jobs tells the later released agents from them.
+ */
+export function labelsForSecrets(task: Task): Texts | undefined {
+  if (referencesOf(task) === undefined) return undefined;
+  return {
+    ...(namesSecretFiles(task) && SECRETS_LABELS),
+    ...(namedSecretsOf(task).length > 0 && { [CHILD_JOBS_LABEL]: '' }),
+  };
+}
+
+function referencesOf(task: Task): Texts | undefined {
+  return task.kind === 'exec' || task.kind === 'http' ? task.secrets : undefined;
 }
 
 /**

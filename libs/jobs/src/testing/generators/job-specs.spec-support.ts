@@ -1,10 +1,11 @@
 import type { ExecTask, InnerSpec, JobSpec, RetryPolicy, Step } from '../../model/records/job.js';
-import { namesSecrets, SECRETS_LABELS } from '../../model/records/secrets.js';
+import { labelsForSecrets } from '../../model/records/secrets.js';
 import type { Parameter, RunInputs } from '../../model/records/parameter.js';
 import { resolveParameters, withInputs } from '../../features/parameters/run-inputs.js';
 import type { PlacementRequest } from '../../model/records/placement.js';
 import { featureLabels, neededFeatures } from '../../features/placement/worker-features.js';
 import { anHttpTask, aSpec, someLimits } from '../machine.spec-support.js';
+import { someNamedSecret } from './secrets.spec-support.js';
 import { BUNDLES, QUEUES, someLabels, uses } from './situation.spec-support.js';
 import type { Situation } from './situation.spec-support.js';
 
@@ -98,7 +99,7 @@ function someJob(situation: Situation): InnerSpec {
     labels: someLabels(situation),
     workerLabels: {
       ...(dice.chance(0.1) && { zone: 'a' }),
-      ...(namesSecrets(task) && SECRETS_LABELS),
+      ...labelsForSecrets(task),
       ...featureLabels(neededFeatures(task)),
     },
     placementKey: dice.pick(['k', 'l']),
@@ -147,6 +148,7 @@ function someExecTask(situation: Situation): ExecTask {
     user: 'root',
     ...(dice.chance(0.3) && { limits: someLimits({ umask: dice.integer(0, 1), pidsMax: dice.integer(0, 4) }) }),
     ...(uses(situation, 7, 0.15) && { secrets: { TOKEN: 'api-key' }, secretEnv: ['KEY'] }),
+    ...someNamedSecret(situation),
     ...(uses(situation, 10, 0.15) && { command: '', script: `echo ${nowMs}` }),
     ...(uses(situation, 10, view.bundles.has(sha256) ? 0.2 : 0.01) && { files: [{ sha256, paths: ['src'] }] }),
     ...(uses(situation, 10, 0.05) && { fetch: [{ url: 'https://example.org/tool', sha256, to: 'tool' }] }),

@@ -461,6 +461,10 @@ FIELDS: dict[str, dict[str, Field]] = {
         "labels": Field("labels", "string", is_map=True),
         "signing_key": Field("signingKey", "string"),
     },
+    "SecretUpdate": {
+        "value": Field("value", "string", has_presence=True),
+        "queues": Field("queues", "string", is_list=True),
+    },
     "Job": {
         "job_id": Field("jobId", "string"),
         "spec": Field("spec", "JobSpec", has_presence=True),
@@ -820,6 +824,20 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "SchedulePreview": {
         "nominal": Field("nominalMs", "time", is_list=True),
+    },
+    "Secret": {
+        "name": Field("name", "string"),
+        "queues": Field("queues", "string", is_list=True),
+        "updated_at": Field("updatedAtMs", "time"),
+        "updated_by": Field("updatedBy", "string"),
+        "key_fingerprint": Field("keyFingerprint", "string"),
+    },
+    "SecretChange": {
+        "change": Field("change", "string"),
+        "warnings": Field("warnings", "string", is_list=True),
+    },
+    "SecretDeletion": {
+        "warnings": Field("warnings", "string", is_list=True),
     },
     "Worker": {
         "worker_id": Field("workerId", "string"),

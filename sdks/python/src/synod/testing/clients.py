@@ -16,12 +16,14 @@ from synod.client import AsyncClient, Client, JobId, Progress, Workflow
 from synod.client._async.calls import AsyncCalls
 from synod.client._async.definitions import AsyncDefinitions
 from synod.client._async.queues import AsyncQueues
+from synod.client._async.secrets import AsyncSecrets
 from synod.client._job_id import TypedJob
 from synod.client._request import Request, id_list
 from synod.client._settings import Settings
 from synod.client._sync.calls import Calls
 from synod.client._sync.definitions import Definitions
 from synod.client._sync.queues import Queues
+from synod.client._sync.secrets import Secrets
 from synod.handlers import Handler, find_handlers
 from synod.hooks.submissions import with_submit_middleware
 from synod.testing.jobs import RunningAttempt, needs_cluster
@@ -52,6 +54,7 @@ class TestClient(Client):
         self._submitter = ""
         self.schedules = RecordedSchedules(self._calls, self._jobs)
         self.queues = Queues(self._calls)
+        self.secrets = Secrets(self._calls)
         self.definitions = Definitions(self._calls, self._submitter)
 
     @with_submit_middleware
@@ -146,6 +149,7 @@ class AsyncTestClient(AsyncClient):
         self._submitter = ""
         self.schedules = AsyncRecordedSchedules(self._calls, self._jobs)
         self.queues = AsyncQueues(self._calls)
+        self.secrets = AsyncSecrets(self._calls)
         self.definitions = AsyncDefinitions(self._calls, self._submitter)
 
     @with_submit_middleware

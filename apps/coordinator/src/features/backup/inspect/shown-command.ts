@@ -23,6 +23,9 @@ export function commandWithoutSecrets(command: Command): Command {
       const masked = { to: to.map(shownReceiver), ...(signingKey !== undefined && { signingKey: SECRET_MASK }) };
       return { ...command, notification: { ...command.notification, ...masked } };
     }
+    case 'setSecret':
+    case 'rekeySecret':
+      return command.encrypted ? { ...command, encrypted: { ...command.encrypted, ciphertext: SECRET_MASK } } : command;
     case 'createToken':
       return { ...command, token: { ...command.token, hash: SECRET_MASK } };
     case 'stageBundle':

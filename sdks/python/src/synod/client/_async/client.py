@@ -14,6 +14,7 @@ from synod.client._async.calls import AsyncCalls
 from synod.client._async.definitions import AsyncDefinitions
 from synod.client._async.queues import AsyncQueues
 from synod.client._async.schedules import AsyncSchedules
+from synod.client._async.secrets import AsyncSecrets
 from synod.client._async.stream import AsyncStream
 from synod.client._async.waits import result_of, timeout_seconds_of, wait_for_job
 from synod.client._async_io import run_blocking
@@ -64,6 +65,7 @@ class AsyncClient:
     Attributes:
         schedules: The methods for schedules.
         queues: The methods for queues.
+        secrets: The methods for named secrets.
         definitions: The methods that apply schedules, queues, working days and notifications.
     """
 
@@ -89,6 +91,7 @@ class AsyncClient:
         self._submitter = header_value(submitter, "submitter")
         self.schedules = AsyncSchedules(self._calls, submitter)
         self.queues = AsyncQueues(self._calls)
+        self.secrets = AsyncSecrets(self._calls)
         self.definitions = AsyncDefinitions(self._calls, submitter)
 
     async def __aenter__(self) -> Self:

@@ -17,6 +17,7 @@ from synod.client._sync.calls import Calls
 from synod.client._sync.definitions import Definitions
 from synod.client._sync.queues import Queues
 from synod.client._sync.schedules import Schedules
+from synod.client._sync.secrets import Secrets
 from synod.client._sync.stream import Stream
 from synod.client._sync.waits import result_of, timeout_seconds_of, wait_for_job
 from synod.client._sync_io import run_blocking
@@ -67,6 +68,7 @@ class Client:
     Attributes:
         schedules: The methods for schedules.
         queues: The methods for queues.
+        secrets: The methods for named secrets.
         definitions: The methods that apply schedules, queues, working days and notifications.
     """
 
@@ -92,6 +94,7 @@ class Client:
         self._submitter = header_value(submitter, "submitter")
         self.schedules = Schedules(self._calls, submitter)
         self.queues = Queues(self._calls)
+        self.secrets = Secrets(self._calls)
         self.definitions = Definitions(self._calls, submitter)
 
     def __enter__(self) -> Self:

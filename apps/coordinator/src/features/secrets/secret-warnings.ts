@@ -1,0 +1,29 @@
+import type { JobsView } from '@synod/jobs';
+import type { CallContext } from '@synod/rpc';
+import { MASKED_VALUE_MIN_BYTES } from '@synod/wire';
+import { maySeeSpec } from '../../api/access/caller.js';
+
+const MAX_NAMED_SCHEDULES = 10;
+
+export function valueWarnings(value: string): string[] {
+  if (Buffer.byteLength(value.trim()) >= MASKED_VALUE_MIN_BYTES) return [];
+  return [`the value is shorter than ${MASKED_VALUE_MIN_BYTES} bytes, so it is not masked in the output of jobs`];
+}
+
+/** A new list of queues replaces the old one, which may surprise a user who only meant to add a queue. */
+export function withdrawalWarnings(before: readonly string[], after: readonly string[]): string[] {
+  const withdrawn = before.filter((queue) => !after.includes(queue));
+  return withdrawn.length === 0 ? [] : [`it is no longer granted to ${withdrawn.join(', ')}`];
+}
+
+/** Names the schedules that refer to a secret, and can no longer have it. */
+export function scheduleWarnings(view: JobsView, name: string, call: CallContext): string[] {
+  const scheduleIds = [...view.scheduleIds()].sort().filter((scheduleId) => {
+    const job = view.schedule(scheduleId)?.spec.job;
+    return job !== undefined && view.secrets.refusalOf(job)?.name === name && maySeeSpec(call, job);
+  });
+  if (scheduleIds.length === 0) return [];
+  const listed = scheduleIds.slice(0, MAX_NAMED_SCHEDULES).join(', ');
+  const more = scheduleIds.length > MAX_NAMED_SCHEDULES ? ` and ${scheduleIds.length - MAX_NAMED_SCHEDULES} more` : '';
+  return [`the jobs that need it will fail in these schedules: ${listed}${more}`];
+}

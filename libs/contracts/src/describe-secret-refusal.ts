@@ -1,0 +1,62 @@
+import { unreachable } from '@synod/base';
+import type { CommandRefusal } from '@synod/jobs';
+import type { StatusDescription, StatusName } from '@synod/wire';
+
+type SecretRefusal = Extract<CommandRefusal, { readonly code: `secret${string}` | 'tooManySecrets' }>;
+
+/** Maps a refusal that concerns a named secret to the status that the caller receives. */
+export function describeSecretRefusal(refusal: SecretRefusal): StatusDescription {
+  switch (refusal.code) {
+    case 'secretUnknown':
+      return described(
+        'NOT_FOUND',
+        'SECRET_UNKNOWN',
+        `There is no secret ${refusal.name}; \`synod secret list\` shows them.`,
+        { name: refusal.name },
+      );
+    case 'secretIncomplete':
+      return described(
+        'FAILED_PRECONDITION',
+        'SECRET_INCOMPLETE',
+        refusal.missing === 'value'
+          ? `There is no secret ${refusal.name} yet: give it a value.`
+          : `There is no secret ${refusal.name} yet: name the queues whose jobs may use it (--queue).`,
+        { name: refusal.name },
+      );
+    case 'secretUnavailable':
+      return describeUnavailable(refusal);
+    case 'tooManySecrets':
+      return described(
+        'RESOURCE_EXHAUSTED',
+        'TOO_MANY_SECRETS',
+        `There are ${refusal.limit} secrets, the limit: delete some.`,
+        { limit: String(refusal.limit) },
+      );
+    case 'secretsFull':
+      return described(
+        'RESOURCE_EXHAUSTED',
+        'SECRETS_FULL',
+        `Encrypted, the secrets would take more than ${refusal.limitBytes / 2 ** 20} MiB together, the limit: delete some, or keep large ones in files on the agents.`,
+        { limitBytes: String(refusal.limitBytes) },
+      );
+    default:
+      return unreachable(refusal);
+  }
+}
+
+function describeUnavailable({
+  name,
+  queue,
+  exists,
+}: Extract<SecretRefusal, { readonly code: 'secretUnavailable' }>): StatusDescription {
+  if (exists) {
+    const message = `The secret ${name} is not granted to the queue ${queue}: use a queue that \`synod secret list\` shows for it, or ask an operator to grant it.`;
+    return described('FAILED_PRECONDITION', 'SECRET_NOT_GRANTED', message, { name, queue });
+  }
+  const message = `There is no secret ${name}. Check its name with \`synod secret list\`, or create it: synod secret set ${name} --queue ${queue}`;
+  return described('FAILED_PRECONDITION', 'SECRET_UNKNOWN', message, { name, queue });
+}
+
+function described(status: StatusName, reason: string, message: string, metadata = {}): StatusDescription {
+  return { status, reason, message, metadata, violations: [], retryAfterMs: undefined };
+}
