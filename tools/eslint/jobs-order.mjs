@@ -30,6 +30,7 @@ const ORDER = [
   'features/notifications',
   'features/secrets',
   'features/sweeps',
+  'features/run-days',
 
   'life-cycle',
 
@@ -40,6 +41,7 @@ const ORDER = [
   'features/unique-jobs',
   'features/queues',
   'features/signals',
+  'features/run-waits',
   'features/workflows',
   'features/workers',
   'features/worker-holds',

@@ -52,6 +52,7 @@ const ALWAYS_PRESENT = {
  * enum field that has the value listed here is left out of the decoded object.
  */
 const UNSET = {
+  'AwaitedRun.jobState': undefined,
   'Event.jobState': undefined,
   'Event.attemptState': undefined,
   'ExecLimits.policy': 'require',

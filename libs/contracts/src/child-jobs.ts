@@ -2,6 +2,7 @@ import { conditionWarnings, graphOf, ChildStates, resultWarning, stagesOf } from
 import type { ChildrenRecord, RunInputs, Step } from '@synod/jobs';
 import { ENUM_NAMES, writeWaitTask } from '@synod/wire';
 import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
+import { awaitedRunToWire } from './awaited-runs.js';
 
 const MAX_RANGES = 100;
 
@@ -13,11 +14,12 @@ export function childrenToWire(
 ): WirePartsInput {
   const { size, failure } = parts;
   const states = new ChildStates(size, parts.states);
+  const turn = parts.turn === 'givenUp' || parts.turn === 'wanted' ? { turn: parts.turn } : {};
   const details =
     steps === undefined
       ? { failedIndexes: failedIndexes(states) }
       : { steps: stepsToWire(parts, states, steps, inputs) };
-  return { size, ...states.counts, failure, ...details };
+  return { size, ...states.counts, failure, ...turn, ...details };
 }
 
 function stepsToWire(
@@ -31,10 +33,10 @@ function stepsToWire(
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map((step, index) => {
     const { name, needs, always } = step;
-    const { jobId, reason, result = '', signal } = notes.get(index) ?? {};
+    const { jobId, reason, result = '', signal, awaited } = notes.get(index) ?? {};
     const state = ENUM_NAMES.PartState[states.get(index)];
     const { task } = step.job;
-    const isAwaiting = task.kind === 'wait' && states.get(index) === 'ready';
+    const isAwaiting = task.kind === 'wait' && task.schedule === undefined && states.get(index) === 'ready';
     const warnings = [ofConditions.get(index), resultWarning(step, result)].filter((text) => text !== undefined);
     return {
       name,
@@ -47,6 +49,7 @@ function stepsToWire(
       warning: warnings.join('; ') || undefined,
       awaitedSignal: isAwaiting ? writeWaitTask(task) : undefined,
       signal: signal && { ...signal, data: '' },
+      ...(awaited && { awaitedRun: awaitedRunToWire(awaited, states.get(index) !== 'ready') }),
     };
   });
 }

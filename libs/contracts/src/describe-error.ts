@@ -10,6 +10,7 @@ import { describeSecretRefusal } from './describe-secret-refusal.js';
 import { conflictText } from './definition-conflicts.js';
 import { CommandRefusedError, ContractError, RequestRefusedError } from './errors.js';
 import type { ContractFacts, RequestRefusal } from './errors.js';
+import { describeUpstreamRefusal } from './describe-upstream-refusal.js';
 
 /** How long a client should wait when the number of active jobs is at its limit, in milliseconds. */
 const TOO_MANY_JOBS_RETRY_MS = 1_000;
@@ -92,6 +93,10 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'workdaysInUse':
     case 'tooManyWorkdays':
       return describeWorkdays(refusal);
+    case 'upstreamUnknown':
+    case 'upstreamCycle':
+    case 'upstreamInUse':
+      return describeUpstreamRefusal(refusal);
     case 'bundleNotUploaded':
     case 'bundleExpired':
     case 'bundleUploadLost':
@@ -156,7 +161,7 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       return status(
         'FAILED_PRECONDITION',
         'JOB_STATE_UNFIT',
-        `Job ${refusal.jobId} waits for a signal, so it can't be retried or delayed. To end its wait, run: synod job signal ${refusal.jobId}`,
+        `Job ${refusal.jobId} waits for ${refusal.scheduleId === undefined ? 'a signal' : `a run of ${refusal.scheduleId}`}, so it can't be retried or delayed. To end its wait, run: synod job signal ${refusal.jobId}`,
         { metadata: { jobId: refusal.jobId, state: 'waiting' } },
       );
     case 'uniqueKeyTaken':

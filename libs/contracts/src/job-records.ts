@@ -8,6 +8,7 @@ import { jobStates, waitReasons } from './enums.js';
 import { jobSpecToWire } from './job-spec.js';
 import { childrenToWire } from './child-jobs.js';
 import { fitsReply, withoutSteps } from './reply-sizes.js';
+import { awaitedRunToWire } from './awaited-runs.js';
 
 /** A job's record, or what stands for a child job that has none. */
 export type ShownJob = JobRecord & { readonly skipped?: true; readonly attemptsNotKept?: true };
@@ -37,6 +38,7 @@ function withShortTexts(step: WireStepStatusInput): WireStepStatusInput {
   return {
     ...step,
     reason: short(reason),
+    awaitedRun: step.awaitedRun && { ...step.awaitedRun, result: undefined },
     awaitedSignal: awaitedSignal && { ...awaitedSignal, prompt: short(awaitedSignal.prompt) },
     signal: signal && { ...signal, reason: short(signal.reason), sender: short(signal.sender) },
   };
@@ -77,6 +79,8 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   const { part, parts, skipped } = record;
   const { task } = record.spec;
   if (part !== undefined) Object.assign(wire, { parent: part.parent, part: childName(part), skipped });
+  if (part?.awaited !== undefined)
+    wire.awaitedRun = awaitedRunToWire(part.awaited, record.state !== 'waiting', record.signal?.data);
   if (parts !== undefined)
     wire.parts = childrenToWire(parts, task.kind === 'workflow' ? task.steps : undefined, record.spec.inputs);
   return Object.assign(wire, originToWire(record));

@@ -1,5 +1,5 @@
 import { parseJobId } from '@synod/jobs';
-import type { CancelJob, ChangeJob, JobFilter, JobSpec, RetryJob, SubmitJobs } from '@synod/jobs';
+import type { CancelJob, ChangeJob, JobFilter, JobRecord, JobSpec, RetryJob, SubmitJobs } from '@synod/jobs';
 import type {
   WireCancelJobRequest,
   WireChangeJobRequest,
@@ -37,6 +37,7 @@ import { SUBMIT_MAX_BYTES } from './limits.js';
 import { specBytes, specBytesBound } from './spec-bytes.js';
 import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, OUTPUT_CURSOR_RULE, QUEUE_RULE, REASON_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
+import { refuseRunWaits } from './awaited-runs.js';
 
 // The functions in this file validate JobService requests and convert them to commands and queries. For an invalid
 // request, each throws one `invalidRequest` error that lists all invalid fields.
@@ -50,6 +51,7 @@ export function submitJobFromWire(
     request.spec === null || request.spec === undefined
       ? []
       : [readJobSpec(request.spec, 'spec', violations, defaults)];
+  for (const spec of specs) refuseRunWaits(spec, 'spec', violations);
   if (specs.length === 0) violations.add('', 'spec', 'is missing: say what to run');
   const key = readKey(request, violations);
   const source = readSource(request, violations);
@@ -119,7 +121,10 @@ export class SubmissionReader {
     for (const wire of specs) {
       this.count += 1;
       if (this.count > SUBMIT_MAX_JOBS) continue;
-      this.take(readJobSpec(wire, `specs[${this.count - 1}]`, this.violations, this.defaults));
+      const prefix = `specs[${this.count - 1}]`;
+      const spec = readJobSpec(wire, prefix, this.violations, this.defaults);
+      refuseRunWaits(spec, prefix, this.violations);
+      this.take(spec);
     }
   }
 
@@ -235,15 +240,17 @@ export function deleteJobFromWire(request: WireDeleteJobRequest): {
   return { jobId, ifRevision };
 }
 
-/** Reads the corrected spec of a RetryJob request, and where that spec comes from. */
+/** Reads the corrected spec of a RetryJob request for `job`, and where that spec comes from. */
 export function correctedSpecFromWire(
   wire: WireJobSpec,
   request: GivenSource,
   defaults: SpecDefaults,
+  job?: Pick<JobRecord, 'firing'>,
 ): Pick<RetryJob, 'source'> & { readonly spec: JobSpec } {
   const violations = new Violations();
   const spec = readJobSpec(wire, 'spec', violations, defaults);
   if (!wire.workflow) violations.add('', 'spec', 'must be a workflow: give all of its steps');
+  if (job !== undefined && job.firing?.date === undefined) refuseRunWaits(spec, 'spec', violations);
   const source = readSource(request, violations);
   violations.throwIfAny();
   return { spec, ...source };

@@ -370,7 +370,7 @@ export function scheduleToWire(
     previousWebhookKeyUntilMs: record.previousWebhookKey?.validUntilMs,
     nextNominalMs,
     ledger: jobs && record.ledger,
-    activeJobIds: jobs?.active,
+    activeJobIds: jobs && [...jobs.active, ...(jobs.withoutTurn ?? [])],
     waitingJobIds: jobs?.waiting,
   });
   wire.spec = scheduleSpecToWire(spec, timing);

@@ -2,22 +2,27 @@ import { isJson } from '@synod/jobs';
 import type { JobSpec, SignalJob, WaitTask } from '@synod/jobs';
 import { DELAY_MAX_MS, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireSignalJobRequest } from '@synod/wire';
-import { messageReader, span, text } from './reader.js';
-import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, SUBMITTER_RULE } from './rules.js';
+import { integer, messageReader, orNone, span, text } from './reader.js';
+import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, SCHEDULE_ID_RULE, SUBMITTER_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
 const PROMPT_RULE = { maxCharacters: 1_000 };
 /** A workflow stores the reasons of all of its signals, so they are kept short. */
 const SIGNAL_REASON_RULE = { maxCharacters: 500 };
 
+const MAX_DAYS_BEFORE = 366;
+
 export const readWaitTask = messageReader<WaitTask>('WaitTask', {
   kind: () => 'wait',
   prompt: text(PROMPT_RULE),
   timeoutMs: span(DELAY_MAX_MS),
+  schedule: orNone(text({ ...SCHEDULE_ID_RULE, required: false })),
+  daysBefore: orNone(integer({ min: 0, max: MAX_DAYS_BEFORE })),
 });
 
 /** Rejects the settings of a `wait` step that need a worker. `isLoop` is true for a `forEach` step. */
 export function checkWait(spec: JobSpec, isLoop: boolean, prefix: string, violations: Violations): void {
+  if (spec.task.kind === 'wait') checkAwaitedSchedule(spec.task, prefix, violations);
   if (isLoop) violations.add(prefix, 'wait', 'is given together with forEach: wait once, and loop in the next step');
   if (spec.startToCloseTimeoutMs > 0) {
     violations.add(prefix, 'start_to_close_timeout_ms', 'is not for a wait step: write wait: {timeout: 3d}');
@@ -37,6 +42,19 @@ export function checkWait(spec: JobSpec, isLoop: boolean, prefix: string, violat
   };
   for (const [field, value] of Object.entries(attemptSettings)) {
     if (value) violations.add(prefix, field, 'is not for a wait step, which runs on no worker: remove it');
+  }
+}
+
+function checkAwaitedSchedule(
+  { schedule, daysBefore, prompt }: WaitTask,
+  prefix: string,
+  violations: Violations,
+): void {
+  if (schedule === undefined && daysBefore !== undefined) {
+    violations.add(prefix, 'wait.days_before', 'is given without schedule: name the schedule to wait for');
+  }
+  if (schedule !== undefined && prompt !== '') {
+    violations.add(prefix, 'wait.prompt', 'is given together with schedule: ask for the approval in a step of its own');
   }
 }
 

@@ -1,5 +1,6 @@
 export { CronError, timingFieldOf } from './cron-error.js';
 export type { CronErrorFacts } from './cron-error.js';
+export { isMoreThanDaily } from './more-than-daily.js';
 export { dateAt, formatTiming, KeptTimes, nominalTimes, parseTiming, previewTimes } from './nominal-times.js';
 export { isDate, readPeriod, readTime, TimeError } from './time-text.js';
 export type { Period } from './time-text.js';

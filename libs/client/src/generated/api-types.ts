@@ -966,17 +966,27 @@ export interface WebhookSpec {
 }
 
 /**
- * A workflow step that runs nothing, and waits for a signal such as an approval. It holds no worker, and counts
- * against no limit of its queue. Needs feature level 10.
+ * A workflow step that runs nothing, and waits for a signal such as an approval, or for the run of a schedule.
+ * It holds no worker, and counts against no limit of its queue. Needs feature level 10.
  */
 export interface WaitTaskSpec {
   /** The question to show to the person who gives the signal. At most 1,000 characters. */
   readonly prompt?: string;
   /**
-   * The step fails if no signal comes within this many milliseconds of its turn. At most 366 days. By default
-   * (0), it waits indefinitely.
+   * The step fails if its wait doesn't end within this many milliseconds of its turn. At most 366 days. By
+   * default (0), it waits indefinitely.
    */
   readonly timeoutMs?: number;
+  /**
+   * If set, the step waits until this schedule's run for the same date has succeeded, and a signal overrides the
+   * wait. That schedule must run at most daily. Only for the workflow of a schedule. Needs feature level 13.
+   */
+  readonly schedule?: string;
+  /**
+   * With `schedule`, the step waits for the run of this many days earlier. At most 366. For the workflow's own
+   * schedule, it must be at least 1.
+   */
+  readonly daysBefore?: number;
 }
 
 /**
@@ -1545,7 +1555,7 @@ export interface Job {
    */
   readonly failedAttempts: number;
   /** Why the job is waiting. Unset if it is not waiting. */
-  readonly waitReason: 'delay' | 'backOff' | 'overlap' | 'signal' | 'snooze' | 'uniqueKey' | undefined;
+  readonly waitReason: 'delay' | 'backOff' | 'overlap' | 'signal' | 'snooze' | 'uniqueKey' | 'scheduleRun' | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule
    * (`waitReason` `overlap`), since that wait has no known end. For a `wait` step, it is when the step times out,
@@ -1607,6 +1617,31 @@ export interface Job {
    * attempts, result and output are missing.
    */
   readonly attemptsNotKept?: boolean | undefined;
+  /** Set for a step that waits for the run of a schedule, once the step's turn has come. */
+  readonly awaitedRun:
+    | {
+        readonly schedule: string;
+        /** The day that the run is for, such as 2026-12-20. */
+        readonly date: string;
+        /**
+         * While the step waits: `unfinished` or `unsuccessful` if the day has such a run, `missing` if no run with the
+         * default parameters is known, `unknown` if the cluster doesn't remember that day, or `ready` if the day has
+         * succeeded and the step's own run waits for its turn. Afterwards: `succeeded`, `first` if the step's own
+         * schedule had no run that early, `overridden` by a signal, or `unmet` if the step failed or was cancelled. New
+         * values may be added.
+         */
+        readonly status: string;
+        /** The day's unfinished or unsuccessful run. Unset if there is none, or if the caller may not read the schedule. */
+        readonly jobId: string | undefined;
+        /** The state of that run. */
+        readonly jobState: JobState | undefined;
+        /**
+         * The result of a step that has succeeded, as JSON text with `schedule`, `date` and `outcome`. In the step's
+         * own job, it also has the `data` of a signal.
+         */
+        readonly result: string | undefined;
+      }
+    | undefined;
 }
 
 /** The number of jobs that match a filter. */
@@ -1908,6 +1943,11 @@ export interface Parts {
    * all reasons.
    */
   readonly pendingReason?: string | undefined;
+  /**
+   * Set while a run of a schedule lets the schedule's other runs go ahead: `givenUp` while its steps only wait
+   * for runs, and `wanted` once it could go on and waits for its turn.
+   */
+  readonly turn: string | undefined;
 }
 
 /** The effects of a simulated placement change. */
@@ -2206,6 +2246,31 @@ export interface StepStatus {
   readonly awaitedSignal?: WaitTaskSpec | undefined;
   /** The signal that the step was given, without its data. */
   readonly signal?: Signal | undefined;
+  /** Set for a step that waits for the run of a schedule, once the step's turn has come. */
+  readonly awaitedRun:
+    | {
+        readonly schedule: string;
+        /** The day that the run is for, such as 2026-12-20. */
+        readonly date: string;
+        /**
+         * While the step waits: `unfinished` or `unsuccessful` if the day has such a run, `missing` if no run with the
+         * default parameters is known, `unknown` if the cluster doesn't remember that day, or `ready` if the day has
+         * succeeded and the step's own run waits for its turn. Afterwards: `succeeded`, `first` if the step's own
+         * schedule had no run that early, `overridden` by a signal, or `unmet` if the step failed or was cancelled. New
+         * values may be added.
+         */
+        readonly status: string;
+        /** The day's unfinished or unsuccessful run. Unset if there is none, or if the caller may not read the schedule. */
+        readonly jobId: string | undefined;
+        /** The state of that run. */
+        readonly jobState: JobState | undefined;
+        /**
+         * The result of a step that has succeeded, as JSON text with `schedule`, `date` and `outcome`. In the step's
+         * own job, it also has the `data` of a signal.
+         */
+        readonly result: string | undefined;
+      }
+    | undefined;
 }
 
 /**

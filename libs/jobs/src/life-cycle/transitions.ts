@@ -31,6 +31,16 @@ import type { JobsState } from '../model/jobs-state.js';
 import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 import { waitProperties } from '../model/records/wait-reasons.js';
+import type { AwaitedRun } from '../model/records/awaited-run.js';
+import { recordFinishedRun } from '../features/run-days/record-days.js';
+import {
+  extendsRunTimeout,
+  extendsStepTimeout,
+  isBackfilled,
+  timeoutReason,
+} from '../features/run-days/wait-timeouts.js';
+import type { WaitTask } from '../model/records/signal.js';
+import type { ChildPlace } from '../model/records/workflow.js';
 
 // This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
@@ -77,6 +87,8 @@ function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEn
   if (isDue && parts.stoppedAtMs > 0) {
     // This deadline belongs to a clean-up step. `runCleanUp` cancels that step, and sets the next deadline.
     parts.deadlineMs = 0;
+  } else if (isDue && extendsRunTimeout(state, parent)) {
+    parts.deadlineMs = entry.timeMs + spec.startToCloseTimeoutMs;
   } else if (isDue) {
     parts.failure = `it ran longer than ${spec.startToCloseTimeoutMs} ms`;
     parts.stop(entry.timeMs);
@@ -84,6 +96,14 @@ function fireParentTimer(state: JobsState, entry: EntryContext, parent: ParentEn
   parts.resumeAtMs = 0;
   state.jobs.touch(parent);
   state.parents.changed.add(parent);
+}
+
+function fireRunWaitTimer(state: JobsState, entry: EntryContext, step: JobEntry): void {
+  const part = step.part as ChildPlace;
+  const awaited = part.awaited as AwaitedRun;
+  const { timeoutMs } = step.spec.task as WaitTask;
+  if (extendsStepTimeout(state, state.parents.of(part), awaited)) state.jobs.waitForRun(step, entry.timeMs + timeoutMs);
+  else failJob(state, entry, step, timeoutReason(state, awaited, timeoutText(timeoutMs)));
 }
 
 /** Makes a job wait until `untilMs`, when its timer makes it ready. */
@@ -104,6 +124,7 @@ export function waitUntil(
  */
 export function fireJobTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.state === 'running' && hasChildren(job)) return fireParentTimer(state, entry, job);
+  if (job.waitReason === 'scheduleRun') return fireRunWaitTimer(state, entry, job);
   if (job.waitReason === 'signal') {
     const timeout = timeoutText(job.waitsUntilMs - job.submittedAtMs);
     return failJob(state, entry, job, `timed out: no signal came within ${timeout}`);
@@ -411,7 +432,18 @@ export function beginNextRuns(state: JobsState, entry: EntryContext, scheduleId:
   }
 }
 
+/** Gives its turn back to a run that had given it up. The timeout of a backfilled run counts from this turn. */
+export function resumeRun(state: JobsState, entry: EntryContext, run: ParentEntry): void {
+  const { parts, spec } = run;
+  parts.turn = 'regained';
+  const hasOwnDeadline = parts.deadlineMs > 0 && parts.stoppedAtMs === 0;
+  if (hasOwnDeadline && isBackfilled(run)) parts.deadlineMs = entry.timeMs + spec.startToCloseTimeoutMs;
+  state.jobs.touch(run);
+  state.parents.changed.add(run);
+}
+
 function beginTurn(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (job.state === 'running' && hasChildren(job)) return resumeRun(state, entry, job);
   const startMs = notBeforeMs(job.spec, job.submittedAtMs);
   if (startMs <= entry.timeMs) return endWait(state, entry, job);
   restartStartTimeout(job, entry.timeMs);
@@ -422,6 +454,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   assert(job.activeAttempt === undefined, 'J4 a finished job has no active attempt', () => job.jobId);
   if (hasChildren(job)) {
     job.parts.close();
+    job.parts.turn = undefined;
     state.parents.running.delete(job.jobId);
   }
   const final = job.part === undefined ? wanted : state.parents.childEnds(job, job.part, wanted);
@@ -437,6 +470,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
   // Notifications treat a workflow or an array as one job, so child jobs raise no alerts.
   if (job.part === undefined) noteJobEnd(state, job);
+  if (job.firing !== undefined) recordFinishedRun(state, job, job.firing);
   if (job.firing !== undefined) beginNextRuns(state, entry, job.firing.scheduleId);
   releaseUniqueKey(state, entry, job.terms);
   const { onFailure } = job.spec;

@@ -1,19 +1,21 @@
 // Decides whose turn it is among the runs of a schedule (ADR 0055). A regular run that waits goes next, and runs alone.
 // Otherwise the make-up runs go, oldest first, and as many at once as each of them allows. Below feature level 13, there
-// are no lanes, and the oldest waiting run goes next.
+// are no lanes, and the oldest waiting run goes next. A run that has given up its turn, and wants it again, stands in
+// line like a run that has not started (ADR 0075).
 import { isReplaced } from '../features/sweeps/replaced-jobs.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { RUN_TURNS_LEVEL } from '../model/records/feature-levels.js';
 import { laneOf, maxRunningOf } from '../model/records/run-lanes.js';
 import type { RunLane } from '../model/records/run-lanes.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
+import { isOlder } from '../model/storage/ordered-jobs.js';
 
 /** Whether a run that joins `lane` now may start at once. Pass no lane below feature level 13. */
 export function isTurnFree(state: JobsState, scheduleId: string, lane: RunLane | undefined, maxRunning = 1): boolean {
   const { schedules } = state;
-  if (schedules.waitingCount(scheduleId, lane) > 0) return false;
+  if (schedules.inLineCount(scheduleId, lane) > 0) return false;
   if (lane !== 'makeUp') return schedules.activeCount(scheduleId) === 0;
-  return schedules.waitingCount(scheduleId, 'regular') === 0 && hasRoomToMakeUp(state, scheduleId, maxRunning);
+  return schedules.inLineCount(scheduleId, 'regular') === 0 && hasRoomToMakeUp(state, scheduleId, maxRunning);
 }
 
 /** Whether a job that a user retries or has copied must wait for its turn. Ask before the job becomes active. */
@@ -30,20 +32,34 @@ export function isRetryAwaitingTurn({ waitReason, retriedAtMs }: JobEntry): bool
   return waitReason === 'overlap' && retriedAtMs > 0;
 }
 
+/** Whether a run that has given up its turn may go on beside the others. With `allowAll`, only a backfill takes turns. */
+export function mayResumeAtOnce(state: JobsState, { firing, retriedAtMs }: JobEntry): boolean {
+  if (firing === undefined) return true;
+  return allowsOverlap(state, firing.scheduleId) && (firing.origin !== 'backfill' || retriedAtMs > 0);
+}
+
 /** Returns the waiting run that may start now, if there is one. */
 export function nextInTurn(state: JobsState, scheduleId: string): JobEntry | undefined {
   const next = firstInLine(state, scheduleId);
-  return next === undefined || isReplaced(state, scheduleId, next) ? undefined : next;
+  // A run that has started may need its turn to clean up. It doesn't end with its sweep, so it isn't held back for it.
+  if (next?.waitReason !== 'overlap') return next;
+  return isReplaced(state, scheduleId, next) ? undefined : next;
 }
 
 function firstInLine(state: JobsState, scheduleId: string): JobEntry | undefined {
   const { schedules } = state;
   const lane = state.featureLevel < RUN_TURNS_LEVEL ? undefined : 'regular';
-  if (schedules.waitingCount(scheduleId, lane) > 0) {
-    return schedules.activeCount(scheduleId) > 0 ? undefined : schedules.firstWaiting(scheduleId, lane);
+  if (schedules.inLineCount(scheduleId, lane) > 0) {
+    return schedules.activeCount(scheduleId) > 0 ? undefined : oldestInLine(state, scheduleId, lane);
   }
-  const first = schedules.firstWaiting(scheduleId, 'makeUp');
+  const first = oldestInLine(state, scheduleId, 'makeUp');
   return first !== undefined && hasRoomToMakeUp(state, scheduleId, maxRunningOf(first)) ? first : undefined;
+}
+
+function oldestInLine({ schedules }: JobsState, scheduleId: string, lane: RunLane | undefined): JobEntry | undefined {
+  const waiting = schedules.firstWaiting(scheduleId, lane);
+  const returning = schedules.firstReturning(scheduleId, lane);
+  return returning === undefined || (waiting !== undefined && isOlder(waiting, returning)) ? waiting : returning;
 }
 
 function hasRoomToMakeUp(state: JobsState, scheduleId: string, maxRunning: number): boolean {

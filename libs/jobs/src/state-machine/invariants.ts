@@ -16,6 +16,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import { checkUniqueJobs } from '../features/unique-jobs/unique-invariants.js';
 import { checkBacklog } from '../features/backlog/backlog-invariants.js';
+import { checkRunWaits } from '../features/run-waits/run-wait-invariants.js';
 
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
 
@@ -53,6 +54,7 @@ export function checkInvariants(state: JobsState): void {
   checkTimers(state);
   checkQueues(state);
   checkWorkflows(state);
+  checkRunWaits(state);
   checkUniqueJobs(state);
   checkBundles(state);
   checkBacklog(state);

@@ -31,6 +31,7 @@ import type { ReadyClass, ReadyPlace } from '../model/tables/queues/ready-view.j
 import type { JobFilter } from '../model/records/job-filter.js';
 import type { FoundJobs } from '../model/tables/jobs/job-index.js';
 import type { ActiveAttempt } from '../model/storage/attempt-entry.js';
+import type { ScheduleDay } from '../features/run-days/schedule-day.js';
 
 /**
  * The result of applying one log entry. It has one reply for each of the entry's commands, and the events that the
@@ -184,6 +185,10 @@ export interface JobsView {
   listSchedules(afterScheduleId: string, limit: number): readonly ScheduleRecord[];
   /** Returns the unfinished jobs that a schedule created. Works even if the schedule has been deleted. */
   scheduleJobs(scheduleId: string): ScheduleJobs;
+  /** Says how a day of a schedule stands, as a step that waits for that day sees it. */
+  scheduleDay(scheduleId: string, date: string): ScheduleDay;
+  /** The sorted ids of the schedules whose steps wait for this schedule, which may be among them. */
+  dependentsOf(scheduleId: string): readonly string[];
   /** The nodes registered for service discovery, sorted by nodeId. */
   nodes(): readonly NodeRecord[];
 }

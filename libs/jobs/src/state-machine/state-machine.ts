@@ -54,6 +54,8 @@ import type { Hold } from '../model/tables/hold-row.js';
 import type { NodeRecord, WorkerRecord } from '../model/records/worker.js';
 import { submittedJobs } from '../features/jobs/submitted-jobs.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
+import { scheduleDay } from '../features/run-days/schedule-day.js';
+import type { ScheduleDay } from '../features/run-days/schedule-day.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {
@@ -426,6 +428,14 @@ class StateMachine implements CheckedJobsStateMachine {
 
   scheduleJobs(scheduleId: string): ScheduleJobs {
     return this.state.schedules.jobsOf(scheduleId);
+  }
+
+  scheduleDay(scheduleId: string, date: string): ScheduleDay {
+    return scheduleDay(this.state, scheduleId, date);
+  }
+
+  dependentsOf(scheduleId: string): readonly string[] {
+    return this.state.schedules.dependentsOf(scheduleId);
   }
 
   backlog(memoryLimits?: readonly MemoryLimit[]): BacklogUsage {

@@ -6,6 +6,7 @@ import type { AccessToken as _synod_v1_AccessToken, AccessToken__Output as _syno
 import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from './synod/v1/ArraySpec.js';
 import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt__Output } from './synod/v1/Attempt.js';
 import type { AuditRecord as _synod_v1_AuditRecord, AuditRecord__Output as _synod_v1_AuditRecord__Output } from './synod/v1/AuditRecord.js';
+import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v1_AwaitedRun__Output } from './synod/v1/AwaitedRun.js';
 import type { BackfillScheduleRequest as _synod_v1_BackfillScheduleRequest, BackfillScheduleRequest__Output as _synod_v1_BackfillScheduleRequest__Output } from './synod/v1/BackfillScheduleRequest.js';
 import type { BackfillScheduleResponse as _synod_v1_BackfillScheduleResponse, BackfillScheduleResponse__Output as _synod_v1_BackfillScheduleResponse__Output } from './synod/v1/BackfillScheduleResponse.js';
 import type { BootstrapTokenRequest as _synod_v1_BootstrapTokenRequest, BootstrapTokenRequest__Output as _synod_v1_BootstrapTokenRequest__Output } from './synod/v1/BootstrapTokenRequest.js';
@@ -134,6 +135,7 @@ export interface ProtoGrpcType {
       AttemptState: EnumTypeDefinition
       AuditRecord: MessageTypeDefinition<_synod_v1_AuditRecord, _synod_v1_AuditRecord__Output>
       AuditSubject: EnumTypeDefinition
+      AwaitedRun: MessageTypeDefinition<_synod_v1_AwaitedRun, _synod_v1_AwaitedRun__Output>
       BackfillScheduleRequest: MessageTypeDefinition<_synod_v1_BackfillScheduleRequest, _synod_v1_BackfillScheduleRequest__Output>
       BackfillScheduleResponse: MessageTypeDefinition<_synod_v1_BackfillScheduleResponse, _synod_v1_BackfillScheduleResponse__Output>
       Backoff: EnumTypeDefinition

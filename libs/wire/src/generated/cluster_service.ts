@@ -12,6 +12,7 @@ import type { AttemptEnd as _synod_v1_AttemptEnd, AttemptEnd__Output as _synod_v
 import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from './synod/v1/AttemptRef.js';
 import type { AttemptReport as _synod_v1_AttemptReport, AttemptReport__Output as _synod_v1_AttemptReport__Output } from './synod/v1/AttemptReport.js';
 import type { AttemptTimes as _synod_v1_AttemptTimes, AttemptTimes__Output as _synod_v1_AttemptTimes__Output } from './synod/v1/AttemptTimes.js';
+import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v1_AwaitedRun__Output } from './synod/v1/AwaitedRun.js';
 import type { Backlog as _synod_v1_Backlog, Backlog__Output as _synod_v1_Backlog__Output } from './synod/v1/Backlog.js';
 import type { BackupStatus as _synod_v1_BackupStatus, BackupStatus__Output as _synod_v1_BackupStatus__Output } from './synod/v1/BackupStatus.js';
 import type { Ballot as _synod_v1_Ballot, Ballot__Output as _synod_v1_Ballot__Output } from './synod/v1/Ballot.js';
@@ -198,6 +199,7 @@ export interface ProtoGrpcType {
       AttemptReport: MessageTypeDefinition<_synod_v1_AttemptReport, _synod_v1_AttemptReport__Output>
       AttemptState: EnumTypeDefinition
       AttemptTimes: MessageTypeDefinition<_synod_v1_AttemptTimes, _synod_v1_AttemptTimes__Output>
+      AwaitedRun: MessageTypeDefinition<_synod_v1_AwaitedRun, _synod_v1_AwaitedRun__Output>
       Backlog: MessageTypeDefinition<_synod_v1_Backlog, _synod_v1_Backlog__Output>
       Backoff: EnumTypeDefinition
       BackupStatus: MessageTypeDefinition<_synod_v1_BackupStatus, _synod_v1_BackupStatus__Output>

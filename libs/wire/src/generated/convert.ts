@@ -10,6 +10,8 @@ import type {
   WireAttemptInput,
   WireAttemptReportInput,
   WireAuditRecord,
+  WireAwaitedRun,
+  WireAwaitedRunInput,
   WireBackfillScheduleRequestInput,
   WireBacklog,
   WireBackupStatus,
@@ -663,6 +665,7 @@ export interface ReadJob {
   readonly signal: ReadSignal | undefined;
   readonly snoozedAttempts: number | undefined;
   readonly attemptsNotKept: boolean | undefined;
+  readonly awaitedRun: ReadAwaitedRun | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -697,6 +700,7 @@ export function readJob(wire: WireJob): ReadJob {
     signal: wire.signal ? readSignal(wire.signal) : undefined,
     snoozedAttempts: wire.snoozedAttempts,
     attemptsNotKept: wire.attemptsNotKept,
+    awaitedRun: wire.awaitedRun ? readAwaitedRun(wire.awaitedRun) : undefined,
   };
 }
 
@@ -989,12 +993,16 @@ export function readStep(wire: WireStep): ReadStep {
 export interface ReadWaitTask {
   readonly prompt?: string;
   readonly timeoutMs?: number;
+  readonly schedule?: string;
+  readonly daysBefore?: number;
 }
 
 export function readWaitTask(wire: WireWaitTask): ReadWaitTask {
   const read: Writable<ReadWaitTask> = {  };
   if (wire.prompt) read.prompt = wire.prompt;
   if (wire.timeoutMs !== '0') read.timeoutMs = Number(wire.timeoutMs);
+  if (wire.schedule) read.schedule = wire.schedule;
+  if (wire.daysBefore) read.daysBefore = wire.daysBefore;
   return read;
 }
 
@@ -1120,6 +1128,7 @@ export interface ReadParts {
   readonly failedIndexes: string;
   readonly steps: readonly (ReadStepStatus)[];
   readonly pendingReason: string | undefined;
+  readonly turn: string | undefined;
 }
 
 export function readParts(wire: WireParts): ReadParts {
@@ -1136,6 +1145,7 @@ export function readParts(wire: WireParts): ReadParts {
     failedIndexes: wire.failedIndexes,
     steps: wire.steps.map(readStepStatus),
     pendingReason: wire.pendingReason,
+    turn: wire.turn,
   };
 }
 
@@ -1150,6 +1160,7 @@ export interface ReadStepStatus {
   readonly always: boolean | undefined;
   readonly awaitedSignal: ReadWaitTask | undefined;
   readonly signal: ReadSignal | undefined;
+  readonly awaitedRun: ReadAwaitedRun | undefined;
 }
 
 export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
@@ -1164,6 +1175,7 @@ export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
     always: wire.always,
     awaitedSignal: wire.awaitedSignal ? readWaitTask(wire.awaitedSignal) : undefined,
     signal: wire.signal ? readSignal(wire.signal) : undefined,
+    awaitedRun: wire.awaitedRun ? readAwaitedRun(wire.awaitedRun) : undefined,
   };
 }
 
@@ -1184,6 +1196,26 @@ export function readSignal(wire: WireSignal): ReadSignal {
     principal: wire.principal,
     sender: wire.sender,
     atMs: Number(wire.atMs),
+  };
+}
+
+export interface ReadAwaitedRun {
+  readonly schedule: string;
+  readonly date: string;
+  readonly status: string;
+  readonly jobId: string | undefined;
+  readonly jobState: Word<'JobState'> | 'unknown' | undefined;
+  readonly result: string | undefined;
+}
+
+export function readAwaitedRun(wire: WireAwaitedRun): ReadAwaitedRun {
+  return {
+    schedule: wire.schedule,
+    date: wire.date,
+    status: wire.status,
+    jobId: wire.jobId,
+    jobState: wire.jobState === 'JOB_STATE_UNSPECIFIED' ? undefined : (JOB_STATE[wire.jobState] ?? 'unknown'),
+    result: wire.result,
   };
 }
 
@@ -2735,12 +2767,16 @@ export function writeStep(given: GivenStep): WireStepInput {
 export interface GivenWaitTask {
   readonly prompt?: string | undefined;
   readonly timeoutMs?: number | string | undefined;
+  readonly schedule?: string | undefined;
+  readonly daysBefore?: number | undefined;
 }
 
 export function writeWaitTask(given: GivenWaitTask): WireWaitTaskInput {
   return {
     prompt: given.prompt,
     timeoutMs: given.timeoutMs,
+    schedule: given.schedule,
+    daysBefore: given.daysBefore,
   };
 }
 
@@ -3222,6 +3258,7 @@ export interface GivenJob {
   readonly signal?: GivenSignal | null | undefined;
   readonly snoozedAttempts?: number | undefined;
   readonly attemptsNotKept?: boolean | undefined;
+  readonly awaitedRun?: GivenAwaitedRun | null | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -3256,6 +3293,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     signal: given.signal && writeSignal(given.signal),
     snoozedAttempts: given.snoozedAttempts,
     attemptsNotKept: given.attemptsNotKept,
+    awaitedRun: given.awaitedRun && writeAwaitedRun(given.awaitedRun),
   };
 }
 
@@ -3316,6 +3354,7 @@ export interface GivenParts {
   readonly failedIndexes?: string | undefined;
   readonly steps?: readonly (GivenStepStatus)[] | undefined;
   readonly pendingReason?: string | undefined;
+  readonly turn?: string | undefined;
 }
 
 export function writeParts(given: GivenParts): WirePartsInput {
@@ -3332,6 +3371,7 @@ export function writeParts(given: GivenParts): WirePartsInput {
     failedIndexes: given.failedIndexes,
     steps: given.steps?.map(writeStepStatus),
     pendingReason: given.pendingReason,
+    turn: given.turn,
   };
 }
 
@@ -3347,6 +3387,7 @@ export interface GivenStepStatus {
   readonly always?: boolean | undefined;
   readonly awaitedSignal?: GivenWaitTask | null | undefined;
   readonly signal?: GivenSignal | null | undefined;
+  readonly awaitedRun?: GivenAwaitedRun | null | undefined;
 }
 
 export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
@@ -3361,6 +3402,7 @@ export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
     always: given.always,
     awaitedSignal: given.awaitedSignal && writeWaitTask(given.awaitedSignal),
     signal: given.signal && writeSignal(given.signal),
+    awaitedRun: given.awaitedRun && writeAwaitedRun(given.awaitedRun),
   };
 }
 
@@ -3382,6 +3424,27 @@ export function writeSignal(given: GivenSignal): WireSignalInput {
     principal: given.principal,
     sender: given.sender,
     atMs: given.atMs,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenAwaitedRun {
+  readonly schedule?: string | undefined;
+  readonly date?: string | undefined;
+  readonly status?: string | undefined;
+  readonly jobId?: string | undefined;
+  readonly jobState?: Word<'JobState'> | undefined;
+  readonly result?: string | undefined;
+}
+
+export function writeAwaitedRun(given: GivenAwaitedRun): WireAwaitedRunInput {
+  return {
+    schedule: given.schedule,
+    date: given.date,
+    status: given.status,
+    jobId: given.jobId,
+    jobState: given.jobState && ENUM_NAMES.JobState[given.jobState],
+    result: given.result,
   };
 }
 

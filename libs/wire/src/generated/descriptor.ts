@@ -1554,6 +1554,60 @@ const schema: unknown = {
                 "timeoutMs": {
                   "type": "uint64",
                   "id": 2
+                },
+                "schedule": {
+                  "type": "string",
+                  "id": 130
+                },
+                "daysBefore": {
+                  "type": "uint32",
+                  "id": 131
+                }
+              }
+            },
+            "AwaitedRun": {
+              "oneofs": {
+                "_jobId": {
+                  "oneof": [
+                    "jobId"
+                  ]
+                },
+                "_result": {
+                  "oneof": [
+                    "result"
+                  ]
+                }
+              },
+              "fields": {
+                "schedule": {
+                  "type": "string",
+                  "id": 1
+                },
+                "date": {
+                  "type": "string",
+                  "id": 2
+                },
+                "status": {
+                  "type": "string",
+                  "id": 3
+                },
+                "jobId": {
+                  "type": "string",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "jobState": {
+                  "type": "JobState",
+                  "id": 5
+                },
+                "result": {
+                  "type": "string",
+                  "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -2016,7 +2070,8 @@ const schema: unknown = {
                 "WAIT_REASON_OVERLAP": 3,
                 "WAIT_REASON_SIGNAL": 4,
                 "WAIT_REASON_SNOOZE": 110,
-                "WAIT_REASON_UNIQUE_KEY": 100
+                "WAIT_REASON_UNIQUE_KEY": 100,
+                "WAIT_REASON_SCHEDULE_RUN": 150
               }
             },
             "JobState": {
@@ -2372,6 +2427,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "awaitedRun": {
+                  "type": "AwaitedRun",
+                  "id": 150
                 }
               }
             },
@@ -2396,6 +2455,11 @@ const schema: unknown = {
                 "_pendingReason": {
                   "oneof": [
                     "pendingReason"
+                  ]
+                },
+                "_turn": {
+                  "oneof": [
+                    "turn"
                   ]
                 }
               },
@@ -2448,6 +2512,13 @@ const schema: unknown = {
                 "pendingReason": {
                   "type": "string",
                   "id": 12,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "turn": {
+                  "type": "string",
+                  "id": 150,
                   "options": {
                     "proto3_optional": true
                   }
@@ -2518,6 +2589,10 @@ const schema: unknown = {
                 "signal": {
                   "type": "Signal",
                   "id": 81
+                },
+                "awaitedRun": {
+                  "type": "AwaitedRun",
+                  "id": 150
                 }
               }
             },

@@ -59,6 +59,7 @@ export type { HttpTask as WireHttpTaskInput, HttpTask__Output as WireHttpTask } 
 export type { StatusRange as WireStatusRangeInput, StatusRange__Output as WireStatusRange } from './synod/v1/StatusRange.js';
 export type { HandlerTask as WireHandlerTaskInput, HandlerTask__Output as WireHandlerTask } from './synod/v1/HandlerTask.js';
 export type { WaitTask as WireWaitTaskInput, WaitTask__Output as WireWaitTask } from './synod/v1/WaitTask.js';
+export type { AwaitedRun as WireAwaitedRunInput, AwaitedRun__Output as WireAwaitedRun } from './synod/v1/AwaitedRun.js';
 export type { Signal as WireSignalInput, Signal__Output as WireSignal } from './synod/v1/Signal.js';
 export type { ExecutionMode as WireExecutionModeInput, ExecutionMode__Output as WireExecutionMode } from './synod/v1/ExecutionMode.js';
 export type { PlacementPolicy as WirePlacementPolicyInput, PlacementPolicy__Output as WirePlacementPolicy } from './synod/v1/PlacementPolicy.js';

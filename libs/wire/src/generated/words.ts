@@ -82,6 +82,7 @@ export const ENUM_NAMES = {
     signal: 'WAIT_REASON_SIGNAL',
     snooze: 'WAIT_REASON_SNOOZE',
     uniqueKey: 'WAIT_REASON_UNIQUE_KEY',
+    scheduleRun: 'WAIT_REASON_SCHEDULE_RUN',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',

@@ -179,14 +179,15 @@ AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded"
 loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
 - `signal`: The job is a `wait` step that waits for its signal.
 - `snooze`: The job's last attempt asked to run again later.
 - `uniqueKey`: The job waits for the started job with the same unique key to finish. Such a wait has
-no known end time."""
+no known end time.
+- `scheduleRun`: The job is a `wait` step that waits for the run of a schedule."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]
@@ -573,14 +574,21 @@ class Step(TypedDict, total=False):
 
 
 class WaitTask(TypedDict, total=False):
-    """A workflow step that runs nothing, and waits for a signal such as an approval. It holds no worker,
-    and counts against no limit of its queue. Needs feature level 10."""
+    """A workflow step that runs nothing, and waits for a signal such as an approval, or for the run of a
+    schedule. It holds no worker, and counts against no limit of its queue. Needs feature level 10."""
 
     prompt: str
     """The question to show to the person who gives the signal. At most 1,000 characters."""
     timeout: dt.timedelta
-    """The step fails if no signal comes within this many milliseconds of its turn. At most 366 days. By
-    default (0), it waits indefinitely."""
+    """The step fails if its wait doesn't end within this many milliseconds of its turn. At most 366 days.
+    By default (0), it waits indefinitely."""
+    schedule: str
+    """If set, the step waits until this schedule's run for the same date has succeeded, and a signal
+    overrides the wait. That schedule must run at most daily. Only for the workflow of a schedule. Needs
+    feature level 13."""
+    days_before: int
+    """With `schedule`, the step waits for the run of this many days earlier. At most 366. For the
+    workflow's own schedule, it must be at least 1."""
 
 
 class PlacementOptions(TypedDict, total=False):
@@ -1408,6 +1416,8 @@ class Job:
     attempts_not_kept: bool | None = None
     """True for a finished child job whose own record is no longer kept. What is shown comes from its
     parent, so its attempts, result and output are missing."""
+    awaited_run: AwaitedRun | None = None
+    """Set for a step that waits for the run of a schedule, once the step's turn has come."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1476,6 +1486,9 @@ class Parts:
     """Why no child job is running, such as `ID.load: the queue night is paused`. Set only while the
     workflow or array is in the state RUNNING, has no child job on a worker, and can't start one.
     Explaining the job gives all reasons."""
+    turn: str | None = None
+    """Set while a run of a schedule lets the schedule's other runs go ahead: `givenUp` while its steps only
+    wait for runs, and `wanted` once it could go on and waits for its turn."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1502,6 +1515,8 @@ class StepStatus:
     """Set while the step waits for a signal."""
     signal: Signal | None = None
     """The signal that the step was given, without its data."""
+    awaited_run: AwaitedRun | None = None
+    """Set for a step that waits for the run of a schedule, once the step's turn has come."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1521,6 +1536,29 @@ class Signal:
     verify it."""
     at: dt.datetime = EPOCH
     """When the signal was given."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class AwaitedRun:
+    """The run of a schedule that a `wait` step waits for, or has waited for."""
+
+    schedule: str = ""
+    date: str = ""
+    """The day that the run is for, such as 2026-12-20."""
+    status: str = ""
+    """While the step waits: `unfinished` or `unsuccessful` if the day has such a run, `missing` if no run
+    with the default parameters is known, `unknown` if the cluster doesn't remember that day, or `ready`
+    if the day has succeeded and the step's own run waits for its turn. Afterwards: `succeeded`, `first`
+    if the step's own schedule had no run that early, `overridden` by a signal, or `unmet` if the step
+    failed or was cancelled. New values may be added."""
+    job_id: str | None = None
+    """The day's unfinished or unsuccessful run. Unset if there is none, or if the caller may not read the
+    schedule."""
+    job_state: JobState | None = None
+    """The state of that run."""
+    result: str | None = None
+    """The result of a step that has succeeded, as JSON text with `schedule`, `date` and `outcome`. In the
+    step's own job, it also has the `data` of a signal."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

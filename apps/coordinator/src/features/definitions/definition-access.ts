@@ -5,6 +5,7 @@ import type { CallContext, RpcError } from '@synod/rpc';
 import { callerOf, checkQueue, checkSpec, queuesOf } from '../../api/access/caller.js';
 import { OPERATE, OPERATE_QUEUE, SUBMIT, SUBMIT_TO_ALL_QUEUES } from '../../api/access/permissions.js';
 import type { Permission } from '../../api/access/permissions.js';
+import { checkMayReadUpstreams } from '../schedules/index.js';
 
 /** The permissions of the RPCs that set each kind of definition directly. */
 const PERMISSIONS: Readonly<Record<DefinitionKind, Permission>> = {
@@ -38,7 +39,9 @@ export function checkMaySee(view: JobsView, call: CallContext, command: Definiti
   if (kind === 'queue') checkQueue(call, name);
   const stored = kind === 'schedule' ? view.schedule(name) : undefined;
   if (stored !== undefined) checkSpec(call, stored.spec.job);
-  if (command.type === 'setSchedule') checkSpec(call, command.spec.job);
+  if (command.type !== 'setSchedule') return;
+  checkSpec(call, command.spec.job);
+  checkMayReadUpstreams(view, command.spec.job, call);
 }
 
 function needsAllQueues(kind: DefinitionKind): RpcError {

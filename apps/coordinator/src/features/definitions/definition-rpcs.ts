@@ -10,6 +10,7 @@ import { checkMayChange } from './definition-access.js';
 import { generatedKeyOf, prepareDefinition } from './definition-command.js';
 import { planDefinitions } from './plan-definitions.js';
 import type { PlanModules } from './plan-definitions.js';
+import { checkUpstreams } from '../schedules/index.js';
 
 export type DefinitionRpcModules = PlanModules & Pick<RpcContext, 'view' | 'reads' | 'propose'>;
 
@@ -61,7 +62,10 @@ export function definitionRpcs(modules: DefinitionRpcModules) {
         const { definition, terms } = applyDefinitionFromWire(request);
         await reads.pass(leaderWaitMs(call.remainingMs));
         const prepared = await prepareDefinition(view, definition, request.submitter, call);
-        const changed = await change({ ...prepared.command, apply: terms }, call);
+        const { command } = prepared;
+        if (command.type === 'setSchedule')
+          await checkUpstreams({ view, readPoint: () => Promise.resolve() }, command, call);
+        const changed = await change({ ...command, apply: terms }, call);
         return { change: changed, generatedKey: generatedKeyOf(view, prepared) };
       }),
     },

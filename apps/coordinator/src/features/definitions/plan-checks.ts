@@ -10,6 +10,7 @@ import type {
 } from '@synod/jobs';
 import type { NotificationWarnings } from '../notifications/index.js';
 import { FutureTargets } from './future-targets.js';
+import { FutureSchedules } from './future-schedules.js';
 
 /** One command of a plan. */
 export interface PlannedCommand {
@@ -29,6 +30,7 @@ const TOO_MANY = {
 /** Finds what the cluster would refuse halfway through a plan, and what a person should know before carrying it out. */
 export class PlanChecks {
   private readonly commands: ReadonlyMap<string, DefinitionCommand>;
+  readonly schedules: FutureSchedules;
   private readonly targets: FutureTargets;
   private readonly created: Record<DefinitionKind, number> = { workdays: 0, queue: 0, notification: 0, schedule: 0 };
 
@@ -39,6 +41,7 @@ export class PlanChecks {
     private readonly maySeeNotifications: boolean,
   ) {
     this.commands = new Map(planned.map(({ command }) => [definitionKey(definitionIdOf(command)), command]));
+    this.schedules = new FutureSchedules(view, [...this.commands.values()]);
     this.targets = new FutureTargets(view, [...this.commands.values()]);
   }
 
@@ -46,7 +49,7 @@ export class PlanChecks {
   problemOf(command: DefinitionCommand, action: DefinitionAction): string | undefined {
     const overLimit = action === 'create' ? this.countCreation(definitionIdOf(command)) : undefined;
     const refusal = overLimit ?? this.brokenReference(command) ?? this.unavailableSecret(command);
-    return refusal && describeError(new CommandRefusedError(refusal))?.message;
+    return refusal ? describeError(new CommandRefusedError(refusal))?.message : this.schedules.problemOf(command);
   }
 
   warningsOf({ command, paused }: PlannedCommand, action: DefinitionAction): string[] {

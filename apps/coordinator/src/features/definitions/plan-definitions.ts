@@ -69,7 +69,7 @@ export async function planDefinitions(
   const show = shownWithin(MAX_SHOWN_BYTES);
   const replacedFiles = new ReplacedFiles(view);
   const changes: WireDefinitionChangeInput[] = [];
-  for await (const step of inTurns(planned)) {
+  for await (const step of inTurns(checks.schedules.inSafeOrder(planned))) {
     checkMaySee(view, call, step.command);
     const change = changeOf({ view, checks, show }, step, call);
     const replaced = change.action === 'update' ? replacedBundles(view, step.command) : [];

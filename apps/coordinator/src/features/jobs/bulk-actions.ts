@@ -144,12 +144,13 @@ export function bulkRpcs(modules: BulkModules) {
           // The first run of a schedule that is retried takes the turn, and that should be the earliest day.
           startsWithOldest: true,
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
-          refusal({ jobId, spec, waitReason }) {
+          refusal({ jobId, spec, waitReason, part }) {
             // A filter for waiting jobs would otherwise start all runs of a backfill at once.
             if (waitReason === 'overlap') return 'it waits for its turn in its schedule: see synod job explain';
+            const upstream = part?.awaited && { scheduleId: part.awaited.scheduleId };
             const refusal =
-              waitReason === 'signal'
-                ? ({ code: 'jobAwaitsSignal', jobId } as const)
+              waitReason === 'signal' || waitReason === 'scheduleRun'
+                ? ({ code: 'jobAwaitsSignal', jobId, ...upstream } as const)
                 : modules.view.bundles.refusalOfRetry(spec);
             return refusal && reasonOf(modules, new CommandRefusedError(refusal));
           },

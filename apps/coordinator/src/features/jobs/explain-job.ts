@@ -10,7 +10,7 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RpcHandlers } from '../../api/rpc.js';
 import type { LivenessReader } from '../workers/index.js';
-import { isChildName } from '../workflows/index.js';
+import { isChildName, viewOfCaller } from '../workflows/index.js';
 
 /** Returns a function that looks up a queue's default job settings in this replica's state. */
 export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) => Pick<JobSpec, 'lostAfterMs'> {
@@ -42,7 +42,7 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
     const job = await findJobFor(call, findJob)(jobId);
     if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
     if (job.part !== undefined && job.state === 'waiting' && isChildName(job.jobId)) {
-      const pendingReason = pendingReasonOfTurn(view, job.part);
+      const pendingReason = pendingReasonOfTurn(viewOfCaller(view, call), job.part);
       return {
         state: jobStates.toWire.waiting,
         summary: pendingReason.message,
@@ -51,7 +51,12 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
     }
     const liveness = await livenessReader.ask();
     const nowMs = Math.max(wallMs(), view.timeMs);
-    const explained = explainJob(view, job.jobId, (workerId) => liveness.get(workerId)?.eligible ?? true, nowMs);
+    const explained = explainJob(
+      viewOfCaller(view, call),
+      job.jobId,
+      (workerId) => liveness.get(workerId)?.eligible ?? true,
+      nowMs,
+    );
     if (explained !== undefined) {
       const { state, jobsBefore, summary, hindrances } = explained;
       return {

@@ -31,7 +31,7 @@ import type { CountLoaded, ReadMemory } from '../../kernel/memory/read-memory.js
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
 import type { LivenessReader } from '../workers/index.js';
-import { checkStepsInSlices, listChildren, withPendingReasons } from '../workflows/index.js';
+import { checkStepsInSlices, listChildren, viewOfCaller, withPendingReasons } from '../workflows/index.js';
 import { bulkRpcs } from './bulk-actions.js';
 import { changeRpcs } from './change-job.js';
 import { checkFenceHandler } from './check-fence.js';
@@ -127,7 +127,7 @@ export function jobRpcs(modules: JobRpcModules) {
         const known = await knownJob(modules, jobId, call);
         const record = await withRunInputs(known, modules.findJob, (spec) => maySeeSpec(call, spec));
         await memory.count(estimateShownJob(record));
-        const [job] = await withPendingReasons(modules.view, [jobToWire(record)]);
+        const [job] = await withPendingReasons(viewOfCaller(modules.view, call), [jobToWire(record)]);
         return { job: job ?? null };
       }),
     },
@@ -245,7 +245,7 @@ async function listVisible(
   const isVisible = (spec: WireJobSpecInput | null | undefined): boolean =>
     maySee(call, spec?.queue ?? '') && (spec?.workflow?.steps ?? []).every(({ job }) => isVisible(job));
   const visible = jobs.filter(({ spec }) => isVisible(spec));
-  return { jobs: await withPendingReasons(modules.view, visible), nextPageToken, notKept };
+  return { jobs: await withPendingReasons(viewOfCaller(modules.view, call), visible), nextPageToken, notKept };
 }
 
 async function listHere(

@@ -18,6 +18,7 @@ import {
 import { changingFor, retryJob } from './ended-jobs.js';
 import { queueDefaults } from './explain-job.js';
 import { checkHoldable } from './plan-jobs.js';
+import { checkUpstreamsOfRun } from '../schedules/index.js';
 
 /** Handles RetryJob for any job or child job, with or without a corrected spec. */
 export async function handleRetry(
@@ -53,8 +54,9 @@ async function withCorrection(
   if (!request.spec) return command;
   const wire = withRunValues(request.spec, job);
   await checkStepsInSlices(wire, queueDefaults(view));
-  const { spec, ...source } = correctedSpecFromWire(wire, request, queueDefaults(view));
+  const { spec, ...source } = correctedSpecFromWire(wire, request, queueDefaults(view), job);
   checkSpec(call, spec);
+  if (job?.firing !== undefined) checkUpstreamsOfRun(view, job.firing.scheduleId, spec, call);
   if (hasDemands(spec)) await checkHoldable(view, [spec], () => 'spec');
   return { ...correctedRetry(job, command, spec), ...source };
 }

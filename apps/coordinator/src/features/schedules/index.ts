@@ -16,6 +16,14 @@ export type { GatherWebhookRefusals } from './schedule-rpcs.js';
 export { setScheduleCommand } from './set-schedule.js';
 export { ScheduleTimes } from './schedule-times.js';
 export type { OwedSuccess } from './schedule-times.js';
+export {
+  checkMayReadUpstreams,
+  checkUpstreams,
+  checkUpstreamsOfRun,
+  problemOfSchedule,
+  unfitnessOf,
+} from './upstream-checks.js';
+export type { ScheduleGraph } from './upstream-checks.js';
 export { trigger } from './trigger.js';
 export type { TriggerModules } from './trigger.js';
 export { timingOfRecord } from './schedule-timing.js';

@@ -184,6 +184,7 @@ export class ChildReader {
     const step = stepsOf(spec)[index];
     const previous = this.notes.get(index)?.lastRun;
     const signal = this.notes.get(index)?.signal;
+    const awaited = this.notes.get(index)?.awaited;
     const scheduleId = scheduleIdOf(this.parent);
     const part = {
       parent,
@@ -191,6 +192,7 @@ export class ChildReader {
       ...(step && { step: step.name }),
       ...(previous && { previous }),
       ...(scheduleId && { scheduleId }),
+      ...(awaited && { awaited }),
     };
     const state = this.states.get(index);
     // A step can fail without a job, and any child can be cancelled before its turn.

@@ -28,3 +28,4 @@ export function workflowsFeature({ view, history, reads, clock }: Kernel, option
   } satisfies Feature;
 }
 export { withPendingReasons } from './pending-reasons.js';
+export { viewOfCaller } from './awaited-runs.js';

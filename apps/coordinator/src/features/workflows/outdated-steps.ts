@@ -8,6 +8,7 @@ import {
   PARAMETERS_ROOT,
   readUnitsOf,
   stepSpec,
+  takesSignalOnly,
   visibleLabels,
 } from '@synod/jobs';
 import type { ChildrenRecord, JobSpec, Step } from '@synod/jobs';
@@ -109,7 +110,11 @@ export class OutdatedSteps {
     const state = before.states.get(index);
     const wasRejected = state === 'failed' && before.noteOf(index).signal !== undefined;
     if (task.kind !== 'wait' || (state !== 'succeeded' && !wasRejected)) return undefined;
-    if (earlier.kind !== 'wait' || earlier.prompt !== task.prompt) {
+    const isSameDay =
+      earlier.kind === 'wait' && earlier.schedule === task.schedule && earlier.daysBefore === task.daysBefore;
+    if (task.schedule !== undefined)
+      return isSameDay ? undefined : { kind: 'decision', reason: 'waits for another run' };
+    if (earlier.kind !== 'wait' || !isSameDay || earlier.prompt !== task.prompt) {
       return { kind: 'approval', reason: 'asks another question' };
     }
     if (this.changedParams.length === 0) return undefined;
@@ -146,7 +151,7 @@ export class OutdatedSteps {
     // Maps a skipped step to the approval that was skipped with it. The loop below also visits the entries that it adds.
     const skipped = new Map<Step, string>();
     for (const [index, step] of steps.entries()) {
-      if (step.job.task.kind === 'wait' && states.get(index) === 'skipped') skipped.set(step, step.name);
+      if (takesSignalOnly(step.job.task) && states.get(index) === 'skipped') skipped.set(step, step.name);
     }
     for (const [step, approval] of skipped) {
       const needed = Object.keys(step.needs).filter((name) => ['ran', 'failed'].includes(step.needs[name] ?? ''));

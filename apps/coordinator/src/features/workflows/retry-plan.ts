@@ -11,6 +11,7 @@ import {
   retriedSteps,
   retriesAllItems,
   stepsOf,
+  takesSignalOnly,
 } from '@synod/jobs';
 import type { JobRecord, RetryJob, Step } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
@@ -187,7 +188,7 @@ function planOf(
     outdatedSteps: reasonsOf(parts, outdated),
     changedParams: [...changedParams],
     keptWithEarlierValues: changedParams.length === 0 ? [] : stepsWhere(keepsSuccess),
-    keptApprovals: stepsWhere((index) => isWaitStep(parts, index) && keepsSuccess(index)),
+    keptApprovals: stepsWhere((index) => isApproval(parts, index) && keepsSuccess(index)),
     keptFailures: stepsWhere(keepsFailure),
   };
 }
@@ -198,6 +199,10 @@ function reasonsOf({ steps }: ChildrenEntry, outdated: ReadonlyMap<number, Outda
 
 function isWaitStep({ steps }: ChildrenEntry, index: number): boolean {
   return steps[index]?.job.task.kind === 'wait';
+}
+
+function isApproval({ steps }: ChildrenEntry, index: number): boolean {
+  return takesSignalOnly((steps[index] as Step).job.task);
 }
 
 function namesOf({ steps }: ChildrenEntry, indexes: readonly number[]): string[] {

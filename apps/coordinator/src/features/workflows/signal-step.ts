@@ -81,6 +81,9 @@ function refusalOf(step: WaitStep, request: SignalRequest): Error {
   if (!isFinal(step)) {
     return failedPrecondition('SIGNAL_TOO_LATE', `${name} was retried meanwhile: look at it again, then decide.`);
   }
+  if (state === 'succeeded') {
+    return failedPrecondition('SIGNAL_TOO_LATE', `${name} needs no signal any more: its wait for a run is over.`);
+  }
   const end = 'skipped' in step ? 'was skipped' : state === 'cancelled' ? 'was cancelled' : 'has failed';
   const why = cancelReason === '' ? '' : ` (${cancelReason})`;
   return failedPrecondition('SIGNAL_TOO_LATE', `${name} takes no signal any more: it ${end}${why}. ${askAgain}`);

@@ -12,6 +12,7 @@ import type { ReadChildren } from './child-reader.js';
 import { listStuckJobs } from './stuck-jobs.js';
 import { mapTasks } from './task-map.js';
 import { readTimeline } from './timeline.js';
+import { viewOfCaller } from './awaited-runs.js';
 
 interface Modules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> {
   readonly readChildren: ReadChildren;
@@ -65,7 +66,11 @@ export function workflowRpcs(modules: Modules) {
       handler: unary(async (_request, call) => {
         await modules.reads.pass(leaderWaitMs(call.remainingMs));
         const nowMs = Math.max(modules.wallMs(), modules.view.timeMs);
-        return listStuckJobs(modules, (spec) => maySeeSpec(call, spec), nowMs);
+        return listStuckJobs(
+          { ...modules, view: viewOfCaller(modules.view, call) },
+          (spec) => maySeeSpec(call, spec),
+          nowMs,
+        );
       }),
     },
   });

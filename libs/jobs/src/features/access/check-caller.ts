@@ -1,12 +1,13 @@
 import type { Command } from '../../model/commands/commands.js';
 import type { JobSpec } from '../../model/records/job.js';
-import { stepsOf } from '../../model/records/step-graph.js';
+import { queuesOfSpec, stepsOf } from '../../model/records/step-graph.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { auditEventOf } from './audit-event.js';
 import { coversQueue, tokenState } from '../../model/records/tokens.js';
 import type { CommandCaller, TokenRecord } from '../../model/records/tokens.js';
 import { hasUniqueKey } from '../../model/tables/jobs/unique-keys.js';
+import { upstreamsOf } from '../../model/records/upstreams.js';
 
 /**
  * Returns why this caller may not run this command, or undefined if it may.
@@ -29,7 +30,8 @@ export function checkCaller(
   if (token === undefined && state.access.mode === 'tokens') return { code: 'tokenInvalid' };
   if (isOfWorker) return checkWorker(state, command, caller?.tokenId);
   if (token === undefined || token.queues.length === 0) return undefined;
-  const queue = queuesOf(state, command).find((it) => it !== undefined && !coversQueue(token, it));
+  const queues = [...queuesOf(state, command), ...queuesOfUpstreams(state, command)];
+  const queue = queues.find((it) => it !== undefined && !coversQueue(token, it));
   return queue === undefined ? undefined : { code: 'wrongQueue', queue };
 }
 
@@ -75,4 +77,17 @@ function queuesOf(state: JobsState, command: Command): readonly (string | undefi
   const named = 'queue' in command ? command.queue : undefined;
   const ofSteps = specs.flatMap((spec) => (spec === undefined ? [] : stepsOf(spec))).map(({ job }) => job.queue);
   return [named, ...ofSteps, ...specs.flatMap((spec) => [spec?.queue, spec?.onFailure?.queue])];
+}
+
+/** Returns the queues of the schedules that the command's new definitions wait for. Waiting needs the right to read. */
+function queuesOfUpstreams({ schedules }: JobsState, command: Command): readonly string[] {
+  const specs = [
+    ...('specs' in command ? command.specs : []),
+    ...('spec' in command ? [command.spec.job] : []),
+    ...('corrected' in command && command.corrected ? [command.corrected] : []),
+  ];
+  return specs.flatMap(upstreamsOf).flatMap((scheduleId) => {
+    const job = schedules.get(scheduleId)?.job;
+    return job === undefined ? [] : queuesOfSpec(job);
+  });
 }

@@ -5,6 +5,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { DeletedJob, DeleteJob } from '../../model/records/deletion.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { forgetRun } from '../schedules/keep-runs.js';
+import { forgetFailedRun } from '../run-days/record-days.js';
 
 /**
  * Deletes a finished job and its child jobs. What is in the state goes at once. For the rest, the deletion is recorded,
@@ -21,7 +22,10 @@ export function deleteJob(state: JobsState, entry: EntryContext, command: Delete
     if (job !== undefined) state.jobs.delete(job);
   }
   state.deletions.add({ order: state.nextOrder(), atMs: entry.timeMs, jobs });
-  if (scheduleId !== undefined) forgetRun(state, { scheduleId, runId: jobId });
+  if (scheduleId !== undefined) {
+    forgetRun(state, { scheduleId, runId: jobId });
+    forgetFailedRun(state, { scheduleId, runId: jobId });
+  }
   entry.hasDeleted = true;
   return { type: 'jobDeleted' };
 }

@@ -36,7 +36,7 @@ export function retryJob(
     return runAgain(state, entry, command, ended, envelope);
   const job = findJob(state, command);
   if ('type' in job) return job;
-  if (job.waitReason === 'signal') return awaitsSignal(job);
+  if (isWaitingWaitStep(job)) return awaitsSignal(job);
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
   if (isRetryAwaitingTurn(job)) return changed(job);
   if (job.state === 'waiting') {
@@ -119,7 +119,7 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   const job = findJob(state, command);
   if ('type' in job) return job;
   const { delayMs } = command;
-  if (delayMs !== undefined && job.waitReason === 'signal') return awaitsSignal(job);
+  if (delayMs !== undefined && isWaitingWaitStep(job)) return awaitsSignal(job);
   if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
   const { terms: before } = job;
   const reply =
@@ -213,8 +213,13 @@ function unfit({ jobId, state }: Pick<JobRecord, 'jobId' | 'state'>): StoredRepl
   return { type: 'refused', refusal: { code: 'jobStateUnfit', jobId, state } };
 }
 
-function awaitsSignal({ jobId }: JobEntry): StoredReply {
-  return { type: 'refused', refusal: { code: 'jobAwaitsSignal', jobId } };
+function isWaitingWaitStep({ waitReason }: JobEntry): boolean {
+  return waitReason === 'signal' || waitReason === 'scheduleRun';
+}
+
+function awaitsSignal({ jobId, part }: JobEntry): StoredReply {
+  const upstream = part?.awaited && { scheduleId: part.awaited.scheduleId };
+  return { type: 'refused', refusal: { code: 'jobAwaitsSignal', jobId, ...upstream } };
 }
 
 function changed({ jobId, revision }: JobEntry): StoredReply {

@@ -6,6 +6,7 @@ import type { Firing, JobSpec } from '../../model/records/job.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { keepRun } from './keep-runs.js';
+import { markOtherValues, recordNewRun } from '../run-days/record-days.js';
 
 /**
  * Returns the firing for the copy of a run, which has this spec. Like a backfill, a copy repeats a past time on
@@ -23,10 +24,14 @@ export function createRunCopy(
   entry: EntryContext,
   shared: SharedSpec,
   { principal, source }: JobOrigin,
-  firing: Firing,
+  copied: Firing,
 ): void {
+  const firing = markOtherValues(state, copied, shared.spec.inputs);
   const job = createJob(state, entry, shared, state.jobs.origins.of(principal, source, firing));
   const schedule = state.schedules.get(firing.scheduleId);
-  if (schedule !== undefined) keepRun(state, schedule, job);
+  if (schedule !== undefined) {
+    keepRun(state, schedule, job);
+    recordNewRun(state, schedule, firing);
+  }
   beginCopiedRun(state, entry, job);
 }

@@ -62,7 +62,7 @@ export function endOthersSlice(state: JobsState, entry: EntryContext, task: Swee
 
 function rangeOfUnfinished({ schedules, jobs }: JobsState, { name, lane }: SweepTask): JobRange | undefined {
   const { handles } = jobs.store;
-  return joinRanges(rangeOf(schedules.active(name, lane), handles), rangeOf(schedules.waiting(name, lane), handles));
+  return joinRanges(rangeOf(schedules.started(name, lane), handles), rangeOf(schedules.waiting(name, lane), handles));
 }
 
 /** Cancels the waiting jobs up to `last`, oldest first, until the budget is spent. */
@@ -83,7 +83,7 @@ function cancelActive(
   budget: WorkBudget,
 ): JobRange | undefined {
   const { store } = state.jobs;
-  return visitSlice(state.schedules.active(task.name, task.lane), store.handles, range, sliceSize(state), (handle) => {
+  return visitSlice(state.schedules.started(task.name, task.lane), store.handles, range, sliceSize(state), (handle) => {
     cancel(state, entry, task, store.load(handle), budget);
     return !budget.isSpent;
   });

@@ -6,7 +6,7 @@ import { laneOfFiring } from '../../model/records/run-lanes.js';
 import type { RunLane } from '../../model/records/run-lanes.js';
 import type { FiringDecision, FiringReason, OverlapPolicy } from '../../model/records/schedule.js';
 import type { FiringOrigin, JobSpec } from '../../model/records/job.js';
-import { MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
+import { MAX_BACKFILL_RUNNING, MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { beginJob, beginNextRuns, waitForTurn } from '../../life-cycle/transitions.js';
@@ -16,6 +16,8 @@ import { resolveParameters, withInputs } from '../parameters/run-inputs.js';
 import { endOthers } from './end-others.js';
 import { keepRun } from './keep-runs.js';
 import { hasRoomInCluster, hasRoomInQueues } from './room-for-runs.js';
+import { upstreamsOf } from '../../model/records/upstreams.js';
+import { markOtherValues, recordNewRun } from '../run-days/record-days.js';
 
 /** One run of a schedule. It will create a job unless the overlap policy or a limit prevents that. */
 export interface WantedFiring {
@@ -51,7 +53,8 @@ export function fire(
   schedule: ScheduleEntry,
   wanted: WantedFiring,
 ): FiringDecision {
-  const { origin, nominalMs, outcome, date, inputs, maxRunning } = wanted;
+  const { origin, nominalMs, outcome, date, inputs } = wanted;
+  const maxRunning = storedMaxRunning(schedule, wanted);
   const { scheduleId, principal, source } = schedule;
   const firing = {
     scheduleId,
@@ -67,14 +70,21 @@ export function fire(
   if (reason !== 'due' && reason !== 'waitsForOthers' && reason !== 'endsOthers') {
     return { ...base, outcome: 'skipped', jobId: undefined };
   }
-  const from = state.jobs.origins.of(principal, source, firing);
+  const from = state.jobs.origins.of(principal, source, markOtherValues(state, firing, inputs));
   const job = createJob(state, entry, state.specs.share(specOfRun(schedule, inputs)), from);
   keepRun(state, schedule, job);
+  recordNewRun(state, schedule, from.firing ?? firing);
   if (reason === 'due') beginJob(state, entry, job);
   else waitForTurn(state, entry, job);
   // The runs that this one has replaced may have been in the way of a run in the other lane.
   if (lane !== undefined && replaces(wanted.overlap)) beginNextRuns(state, entry, scheduleId);
   return { ...base, outcome, jobId: job.jobId };
+}
+
+/** The runs of a backfill with `allowAll` start without a turn. Those that wait for other runs need one to go on. */
+function storedMaxRunning({ job }: ScheduleEntry, { origin, overlap, maxRunning }: WantedFiring): number | undefined {
+  const goesOnInParallel = origin === 'backfill' && overlap === 'allowAll' && upstreamsOf(job).length > 0;
+  return goesOnInParallel ? MAX_BACKFILL_RUNNING : maxRunning;
 }
 
 const specsOfRuns = new WeakMap<RunInputs, JobSpec>();
@@ -120,7 +130,7 @@ function applyOverlapPolicy(
   entry: EntryContext,
   schedule: ScheduleEntry,
   lane: RunLane | undefined,
-  { overlap, inputs, maxRunning }: WantedFiring,
+  { overlap, inputs, maxRunning, date }: WantedFiring,
 ): FiringReason {
   const { schedules } = state;
   const { scheduleId } = schedule;
@@ -130,11 +140,14 @@ function applyOverlapPolicy(
   // A run that replaces the schedule's other jobs makes its own room in a queue that is at its cap.
   const replacesOthers = !isAlone && replaces(overlap);
   if (!replacesOthers && !hasRoomInQueues(state, run)) return 'tooManyJobs';
+  // Runs without their turn get in no run's way, so only this limit keeps them from piling up.
+  const isCrowded = lane === 'regular' && schedules.withoutTurnCount(scheduleId, lane) >= MAX_WAITING_FIRINGS;
+  if (isCrowded && overlap !== 'allowAll' && !replacesOthers) return 'bufferFull';
   switch (overlap) {
     case 'allowAll':
       return 'due';
     case 'skip':
-      if (!isAlone) return 'overlap';
+      if (!isAlone && hasRival(state, scheduleId, lane, date)) return 'overlap';
       break;
     case 'bufferOne':
       if (bufferedCount(state, scheduleId, lane) > 0) return 'bufferFull';
@@ -151,6 +164,19 @@ function applyOverlapPolicy(
       return unreachable(overlap);
   }
   return isTurnFree(state, scheduleId, lane, maxRunning) ? 'due' : 'waitsForOthers';
+}
+
+/**
+ * Whether the policy `skip` skips a run for `date`. A run that has given up its turn is no reason to. Nor is a run for
+ * another day that has its turn again, because it may be unfinished only for having waited.
+ */
+function hasRival(state: JobsState, scheduleId: string, lane: RunLane | undefined, date: string | undefined): boolean {
+  if (state.schedules.waitingCount(scheduleId, lane) > 0) return true;
+  for (const handle of state.schedules.active(scheduleId, lane)) {
+    const { parts, firing } = state.jobs.store.peek(handle);
+    if (parts?.turn === undefined || firing?.date === date) return true;
+  }
+  return false;
 }
 
 function replaces(overlap: OverlapPolicy): boolean {

@@ -26,6 +26,9 @@ import type { FiringReason, ScheduleRules, ScheduleSpec } from '../../model/reco
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
+import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
+import { wakeSteps } from '../run-days/record-days.js';
+import { brokenUpstream, upstreamInUse } from '../run-waits/check-upstreams.js';
 
 /** Creates or updates a schedule. Setting the same definition again changes nothing, not even the revision. */
 export function setSchedule(
@@ -41,6 +44,8 @@ export function setSchedule(
   if (spec.workdays !== undefined && state.workdays.get(spec.workdays) === undefined) {
     return { type: 'refused', refusal: workdaysUnknown(spec.workdays, state.workdays.all()) };
   }
+  const broken = brokenUpstream(scheduleId, spec.job, (id) => schedules.get(id)?.job);
+  if (broken !== undefined) return { type: 'refused', refusal: broken };
   const growth = scheduleGrowth(state, command);
   const refused =
     refuseForeignBundles(state, spec.job, { caller }, known?.job) ??
@@ -80,7 +85,7 @@ export function setSchedule(
   if (rules.webhook === undefined) known.refusedDeliveries = undefined;
   known.rules = rules;
   trimKeptRuns(state, known);
-  known.job = job;
+  schedules.setJob(known, job);
   state.backlog.memory.scheduleBytes += growth;
   known.principal = principal;
   known.source = source;
@@ -102,7 +107,10 @@ export function reviseForWorkdays(state: JobsState, entry: EntryContext, schedul
   changed(state, entry, schedule, 'updated');
 }
 
-/** Deletes a schedule. Its jobs continue, including those that are waiting for an earlier job to finish. */
+/**
+ * Deletes a schedule, unless another schedule waits for it. Its jobs continue, including those that are waiting for an
+ * earlier job to finish. The steps that still wait for one of its days fail.
+ */
 export function deleteSchedule(
   state: JobsState,
   entry: EntryContext,
@@ -111,7 +119,10 @@ export function deleteSchedule(
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
   if (ifRevision !== undefined && ifRevision !== schedule.revision) return revisionMismatch(schedule.revision);
+  const inUse = upstreamInUse(scheduleId, state.schedules.dependentsOf(scheduleId));
+  if (inUse !== undefined) return { type: 'refused', refusal: inUse };
   state.schedules.remove(schedule);
+  wakeSteps(state, runWaitKey(scheduleId));
   state.backlog.memory.scheduleBytes -= scheduleCharge(schedule.job, schedule.rules);
   state.bundles.release(schedule.job);
   forgetAllRuns(state, schedule);

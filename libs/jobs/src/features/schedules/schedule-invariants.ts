@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { countRuns, DEFAULT_KEEP_RUNS, hasRunBetween, runIdAt } from '../../model/records/kept-runs.js';
-import { laneOf, maxRunningOf } from '../../model/records/run-lanes.js';
+import { lacksTurn, laneOf, maxRunningOf } from '../../model/records/run-lanes.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isReplaced } from '../sweeps/replaced-jobs.js';
 import { MAX_KEPT_DECISIONS, MAX_WAITING_FIRINGS } from '../../model/records/schedule.js';
@@ -10,8 +10,9 @@ import type { JobsState } from '../../model/jobs-state.js';
 /**
  * Checks the invariants of schedules:
  *
- * - S1: Each unfinished job of a schedule is listed under that schedule, in its lane, as waiting or active.
- * - S2: If a job waits for the other jobs of its schedule, at least one of them is active or awaits a sweep.
+ * - S1: Each unfinished job of a schedule is listed under that schedule, in its lane, as waiting, active or
+ *   without its turn.
+ * - S2: If a run waits for its first or a further turn, at least one run of its schedule is active or awaits a sweep.
  * - S3: No schedule has handled a time that is later than the state machine's clock.
  * - S4: Each schedule's history of runs (its ledger) is bounded, and ordered by when each run was decided.
  * - S5: The set of working days that a schedule names exists.
@@ -77,18 +78,23 @@ function checkFiledJobs(state: JobsState): void {
 function checkUnfinishedRuns(state: JobsState, scheduleId: string, runs: readonly JobEntry[]): void {
   const { schedules } = state;
   const check = (holds: boolean, invariant: string) => assert(holds, invariant, () => scheduleId);
-  const active = runs.filter(({ waitReason }) => waitReason !== 'overlap');
+  const withoutTurn = runs.filter(({ parts }) => lacksTurn(parts?.turn));
+  const active = runs.filter(({ waitReason, parts }) => waitReason !== 'overlap' && !lacksTurn(parts?.turn));
+  const inLine = runs.filter(({ waitReason, parts }) => waitReason === 'overlap' || parts?.turn === 'wanted');
   const waiting = runs.filter(({ waitReason }) => waitReason === 'overlap');
   for (const lane of [undefined, 'regular', 'makeUp'] as const) {
     const isInLane = (job: JobEntry) => lane === undefined || laneOf(job) === lane;
     check(schedules.activeCount(scheduleId, lane) === active.filter(isInLane).length, 'S1 active jobs are filed');
     check(schedules.waitingCount(scheduleId, lane) === waiting.filter(isInLane).length, 'S1 waiting jobs are filed');
+    const withoutTurnCount = withoutTurn.filter(isInLane).length;
+    check(schedules.withoutTurnCount(scheduleId, lane) === withoutTurnCount, 'S1 runs without their turn are filed');
+    check(schedules.inLineCount(scheduleId, lane) === inLine.filter(isInLane).length, 'S1 runs in line are filed');
   }
   const lowestMaxRunning = active
     .filter((job) => laneOf(job) === 'makeUp')
     .reduce((lowest, job) => Math.min(lowest, maxRunningOf(job)), Infinity);
   check(schedules.lowestMaxRunning(scheduleId) === lowestMaxRunning, 'S1 the limits of active jobs are filed');
   if (waiting.some((job) => isReplaced(state, scheduleId, job))) return;
-  check(active.length > 0, 'S2 what waits for others has some');
+  check(active.length > 0 || inLine.length === 0, 'S2 what waits for others has some');
   check(schedules.waitingCount(scheduleId, 'regular') <= MAX_WAITING_FIRINGS, 'J8 waiting firings are bounded');
 }

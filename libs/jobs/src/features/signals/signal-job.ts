@@ -51,9 +51,9 @@ function applySignal(
   if (stepJobId !== undefined && stepJobId !== job?.jobId) return 'ended';
   if (kept !== undefined) return isSameSignal(kept, signal) ? 'repeated' : 'conflict';
   if (job?.nextDueMs !== undefined && job.nextDueMs <= entry.timeMs) {
-    // The timeout has passed, although the leader has not fired its timer yet.
+    // The timeout has passed, although the leader has not fired its timer yet. A wait for a run may start it again.
     fireJobTimer(state, entry, job);
-    return 'ended';
+    if (FINAL_JOB_STATES.has(job.state)) return 'ended';
   }
   if (job === undefined && keptUnits(workflow) + unitsOf(signal) > MAX_KEPT_SIGNAL_UNITS) return 'noRoom';
   if (key !== undefined) parts.note(index, { signalKeys: [...signalKeys, key].slice(-MAX_SIGNAL_KEYS) });

@@ -38,6 +38,8 @@ export function deliverSignal(
 ): void {
   const job = parts.live.get(index) as JobEntry;
   job.signal = signal;
+  const { awaited } = parts.noteOf(index);
+  if (awaited !== undefined && !signal.rejected) parts.setAwaited(index, { ...awaited, outcome: 'overridden' });
   // The data moves to the step's job. The workflow stores it as a result only if a later step may read it.
   parts.note(index, { signal: { ...signal, data: '' } });
   if (signal.rejected) failJob(state, entry, job, signalText(signal));

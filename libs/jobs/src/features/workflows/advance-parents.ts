@@ -8,6 +8,8 @@ import { createArrayTasks, createSteps } from './create-children.js';
 import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
+import { upstreamsOf } from '../../model/records/upstreams.js';
+import { advanceRunWaits } from '../run-waits/run-wait-step.js';
 
 /**
  * Updates each workflow or array job (a "parent") whose child jobs were affected by the last command. The parent
@@ -33,6 +35,7 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
   if (isStopping(parent)) cancelRest(state, entry, parent);
   else if (parts.steps.length > 0) createSteps(state, entry, parent);
   else createArrayTasks(state, entry, parent);
+  if (upstreamsOf(spec).length > 0) advanceRunWaits(state, entry, parent, childBudgetOf(state, entry));
   const { waiting, failed, cancelled } = parts.states.counts;
   if (waiting + parts.live.size > 0 || parts.resumeAtMs > 0) {
     state.jobs.touch(parent);

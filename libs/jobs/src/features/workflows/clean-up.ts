@@ -37,7 +37,7 @@ function limitedSteps({ parts }: ParentEntry): readonly JobEntry[] {
 
 /** Whether a timeout of the step's own is counting down. */
 function hasOwnTimeout(job: JobEntry): boolean {
-  if (job.waitReason === 'signal') return job.waitsUntilMs > 0;
+  if (job.spec.task.kind === 'wait') return job.waitsUntilMs > 0;
   return job.terms.startToCloseTimeoutMs > 0 && wasAssigned(job);
 }
 
@@ -49,6 +49,8 @@ function wasAssigned({ attempts, parts }: JobEntry): boolean {
 
 function overdueReason(job: JobEntry): string {
   if (job.waitReason === 'signal') return 'no signal came for an hour: give the wait a timeout if it needs longer';
+  if (job.waitReason === 'scheduleRun')
+    return 'it waited for a run for an hour: give the wait a timeout if it needs longer';
   return wasAssigned(job)
     ? 'the clean-up ran for an hour: give the step a timeout if it needs longer'
     : 'no worker took the clean-up for an hour';

@@ -6,6 +6,7 @@ import { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { arraySpec } from '../../model/records/workflow.js';
 import { stepsOf } from '../../model/records/step-graph.js';
+import { markOtherValues } from '../run-days/record-days.js';
 
 /**
  * Whether `corrected` may replace the spec of a workflow that has run. The states and results of steps are stored by
@@ -53,5 +54,9 @@ export function correctWorkflow(
   const shared = state.specs.share(corrected);
   const parts = new ChildrenEntry(shared.spec, workflow.parts.toRecord());
   for (const index of parts.notedIndexes()) if (!keepsItems(workflow.spec, corrected, index)) parts.forgetTasks(index);
-  state.jobs.redefine(workflow, shared, state.jobs.origins.of(principal, source, workflow.firing), parts);
+  const hasSameValues = JSON.stringify(workflow.spec.inputs?.params) === JSON.stringify(corrected.inputs?.params);
+  const firing = hasSameValues
+    ? workflow.firing
+    : workflow.firing && markOtherValues(state, workflow.firing, corrected.inputs);
+  state.jobs.redefine(workflow, shared, state.jobs.origins.of(principal, source, firing), parts);
 }

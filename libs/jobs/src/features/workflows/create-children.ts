@@ -20,6 +20,7 @@ import type { ChildStates } from '../../model/records/child-states.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ChildPlace } from '../../model/records/workflow.js';
 import { MAX_ITEMS } from '../../model/records/workflow.js';
+import { beginRunWait, claimTurn } from '../run-waits/run-wait-step.js';
 
 // The constants below affect what log commands do, and all replicas must apply a command in the same way. Changing one
 // therefore needs a new feature level.
@@ -85,6 +86,7 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
       parts.end(index, decision.state, decision.reason);
       continue;
     }
+    if (!claimTurn(state, entry, parent)) return;
     if (step.forEach !== undefined) loopUnits = (loopUnits ?? 0) + units;
     const spec = state.specs.share(forThisRun(parent, stepSpec(parent.spec, step)));
     const job = createChild(state, entry, parent, spec, { parent: jobId, index, step: step.name });
@@ -92,8 +94,10 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     parts.note(index, { jobId: job.jobId });
     if (decision.items !== undefined) job.parts?.setItems(decision.items);
     resumeTasks(parts, index, job);
-    if (step.job.task.kind === 'wait') beginWait(state, entry, parent, index, step.job.task);
-    else beginJob(state, entry, job);
+    const { task } = step.job;
+    if (task.kind !== 'wait') beginJob(state, entry, job);
+    else if (task.schedule === undefined) beginWait(state, entry, parent, index, task);
+    else beginRunWait(state, entry, parent, index, { ...task, scheduleId: task.schedule });
   }
 }
 

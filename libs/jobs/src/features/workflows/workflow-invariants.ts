@@ -3,14 +3,15 @@ import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import { takesSignalOnly } from '../../model/records/upstreams.js';
 
 /**
  * Checks the invariants of parent jobs (workflows and arrays) and their child jobs:
  *
  * - W1: A parent finishes only after its children, and tracks every child that has not finished.
- * - W2: A running parent is waiting for a child or for a timer.
+ * - W2: A running parent is waiting for a child, for a timer or for its turn.
  * - W3: An array never runs more than `maxRunning` children at once.
- * - W4: An unfinished `wait` step waits for its signal and has none yet. No other job waits for a signal.
+ * - W4: An unfinished `wait` step waits for its signal or a run, and has no signal yet. No other job waits for those.
  */
 export function checkWorkflows({ jobs, parents }: JobsState): void {
   assert(parents.changed.size === 0, 'W2 each command advances the parents that it changed');
@@ -25,7 +26,8 @@ export function checkWorkflows({ jobs, parents }: JobsState): void {
     if (part === undefined || FINAL_JOB_STATES.has(state)) continue;
     const { parts } = parents.of(part);
     const { live, states } = parts;
-    const awaitsSignal = job.waitReason === 'signal' && parts.noteOf(part.index).signal === undefined;
+    const reason = takesSignalOnly(job.spec.task) ? 'signal' : 'scheduleRun';
+    const awaitsSignal = job.waitReason === reason && parts.noteOf(part.index).signal === undefined;
     assert(awaitsSignal === (job.spec.task.kind === 'wait'), 'W4 a wait step waits for its signal', () => jobId);
     const expected = state === 'assigned' || state === 'running' ? 'running' : 'ready';
     assert(
@@ -40,7 +42,7 @@ function checkParent({ parts, state, spec, jobId }: ParentEntry): void {
   const { live, states, resumeAtMs } = parts;
   assert(states.counts.ready + states.counts.running === live.size, 'W1 each active child has a job', () => jobId);
   assert(
-    (state === 'running') === (live.size > 0 || resumeAtMs > 0),
+    (state === 'running') === (live.size > 0 || resumeAtMs > 0 || parts.turn === 'wanted'),
     'W2 a parent that runs waits for something',
     () => jobId,
   );

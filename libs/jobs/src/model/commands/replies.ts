@@ -63,8 +63,11 @@ const commandRefusal = choice('code', {
   jobUnfinished: record({ code: only('jobUnfinished'), jobId: text, unfinishedId: text, state: jobState }),
   /** As many deletions as `limit` have not been purged by every member yet. */
   tooManyDeletions: record({ code: only('tooManyDeletions'), limit: count }),
-  /** The job is a `wait` step, whose wait can't be ended by a retry or a new delay. */
-  jobAwaitsSignal: record({ code: only('jobAwaitsSignal'), jobId: text }),
+  /**
+   * The job is a `wait` step, whose wait can't be ended by a retry or a new delay. `scheduleId` is set if it waits for a
+   * run of that schedule.
+   */
+  jobAwaitsSignal: record({ code: only('jobAwaitsSignal'), jobId: text, scheduleId: added(text) }),
   /** A job can't be retried or moved, because the unfinished job `jobId` has the same unique key in `queue`. */
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** Applying or pruning the definition would overwrite somebody else's work. */
@@ -84,6 +87,12 @@ const commandRefusal = choice('code', {
   /** The state machine no longer remembers whether it already applied this command, so it did not apply it now. */
   sessionEvicted: record({ code: only('sessionEvicted') }),
   scheduleUnknown: record({ code: only('scheduleUnknown'), scheduleId: text }),
+  /** A step of the schedule waits for `upstreamId`, and there is no such schedule. */
+  upstreamUnknown: record({ code: only('upstreamUnknown'), scheduleId: text, upstreamId: text }),
+  /** `count` schedules would wait for each other. `scheduleIds` names the first few, each of which waits for the next. */
+  upstreamCycle: record({ code: only('upstreamCycle'), scheduleIds: texts, count }),
+  /** A schedule can't be deleted, because `count` schedules wait for it. `dependentIds` names the first few. */
+  upstreamInUse: record({ code: only('upstreamInUse'), scheduleId: text, dependentIds: texts, count }),
   tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
   tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
   /** The cluster has `unfinished` jobs, and `adding` more would exceed its `limit`. Available since feature level 12. */

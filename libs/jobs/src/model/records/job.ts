@@ -443,6 +443,11 @@ const firing = record({
    * waits for its turn, that timeout doesn't run. Available since feature level 13.
    */
   deadlineFromMs: added(count, 'deadlineFromMs'),
+  /**
+   * Set if the run has other than its schedule's default parameters, so that no step waits for it. Available since
+   * feature level 13.
+   */
+  otherValues: added(only(true), 'otherValues'),
 });
 /** The run of a schedule that submitted a job: which schedule, for which scheduled time, and why. */
 export type Firing = ValueOf<typeof firing>;

@@ -11,6 +11,21 @@ export const runLane = word(
 /** From feature level 13, an overlap policy skips or cancels runs only within their own lane (ADR 0055). */
 export type RunLane = ValueOf<typeof runLane>;
 
+export const turnState = word(
+  /** The run's steps only wait for other runs, and it lets its schedule's other runs go ahead. */
+  'givenUp',
+  /** The run could go on, and waits for its turn. */
+  'wanted',
+  /** The run has its turn again. */
+  'regained',
+);
+/** Where a run stands that has given up its turn at least once (ADR 0075). */
+export type TurnState = ValueOf<typeof turnState>;
+
+export function lacksTurn(turn: TurnState | undefined): boolean {
+  return turn === 'givenUp' || turn === 'wanted';
+}
+
 /** The fields of a run that decide how it takes its turn. They don't change while the run is unfinished. */
 interface Run {
   readonly firing?: Firing | undefined;

@@ -247,6 +247,8 @@ export interface ScheduleJobs {
   readonly moreActive?: number;
   /** The oldest 2,000 of the schedule's jobs that wait for their turn, behind those in `active`. */
   readonly waiting: readonly JobId[];
+  /** The oldest 2,000 of the runs that have given up their turn to wait for other runs, if there are any. */
+  readonly withoutTurn?: readonly JobId[];
 }
 
 /** The highest `maxRunning` of a backfill. */

@@ -1,8 +1,9 @@
-import { count, flag, only, optional, text } from '../../record-declarations/cells.js';
+import { added, count, flag, only, optional, text } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since } from '../../record-declarations/since.js';
 
-// Everything in this file is available since feature level 10.
+// Everything in this file is available since feature level 10, unless it declares a later level.
 
 export const waitTask = record({
   kind: only('wait'),
@@ -10,8 +11,12 @@ export const waitTask = record({
   prompt: text,
   /** How long the step waits before it fails, counted from its turn. 0 means no limit. */
   timeoutMs: count,
+  /** The schedule whose run the step waits for. A signal then only overrides the wait. */
+  schedule: added(since(13, text)),
+  /** How many days the awaited run is before the step's own. Absent means 0. */
+  daysBefore: added(since(13, count)),
 });
-/** The task of a workflow step that runs nothing, and waits for a signal. */
+/** The task of a workflow step that runs nothing, and waits for a signal or for the run of a schedule. */
 export type WaitTask = ValueOf<typeof waitTask>;
 
 const signalContent = {

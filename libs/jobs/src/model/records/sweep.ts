@@ -12,9 +12,12 @@ export type JobRange = ValueOf<typeof jobRange>;
 export const sweepRecord = record({
   /** The sweep with the lowest number gets the next slice. */
   order: count,
-  /** A sweep re-indexes the jobs of a queue, or ends the jobs of a schedule with or without a grace period. */
-  action: word('reindex', 'cancel', 'terminate'),
-  /** The name of the queue or schedule. */
+  /**
+   * A sweep re-indexes the jobs of a queue, ends the jobs of a schedule with or without a grace period, or wakes the
+   * steps that wait for a schedule.
+   */
+  action: word('reindex', 'cancel', 'terminate', 'wake'),
+  /** The name of the queue or schedule. For `wake`, it is a `runWaitKey`. */
   name: text,
   remaining: jobRange,
   /** The lane whose runs the sweep ends. A sweep that started below feature level 13 has none, and ends all runs. */

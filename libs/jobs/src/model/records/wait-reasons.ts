@@ -1,7 +1,7 @@
 import { word } from '../../record-declarations/cells.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
-export const waitReason = word('delay', 'backOff', 'overlap', 'signal', 'uniqueKey', 'snooze');
+export const waitReason = word('delay', 'backOff', 'overlap', 'signal', 'uniqueKey', 'snooze', 'scheduleRun');
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
 
@@ -26,6 +26,7 @@ const WAITS: Readonly<Record<WaitReason, WaitProperties>> = {
   snooze: { endTime: 'always', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: false },
   overlap: { endTime: 'never', canExpire: true, outlastsNewDelay: true, waitsOnlyForKey: false },
   uniqueKey: { endTime: 'never', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: true },
+  scheduleRun: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   signal: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
 };
 

@@ -2,6 +2,8 @@ import { added, count, only, optional, text, texts } from '../../record-declarat
 import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { signalRecord } from './signal.js';
+import { awaitedRun } from './awaited-run.js';
+import { turnState } from './run-lanes.js';
 
 // Workflows, arrays and broadcasts are parents: jobs that no worker runs. Their children (steps and array tasks) are
 // ordinary jobs, created when their turn comes. Stored fields call a child a `part`.
@@ -63,6 +65,8 @@ export const childPlace = record({
    * firing of its own, because it doesn't count as a run of the schedule. Available since feature level 10.
    */
   scheduleId: added(text),
+  /** The day that a `wait` step with a schedule waits for. Available since feature level 13. */
+  awaited: added(awaitedRun, 'awaited'),
 });
 /** Says which workflow or array a child job belongs to, and which step or task it is. */
 export type ChildPlace = ValueOf<typeof childPlace>;
@@ -104,6 +108,8 @@ const childNote = record({
   signal: added(signalRecord),
   /** The keys of a `wait` step's last signals. Kept through a retry. Available since feature level 10. */
   signalKeys: added(texts),
+  /** The day that a `wait` step with a schedule waits for. A retry of the step removes it. Available since feature level 13. */
+  awaited: added(awaitedRun, 'awaited'),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 
@@ -144,6 +150,8 @@ export const childrenRecord = record({
    * the parent started below feature level 10.
    */
   startedAtMs: added(count),
+  /** Set once an unfinished run has given up its turn. Available since feature level 13. */
+  turn: added(turnState, 'turn'),
 });
 /** The progress of the child jobs of one workflow, array or broadcast. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;

@@ -6,6 +6,8 @@ import { hasEnded, ChildStates } from '../records/child-states.js';
 import type { PartState } from '../records/child-states.js';
 import type { ChildNote, ChildrenRecord, TasksRecord } from '../records/workflow.js';
 import { graphOf, stepsOf } from '../records/step-graph.js';
+import type { AwaitedRun } from '../records/awaited-run.js';
+import type { TurnState } from '../records/run-lanes.js';
 
 /** Whether the spec is a workflow, an array or a broadcast: a job that runs child jobs instead of running itself. */
 export function isParent({ task, array, broadcast }: JobSpec): boolean {
@@ -49,6 +51,7 @@ export class ChildrenEntry {
   /** When the workflow was stopped with clean-up steps left to run, or 0. */
   stoppedAtMs: number;
   startedAtMs: number | undefined;
+  turn: TurnState | undefined;
   /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
   resultUnits = 0;
@@ -73,6 +76,7 @@ export class ChildrenEntry {
     this.failedBefore = record?.failedBefore ?? 0;
     this.stoppedAtMs = record?.stoppedAtMs ?? 0;
     this.startedAtMs = record?.startedAtMs;
+    this.turn = record?.turn;
     for (const note of record?.notes ?? []) this.note(note.index, note);
   }
 
@@ -108,6 +112,12 @@ export class ChildrenEntry {
 
   note(index: number, changes: Partial<ChildNote>): void {
     this.replaceNote(index, Object.assign({}, this.noteOf(index), changes));
+  }
+
+  /** Records the day that the unfinished step at `index` waits for, both here and in the step's job. */
+  setAwaited(index: number, awaited: AwaitedRun): void {
+    this.note(index, { awaited });
+    this.live.get(index)?.setAwaited(awaited);
   }
 
   /**
@@ -198,6 +208,7 @@ export class ChildrenEntry {
       failedBefore,
       ...(stoppedAtMs > 0 && { stoppedAtMs }),
       ...(startedAtMs === undefined ? {} : { startedAtMs }),
+      ...(this.turn && { turn: this.turn }),
     };
   }
 

@@ -20,6 +20,7 @@ import { NO_HANDLE } from './job-handles.js';
 import { withPayload } from './payloads.js';
 import type { ClassifiedSpec } from './shared-specs.js';
 import { waitProperties } from '../records/wait-reasons.js';
+import type { AwaitedRun } from '../records/awaited-run.js';
 
 const { source, part, parts, signal, snoozedAttempts, ...releasedFields } = jobRecord.fields;
 // The order of these fields is the order on disk.
@@ -176,6 +177,12 @@ export class JobEntry implements Summed {
   countDeadlineFrom(deadlineFromMs: number): void {
     const { firing } = this;
     this.origin = { ...this.origin, firing: firing && { ...firing, deadlineFromMs } };
+  }
+
+  /** Sets `awaited` in the place of a step. The caller then records the change in the job table. */
+  setAwaited(awaited: AwaitedRun): void {
+    const { part } = this;
+    if (part !== undefined) this.origin = { ...this.origin, part: { ...part, awaited } };
   }
 
   /** Records that this object was made from a packed job, whose spec lacks `payload`. */

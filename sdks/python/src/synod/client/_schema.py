@@ -24,7 +24,7 @@ ENUMS: dict[str, list[str]] = {
     "WebhookVerification": ["token", "github", "standard", "stripe"],
     "WebhookSkipAnswer": ["acknowledge", "refuse"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
-    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey"],
+    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
     "SignalOutcome": ["delivered", "kept", "repeated"],
     "FiringOrigin": ["timer", "trigger", "backfill", "webhook"],
@@ -162,6 +162,8 @@ FIELDS: dict[str, dict[str, Field]] = {
     "WaitTask": {
         "prompt": Field("prompt", "string"),
         "timeout": Field("timeoutMs", "duration"),
+        "schedule": Field("schedule", "string"),
+        "days_before": Field("daysBefore", "int32"),
     },
     "PlacementOptions": {
         "choices": Field("choices", "int32"),
@@ -496,6 +498,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "signal": Field("signal", "Signal", has_presence=True),
         "snoozed_attempts": Field("snoozedAttempts", "int32", has_presence=True),
         "attempts_not_kept": Field("attemptsNotKept", "bool", has_presence=True),
+        "awaited_run": Field("awaitedRun", "AwaitedRun", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),
@@ -529,6 +532,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "failed_indexes": Field("failedIndexes", "string"),
         "steps": Field("steps", "StepStatus", is_list=True),
         "pending_reason": Field("pendingReason", "string", has_presence=True),
+        "turn": Field("turn", "string", has_presence=True),
     },
     "StepStatus": {
         "name": Field("name", "string"),
@@ -541,6 +545,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "always": Field("always", "bool", has_presence=True),
         "awaited_signal": Field("awaitedSignal", "WaitTask", has_presence=True),
         "signal": Field("signal", "Signal", has_presence=True),
+        "awaited_run": Field("awaitedRun", "AwaitedRun", has_presence=True),
     },
     "Signal": {
         "rejected": Field("rejected", "bool"),
@@ -549,6 +554,14 @@ FIELDS: dict[str, dict[str, Field]] = {
         "principal": Field("principal", "string"),
         "sender": Field("sender", "string"),
         "at": Field("atMs", "time"),
+    },
+    "AwaitedRun": {
+        "schedule": Field("schedule", "string"),
+        "date": Field("date", "string"),
+        "status": Field("status", "string"),
+        "job_id": Field("jobId", "string", has_presence=True),
+        "job_state": Field("jobState", "JobState"),
+        "result": Field("result", "string", has_presence=True),
     },
     "JobEvent": {
         "cursor": Field("cursor", "string"),

@@ -11,6 +11,7 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import { isOlder } from '../../storage/ordered-jobs.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
 import { JobsByUniqueKey } from './jobs-by-unique-key.js';
+import { takesSignalOnly } from '../../records/upstreams.js';
 
 /** One page of matching jobs. To get the next page, pass `next` as `beforeJobId`. It is undefined on the last page. */
 export interface FoundJobs {
@@ -19,7 +20,7 @@ export interface FoundJobs {
 }
 
 /** Lists of jobs, indexed by a string such as a queue name, schedule id or worker id. */
-class JobsByWord {
+export class JobsByWord {
   private readonly lists = new Map<string, JobList>();
 
   constructor(private readonly handles: JobHandles) {}
@@ -194,7 +195,7 @@ export function isIndexed(job: JobEntry): boolean {
 }
 
 function isWaitStep(job: JobEntry): boolean {
-  return job.part?.step !== undefined && job.spec.task.kind === 'wait';
+  return job.part?.step !== undefined && takesSignalOnly(job.spec.task);
 }
 
 function hasBegun(state: JobState): boolean {

@@ -24,6 +24,7 @@ import type { ClassifiedSpec, SharedSpec } from '../../storage/shared-specs.js';
 import { RetentionEnds } from './retention-ends.js';
 import { UniqueKeys } from './unique-keys.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
+import { RunWaits } from './run-waits.js';
 
 export interface FinishedBounds {
   readonly maxFinishedJobs: number;
@@ -63,6 +64,7 @@ export class JobTable {
   readonly index: JobIndex;
   readonly unique: UniqueKeys;
   readonly timers: JobTimers;
+  readonly runWaits: RunWaits;
   readonly retentionEnds: RetentionEnds;
   /** The finished child jobs that stay in this table, in no particular order. */
   readonly finishedChildren = new Set<JobEntry>();
@@ -81,6 +83,7 @@ export class JobTable {
     this.index = new JobIndex(this.jobs, this.store, this.byState);
     this.unique = new UniqueKeys(this.store);
     this.timers = new JobTimers(this.store);
+    this.runWaits = new RunWaits(this.store.handles);
     this.retentionEnds = new RetentionEnds(queues);
   }
 
@@ -278,8 +281,17 @@ export class JobTable {
     this.move(job, 'waiting');
   }
 
+  /** Makes a `wait` step wait for the day in its `part.awaited`. It times out at `untilMs`, or never if that is 0. */
+  waitForRun(job: JobEntry, untilMs: number): void {
+    job.waitReason = 'scheduleRun';
+    job.waitsUntilMs = untilMs;
+    this.runWaits.add(job);
+    this.move(job, 'waiting');
+  }
+
   finish(job: JobEntry, state: JobState, timeMs: number, order: number): void {
     assert(FINAL_JOB_STATES.has(state), 'a job finishes in a final state', () => state);
+    if (job.waitReason === 'scheduleRun') this.runWaits.remove(job);
     job.finishedAtMs = timeMs;
     job.finishedOrder = order;
     this.move(job, state);
@@ -372,6 +384,7 @@ export class JobTable {
     this.count(job, job.state, 1);
     this.queues.of(job).moved(job, undefined, job.state);
     this.timers.restore(job);
+    if (job.waitReason === 'scheduleRun') this.runWaits.add(job);
     this.schedules.file(job);
     this.unique.restore(job);
     this.index.restore(job);

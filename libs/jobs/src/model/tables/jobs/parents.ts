@@ -7,6 +7,7 @@ import { MAX_ITEMS, MAX_RESULT_UNITS } from '../../records/workflow.js';
 import type { ChildPlace } from '../../records/workflow.js';
 import { asJson, resultText } from '../../records/result-values.js';
 import { graphOf } from '../../records/step-graph.js';
+import { resultOfWait } from '../../records/awaited-run.js';
 
 export type ParentEntry = JobEntry & { readonly parts: ChildrenEntry };
 
@@ -103,8 +104,9 @@ function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry):
 }
 
 /** Returns a finished job's result as text, or undefined if it is not UTF-8. */
-function resultOf({ parts, signal, attempts }: JobEntry): string | undefined {
+function resultOf({ part, parts, signal, attempts }: JobEntry): string | undefined {
   if (parts !== undefined) return joined(parts);
+  if (part?.awaited !== undefined) return resultOfWait(part.awaited, signal?.data);
   return signal?.data ?? resultText(attempts.at(-1)?.end?.result ?? '');
 }
 

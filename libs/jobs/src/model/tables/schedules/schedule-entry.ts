@@ -21,6 +21,8 @@ import type { RowKind } from '../../rows/rows.js';
 import { previousWebhookKey } from '../../records/webhook.js';
 import type { PreviousWebhookKey } from '../../records/webhook.js';
 import { ScheduleLedger } from './schedule-ledger.js';
+import { runDays } from '../../records/run-days.js';
+import type { RunDays } from '../../records/run-days.js';
 
 const scheduleRow = record({
   scheduleId: text,
@@ -40,6 +42,7 @@ const scheduleRow = record({
   previousWebhookKey: added(previousWebhookKey),
   kept: added(keptRuns, 'kept'),
   refusedDeliveries: added(refusedDeliveries, 'refusedDeliveries'),
+  days: added(runDays, 'days'),
 });
 /** The replicated data of a schedule. */
 export type ScheduleRow = ValueOf<typeof scheduleRow>;
@@ -66,6 +69,8 @@ export class ScheduleEntry extends Row {
   ledger = ScheduleLedger.EMPTY;
   /** Undefined until the schedule runs or changes at feature level 13. The ledger names its kept runs until then. */
   kept: KeptRuns | undefined = undefined;
+  /** Undefined until the schedule has a run at feature level 13. Read it with `daysOf`. */
+  days: RunDays | undefined = undefined;
 
   constructor(
     readonly scheduleId: string,
@@ -121,6 +126,7 @@ export class ScheduleEntry extends Row {
       ...(results && { results }),
       ...(previousWebhookKey && { previousWebhookKey }),
       ...(kept && { kept }),
+      ...(this.days && { days: this.days }),
       ...(this.refusedDeliveries && { refusedDeliveries: this.refusedDeliveries }),
     };
   }

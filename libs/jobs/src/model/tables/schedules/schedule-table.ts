@@ -9,7 +9,9 @@ import { compareText } from '../../../collections/compare.js';
 import type { RowTable } from '../../rows/rows.js';
 import { ScheduleEntry } from './schedule-entry.js';
 import type { ScheduleRow } from './schedule-entry.js';
-import { UnfinishedRuns } from './unfinished-runs.js';
+import { countActive, UnfinishedRuns } from './unfinished-runs.js';
+import { upstreamsOf } from '../../records/upstreams.js';
+import type { JobHandle } from '../../storage/job-handles.js';
 
 const MAX_LISTED_ACTIVE_JOBS = 1_000;
 /** Only retries and copies can make more runs wait than this. */
@@ -25,6 +27,8 @@ export class ScheduleTable {
   /** A schedule's unfinished jobs are tracked even after the schedule is deleted. */
   private readonly unfinished = new Map<string, UnfinishedRuns>();
   private readonly withMakeUpRuns = new Set<string>();
+  /** Maps a schedule's id to the ids of the schedules whose steps wait for it. */
+  private readonly dependents = new Map<string, Set<string>>();
   /** Cache of the sorted ids, cleared when a schedule is added or removed. */
   private sortedIds: readonly string[] | undefined = undefined;
 
@@ -45,7 +49,20 @@ export class ScheduleTable {
     assert(!this.byId.has(schedule.scheduleId), 'a schedule is added once', () => schedule.scheduleId);
     this.byId.set(schedule.scheduleId, schedule);
     this.sortedIds = undefined;
+    this.addDependent(schedule);
     this.rows.add(schedule);
+  }
+
+  /** Replaces the schedule's job. The caller then records the change with `touch`. */
+  setJob(schedule: ScheduleEntry, job: ScheduleEntry['job']): void {
+    this.removeDependent(schedule);
+    schedule.job = job;
+    this.addDependent(schedule);
+  }
+
+  /** Returns the sorted ids of the schedules whose steps wait for this one, which may be among them. */
+  dependentsOf(scheduleId: string): readonly string[] {
+    return [...(this.dependents.get(scheduleId) ?? [])].sort(compareText);
   }
 
   /** Moves a schedule to a checkpoint record of its own, so that it isn't rewritten whenever another schedule changes. */
@@ -60,6 +77,7 @@ export class ScheduleTable {
     const schedule = ScheduleEntry.of(row);
     this.byId.set(row.scheduleId, schedule);
     this.sortedIds = undefined;
+    this.addDependent(schedule);
     return schedule;
   }
 
@@ -70,6 +88,7 @@ export class ScheduleTable {
   remove(schedule: ScheduleEntry): void {
     assert(this.byId.delete(schedule.scheduleId), 'a schedule to remove is there', () => schedule.scheduleId);
     this.sortedIds = undefined;
+    this.removeDependent(schedule);
     this.rows.remove(schedule);
   }
 
@@ -92,8 +111,20 @@ export class ScheduleTable {
     return this.withMakeUpRuns;
   }
 
+  /** Counts the runs that have their turn. */
   activeCount(scheduleId: string, lane?: RunLane): number {
-    return this.unfinished.get(scheduleId)?.of(lane)?.active.size ?? 0;
+    const lists = this.unfinished.get(scheduleId)?.of(lane);
+    return lists === undefined ? 0 : countActive(lists);
+  }
+
+  /** Counts the runs that have given up their turn, whether or not they want it again. */
+  withoutTurnCount(scheduleId: string, lane?: RunLane): number {
+    return this.unfinished.get(scheduleId)?.of(lane)?.withoutTurn.size ?? 0;
+  }
+
+  /** Counts the runs that want a turn: those that have not started, and those that want theirs again. */
+  inLineCount(scheduleId: string, lane?: RunLane): number {
+    return this.waitingCount(scheduleId, lane) + (this.unfinished.get(scheduleId)?.of(lane)?.returning.size ?? 0);
   }
 
   waitingCount(scheduleId: string, lane?: RunLane): number {
@@ -101,7 +132,9 @@ export class ScheduleTable {
   }
 
   unfinishedCount(scheduleId: string, lane?: RunLane): number {
-    return this.activeCount(scheduleId, lane) + this.waitingCount(scheduleId, lane);
+    return (
+      this.activeCount(scheduleId, lane) + this.withoutTurnCount(scheduleId, lane) + this.waitingCount(scheduleId, lane)
+    );
   }
 
   /** Returns the lowest `maxRunning` among the schedule's active make-up runs, or infinity if it has none. */
@@ -109,8 +142,16 @@ export class ScheduleTable {
     return this.unfinished.get(scheduleId)?.lowestMaxRunning ?? Infinity;
   }
 
-  active(scheduleId: string, lane?: RunLane): JobList {
-    return this.unfinished.get(scheduleId)?.of(lane)?.active ?? new JobList(this.store.handles);
+  /** Returns the active runs, and those that have given up their turn. */
+  started(scheduleId: string, lane?: RunLane): JobList {
+    return this.unfinished.get(scheduleId)?.of(lane)?.started ?? new JobList(this.store.handles);
+  }
+
+  /** Yields the runs that have their turn, oldest first. */
+  *active(scheduleId: string, lane?: RunLane): IterableIterator<JobHandle> {
+    const lists = this.unfinished.get(scheduleId)?.of(lane);
+    if (lists === undefined) return;
+    for (const handle of lists.started.ascending()) if (!lists.withoutTurn.has(handle)) yield handle;
   }
 
   /** Returns the jobs that wait for their turn. */
@@ -124,12 +165,31 @@ export class ScheduleTable {
     return first === undefined ? undefined : this.store.load(first);
   }
 
+  /** Returns the oldest run that wants its turn again, if there is one. */
+  firstReturning(scheduleId: string, lane?: RunLane): JobEntry | undefined {
+    const first = this.unfinished.get(scheduleId)?.of(lane)?.returning.first();
+    return first === undefined ? undefined : this.store.load(first);
+  }
+
+  /** Whether a run for this date is unfinished. Runs with other than the default parameters don't count. */
+  hasUnfinishedRunOn(scheduleId: string, date: string): boolean {
+    return this.unfinished.get(scheduleId)?.on(date) !== undefined;
+  }
+
+  /** Returns the oldest of the runs that {@link hasUnfinishedRunOn} counts, for reading. */
+  unfinishedRunOn(scheduleId: string, date: string): JobEntry | undefined {
+    const first = this.unfinished.get(scheduleId)?.on(date)?.first();
+    return first === undefined ? undefined : this.store.peek(first);
+  }
+
   jobsOf(scheduleId: string): ScheduleJobs {
-    if (!this.unfinished.has(scheduleId)) return NO_JOBS;
+    const lists = this.unfinished.get(scheduleId)?.of(undefined);
+    if (lists === undefined) return NO_JOBS;
     const active = this.oldestIds(this.active(scheduleId), MAX_LISTED_ACTIVE_JOBS);
-    const waiting = this.oldestIds(this.waiting(scheduleId), MAX_LISTED_WAITING_JOBS);
+    const waiting = this.oldestIds(lists.waiting.ascending(), MAX_LISTED_WAITING_JOBS);
+    const withoutTurn = this.oldestIds(lists.withoutTurn.ascending(), MAX_LISTED_WAITING_JOBS);
     const moreActive = this.activeCount(scheduleId) - active.length;
-    return { active, waiting, ...(moreActive > 0 && { moreActive }) };
+    return { active, waiting, ...(moreActive > 0 && { moreActive }), ...(withoutTurn.length > 0 && { withoutTurn }) };
   }
 
   /** Lists schedules sorted by id, starting after `afterId`. An empty id starts at the first schedule. */
@@ -163,9 +223,21 @@ export class ScheduleTable {
     return this.unfinished.keys();
   }
 
-  private oldestIds(jobs: JobList, limit: number): string[] {
+  private addDependent({ scheduleId, job }: ScheduleEntry): void {
+    for (const id of upstreamsOf(job))
+      this.dependents.set(id, (this.dependents.get(id) ?? new Set<string>()).add(scheduleId));
+  }
+
+  private removeDependent({ scheduleId, job }: ScheduleEntry): void {
+    for (const id of upstreamsOf(job)) {
+      const dependents = this.dependents.get(id);
+      if (dependents?.delete(scheduleId) && dependents.size === 0) this.dependents.delete(id);
+    }
+  }
+
+  private oldestIds(jobs: Iterable<JobHandle>, limit: number): string[] {
     const ids: string[] = [];
-    for (const handle of jobs.ascending()) {
+    for (const handle of jobs) {
       if (ids.length === limit) break;
       ids.push(this.store.idOf(handle));
     }

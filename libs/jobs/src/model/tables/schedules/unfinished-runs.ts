@@ -1,14 +1,22 @@
-import { laneOf, maxRunningOf } from '../../records/run-lanes.js';
+import { lacksTurn, laneOf, maxRunningOf } from '../../records/run-lanes.js';
 import type { RunLane } from '../../records/run-lanes.js';
 import type { JobEntry } from '../../storage/job-entry.js';
-import type { JobHandles } from '../../storage/job-handles.js';
+import type { JobHandle, JobHandles } from '../../storage/job-handles.js';
 import { JobList } from '../../storage/job-list.js';
 
 interface RunLists {
-  /** The runs that have their turn. Such a run may be running, ready, delayed or waiting for its next attempt. */
-  readonly active: JobList;
-  /** The runs that wait for their turn. */
+  /** The runs that have got their turn. Such a run may be running, ready, delayed or waiting for its next attempt. */
+  readonly started: JobList;
+  /** Those of `started` that have given up their turn. The others are the active runs. */
+  readonly withoutTurn: JobList;
+  /** Those of `withoutTurn` that want their turn again. */
+  readonly returning: JobList;
+  /** The runs that have not started, and wait for their turn. */
   readonly waiting: JobList;
+}
+
+export function countActive({ started, withoutTurn }: RunLists): number {
+  return started.size - withoutTurn.size;
 }
 
 /** The unfinished runs of one schedule, as a whole and by lane. The index is derived from the jobs. */
@@ -17,13 +25,15 @@ export class UnfinishedRuns {
   private readonly lanes: Partial<Record<RunLane, RunLists>> = {};
   /** Counts the active make-up runs by their `maxRunning`. Few schedules have any, so the map is created on demand. */
   private limits: Map<number, number> | undefined = undefined;
+  /** The runs that a step can wait for, by date. No list is empty. */
+  private readonly byDate = new Map<string, JobList>();
 
   constructor(private readonly handles: JobHandles) {
     this.all = this.createLists();
   }
 
   get isEmpty(): boolean {
-    return this.all.active.size + this.all.waiting.size === 0;
+    return this.all.started.size + this.all.waiting.size === 0;
   }
 
   /** The lowest `maxRunning` among the active make-up runs, or infinity if there is none. */
@@ -36,14 +46,28 @@ export class UnfinishedRuns {
     return lane === undefined ? this.all : this.lanes[lane];
   }
 
+  /** Returns the runs for this date that have the default parameters, or undefined if there are none. */
+  on(date: string): JobList | undefined {
+    return this.byDate.get(date);
+  }
+
   /** Updates the index after a run was created or has changed. */
   file(job: JobEntry): void {
     const lane = laneOf(job);
     const ofLane = (this.lanes[lane] ??= this.createLists());
-    const activeBefore = ofLane.active.size;
+    const activeBefore = countActive(ofLane);
     fileIn(this.all, job);
     fileIn(ofLane, job);
-    if (lane === 'makeUp') this.countLimit(maxRunningOf(job), ofLane.active.size - activeBefore);
+    if (lane === 'makeUp') this.countLimit(maxRunningOf(job), countActive(ofLane) - activeBefore);
+    this.fileByDate(job);
+  }
+
+  private fileByDate({ firing, finishedOrder, handle }: JobEntry): void {
+    if (firing?.date === undefined || firing.otherValues) return;
+    const runs = this.byDate.get(firing.date) ?? new JobList(this.handles);
+    setListed(runs, handle, finishedOrder === 0);
+    if (runs.size === 0) this.byDate.delete(firing.date);
+    else this.byDate.set(firing.date, runs);
   }
 
   private countLimit(maxRunning: number, change: number): void {
@@ -54,17 +78,21 @@ export class UnfinishedRuns {
   }
 
   private createLists(): RunLists {
-    return { active: new JobList(this.handles), waiting: new JobList(this.handles) };
+    const list = () => new JobList(this.handles);
+    return { started: list(), withoutTurn: list(), returning: list(), waiting: list() };
   }
 }
 
-function fileIn({ active, waiting }: RunLists, job: JobEntry): void {
-  if (job.finishedOrder > 0) {
-    active.remove(job.handle);
-    waiting.remove(job.handle);
-    return;
-  }
-  const waits = job.waitReason === 'overlap';
-  (waits ? active : waiting).remove(job.handle);
-  (waits ? waiting : active).insert(job.handle);
+function fileIn(lists: RunLists, { handle, finishedOrder, waitReason, parts }: JobEntry): void {
+  const isUnfinished = finishedOrder === 0;
+  setListed(lists.waiting, handle, isUnfinished && waitReason === 'overlap');
+  setListed(lists.started, handle, isUnfinished && waitReason !== 'overlap');
+  if (parts === undefined) return;
+  setListed(lists.withoutTurn, handle, isUnfinished && lacksTurn(parts.turn));
+  setListed(lists.returning, handle, isUnfinished && parts.turn === 'wanted');
+}
+
+function setListed(list: JobList, handle: JobHandle, isListed: boolean): void {
+  if (isListed) list.insert(handle);
+  else list.remove(handle);
 }

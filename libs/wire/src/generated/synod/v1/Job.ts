@@ -6,6 +6,7 @@ import type { Attempt as _synod_v1_Attempt, Attempt__Output as _synod_v1_Attempt
 import type { WaitReason as _synod_v1_WaitReason, WaitReason__Output as _synod_v1_WaitReason__Output } from '../../synod/v1/WaitReason.js';
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from '../../synod/v1/Parts.js';
 import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from '../../synod/v1/Signal.js';
+import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v1_AwaitedRun__Output } from '../../synod/v1/AwaitedRun.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -39,6 +40,7 @@ export interface Job {
   'signal'?: (_synod_v1_Signal | null) | undefined;
   'snoozedAttempts'?: (number) | undefined;
   'attemptsNotKept'?: (boolean) | undefined;
+  'awaitedRun'?: (_synod_v1_AwaitedRun | null) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -84,6 +86,7 @@ export interface Job__Output {
   'signal': (_synod_v1_Signal__Output | null);
   'snoozedAttempts'?: (number);
   'attemptsNotKept'?: (boolean);
+  'awaitedRun': (_synod_v1_AwaitedRun__Output | null);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";

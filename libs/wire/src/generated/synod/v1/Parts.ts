@@ -15,7 +15,9 @@ export interface Parts {
   'failedIndexes'?: (string) | undefined;
   'steps'?: readonly (_synod_v1_StepStatus)[] | undefined;
   'pendingReason'?: (string) | undefined;
+  'turn'?: (string) | undefined;
   '_pendingReason'?: "pendingReason" | undefined;
+  '_turn'?: "turn" | undefined;
 }
 
 export interface Parts__Output {
@@ -31,5 +33,7 @@ export interface Parts__Output {
   'failedIndexes': (string);
   'steps': (_synod_v1_StepStatus__Output)[];
   'pendingReason'?: (string);
+  'turn'?: (string);
   '_pendingReason'?: "pendingReason";
+  '_turn'?: "turn";
 }

@@ -3,6 +3,7 @@
 import type { PartState as _synod_v1_PartState, PartState__Output as _synod_v1_PartState__Output } from '../../synod/v1/PartState.js';
 import type { WaitTask as _synod_v1_WaitTask, WaitTask__Output as _synod_v1_WaitTask__Output } from '../../synod/v1/WaitTask.js';
 import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from '../../synod/v1/Signal.js';
+import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v1_AwaitedRun__Output } from '../../synod/v1/AwaitedRun.js';
 
 export interface StepStatus {
   'name'?: (string) | undefined;
@@ -15,6 +16,7 @@ export interface StepStatus {
   'always'?: (boolean) | undefined;
   'awaitedSignal'?: (_synod_v1_WaitTask | null) | undefined;
   'signal'?: (_synod_v1_Signal | null) | undefined;
+  'awaitedRun'?: (_synod_v1_AwaitedRun | null) | undefined;
   '_always'?: "always" | undefined;
 }
 
@@ -29,5 +31,6 @@ export interface StepStatus__Output {
   'always'?: (boolean);
   'awaitedSignal': (_synod_v1_WaitTask__Output | null);
   'signal': (_synod_v1_Signal__Output | null);
+  'awaitedRun': (_synod_v1_AwaitedRun__Output | null);
   '_always'?: "always";
 }

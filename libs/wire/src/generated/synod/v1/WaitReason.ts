@@ -8,6 +8,7 @@ export const WaitReason = {
   WAIT_REASON_SIGNAL: 'WAIT_REASON_SIGNAL',
   WAIT_REASON_SNOOZE: 'WAIT_REASON_SNOOZE',
   WAIT_REASON_UNIQUE_KEY: 'WAIT_REASON_UNIQUE_KEY',
+  WAIT_REASON_SCHEDULE_RUN: 'WAIT_REASON_SCHEDULE_RUN',
 } as const;
 
 export type WaitReason =
@@ -25,5 +26,7 @@ export type WaitReason =
   | 110
   | 'WAIT_REASON_UNIQUE_KEY'
   | 100
+  | 'WAIT_REASON_SCHEDULE_RUN'
+  | 150
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]

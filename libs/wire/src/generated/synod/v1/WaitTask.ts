@@ -5,9 +5,13 @@ import type { Long } from '@grpc/proto-loader';
 export interface WaitTask {
   'prompt'?: (string) | undefined;
   'timeoutMs'?: (number | string | Long) | undefined;
+  'schedule'?: (string) | undefined;
+  'daysBefore'?: (number) | undefined;
 }
 
 export interface WaitTask__Output {
   'prompt': (string);
   'timeoutMs': (string);
+  'schedule': (string);
+  'daysBefore': (number);
 }

@@ -392,7 +392,9 @@ class Ulimit(Message):
 class WaitTask(Message):
     prompt: str
     timeout_ms: int
-    def __init__(self, *, prompt: str | None = ..., timeout_ms: int | None = ...) -> None: ...
+    schedule: str
+    days_before: int
+    def __init__(self, *, prompt: str | None = ..., timeout_ms: int | None = ..., schedule: str | None = ..., days_before: int | None = ...) -> None: ...
 
 class WebhookDelivery(Message):
     body: bytes

@@ -1,0 +1,26 @@
+import { resultOfWait, stepsOf, upstreamsOf } from '@synod/jobs';
+import type { AwaitedRun, JobSpec } from '@synod/jobs';
+import type { WireAwaitedRunInput } from '@synod/wire';
+import type { Violations } from './violations.js';
+
+/** Rejects the steps of a submitted workflow that wait for a schedule. Only the run of a schedule has a date. */
+export function refuseRunWaits(spec: JobSpec, prefix: string, violations: Violations): void {
+  if (upstreamsOf(spec).length === 0) return;
+  const index = stepsOf(spec).findIndex(({ job: { task } }) => task.kind === 'wait' && task.schedule !== undefined);
+  violations.add(
+    prefix,
+    `workflow.steps[${index}].job.wait.schedule`,
+    'needs the date of a run, which only a schedule gives: put the workflow into a schedule, and trigger that',
+  );
+}
+
+/**
+ * Converts the day that a step waits for. A step that still waits gets no status here, because that depends on the
+ * state of the cluster.
+ */
+export function awaitedRunToWire(awaited: AwaitedRun, hasEnded: boolean, signalData = ''): WireAwaitedRunInput {
+  const { scheduleId: schedule, date, outcome } = awaited;
+  if (!hasEnded) return { schedule, date };
+  if (outcome === undefined) return { schedule, date, status: 'unmet' };
+  return { schedule, date, status: outcome, result: resultOfWait(awaited, signalData) };
+}

@@ -1,0 +1,34 @@
+import type { CommandRefusal } from '@synod/jobs';
+import type { StatusDescription, StatusName } from '@synod/wire';
+
+type UpstreamRefusal = Extract<
+  CommandRefusal,
+  { readonly code: 'upstreamUnknown' | 'upstreamCycle' | 'upstreamInUse' }
+>;
+
+/** Describes why a schedule was not set or deleted, because of the schedules that it waits for or that wait for it. */
+export function describeUpstreamRefusal(refusal: UpstreamRefusal): StatusDescription {
+  if (refusal.code === 'upstreamUnknown') {
+    const { scheduleId, upstreamId } = refusal;
+    const message = `Schedule ${scheduleId} waits for ${upstreamId}, and there is no such schedule: correct the name, or create ${upstreamId} first.`;
+    return described('NOT_FOUND', 'UPSTREAM_UNKNOWN', message);
+  }
+  if (refusal.code === 'upstreamInUse') {
+    const { scheduleId, dependentIds, count } = refusal;
+    const more = count > dependentIds.length ? ` and ${count - dependentIds.length} more` : '';
+    const message = `These schedules wait for the runs of ${scheduleId}: ${dependentIds.join(', ')}${more}. Change or delete them first.`;
+    return described('FAILED_PRECONDITION', 'UPSTREAM_IN_USE', message);
+  }
+  const { scheduleIds, count } = refusal;
+  const [first] = scheduleIds;
+  const cycle = [...scheduleIds, ...(count > scheduleIds.length ? ['…'] : []), first].join(' waits for ');
+  const message =
+    count === 1
+      ? `A run of ${first} would wait for itself: give the step daysBefore: 1 or more, or name another schedule.`
+      : `The schedules would form a cycle, ${cycle}: remove one of these waits.`;
+  return described('FAILED_PRECONDITION', 'UPSTREAM_CYCLE', message);
+}
+
+function described(status: StatusName, reason: string, message: string): StatusDescription {
+  return { status, reason, message, metadata: {}, violations: [], retryAfterMs: undefined };
+}

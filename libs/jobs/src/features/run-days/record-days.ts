@@ -1,0 +1,86 @@
+// Keeps a schedule's record of its days up to date. An unfinished run needs no entry: the index of unfinished runs keeps
+// its day from counting as succeeded.
+import type { JobsState } from '../../model/jobs-state.js';
+import { RUN_WAITS_LEVEL } from '../../model/records/feature-levels.js';
+import type { Firing } from '../../model/records/job.js';
+import type { RunRef } from '../../model/records/kept-runs.js';
+import type { RunInputs } from '../../model/records/parameter.js';
+import { hasSucceeded, withFailedRun, withRunOn, withSuccessOn } from '../../model/records/run-days.js';
+import type { RunDays } from '../../model/records/run-days.js';
+import { rangeOf } from '../../model/storage/job-range.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
+import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
+import { saveProgress } from '../sweeps/progress.js';
+import { daysOf } from './schedule-day.js';
+
+/**
+ * Returns the firing for a run with these inputs, marked if they differ from the schedule's defaults. The mark is
+ * stored, so that changing a default doesn't change which runs count.
+ */
+export function markOtherValues(state: JobsState, firing: Firing, inputs: RunInputs | undefined): Firing {
+  const schedule = state.schedules.get(firing.scheduleId);
+  if (state.featureLevel < RUN_WAITS_LEVEL || schedule === undefined) return firing;
+  const { otherValues: _, ...unmarked } = firing;
+  return hasOtherValues(schedule, inputs) ? { ...unmarked, otherValues: true } : unmarked;
+}
+
+/** Call this for a new run, before the schedule's ledger counts it. */
+export function recordNewRun(state: JobsState, schedule: ScheduleEntry, { date, otherValues }: Firing): void {
+  if (state.featureLevel < RUN_WAITS_LEVEL || date === undefined) return;
+  const days = daysOf(schedule);
+  setDays(state, schedule, otherValues ? days : withRunOn(days, date));
+}
+
+/** Records how a run has ended, and wakes the steps that wait for its day. */
+export function recordFinishedRun(state: JobsState, run: JobEntry, firing: Firing): void {
+  const { scheduleId, date, otherValues } = firing;
+  const schedule = state.schedules.get(scheduleId);
+  if (state.featureLevel < RUN_WAITS_LEVEL || schedule === undefined || date === undefined || otherValues) return;
+  const days = daysOf(schedule);
+  // A run from before feature level 13 has no mark. The timer gave it the defaults of its day.
+  const mayLackMark = run.submittedAtMs <= (days.untrackedThroughMs ?? -1) && firing.origin !== 'timer';
+  const counts = !mayLackMark || !hasOtherValues(schedule, run.terms.inputs);
+  if (counts) setDays(state, schedule, withEndOf(run, date, withRunOn(days, date)));
+  wakeSteps(state, runWaitKey(scheduleId, date));
+}
+
+/** Stops naming a deleted run. A success stays, because deleting a run's record doesn't undo its work. */
+export function forgetFailedRun(state: JobsState, { scheduleId, runId }: RunRef): void {
+  const schedule = state.schedules.get(scheduleId);
+  if (schedule?.days === undefined) return;
+  const failures = schedule.days.failures.filter(({ jobId }) => jobId !== runId);
+  setDays(state, schedule, { ...schedule.days, failures });
+}
+
+/** Starts a sweep that makes the steps with this {@link runWaitKey} look at their day again. */
+export function wakeSteps(state: JobsState, key: string): void {
+  const { runWaits, store } = state.jobs;
+  const range = rangeOf(runWaits.of(key), store.handles);
+  if (range !== undefined) saveProgress(state, { action: 'wake', name: key }, range);
+}
+
+function withEndOf(run: JobEntry, date: string, days: RunDays): RunDays {
+  if (run.state === 'succeeded') return withSuccessOn(days, date);
+  // Cancelling a backfill that was started by mistake must not cost the days that it hasn't touched.
+  if (run.state === 'cancelled' && !hasBegunWork(run) && hasSucceeded(days, date)) return days;
+  return withFailedRun(days, { date, jobId: run.jobId, state: run.state });
+}
+
+/** Whether a worker has had the run or one of its child jobs, counting from the run's last retry. */
+function hasBegunWork({ parts, attempts, retriedAtMs }: JobEntry): boolean {
+  if (parts !== undefined) return (parts.startedAtMs ?? 0) > 0;
+  return attempts.some(({ assignedAtMs }) => assignedAtMs >= retriedAtMs);
+}
+
+function hasOtherValues({ rules }: ScheduleEntry, inputs: RunInputs | undefined): boolean {
+  return (inputs?.params ?? []).some(({ name, value }) =>
+    rules.params?.some((declared) => declared.name === name && declared.default !== value),
+  );
+}
+
+function setDays(state: JobsState, schedule: ScheduleEntry, days: RunDays): void {
+  if (days === schedule.days) return;
+  schedule.days = days;
+  state.schedules.touch(schedule);
+}

@@ -1,0 +1,37 @@
+// Decides when a timeout starts again instead of failing a run that waits for other runs. All runs of a backfill begin
+// to wait at once, so their timeouts would otherwise have to cover the whole backfill.
+import type { JobsState } from '../../model/jobs-state.js';
+import type { AwaitedRun } from '../../model/records/awaited-run.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import { outcomeOfWait, scheduleDay } from './schedule-day.js';
+
+/** Whether the timeout of a step of `run` starts again: its day is there, or is on its way in a backfill. */
+export function extendsStepTimeout(state: JobsState, run: JobEntry, awaited: AwaitedRun): boolean {
+  if (outcomeOfWait(state, awaited, run.firing?.scheduleId) !== undefined) return true;
+  return isBackfilled(run) && isBeingBackfilled(state, awaited);
+}
+
+/** Whether the timeout of a backfilled workflow starts again: it waits for its turn, or for another backfilled run. */
+export function extendsRunTimeout(state: JobsState, run: ParentEntry): boolean {
+  const { turn, live } = run.parts;
+  if (!isBackfilled(run)) return false;
+  if (turn !== 'givenUp') return turn === 'wanted';
+  return [...live.values()].some(({ part }) => part?.awaited && extendsStepTimeout(state, run, part.awaited));
+}
+
+export function isBackfilled(run: JobEntry | undefined): boolean {
+  return run?.firing?.origin === 'backfill';
+}
+
+/** Says why a step has timed out. `timeout` is its timeout as text. */
+export function timeoutReason(state: JobsState, { scheduleId, date }: AwaitedRun, timeout: string): string {
+  const { status, run } = scheduleDay(state, scheduleId, date);
+  const problem = `timed out: ${scheduleId} had no successful run for ${date} within ${timeout}`;
+  if (run !== undefined) return `${problem}; the state of its run ${run.jobId} was ${run.state}`;
+  return status === 'unknown' ? `${problem}; the cluster doesn't know how that day ended earlier` : problem;
+}
+
+function isBeingBackfilled({ schedules }: JobsState, { scheduleId, date }: AwaitedRun): boolean {
+  return isBackfilled(schedules.unfinishedRunOn(scheduleId, date));
+}

@@ -1,0 +1,56 @@
+import type { CommandRefusal } from '../../model/commands/replies.js';
+import type { JobSpec } from '../../model/records/job.js';
+import { stepsOf } from '../../model/records/step-graph.js';
+import { upstreamsOf } from '../../model/records/upstreams.js';
+
+/** Returns the job of a schedule, or undefined if there is no such schedule. */
+type JobOfSchedule = (scheduleId: string) => JobSpec | undefined;
+
+/** The most schedules that a refusal names. */
+const MAX_NAMED = 20;
+
+/**
+ * Returns why `job` can't be the job of the schedule `scheduleId`: it waits for a schedule that doesn't exist, or for
+ * itself. Only its own earlier days are allowed, because only for those is there a first run that needn't wait.
+ */
+export function brokenUpstream(scheduleId: string, job: JobSpec, jobOf: JobOfSchedule): CommandRefusal | undefined {
+  if (upstreamsOf(job).length === 0) return undefined;
+  const others = upstreamsOf(job).filter((id) => id !== scheduleId);
+  const upstreamId = others.find((id) => jobOf(id) === undefined);
+  if (upstreamId !== undefined) return { code: 'upstreamUnknown', scheduleId, upstreamId };
+  const cycle = waitsForOwnDay(scheduleId, job) ? [scheduleId] : cycleThrough(scheduleId, others, jobOf);
+  return cycle && { code: 'upstreamCycle', scheduleIds: cycle.slice(0, MAX_NAMED), count: cycle.length };
+}
+
+/** Returns why a schedule with these dependents can't be deleted, or undefined if it can. */
+export function upstreamInUse(scheduleId: string, dependentIds: readonly string[]): CommandRefusal | undefined {
+  const others = dependentIds.filter((id) => id !== scheduleId);
+  if (others.length === 0) return undefined;
+  return { code: 'upstreamInUse', scheduleId, dependentIds: others.slice(0, MAX_NAMED), count: others.length };
+}
+
+function waitsForOwnDay(scheduleId: string, job: JobSpec): boolean {
+  return stepsOf(job).some(
+    ({ job: { task } }) => task.kind === 'wait' && task.schedule === scheduleId && (task.daysBefore ?? 0) === 0,
+  );
+}
+
+/** Returns a shortest cycle, starting at `scheduleId`. Each of its schedules waits for the next, and the last for the first. */
+function cycleThrough(scheduleId: string, upstreamIds: readonly string[], jobOf: JobOfSchedule): string[] | undefined {
+  // Maps each schedule that is reached to the one that waits for it. The loop also visits the entries that it adds.
+  const reachedFrom = new Map(upstreamIds.map((id) => [id, scheduleId]));
+  for (const id of reachedFrom.keys()) {
+    const job = jobOf(id);
+    for (const next of job === undefined ? [] : upstreamsOf(job)) {
+      if (next === scheduleId) return pathTo(id, reachedFrom);
+      if (!reachedFrom.has(next)) reachedFrom.set(next, id);
+    }
+  }
+  return undefined;
+}
+
+function pathTo(lastId: string, reachedFrom: ReadonlyMap<string, string>): string[] {
+  const path: string[] = [];
+  for (let id: string | undefined = lastId; id !== undefined; id = reachedFrom.get(id)) path.push(id);
+  return path.reverse();
+}

@@ -1,0 +1,102 @@
+// A `wait` step with a schedule waits for that schedule's run of a day (ADR 0075). Whenever its workflow advances, the
+// step looks at the day again. So waking a step only has to advance its workflow.
+import { beginNextRuns, failJob, finishJob, resumeRun } from '../../life-cycle/transitions.js';
+import { mayResumeAtOnce } from '../../life-cycle/turns.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import { emitJobEvent } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import type { AwaitedRun } from '../../model/records/awaited-run.js';
+import { addDays } from '../../model/records/dates.js';
+import { lacksTurn } from '../../model/records/run-lanes.js';
+import type { WaitTask } from '../../model/records/signal.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import type { WorkBudget } from '../../model/tables/backlog/work-budget.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import { inputsOf } from '../parameters/run-inputs.js';
+import { outcomeOfWait } from '../run-days/schedule-day.js';
+import { deliverSignal } from '../signals/wait-step.js';
+
+/** Starts the new job of a step that waits for a run of `scheduleId`. A kept signal ends it at once. */
+export function beginRunWait(
+  state: JobsState,
+  entry: EntryContext,
+  workflow: ParentEntry,
+  index: number,
+  { scheduleId, daysBefore = 0, timeoutMs }: WaitTask & { readonly scheduleId: string },
+): void {
+  const { parts } = workflow;
+  const step = parts.live.get(index) as JobEntry;
+  const date = inputsOf(workflow)?.date;
+  if (date === undefined) {
+    return failJob(state, entry, step, `its run has no date, so it can't wait for a day of ${scheduleId}`);
+  }
+  parts.setAwaited(index, { scheduleId, date: addDays(date, -daysBefore) });
+  const { signal } = parts.noteOf(index);
+  if (signal !== undefined) return deliverSignal(state, entry, workflow, index, signal);
+  const untilMs = timeoutMs === 0 ? 0 : entry.timeMs + timeoutMs;
+  state.jobs.waitForRun(step, untilMs);
+  emitJobEvent(entry, step, { type: 'jobWaits', jobId: step.jobId, reason: 'scheduleRun', untilMs });
+}
+
+/**
+ * Ends the workflow's steps whose days are there, as far as `budget` allows. If all of its unfinished steps have to keep
+ * waiting for runs, the workflow gives up its turn. A step ends only while the workflow has its turn, so a day that is
+ * run again in the meantime holds the step back.
+ */
+export function advanceRunWaits(
+  state: JobsState,
+  entry: EntryContext,
+  workflow: ParentEntry,
+  budget: WorkBudget,
+): void {
+  const { parts, firing } = workflow;
+  const waits = [...parts.live].filter(([, step]) => step.waitReason === 'scheduleRun');
+  waits.sort(([left], [right]) => left - right);
+  let isIdle = waits.length > 0 && waits.length === parts.live.size;
+  for (const [index, step] of waits) {
+    const awaited = step.part?.awaited as AwaitedRun;
+    const outcome = outcomeOfWait(state, awaited, firing?.scheduleId);
+    const isDeleted = state.schedules.get(awaited.scheduleId) === undefined;
+    if (outcome === undefined && !isDeleted) continue;
+    isIdle = false;
+    if (outcome !== undefined && !claimTurn(state, entry, workflow)) continue;
+    if (budget.isSpent) return postpone(entry, workflow);
+    budget.spendOn(step);
+    if (outcome === undefined) {
+      failJob(state, entry, step, `it waited for the schedule ${awaited.scheduleId}, which was deleted`);
+    } else {
+      parts.setAwaited(index, { ...awaited, outcome });
+      finishJob(state, entry, step, 'succeeded');
+    }
+  }
+  if (isIdle && parts.resumeAtMs === 0) giveUpTurn(state, entry, workflow, budget);
+}
+
+/** Returns whether the workflow has its turn. If it has given up its turn, it asks for it, and may get it at once. */
+export function claimTurn(state: JobsState, entry: EntryContext, workflow: ParentEntry): boolean {
+  const { parts, firing } = workflow;
+  if (firing === undefined || !lacksTurn(parts.turn)) return true;
+  if (mayResumeAtOnce(state, workflow)) {
+    resumeRun(state, entry, workflow);
+  } else {
+    parts.turn = 'wanted';
+    state.jobs.touch(workflow);
+  }
+  beginNextRuns(state, entry, firing.scheduleId);
+  return !lacksTurn(parts.turn);
+}
+
+function giveUpTurn(state: JobsState, entry: EntryContext, workflow: ParentEntry, budget: WorkBudget): void {
+  const { parts, firing } = workflow;
+  if (firing === undefined || lacksTurn(parts.turn)) return;
+  // The next run may give up the turn too, and so on through a whole backfill.
+  if (budget.isSpent) return postpone(entry, workflow);
+  budget.spendOn(workflow);
+  parts.turn = 'givenUp';
+  state.jobs.touch(workflow);
+  beginNextRuns(state, entry, firing.scheduleId);
+}
+
+function postpone(entry: EntryContext, { parts }: ParentEntry): void {
+  parts.resumeAtMs = entry.timeMs + 1;
+}

@@ -1,0 +1,32 @@
+// Arithmetic on dates such as `2026-12-20`. Dates sort as texts.
+
+const DAY_MS = 86_400_000;
+const DAYS_IN_MONTHS = [31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31];
+
+/** Returns the date that is `days` later, or earlier if `days` is negative. Takes one step for each month between. */
+export function addDays(date: string, days: number): string {
+  let [year = 0, month = 0, day = 0] = date.split('-').map(Number);
+  day += days;
+  while (day < 1) {
+    [year, month] = month === 1 ? [year - 1, 12] : [year, month - 1];
+    day += daysInMonth(year, month);
+  }
+  while (day > daysInMonth(year, month)) {
+    day -= daysInMonth(year, month);
+    [year, month] = month === 12 ? [year + 1, 1] : [year, month + 1];
+  }
+  return `${padded(year, 4)}-${padded(month, 2)}-${padded(day, 2)}`;
+}
+
+export function utcDateAt(timeMs: number): string {
+  return addDays('1970-01-01', Math.floor(timeMs / DAY_MS));
+}
+
+function daysInMonth(year: number, month: number): number {
+  const isLeapYear = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
+  return month === 2 && isLeapYear ? 29 : (DAYS_IN_MONTHS[month - 1] ?? 31);
+}
+
+function padded(value: number, digits: number): string {
+  return String(value).padStart(digits, '0');
+}

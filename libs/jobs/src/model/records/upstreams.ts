@@ -1,0 +1,45 @@
+// An upstream of a schedule is a schedule whose runs its steps wait for. The schedule is then a dependent of it.
+import type { JobSpec, Step } from './job.js';
+
+const NONE: readonly string[] = [];
+const upstreamsOfSteps = new WeakMap<readonly Step[], readonly string[]>();
+
+/** Returns the ids of the schedules that a workflow's steps wait for, each once. Its own schedule may be among them. */
+export function upstreamsOf({ task }: Pick<JobSpec, 'task'>): readonly string[] {
+  if (task.kind !== 'workflow') return NONE;
+  let upstreams = upstreamsOfSteps.get(task.steps);
+  if (upstreams === undefined) {
+    const named = task.steps.flatMap(({ job }) => (job.task.kind === 'wait' ? (job.task.schedule ?? []) : []));
+    upstreams = [...new Set(named)];
+    upstreamsOfSteps.set(task.steps, upstreams);
+  }
+  return upstreams;
+}
+
+/** Whether the task waits for nothing but a signal, as an approval does. */
+export function takesSignalOnly(task: JobSpec['task']): boolean {
+  return task.kind === 'wait' && task.schedule === undefined;
+}
+
+/**
+ * Sorts schedules so that each comes after its upstreams, including those that it reaches through schedules which are not
+ * in `ids`. Otherwise the order is kept. The schedules of a cycle come in any order.
+ */
+export function upstreamsFirst(
+  ids: readonly string[],
+  upstreamsOfSchedule: (scheduleId: string) => readonly string[],
+): string[] {
+  const sorted: string[] = [];
+  const seen = new Set<string>();
+  const stack = ids.map((id) => ({ id, isExpanded: false })).reverse();
+  for (let top = stack.pop(); top !== undefined; top = stack.pop()) {
+    const { id, isExpanded } = top;
+    if (isExpanded) sorted.push(id);
+    if (seen.has(id)) continue;
+    seen.add(id);
+    stack.push({ id, isExpanded: true });
+    for (const upstreamId of upstreamsOfSchedule(id)) stack.push({ id: upstreamId, isExpanded: false });
+  }
+  const wanted = new Set(ids);
+  return sorted.filter((id) => wanted.has(id));
+}
