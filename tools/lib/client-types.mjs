@@ -71,7 +71,19 @@ const RESULTS = {
   Incident: {},
   Invitation: { from: 'InviteMemberResponse' },
   Job: {
-    optional: ['parent', 'part', 'skipped', 'parts', 'startedAtMs', 'durationMs', 'date', 'signal', 'attemptsNotKept'],
+    optional: [
+      'parent',
+      'part',
+      'skipped',
+      'parts',
+      'startedAtMs',
+      'durationMs',
+      'date',
+      'signal',
+      'attemptsNotKept',
+      'pollChecks',
+      'pollDeadlineMs',
+    ],
     types: { spec: 'JobSpec' },
   },
   JobCounts: { from: 'CountJobsResponse', optional: ['notKept'] },
@@ -151,6 +163,7 @@ const INPUTS = {
   Mount: { required: ['source', 'target'] },
   Parameter: { required: ['name'], types: { default: 'ParameterValue', enum: 'readonly ParameterValue[]' } },
   PlacementOptions: {},
+  PollPolicy: {},
   RemoteFile: { required: ['url', 'sha256'] },
   QueueSettings: {
     types: {

@@ -41,6 +41,7 @@ const ALWAYS_PRESENT = {
   RetryPolicy: ['maxAttempts', 'maxMs', 'notRetriedExitCodes', 'notRetriedErrors'],
   Parameter: ['name'],
   PlacementOptions: [],
+  PollPolicy: [],
   QueueSettings: ['maxRunning', 'maxRunningPerKey', 'lostAfterMs'],
   WebhookSpec: ['verify'],
   ScheduleSpec: ['timing', 'job', 'overlap', 'catchUp'],

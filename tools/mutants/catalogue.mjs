@@ -20,6 +20,7 @@ import { SCHEDULE_MUTANTS } from './catalogue/schedules.mjs';
 import { SCHEDULER_RULE_MUTANTS } from './catalogue/scheduler-rules.mjs';
 import { SESSION_MUTANTS } from './catalogue/sessions.mjs';
 import { SIGNAL_MUTANTS } from './catalogue/signals.mjs';
+import { POLL_MUTANTS } from './catalogue/poll.mjs';
 import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
 import { SNAPSHOT_MUTANTS } from './catalogue/snapshots.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
@@ -50,6 +51,7 @@ export const MUTANTS = Object.freeze([
     ...BACKLOG_BUDGET_MUTANTS,
     ...SIGNAL_MUTANTS,
     ...SNOOZE_MUTANTS,
+    ...POLL_MUTANTS,
     ...WORKFLOW_MUTANTS,
     ...STORED_PACK_MUTANTS,
     ...UNIQUE_JOB_MUTANTS,

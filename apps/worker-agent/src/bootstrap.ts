@@ -198,7 +198,7 @@ function assemble(inputs: AgentInputs): AgentProcess {
       removeContainer: (key) => removeOrphanedContainer(attemptDirectory(directory, key).root, { env, timers, log }),
       onDoubt: () => session.renew(),
       onReports: () => session.flush(),
-      onEnded: () => pruner.attemptEnded(),
+      onEnded: ({ ref, isCheck }) => (isCheck ? pruner.checkEnded(ref.jobId) : pruner.attemptEnded()),
     },
   );
   const guard: GuardLink = new GuardLink(

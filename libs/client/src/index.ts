@@ -82,6 +82,7 @@ export type {
   PlacementSimulation,
   PlacementVerdict,
   PlannedJob,
+  PollPolicy,
   PreferredWorker,
   Queue,
   QueueSettings,

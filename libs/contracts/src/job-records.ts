@@ -60,6 +60,10 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   };
   if (record.failedAttempts !== undefined) wire.failedAttempts = record.failedAttempts;
   if (record.snoozedAttempts !== undefined) wire.snoozedAttempts = record.snoozedAttempts;
+  if (record.polling !== undefined) {
+    wire.pollChecks = record.polling.checks;
+    wire.pollDeadlineMs = record.polling.deadlineMs;
+  }
   if (record.waitReason !== undefined) wire.waitReason = waitReasons.toWire[record.waitReason];
   if (record.waitsUntilMs !== undefined) wire.waitsUntilMs = record.waitsUntilMs;
   if (record.retriedAtMs !== undefined) wire.retriedAtMs = record.retriedAtMs;

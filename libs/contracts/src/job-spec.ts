@@ -46,6 +46,7 @@ import { withoutInheritedContainer } from './on-failure-image.js';
 import { checkReferences } from './parameter-references.js';
 import { hasParameters, readSubmittedParameters, refuseParameters } from './parameters.js';
 import { isPlacementOpen, readPlacement } from './placement.js';
+import { checkPoll, readPollPolicy } from './poll-policy.js';
 import { base64, inside, integer, messageReader, orNone, span, text, time, whenSet, enumValue } from './reader.js';
 import { readRetryPolicy } from './retry-policy.js';
 import { HANDLER_RULE, labels, LIMIT_KEY_RULE, PLACEMENT_KEY_RULE, QUEUE_RULE, UNIQUE_KEY_RULE } from './rules.js';
@@ -105,6 +106,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     expiresAtMs: time,
     scheduleToStartTimeoutMs: orNone(span(DELAY_MAX_MS)),
     retry: inside(readRetryPolicy),
+    poll: inside(readPollPolicy),
     limitKey: orNone(text(LIMIT_KEY_RULE)),
     uniqueKey: orNone(text(UNIQUE_KEY_RULE)),
     maxDelayMs: orNone(span(DELAY_MAX_MS)),
@@ -164,6 +166,7 @@ export function readJobSpec(
   if (own !== undefined) Object.assign(spec, withInputs(spec, own.inputs));
   checkTogether(spec, prefix, violations);
   checkUniqueness(spec, prefix, violations);
+  checkPoll(spec, prefix, violations);
   if (step !== undefined) refuseUniqueKey(spec, 'step', prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'wait') {

@@ -29,6 +29,7 @@ export function checkWait(spec: JobSpec, isLoop: boolean, prefix: string, violat
   }
   const attemptSettings = {
     retry: spec.retry,
+    poll: spec.poll,
     array: spec.array,
     broadcast: spec.broadcast,
     resources: spec.resources,

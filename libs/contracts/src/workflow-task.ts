@@ -262,6 +262,7 @@ export function checkWorkflow(spec: JobSpec, steps: readonly Step[], prefix: str
   const { retry, array, broadcast, resources, constraints, limitKey, mode, placement } = spec;
   const attemptSettings = {
     retry,
+    poll: spec.poll,
     array,
     broadcast,
     resources,

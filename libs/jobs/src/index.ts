@@ -121,6 +121,8 @@ export type {
   Ulimit,
   UlimitName,
 } from './model/records/job.js';
+export { notYetStatuses } from './model/records/poll.js';
+export type { PollPolicy } from './model/records/poll.js';
 export { waitProperties } from './model/records/wait-reasons.js';
 export type { WaitReason } from './model/records/wait-reasons.js';
 export { expiryMs, notBeforeMs } from './model/records/job-times.js';

@@ -154,6 +154,10 @@ export const KEEP_RUNS_MAX = 10_000;
 
 /** The highest `maxSnoozes` of an HTTP task. */
 export const HTTP_SNOOZES_MAX = 10_000;
+export const POLL_EVERY_DEFAULT_MS = 60_000;
+export const POLL_TIMEOUT_DEFAULT_MS = 86_400_000;
+/** The most statuses that a poll may list as "not yet". */
+export const POLL_STATUSES_MAX = 256;
 export const LIMIT_KEY_MAX_CHARACTERS = 256;
 export const UNIQUE_KEY_MAX_CHARACTERS = 256;
 

@@ -43,7 +43,7 @@ export const SNOOZE_MUTANTS = [
     id: 'p21-snooze-exceeds-limit',
     title: 'an http task snoozes once too often',
     quietBecause: 'no job snoozes',
-    edits: [edit(SNOOZE, 'snoozedAttempts < maxSnoozes', 'snoozedAttempts <= maxSnoozes')],
+    edits: [edit(SNOOZE, 'snoozes < maxSnoozes', 'snoozes <= maxSnoozes')],
     dies,
     quiet,
   }),

@@ -77,6 +77,11 @@ function columns(session: CliSession, jobs: readonly Job[]) {
   ];
 }
 
-const exitOf = (job: Job): string => String(job.attempts.at(-1)?.exitCode ?? '-');
+/** The exit status of a check that answered "not yet" would look like a failure. */
+function exitOf({ attempts }: Job): string {
+  const last = attempts.at(-1);
+  return last?.state === 'snoozed' ? '-' : String(last?.exitCode ?? '-');
+}
+
 const took = (job: Job): string => duration(job.submittedAtMs, job.finishedAtMs);
 const submitted = (show: (timeMs: number | undefined) => string) => (job: Job) => show(job.submittedAtMs);

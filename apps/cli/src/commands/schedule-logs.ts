@@ -84,7 +84,8 @@ function hasStarted({ attempts, parts, state }: Job): boolean {
 
 function runText(job: Job): string {
   const { jobId, nominalMs, date, state, attempts, parts } = job;
-  const exitCode = attempts.at(-1)?.exitCode;
+  const last = attempts.at(-1);
+  const exitCode = last?.state === 'snoozed' ? undefined : last?.exitCode;
   const exit = exitCode === undefined ? '' : `, exit ${exitCode}`;
   const failure = parts?.failure ? `, ${parts.failure}` : '';
   const time = localTime(nominalMs);

@@ -22,6 +22,7 @@ import { addDemandFlags, demandOptions } from './array-and-resource-options.js';
 import type { DemandFlags } from './array-and-resource-options.js';
 import { addContainerFlags, type ContainerFlags } from './container-options.js';
 import { addLimitFlags, type LimitFlags } from './limit-options.js';
+import { addPollFlags, pollOptions, type PollFlags } from './poll-options.js';
 import type { SecretFlags } from './secret-options.js';
 
 /** The flags that tune a placement policy, as parsed by commander. */
@@ -35,7 +36,8 @@ export interface PlacementOptionFlags {
  * The flags that `run` and `submit` share, as parsed by commander. Flags that {@link jobOptions} simply copies to the
  * job field of the same name aren't listed here.
  */
-export interface JobFlags extends ContainerFlags, DemandFlags, LimitFlags, PlacementOptionFlags, SecretFlags {
+export interface JobFlags
+  extends ContainerFlags, DemandFlags, LimitFlags, PlacementOptionFlags, PollFlags, SecretFlags {
   readonly env?: Record<string, string>;
   /** The text of the file that `--script` names. */
   readonly script?: string;
@@ -129,6 +131,7 @@ export function addJobFlags(command: Command): Command {
     'how long the key is remembered: 1s to 7d (default 24h)',
     checked('--idempotency-key-lifetime', keyLifetime),
   );
+  addPollFlags(command);
   addDemandFlags(command);
   addContainerFlags(command);
   return addLimitFlags(command);
@@ -280,7 +283,12 @@ export function jobOptions(flags: JobFlags): JobOptions {
 export function plainOptions(flags: JobFlags): JobOptions {
   const given = flags as Readonly<Record<string, unknown>>;
   const entries = FLAG_OF.filter(([, flag]) => given[flag] !== undefined).map(([field, flag]) => [field, given[flag]]);
-  return { ...(Object.fromEntries(entries) as JobOptions), ...placementOptions(flags), ...demandOptions(flags) };
+  return {
+    ...(Object.fromEntries(entries) as JobOptions),
+    ...placementOptions(flags),
+    ...pollOptions(flags),
+    ...demandOptions(flags),
+  };
 }
 
 /** Reads the file that a flag names. @throws CliError `fileUnreadable` */

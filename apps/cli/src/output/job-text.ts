@@ -10,6 +10,7 @@ import { fetchLines } from './fetch-text.js';
 import { filesLines } from './files-text.js';
 import { dataLines } from './job-data-text.js';
 import { inputLines } from './parameter-text.js';
+import { isPolling, pollLines, withoutRepeatedChecks } from './poll-text.js';
 import { secretLines } from './secret-text.js';
 import { awaitsOnlySignals, promptText, signalLines } from './signal-text.js';
 import { duration, localTime } from './times.js';
@@ -28,9 +29,11 @@ export function taskText(spec: JobSpec): string {
 
 /**
  * Like {@link taskText}, but prefixes a workflow or array with how many of its child jobs succeeded or were skipped. If
- * none of its child jobs can start, the text also says why.
+ * none of its child jobs can start, the text also says why. A job that polls is marked too.
  */
-export function taskWithProgress({ jobId, spec, parts }: Job): string {
+export function taskWithProgress(job: Job): string {
+  const { jobId, spec, parts } = job;
+  if (isPolling(job)) return `[polling] ${taskText(spec)}`;
   if (parts === undefined) return taskText(spec);
   const progress = `${parts.succeeded + parts.skipped}/${parts.size}`;
   if (!parts.pendingReason) return `[${progress}] ${taskText(spec)}`;
@@ -79,7 +82,9 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
   ];
   const wait = waitText(job);
   if (wait !== undefined) lines.push(['waits for', wait]);
-  if (job.snoozedAttempts !== undefined) lines.push(['snoozes', String(job.snoozedAttempts)]);
+  lines.push(...pollLines(job));
+  const snoozes = (job.snoozedAttempts ?? 0) - (job.pollChecks ?? 0);
+  if (snoozes > 0) lines.push(['snoozes', String(snoozes)]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
@@ -90,9 +95,17 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
   const text = lines.map(fieldText).join('');
   return (
     text +
-    job.attempts.map((attempt) => attemptText(attempt, paint)).join('') +
-    tailText(failureTail(job.attempts.at(-1)))
+    withoutRepeatedChecks(job)
+      .map((attempt) => attemptText(attempt, paint))
+      .join('') +
+    tailText(shownTail(job))
   );
+}
+
+/** The output of a check is shown too, because a program that crashes often exits with the status of "not yet". */
+function shownTail(job: Job): OutputTail | undefined {
+  const last = job.attempts.at(-1);
+  return isPolling(job) && last !== undefined ? outputTail(last) : failureTail(last);
 }
 
 function stalledText(job: Job): string {
@@ -145,14 +158,14 @@ export function sourceLines({ principal, submitter, file }: Pick<Job, 'principal
 }
 
 /** Says what a job waits for. A wait for a signal has lines of its own. */
-function waitText({ waitReason, waitsUntilMs, failedAttempts }: Job): string | undefined {
+function waitText({ spec, waitReason, waitsUntilMs, failedAttempts }: Job): string | undefined {
   if (waitReason === undefined || waitReason === 'signal') return undefined;
   if (waitReason === 'overlap') return 'earlier jobs of its schedule';
   if (waitReason === 'uniqueKey') return 'the started job with its unique key';
   const texts = {
     delay: 'its time',
     backOff: `next try, after ${failedAttempts} failed`,
-    snooze: 'the end of its snooze',
+    snooze: spec.poll === undefined ? 'the end of its snooze' : 'its next check',
   };
   return `${texts[waitReason]}, until ${localTime(waitsUntilMs)}`;
 }

@@ -19,6 +19,7 @@ const MESSAGES = new Set([
   'handler',
   'limits',
   'retry',
+  'poll',
   'placementOptions',
   'webhook',
 ]);
@@ -53,6 +54,7 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   keyGraceMs: ['--webhook-key-grace'],
   onSkip: ['--webhook-on-skip'],
   retry: ['--retries'],
+  poll: ['--poll-every'],
   notRetriedExitCodes: ['--final-exit'],
   secretEnv: ['--env', '--secret-env'],
   secretHeaders: ['--header', '--secret-header'],
@@ -112,7 +114,7 @@ export function removedSettings(before: ScheduleSpec, set: ScheduleSpec, after: 
     Object.entries(had).flatMap(([key, value]) => {
       const [givenValue, now] = [given, has].map((it) => (isMapping(it) ? it[key] : undefined));
       if (isDeepStrictEqual(value, now) || (isReplaced(path, key) && !isMapping(value))) return [];
-      const isMessage = MESSAGES.has(key) && key !== 'retry' && key !== 'webhook';
+      const isMessage = MESSAGES.has(key) && key !== 'retry' && key !== 'poll' && key !== 'webhook';
       if (isMapping(value) && (isMessage || isMapping(givenValue)))
         return lost(value, givenValue, now, `${path}${key}.`, !MESSAGES.has(key));
       if (givenValue !== undefined) return [];

@@ -38,7 +38,7 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
                 Image <code>{it.imageDigest.slice(0, SHOWN_DIGEST_CHARACTERS)}</code>
               </p>
             )}
-            <Ending attempt={it} />
+            <Ending attempt={it} polls={Boolean(job.spec?.poll)} />
           </li>
         ))}
       </ol>
@@ -46,9 +46,9 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
   );
 }
 
-function Ending({ attempt }: { attempt: Attempt }) {
+function Ending({ attempt, polls }: { attempt: Attempt; polls: boolean }) {
   const { state, snoozeMs, finishedAtMs } = attempt;
-  if (state === 'snoozed')
+  if (state === 'snoozed' && !polls)
     return <p>It asked to run again after {roughly(Number(snoozeMs ?? 0))}, which uses up no retry.</p>;
   return state === 'succeeded' || finishedAtMs === undefined ? null : <p>{endOf(attempt)}</p>;
 }

@@ -14,7 +14,7 @@ import { exactly } from '../text/durations.js';
 import { jobName, jobTitle } from '../text/job-title.js';
 import { containerFacts, filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
-import { counted, pairs, size } from '../text/format.js';
+import { pairs, size } from '../text/format.js';
 import { ChildJobs } from '../workflow/child-jobs.js';
 import { AttemptProgress } from './attempt-progress.js';
 import { AttemptsNotKept } from '../components/not-kept.js';
@@ -23,6 +23,7 @@ import { DataCards } from './data-cards.js';
 import { JobActions } from './job-actions.js';
 import { useJobCrumbs, useParent } from './job-crumbs.js';
 import { runFacts } from './parameter-values.js';
+import { pollFacts } from './poll-facts.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
   const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], { busyMs: 2_000 });
@@ -88,6 +89,9 @@ function Details({ job }: { job: Job }) {
   );
 }
 
+/** What happens at a pending reason's time, where the wait doesn't simply end. */
+const UNTIL_TEXTS: Readonly<Record<string, string>> = { signal: 'It times out', snooze: 'It runs again' };
+
 function WhyItWaits({ jobId }: { jobId: string }) {
   const live = useLive<Explanation>(path`/v1/jobs/${jobId}/explain`, ['jobs', 'queues', 'workers'], { idleMs: 10_000 });
   return (
@@ -110,7 +114,7 @@ function WhyItWaits({ jobId }: { jobId: string }) {
                 )}
                 {untilMs && (
                   <p>
-                    {code === 'signal' ? 'It times out' : 'This ends by itself'} <Ago timeMs={untilMs} />.
+                    {UNTIL_TEXTS[code] ?? 'This ends by itself'} <Ago timeMs={untilMs} />.
                   </p>
                 )}
                 {remedy && <p>What helps: {remedy}</p>}
@@ -167,7 +171,7 @@ function Origin({ job }: { job: Job }) {
           'A duplicate':
             spec?.uniqueKey && (spec.onDuplicate === 'replace' ? 'replaces the pending job' : 'is dropped'),
           'Longest delay': Number(spec?.maxDelayMs) > 0 && exactly(Number(spec?.maxDelayMs)),
-          Snoozed: job.snoozedAttempts && counted(job.snoozedAttempts, 'time'),
+          ...pollFacts(job),
         }}
       />
     </Card>

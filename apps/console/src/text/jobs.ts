@@ -53,9 +53,10 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
   return ['succeeded', 'failed', 'cancelled', 'expired'].includes(state);
 }
 
-/** The job's state for display, including the derived states `awaitsApproval`, `skipped` and `cancelling`. */
+/** The job's state for display, including the derived states `awaitsApproval`, `polling`, `skipped` and `cancelling`. */
 export function stateOf(job: Job): string | undefined {
   if (job.waitReason === 'signal') return 'awaitsApproval';
+  if (job.waitReason === 'snooze' && job.spec?.poll) return 'polling';
   if (job.skipped) return 'skipped';
   return job.cancelRequested && !hasEnded(job) ? 'cancelling' : job.state;
 }

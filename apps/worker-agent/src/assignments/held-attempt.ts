@@ -28,6 +28,8 @@ export interface HeldAttempt {
    * allowed to finish, because it could not be restarted elsewhere.
    */
   readonly atMostOnce: boolean;
+  /** True if the attempt is a check of a job that polls. An agent that has restarted since then doesn't know that. */
+  readonly isCheck: boolean;
   /** True if the attempt was assigned beyond the worker's capacity. It is given back if it can't start soon. */
   prefetched: boolean;
   /** True once the job's `files` and `fetch` are in its working directory. */
@@ -64,6 +66,7 @@ export function heldAttempt(
     ref: { jobId: ref.jobId, attempt: ref.attempt, fencingToken: ref.fencingToken },
     leaseMs,
     atMostOnce,
+    isCheck: spec?.poll !== undefined,
     prefetched: false,
     prepared: false,
     phase,

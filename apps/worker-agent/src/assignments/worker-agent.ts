@@ -78,7 +78,7 @@ export interface WorkerAgentModules {
   onDoubt(): void;
   /** Called when there are new attempt reports to send to the coordinator. */
   onReports(): void;
-  onEnded(): void;
+  onEnded(attempt: Pick<HeldAttempt, 'ref' | 'isCheck'>): void;
 }
 
 export interface Assignment {
@@ -574,7 +574,7 @@ export class WorkerAgent {
       });
       this.#sendReports();
     }
-    this.modules.onEnded();
+    this.modules.onEnded(held);
     this.#startWaiting();
     this.#held.changed();
   }

@@ -76,6 +76,12 @@ export function attemptKey(jobId: string, attempt: number): string {
   return `${jobId}.${attempt}`;
 }
 
+/** The inverse of {@link attemptKey}. */
+export function parseAttemptKey(key: string): { readonly jobId: string; readonly attempt: number } {
+  const dot = key.lastIndexOf('.');
+  return { jobId: key.slice(0, dot), attempt: Number(key.slice(dot + 1)) };
+}
+
 export function attemptDirectory(directory: DataDirectory, key: string): AttemptDirectory {
   // Escape the attempt's key, so that it can never name a path outside the `attempts` directory. This is only a
   // precaution, since job ids are alphanumeric.

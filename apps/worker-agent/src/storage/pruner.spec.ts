@@ -64,6 +64,21 @@ describe('pruning attempts', () => {
     expect(directories.map((it) => existsSync(it))).toEqual([true, false, false, true]);
   });
 
+  test('a job that polls keeps only its last 16 checks, which push out no other job’s output', async () => {
+    attempt('nightly.1', 1, 0);
+    for (let check = 1; check <= 20; check += 1) attempt(`polling.${check}`, 1 + check, 0);
+    const directory = dataDirectory(root);
+    const files = new AttemptFiles(directory);
+    const pruner = new Pruner(
+      { maxCount: 18, maxBytes: 2 ** 30 },
+      { timers, log, directory, files, isHeld: () => false },
+    );
+    pruner.checkEnded('polling');
+    await pruner.prune();
+    const lastChecks = Array.from({ length: 16 }, (_, index) => `polling.${index + 5}`);
+    expect(files.keys().sort()).toEqual(['nightly.1', ...lastChecks].sort());
+  });
+
   test('starts early when more has been copied than may be kept', async () => {
     attempt('a.1', 1, 100_000);
     const directory = dataDirectory(root);

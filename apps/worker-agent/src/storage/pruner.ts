@@ -2,7 +2,8 @@ import { existsSync } from 'node:fs';
 import { rm, stat } from 'node:fs/promises';
 import { FairPool } from '@synod/base';
 import type { CancelTimer, Logger, Timers } from '@synod/base';
-import { attemptDirectory, type DataDirectory } from './data-directory.js';
+import { MAX_KEPT_ATTEMPTS } from '@synod/jobs';
+import { attemptDirectory, parseAttemptKey, type DataDirectory } from './data-directory.js';
 import { heldFrom } from '../output/output-holds.js';
 import { hostClock, messageOf } from '../platform/platform.js';
 import { outsideDirectory, removeWorkDirectory } from '../execution/work-directory.js';
@@ -50,7 +51,7 @@ interface Measured {
 
 /**
  * Deletes directories of finished attempts when their number or total size exceeds the configured limit. The queue with
- * the most loses its oldest first.
+ * the most loses its oldest first. A job that polls keeps only its last checks, so that they push out no other output.
  */
 export class Pruner {
   #running: Promise<void> | undefined;
@@ -64,6 +65,8 @@ export class Pruner {
    * still write to its directory.
    */
   #measured = new Map<string, Measured>();
+  /** The jobs that have finished a check since the latest pruning. */
+  #pollingJobIds = new Set<string>();
 
   constructor(
     readonly options: PrunerOptions,
@@ -85,6 +88,12 @@ export class Pruner {
   attemptEnded(): void {
     this.#endings += 1;
     if (this.#endings >= ENDINGS) void this.prune();
+  }
+
+  /** Like {@link attemptEnded}, for an attempt of a job that polls. */
+  checkEnded(jobId: string): void {
+    this.#pollingJobIds.add(jobId);
+    this.attemptEnded();
   }
 
   /** Called when an attempt has been given files. A few large copies can fill the disk before the next periodic run. */
@@ -112,11 +121,19 @@ export class Pruner {
     const earlier = this.#measured;
     const measured = new Map<string, Measured>();
     this.#measured = measured;
+    const pollingJobIds = this.#pollingJobIds;
+    this.#pollingJobIds = new Set();
     await inBatches(this.modules.files.keys(), async (key) => {
       if (!this.modules.isHeld(key)) measured.set(key, earlier.get(key) ?? (await this.#measure(key)));
     });
+    await this.#remove(oldChecks([...measured.values()], pollingJobIds), measured);
     await this.#removeCopies(measured);
-    await inBatches(this.#overLimit([...measured.values()]), async ({ key }) => {
+    await this.#remove(this.#overLimit([...measured.values()]), measured);
+  }
+
+  /** Deletes directories, also from `measured`, except those whose output is held for a reader. */
+  async #remove(directories: readonly Measured[], measured: Map<string, Measured>): Promise<void> {
+    await inBatches(directories, async ({ key }) => {
       const files = attemptDirectory(this.modules.directory, key);
       if (heldFrom(files.root, hostClock.wallMs()) !== undefined) return;
       const outside = outsideDirectory(files);
@@ -172,6 +189,23 @@ export class Pruner {
     const queue = this.modules.files.process(key)?.queue ?? '';
     return { key, queue, endedAtMs: mtimeMs, bytes: outsideBytes + (await bytesIn(files.root)) };
   }
+}
+
+/** Returns the directories of these jobs, except for as many of each job's newest as a job's record lists. */
+function oldChecks(directories: readonly Measured[], jobIds: ReadonlySet<string>): Measured[] {
+  if (jobIds.size === 0) return [];
+  const checks = directories
+    .map((directory) => ({ directory, ...parseAttemptKey(directory.key) }))
+    .filter(({ jobId }) => jobIds.has(jobId))
+    .sort((a, b) => b.attempt - a.attempt);
+  const counts = new Map<string, number>();
+  const old: Measured[] = [];
+  for (const { directory, jobId } of checks) {
+    const count = (counts.get(jobId) ?? 0) + 1;
+    counts.set(jobId, count);
+    if (count > MAX_KEPT_ATTEMPTS) old.push(directory);
+  }
+  return old;
 }
 
 /**

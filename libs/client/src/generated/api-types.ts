@@ -626,6 +626,11 @@ export interface JobOptions {
    * 366 days. By default (0), there is no limit.
    */
   readonly maxDelayMs?: number;
+  /**
+   * Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls by
+   * itself. Needs feature level 13.
+   */
+  readonly poll?: PollPolicy;
 }
 
 /** Selects a range of lines from a job's output. */
@@ -707,6 +712,30 @@ export interface PlacementOptions {
    * zones first, and across the workers in each zone second. By default, jobs are spread only across workers.
    */
   readonly spreadLabel?: string;
+}
+
+/**
+ * Makes a command or an HTTP request wait for something, such as a file. Each attempt is a check. After a check
+ * that answers "not yet", the job snoozes: it holds no worker, uses no try, and its counts of failed and lost
+ * attempts start again from 0. Any other outcome counts as it does without polling.
+ */
+export interface PollPolicy {
+  /**
+   * The wait between the end of a check and the next check, in milliseconds. Defaults to one minute, or to
+   * `timeoutMs` if that is shorter.
+   */
+  readonly everyMs?: number;
+  /**
+   * How long the job polls, in milliseconds, counted from the first check that answered "not yet". The job then
+   * makes a last check, and fails without a retry if the answer is the same. A running check is not stopped. At
+   * most 366 days. Defaults to one day.
+   */
+  readonly timeoutMs?: number;
+  /**
+   * The exit statuses of a command, or the response statuses of a request, that mean "not yet". At most 256.
+   * Defaults to 1 for a command, and to 404 for a request.
+   */
+  readonly notYet?: readonly number[];
 }
 
 /**
@@ -1642,6 +1671,10 @@ export interface Job {
         readonly result: string | undefined;
       }
     | undefined;
+  /** How many checks of a job with `poll` have answered "not yet" since its last manual retry. Unset if none has. */
+  readonly pollChecks?: number | undefined;
+  /** When the job's poll times out, in Unix milliseconds. Set together with `pollChecks`. */
+  readonly pollDeadlineMs?: number | undefined;
 }
 
 /** The number of jobs that match a filter. */

@@ -26,6 +26,7 @@ import { parseNotifications } from './notifications.js';
 import type { NotificationOfFile } from './notifications.js';
 import { parseParameters, withParameters, withPlainValues } from './parameters.js';
 import { withPlainConditions } from './plain-conditions.js';
+import { parsePoll } from './poll.js';
 import { parseQueues } from './queues.js';
 import type { QueueOfFile } from './queues.js';
 import { Recovery } from './recovery.js';
@@ -225,7 +226,13 @@ function parseOnFailure(job: unknown, place: FilePlace): JobSpec {
  */
 function parseOptions(job: Fields, place: FilePlace): JobOptions {
   const { exec: _exec, http: _http, handler: _handler, wait: _wait, retry: _retry, ...options } = job;
-  const own = { placementOptions, onFailure: parseOnFailure, params: parseParameters, ...DEMAND_READERS };
+  const own = {
+    placementOptions,
+    onFailure: parseOnFailure,
+    params: parseParameters,
+    poll: parsePoll,
+    ...DEMAND_READERS,
+  };
   const read = { ...messageOf<JobOptions>('JobSpec', options, place, own), ...parseRetries(job, place) };
   if (job['name'] === undefined) return read;
   return { ...read, labels: { name: scalar(job['name'], place.at('name')), ...read.labels } };

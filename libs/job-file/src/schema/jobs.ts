@@ -48,6 +48,7 @@ const OWN_PROPERTIES: Properties = {
     maximum: RETRY_ATTEMPTS_MAX - 1,
   }),
   retry: { anyOf: [{ type: 'integer', minimum: 0 }, messageSchema('RetryPolicy')] },
+  poll: { ...messageSchema('PollPolicy', { notYet: oneOrListOf(WHOLE_NUMBER) }), type: ['object', 'null'] },
   onFailure: ref('job'),
   array: described('Runs the job once for each index: a size, indexes such as `0-99%10`, or a mapping.', {
     anyOf: [{ type: ['integer', 'string', 'array'] }, messageSchema('ArraySpec')],

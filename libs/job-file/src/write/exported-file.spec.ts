@@ -128,6 +128,7 @@ const RETRY = {
   notRetriedExitCodes: [2, -1],
   notRetriedErrors: ['timedOut'],
 };
+const POLL = { everyMs: 30_000, timeoutMs: 43_200_000, notYet: [1, 75] };
 const PLACEMENT = { choices: 3, loadFactorPercent: 150, spreadLabel: 'zone' };
 const OPTIONS = {
   queue: 'mail',
@@ -147,6 +148,7 @@ const OPTIONS = {
   expiresAtMs: 300_000_000_000_000,
   scheduleToStartTimeoutMs: 61_000,
   retry: RETRY,
+  poll: POLL,
   limitKey: 'customer',
   uniqueKey: 'index',
   onDuplicate: 'replace',
@@ -216,6 +218,7 @@ describe('an exported file', () => {
       ExecLimits: LIMITS,
       HttpTask: HTTP,
       RetryPolicy: RETRY,
+      PollPolicy: POLL,
     };
     const others = {
       PlacementOptions: PLACEMENT,

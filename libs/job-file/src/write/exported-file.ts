@@ -104,6 +104,7 @@ export function jobFields(job: JobSpec): Fields {
   const own = {
     placementOptions: (value: unknown) => fieldsOf('PlacementOptions', value as object),
     retry: (value: unknown) => fieldsOf('RetryPolicy', value as object),
+    poll: (value: unknown) => fieldsOf('PollPolicy', value as object),
     onFailure: (value: unknown) => jobFields(value as JobSpec),
   };
   // A workflow that names no queue gets the queue of its first step.

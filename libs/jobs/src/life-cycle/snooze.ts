@@ -36,7 +36,18 @@ export function snoozeAttempt(
 
   // Older clients show the state `snoozed` as `unknown`, so the message says what happened.
   const message = end.snoozeMs === 0 ? 'snoozed without a wait' : `snoozed for ${timeoutText(end.snoozeMs)}`;
-  closeActiveAttempt(state, entry, job, { ...end, outcome: 'snoozed', message }, finishedAtMs ?? entry.timeMs);
+  beginSnooze(state, entry, job, { ...end, message }, finishedAtMs ?? entry.timeMs);
+}
+
+/** Ends the job's active attempt as `snoozed`, and makes the job wait for `end.snoozeMs`. */
+export function beginSnooze(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  end: SnoozeRequest,
+  finishedAtMs: number,
+): void {
+  closeActiveAttempt(state, entry, job, { ...end, outcome: 'snoozed' }, finishedAtMs);
   job.snoozedAttempts += 1;
   state.parents.childMoved(job, 'ready');
   if (end.snoozeMs === 0) endWait(state, entry, job);
@@ -44,9 +55,11 @@ export function snoozeAttempt(
 }
 
 /** Returns why the job may not snooze, or undefined if it may. */
-function refusalOf({ spec: { mode, task }, snoozedAttempts }: JobEntry): string | undefined {
+function refusalOf({ spec: { mode, task }, snoozedAttempts, polling }: JobEntry): string | undefined {
   if (mode === 'atMostOnce') return 'it asked to snooze, but mode atMostOnce forbids running it again';
   if (task.kind !== 'http') return undefined;
   const { maxSnoozes = 0 } = task;
-  return snoozedAttempts < maxSnoozes ? undefined : `HTTP status 429, and maxSnoozes (${maxSnoozes}) is used up`;
+  // Checks that answered "not yet" don't use up `maxSnoozes`.
+  const snoozes = snoozedAttempts - (polling?.checks ?? 0);
+  return snoozes < maxSnoozes ? undefined : `HTTP status 429, and maxSnoozes (${maxSnoozes}) is used up`;
 }

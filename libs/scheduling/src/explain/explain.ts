@@ -4,6 +4,7 @@ import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
 import { signalReason } from './signal-reason.js';
+import { snoozeReason } from './snooze-reason.js';
 import { turnReason } from './turn-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
@@ -112,7 +113,7 @@ function pendingReasonsOf(
 function waiting(view: JobsView, job: JobRecord): PendingReason {
   const { jobId, waitReason, waitsUntilMs, failedAttempts = 0, lostAttempts, attempts } = job;
   if (waitReason === 'overlap') return turnReason(view, job);
-  if (waitReason === 'snooze') return snoozing(job);
+  if (waitReason === 'snooze') return snoozeReason(job);
   const code = waitReason === 'backOff' ? waitReason : 'delay';
   const message =
     code === 'delay'
@@ -121,16 +122,6 @@ function waiting(view: JobsView, job: JobRecord): PendingReason {
         ? `it waits after ${lostAttempts} lost attempts, the longer the more there are`
         : `it waits after ${failedAttempts} failed attempt${failedAttempts === 1 ? '' : 's'}, as its retry policy or its handler says`;
   return { code, message, remedy: `synod job retry ${jobId}`, untilMs: waitsUntilMs };
-}
-
-function snoozing({ jobId, spec, waitsUntilMs }: JobRecord): PendingReason {
-  const why = spec.task.kind === 'http' ? 'the server answered 429 with Retry-After' : 'its handler asked to run later';
-  return {
-    code: 'snooze',
-    message: `it is snoozed: ${why}`,
-    remedy: `synod job retry ${jobId}`,
-    untilMs: waitsUntilMs,
-  };
 }
 
 /** Picks the most informative of the reasons why a job is waiting, for the one-sentence summary. */

@@ -86,6 +86,8 @@ import type {
   WirePlanDefinitionsResponse,
   WirePlanJobsResponse,
   WirePlannedJob,
+  WirePollPolicy,
+  WirePollPolicyInput,
   WirePreferredWorker,
   WirePreviewScheduleRequestInput,
   WireQueue,
@@ -666,6 +668,8 @@ export interface ReadJob {
   readonly snoozedAttempts: number | undefined;
   readonly attemptsNotKept: boolean | undefined;
   readonly awaitedRun: ReadAwaitedRun | undefined;
+  readonly pollChecks: number | undefined;
+  readonly pollDeadlineMs: number | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -701,6 +705,8 @@ export function readJob(wire: WireJob): ReadJob {
     snoozedAttempts: wire.snoozedAttempts,
     attemptsNotKept: wire.attemptsNotKept,
     awaitedRun: wire.awaitedRun ? readAwaitedRun(wire.awaitedRun) : undefined,
+    pollChecks: wire.pollChecks === undefined ? undefined : Number(wire.pollChecks),
+    pollDeadlineMs: wire.pollDeadlineMs === undefined ? undefined : Number(wire.pollDeadlineMs),
   };
 }
 
@@ -739,6 +745,7 @@ export interface ReadJobSpec {
   readonly uniqueKey?: string;
   readonly onDuplicate?: Word<'DuplicatePolicy'>;
   readonly maxDelayMs?: number;
+  readonly poll?: ReadPollPolicy;
 }
 
 export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
@@ -779,6 +786,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   const onDuplicate = DUPLICATE_POLICY[wire.onDuplicate];
   if (onDuplicate !== undefined) read.onDuplicate = onDuplicate;
   if (wire.maxDelayMs !== '0') read.maxDelayMs = Number(wire.maxDelayMs);
+  if (wire.poll) read.poll = readPollPolicy(wire.poll);
   return read;
 }
 
@@ -1070,6 +1078,20 @@ export function readParameter(wire: WireParameter): ReadParameter {
   if (wire.enum.length > 0) read.enum = wire.enum;
   if (wire.pattern) read.pattern = wire.pattern;
   if (wire.description) read.description = wire.description;
+  return read;
+}
+
+export interface ReadPollPolicy {
+  readonly everyMs?: number;
+  readonly timeoutMs?: number;
+  readonly notYet?: readonly (number)[];
+}
+
+export function readPollPolicy(wire: WirePollPolicy): ReadPollPolicy {
+  const read: Writable<ReadPollPolicy> = {  };
+  if (wire.everyMs !== undefined) read.everyMs = Number(wire.everyMs);
+  if (wire.timeoutMs !== undefined) read.timeoutMs = Number(wire.timeoutMs);
+  if (wire.notYet.length > 0) read.notYet = wire.notYet;
   return read;
 }
 
@@ -2493,6 +2515,7 @@ export interface GivenJobSpec {
   readonly uniqueKey?: string | undefined;
   readonly onDuplicate?: Word<'DuplicatePolicy'> | undefined;
   readonly maxDelayMs?: number | string | undefined;
+  readonly poll?: GivenPollPolicy | null | undefined;
 }
 
 export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
@@ -2531,6 +2554,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     uniqueKey: given.uniqueKey,
     onDuplicate: given.onDuplicate && ENUM_NAMES.DuplicatePolicy[given.onDuplicate],
     maxDelayMs: given.maxDelayMs,
+    poll: given.poll && writePollPolicy(given.poll),
   };
 }
 
@@ -2851,6 +2875,21 @@ export function writeParameter(given: GivenParameter): WireParameterInput {
     enum: given.enum,
     pattern: given.pattern,
     description: given.description,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenPollPolicy {
+  readonly everyMs?: number | string | undefined;
+  readonly timeoutMs?: number | string | undefined;
+  readonly notYet?: readonly (number)[] | undefined;
+}
+
+export function writePollPolicy(given: GivenPollPolicy): WirePollPolicyInput {
+  return {
+    everyMs: given.everyMs,
+    timeoutMs: given.timeoutMs,
+    notYet: given.notYet,
   };
 }
 
@@ -3259,6 +3298,8 @@ export interface GivenJob {
   readonly snoozedAttempts?: number | undefined;
   readonly attemptsNotKept?: boolean | undefined;
   readonly awaitedRun?: GivenAwaitedRun | null | undefined;
+  readonly pollChecks?: number | string | undefined;
+  readonly pollDeadlineMs?: number | string | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -3294,6 +3335,8 @@ export function writeJob(given: GivenJob): WireJobInput {
     snoozedAttempts: given.snoozedAttempts,
     attemptsNotKept: given.attemptsNotKept,
     awaitedRun: given.awaitedRun && writeAwaitedRun(given.awaitedRun),
+    pollChecks: given.pollChecks,
+    pollDeadlineMs: given.pollDeadlineMs,
   };
 }
 

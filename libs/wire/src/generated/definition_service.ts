@@ -72,6 +72,7 @@ import type { PauseScheduleResponse as _synod_v1_PauseScheduleResponse, PauseSch
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
 import type { PlanDefinitionsRequest as _synod_v1_PlanDefinitionsRequest, PlanDefinitionsRequest__Output as _synod_v1_PlanDefinitionsRequest__Output } from './synod/v1/PlanDefinitionsRequest.js';
 import type { PlanDefinitionsResponse as _synod_v1_PlanDefinitionsResponse, PlanDefinitionsResponse__Output as _synod_v1_PlanDefinitionsResponse__Output } from './synod/v1/PlanDefinitionsResponse.js';
+import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
 import type { PreviewScheduleRequest as _synod_v1_PreviewScheduleRequest, PreviewScheduleRequest__Output as _synod_v1_PreviewScheduleRequest__Output } from './synod/v1/PreviewScheduleRequest.js';
 import type { PreviewScheduleResponse as _synod_v1_PreviewScheduleResponse, PreviewScheduleResponse__Output as _synod_v1_PreviewScheduleResponse__Output } from './synod/v1/PreviewScheduleResponse.js';
 import type { PruneDefinitionRequest as _synod_v1_PruneDefinitionRequest, PruneDefinitionRequest__Output as _synod_v1_PruneDefinitionRequest__Output } from './synod/v1/PruneDefinitionRequest.js';
@@ -222,6 +223,7 @@ export interface ProtoGrpcType {
       PlacementPolicy: EnumTypeDefinition
       PlanDefinitionsRequest: MessageTypeDefinition<_synod_v1_PlanDefinitionsRequest, _synod_v1_PlanDefinitionsRequest__Output>
       PlanDefinitionsResponse: MessageTypeDefinition<_synod_v1_PlanDefinitionsResponse, _synod_v1_PlanDefinitionsResponse__Output>
+      PollPolicy: MessageTypeDefinition<_synod_v1_PollPolicy, _synod_v1_PollPolicy__Output>
       PreviewScheduleRequest: MessageTypeDefinition<_synod_v1_PreviewScheduleRequest, _synod_v1_PreviewScheduleRequest__Output>
       PreviewScheduleResponse: MessageTypeDefinition<_synod_v1_PreviewScheduleResponse, _synod_v1_PreviewScheduleResponse__Output>
       PruneDefinitionRequest: MessageTypeDefinition<_synod_v1_PruneDefinitionRequest, _synod_v1_PruneDefinitionRequest__Output>

@@ -1737,6 +1737,41 @@ const schema: unknown = {
                 }
               }
             },
+            "PollPolicy": {
+              "oneofs": {
+                "_everyMs": {
+                  "oneof": [
+                    "everyMs"
+                  ]
+                },
+                "_timeoutMs": {
+                  "oneof": [
+                    "timeoutMs"
+                  ]
+                }
+              },
+              "fields": {
+                "everyMs": {
+                  "type": "uint64",
+                  "id": 1,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "timeoutMs": {
+                  "type": "uint64",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "notYet": {
+                  "rule": "repeated",
+                  "type": "uint32",
+                  "id": 3
+                }
+              }
+            },
             "WorkflowTask": {
               "fields": {
                 "steps": {
@@ -2051,6 +2086,10 @@ const schema: unknown = {
                 "maxDelayMs": {
                   "type": "uint64",
                   "id": 102
+                },
+                "poll": {
+                  "type": "PollPolicy",
+                  "id": 140
                 }
               }
             },
@@ -2268,6 +2307,16 @@ const schema: unknown = {
                   "oneof": [
                     "attemptsNotKept"
                   ]
+                },
+                "_pollChecks": {
+                  "oneof": [
+                    "pollChecks"
+                  ]
+                },
+                "_pollDeadlineMs": {
+                  "oneof": [
+                    "pollDeadlineMs"
+                  ]
                 }
               },
               "fields": {
@@ -2431,6 +2480,20 @@ const schema: unknown = {
                 "awaitedRun": {
                   "type": "AwaitedRun",
                   "id": 150
+                },
+                "pollChecks": {
+                  "type": "uint64",
+                  "id": 140,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "pollDeadlineMs": {
+                  "type": "int64",
+                  "id": 141,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

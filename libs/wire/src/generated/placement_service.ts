@@ -19,6 +19,7 @@ import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_P
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from './synod/v1/Parts.js';
 import type { PlacementOptions as _synod_v1_PlacementOptions, PlacementOptions__Output as _synod_v1_PlacementOptions__Output } from './synod/v1/PlacementOptions.js';
 import type { PlacementServiceClient as _synod_v1_PlacementServiceClient, PlacementServiceDefinition as _synod_v1_PlacementServiceDefinition } from './synod/v1/PlacementService.js';
+import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from './synod/v1/PollPolicy.js';
 import type { PreferredWorker as _synod_v1_PreferredWorker, PreferredWorker__Output as _synod_v1_PreferredWorker__Output } from './synod/v1/PreferredWorker.js';
 import type { RemoteFile as _synod_v1_RemoteFile, RemoteFile__Output as _synod_v1_RemoteFile__Output } from './synod/v1/RemoteFile.js';
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
@@ -71,6 +72,7 @@ export interface ProtoGrpcType {
       PlacementPolicy: EnumTypeDefinition
       PlacementService: SubtypeConstructor<typeof grpc.Client, _synod_v1_PlacementServiceClient> & { service: _synod_v1_PlacementServiceDefinition }
       PlacementVerdict: EnumTypeDefinition
+      PollPolicy: MessageTypeDefinition<_synod_v1_PollPolicy, _synod_v1_PollPolicy__Output>
       PreferredWorker: MessageTypeDefinition<_synod_v1_PreferredWorker, _synod_v1_PreferredWorker__Output>
       PullPolicy: EnumTypeDefinition
       RemoteFile: MessageTypeDefinition<_synod_v1_RemoteFile, _synod_v1_RemoteFile__Output>

@@ -66,6 +66,7 @@ export type { PlacementPolicy as WirePlacementPolicyInput, PlacementPolicy__Outp
 export type { PlacementOptions as WirePlacementOptionsInput, PlacementOptions__Output as WirePlacementOptions } from './synod/v1/PlacementOptions.js';
 export type { Backoff as WireBackoffInput, Backoff__Output as WireBackoff } from './synod/v1/Backoff.js';
 export type { RetryPolicy as WireRetryPolicyInput, RetryPolicy__Output as WireRetryPolicy } from './synod/v1/RetryPolicy.js';
+export type { PollPolicy as WirePollPolicyInput, PollPolicy__Output as WirePollPolicy } from './synod/v1/PollPolicy.js';
 export type { WorkflowTask as WireWorkflowTaskInput, WorkflowTask__Output as WireWorkflowTask } from './synod/v1/WorkflowTask.js';
 export type { Step as WireStepInput, Step__Output as WireStep } from './synod/v1/Step.js';
 export type { ArraySpec as WireArraySpecInput, ArraySpec__Output as WireArraySpec } from './synod/v1/ArraySpec.js';

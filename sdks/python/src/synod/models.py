@@ -184,7 +184,7 @@ WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
 - `signal`: The job is a `wait` step that waits for its signal.
-- `snooze`: The job's last attempt asked to run again later.
+- `snooze`: The job's last attempt asked to run again later, or was a check that answered "not yet".
 - `uniqueKey`: The job waits for the started job with the same unique key to finish. Such a wait has
 no known end time.
 - `scheduleRun`: The job is a `wait` step that waits for the run of a schedule."""
@@ -341,6 +341,9 @@ class JobSpec(TypedDict, total=False):
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
+    poll: PollPolicy
+    """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
+    by itself. Needs feature level 13."""
 
 
 class ExecTask(TypedDict, total=False):
@@ -661,6 +664,23 @@ class Parameter(TypedDict, total=False):
     """What the parameter is for. At most 1,024 characters."""
 
 
+class PollPolicy(TypedDict, total=False):
+    """Makes a command or an HTTP request wait for something, such as a file. Each attempt is a check. After
+    a check that answers "not yet", the job snoozes: it holds no worker, uses no try, and its counts of
+    failed and lost attempts start again from 0. Any other outcome counts as it does without polling."""
+
+    every: dt.timedelta
+    """The wait between the end of a check and the next check. Defaults to one minute, or to `timeout` if
+    that is shorter."""
+    timeout: dt.timedelta
+    """How long the job polls, counted from the first check that answered "not yet". The job then makes a
+    last check, and fails without a retry if the answer is the same. A running check is not stopped. At
+    most 366 days. Defaults to one day."""
+    not_yet: Sequence[int]
+    """The exit statuses of a command, or the response statuses of a request, that mean "not yet". At most
+    256. Defaults to 1 for a command, and to 404 for a request."""
+
+
 class JobOptions(TypedDict, total=False):
     """Describes how, where and when a job runs."""
 
@@ -746,6 +766,9 @@ class JobOptions(TypedDict, total=False):
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
+    poll: PollPolicy
+    """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
+    by itself. Needs feature level 13."""
 
 
 class WorkflowOptions(TypedDict, total=False):
@@ -853,6 +876,9 @@ class WorkflowOptions(TypedDict, total=False):
     max_delay: dt.timedelta
     """A replacement delays the job until at most this many milliseconds after the job's first submission.
     At most 366 days. By default (0), there is no limit."""
+    poll: PollPolicy
+    """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
+    by itself. Needs feature level 13."""
 
 
 class JobFilter(TypedDict, total=False):
@@ -1418,6 +1444,11 @@ class Job:
     parent, so its attempts, result and output are missing."""
     awaited_run: AwaitedRun | None = None
     """Set for a step that waits for the run of a schedule, once the step's turn has come."""
+    poll_checks: int | None = None
+    """How many checks of a job with `poll` have answered "not yet" since its last manual retry. Unset if
+    none has."""
+    poll_deadline: dt.datetime | None = None
+    """When the job's poll times out. Set together with poll_checks."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

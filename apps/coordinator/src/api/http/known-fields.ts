@@ -8,6 +8,10 @@ const UNKNOWN_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
     [
       'ScheduleSpec.keepRuns',
       'WebhookSpec.onSkip',
+      'JobSpec.poll',
+      'PollPolicy.everyMs',
+      'PollPolicy.timeoutMs',
+      'PollPolicy.notYet',
       'WebhookVerification.WEBHOOK_VERIFICATION_STRIPE',
       'QueueSettings.keepSucceededMs',
       'QueueSettings.keepFailedMs',

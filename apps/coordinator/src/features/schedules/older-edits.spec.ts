@@ -88,6 +88,14 @@ describe('replacing a schedule that has fields added after the first 0.2 release
     expect(await put(10_001)).toMatchObject({ status: 400 });
   });
 
+  it('neither an older client nor the older Python library can drop the poll of a step', async () => {
+    await set('polling', workflowOf({ ...COMMAND, poll: {} }));
+    await expect(set('polling', workflowOf(COMMAND))).rejects.toMatchObject(TOO_OLD);
+    const spec = { cron: '@yearly', job: workflowOf(COMMAND) };
+    const answer = await bench.call('PUT', '/v1/schedules/polling', { spec }, { 'user-agent': 'synod-python' });
+    expect(answer).toMatchObject({ json: { code: 'CLIENT_TOO_OLD' } });
+  });
+
   it('a client that sends them back needs no header', async () => {
     await set('kept', SCRIPT);
     expect(await set('kept', SCRIPT, new Metadata(), '@monthly')).toMatchObject({ change: 'updated' });

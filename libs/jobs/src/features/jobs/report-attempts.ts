@@ -9,6 +9,8 @@ import { MAX_EXCUSED_LOSSES } from '../../model/records/options.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { notYetAnswer } from '../../life-cycle/not-yet.js';
+import { finishCheck } from '../../life-cycle/poll.js';
 import { asksToSnooze, snoozeAttempt } from '../../life-cycle/snooze.js';
 import { finishAttempt, loseAttempt, startAttempt } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
@@ -36,7 +38,7 @@ function applyReport(state: JobsState, entry: EntryContext, workerId: string, re
   const attempt = job?.attempts.find((candidate) => candidate.workerId === workerId && refersTo(report, candidate));
   if (job === undefined && hasLeft(state, report)) return 'duplicate';
   if (job === undefined || attempt === undefined) return 'stale';
-  if (!attempt.isActive) return isRepeated(report, attempt) ? 'duplicate' : 'stale';
+  if (!attempt.isActive) return isRepeated(report, job, attempt) ? 'duplicate' : 'stale';
   return applyToActive(state, entry, job, attempt, report);
 }
 
@@ -79,7 +81,9 @@ function applyToActive(
   } else if (asksToSnooze(end)) {
     snoozeAttempt(state, entry, job, end, finishedAtMs);
   } else {
-    finishAttempt(state, entry, job, end, finishedAtMs, report.retryAdvice);
+    const answer = notYetAnswer(job.spec, end);
+    if (answer === undefined) finishAttempt(state, entry, job, end, finishedAtMs, report.retryAdvice);
+    else finishCheck(state, entry, job, end, answer, finishedAtMs);
   }
   return 'applied';
 }
@@ -88,10 +92,13 @@ function applyToActive(
  * Whether a report on an already finished attempt is a duplicate. A duplicate either says only that the attempt
  * started, or describes exactly the outcome that is already recorded.
  */
-function isRepeated({ end }: AttemptReport, attempt: AttemptEntry): boolean {
+function isRepeated({ end }: AttemptReport, job: JobEntry, attempt: AttemptEntry): boolean {
   const known = attempt.end as AttemptEnd;
   if (end === undefined) return known.outcome !== 'lost';
-  // The outcome and message of a request to snooze are replaced before they are stored.
+  // The outcome and message of a check's "not yet", and of a request to snooze, are replaced before they are stored.
+  if (known.outcome !== 'lost' && notYetAnswer(job.spec, end) !== undefined) {
+    return end.exitCode === known.exitCode && end.result === known.result;
+  }
   if (asksToSnooze(known)) return end.snoozeMs === known.snoozeMs;
   return (
     end.outcome === known.outcome &&

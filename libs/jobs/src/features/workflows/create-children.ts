@@ -130,7 +130,7 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
   if (spec.broadcast && parts.items.length === 0) findWorkers(state, entry, parent);
   const { counts } = parts.states;
   const maxLive = spec.array?.maxRunning || Infinity;
-  const maxReady = spec.broadcast ? Infinity : wantedReady(parts.states);
+  const maxReady = spec.broadcast ? Infinity : wantedReady(spec, parts.states);
   while (parts.live.size < maxLive && counts.ready < maxReady && canCreateChildOrDefer(state, entry, parent)) {
     // No timer is needed: the array advances again when its ready task is assigned or ends.
     if (counts.ready > 0 && throttlesArrays(state)) return;
@@ -148,7 +148,9 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
   }
 }
 
-function wantedReady({ size, counts: { waiting, ready, running } }: ChildStates): number {
+function wantedReady({ poll }: JobSpec, { size, counts: { waiting, ready, running } }: ChildStates): number {
+  // Tasks count as ready between their checks. They must not keep the later items of a list from being checked.
+  if (poll !== undefined) return MAX_ITEMS;
   if (waiting + ready === size) return INITIAL_TASKS;
   return Math.min(MAX_READY_TASKS, Math.max(MIN_READY_TASKS, running));
 }

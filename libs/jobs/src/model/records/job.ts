@@ -21,6 +21,7 @@ import { choice, encodedOnce, hashedOnce, list, record } from '../../record-decl
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since, sinceIf } from '../../record-declarations/since.js';
 import { isSimpleCondition } from './conditions.js';
+import { pollPolicy, pollProgress } from './poll.js';
 import { secretNamesIn } from './secret-references.js';
 import { duplicatePolicy } from './unique-job.js';
 import { waitReason } from './wait-reasons.js';
@@ -323,7 +324,10 @@ const laterFields = {
   waitForWorker: added(since(8, flag)),
 };
 
-const innerSpec = record({ ...releasedSpec.fields, ...laterFields });
+/** Only a command or a request can poll. */
+const poll = added(since(13, pollPolicy), 'poll');
+
+const innerSpec = record({ ...releasedSpec.fields, ...laterFields, poll });
 /** The job spec of a workflow step. It cannot be a workflow itself and has no `onFailure`. */
 export type InnerSpec = ValueOf<typeof innerSpec>;
 
@@ -377,6 +381,7 @@ export const jobSpec = record({
   onDuplicate: added(since(11, duplicatePolicy)),
   /** A replacement delays the job until at most this long after the job's first submission. */
   maxDelayMs: added(since(11, count)),
+  poll,
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
@@ -541,6 +546,8 @@ export const jobRecord = record({
   signal: added(signalRecord),
   /** The number of snoozed attempts. A manual retry resets it. Absent means 0. Available since feature level 11. */
   snoozedAttempts: added(count),
+  /** Set once a check has answered "not yet". A manual retry removes it. Available since feature level 13. */
+  polling: added(pollProgress, 'polling'),
 });
 /** A job as queries return it. The record is immutable: each change to the job produces a new record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

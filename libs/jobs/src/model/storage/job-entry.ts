@@ -5,6 +5,7 @@ import { mintJobId } from '../records/job-id.js';
 import { expiryMs } from '../records/job-times.js';
 import { ChildrenEntry } from './children-entry.js';
 import type { ChildPlace } from '../records/workflow.js';
+import type { PollProgress } from '../records/poll.js';
 import type { Signal } from '../records/signal.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
 import { count, optional } from '../../record-declarations/cells.js';
@@ -22,7 +23,7 @@ import type { ClassifiedSpec } from './shared-specs.js';
 import { waitProperties } from '../records/wait-reasons.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
 
-const { source, part, parts, signal, snoozedAttempts, ...releasedFields } = jobRecord.fields;
+const { source, part, parts, signal, snoozedAttempts, polling, ...releasedFields } = jobRecord.fields;
 // The order of these fields is the order on disk.
 const jobRow = record({
   ...releasedFields,
@@ -32,6 +33,7 @@ const jobRow = record({
   parts,
   signal,
   snoozedAttempts,
+  polling,
 });
 /** A job as it is stored in a checkpoint. A finished job also stores its rank in the order in which jobs finished. */
 export type JobRow = ValueOf<typeof jobRow>;
@@ -57,6 +59,7 @@ export class JobEntry implements Summed {
   drainedAttempts = 0;
   failedAttempts = 0;
   snoozedAttempts = 0;
+  polling: PollProgress | undefined = undefined;
   /** When the job was last retried manually, or 0 if never. */
   retriedAtMs = 0;
   cancelRequested = false;
@@ -137,6 +140,7 @@ export class JobEntry implements Summed {
     job.retriedAtMs = row.retriedAtMs ?? 0;
     job.signal = row.signal;
     job.snoozedAttempts = row.snoozedAttempts ?? 0;
+    job.polling = row.polling;
     if (row.attempts.length > 0) job.attempts = row.attempts.map((attempt) => AttemptEntry.of(attempt));
     return job;
   }
@@ -310,6 +314,7 @@ export class JobEntry implements Summed {
     if (this.parts !== undefined) record.parts = this.parts.toRecord();
     if (this.signal !== undefined) record.signal = this.signal;
     if (this.snoozedAttempts > 0) record.snoozedAttempts = this.snoozedAttempts;
+    if (this.polling !== undefined) record.polling = this.polling;
     return record;
   }
 

@@ -110,9 +110,14 @@ function someJob(situation: Situation): InnerSpec {
     ...(dice.chance(0.3) && { limitKey: dice.pick(['k', 'l']) }),
     ...(dice.chance(0.2) && { priority: dice.pick([-1, 1, 2]) }),
     ...(mayRepeat && dice.chance(0.3) && { retry: someRetryPolicy(situation) }),
+    ...(mayRepeat && task.kind !== 'handler' && uses(situation, 13, 0.15) && { poll: somePoll(situation) }),
     ...(uses(situation, 8, 0.15) && { resources: dice.chance(0.5) ? { cpu: 0.7 } : { gpu: 1 } }),
     ...(uses(situation, 8, 0.1) && { constraints: ['zone != b'], waitForWorker: true }),
   };
+}
+
+function somePoll({ dice }: Situation): NonNullable<JobSpec['poll']> {
+  return { everyMs: dice.pick([1, 100]), timeoutMs: dice.pick([100, 5_000]), notYet: dice.pick([[], [1, 75]]) };
 }
 
 function someTask(situation: Situation, mayRepeat: boolean): InnerSpec['task'] {

@@ -71,6 +71,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "unique_key": Field("uniqueKey", "string"),
         "on_duplicate": Field("onDuplicate", "DuplicatePolicy"),
         "max_delay": Field("maxDelayMs", "duration"),
+        "poll": Field("poll", "PollPolicy", has_presence=True),
     },
     "ExecTask": {
         "command": Field("command", "string"),
@@ -192,6 +193,11 @@ FIELDS: dict[str, dict[str, Field]] = {
         "pattern": Field("pattern", "string"),
         "description": Field("description", "string"),
     },
+    "PollPolicy": {
+        "every": Field("everyMs", "duration", has_presence=True),
+        "timeout": Field("timeoutMs", "duration", has_presence=True),
+        "not_yet": Field("notYet", "int32", is_list=True),
+    },
     "JobOptions": {
         "queue": Field("queue", "string"),
         "labels": Field("labels", "string", is_map=True),
@@ -222,6 +228,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "unique_key": Field("uniqueKey", "string"),
         "on_duplicate": Field("onDuplicate", "DuplicatePolicy"),
         "max_delay": Field("maxDelayMs", "duration"),
+        "poll": Field("poll", "PollPolicy", has_presence=True),
     },
     "WorkflowOptions": {
         "env": Field("env", "string", is_map=True),
@@ -259,6 +266,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "unique_key": Field("uniqueKey", "string"),
         "on_duplicate": Field("onDuplicate", "DuplicatePolicy"),
         "max_delay": Field("maxDelayMs", "duration"),
+        "poll": Field("poll", "PollPolicy", has_presence=True),
     },
     "JobFilter": {
         "states": Field("states", "JobState", is_list=True),
@@ -499,6 +507,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "snoozed_attempts": Field("snoozedAttempts", "int32", has_presence=True),
         "attempts_not_kept": Field("attemptsNotKept", "bool", has_presence=True),
         "awaited_run": Field("awaitedRun", "AwaitedRun", has_presence=True),
+        "poll_checks": Field("pollChecks", "int64", has_presence=True),
+        "poll_deadline": Field("pollDeadlineMs", "time", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),

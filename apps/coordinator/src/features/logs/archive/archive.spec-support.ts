@@ -87,8 +87,8 @@ export class ArchiveBench {
     if (firing !== undefined) this.keptRuns.add(jobId);
   }
 
-  copy(jobId: string, list: readonly Chunk[], complete = true) {
-    return this.archive.copy({ jobId, attempt: 1 }, { read: () => chunks(list, complete), hasEnded: complete }, NEVER);
+  copy(jobId: string, list: readonly Chunk[], complete = true, attempt = 1) {
+    return this.archive.copy({ jobId, attempt }, { read: () => chunks(list, complete), hasEnded: complete }, NEVER);
   }
 
   /** Archives the output of a new job. */

@@ -1,6 +1,6 @@
-import type { JobsView } from '@synod/jobs';
+import type { JobRecord, JobsView } from '@synod/jobs';
 import type { ArchiveSettings } from './archive-options.js';
-import { ArchiveBench, DAY_MS } from './archive.spec-support.js';
+import { ArchiveBench, DAY_MS, outputOf } from './archive.spec-support.js';
 import { LogExpiry } from './log-expiry.js';
 
 describe('the expiry of archived logs', () => {
@@ -67,6 +67,19 @@ describe('the expiry of archived logs', () => {
     expect(await leftAfter(0.5)).toEqual(['plain', 'run']);
     expect(await leftAfter(20)).toEqual(['plain']);
     expect(await leftAfter(10)).toEqual([]);
+  });
+
+  it('only a job that polls loses the logs of attempts that its record no longer lists', async () => {
+    await archiveWith();
+    const run = bench.jobs.get('run') as JobRecord;
+    bench.jobs.set('run', { ...run, spec: { ...run.spec, poll: { everyMs: 1, timeoutMs: 1, notYet: [] } } });
+    for (const jobId of ['plain', 'run']) {
+      for (const attempt of [2, 17]) await bench.copy(jobId, outputOf(10), true, attempt);
+    }
+    await expiry.sweep();
+    const attemptsOf = (jobId: string) => bench.archive.index.ofJob(jobId).map(({ attempt }) => attempt);
+    expect(attemptsOf('plain')).toEqual([1, 2, 17]);
+    expect(attemptsOf('run')).toEqual([2, 17]);
   });
 
   it('nothing expires while the member’s state is behind', async () => {

@@ -1,6 +1,6 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { CancelTimer, Clock, Timers } from '@synod/base';
-import { retainedUntilMs } from '@synod/jobs';
+import { MAX_KEPT_ATTEMPTS, retainedUntilMs } from '@synod/jobs';
 import type { JobId, JobRecord, JobsView } from '@synod/jobs';
 import type { Component } from '../../../kernel/components/component.js';
 import type { FindJob } from '../../../kernel/state/job-lookup.js';
@@ -36,6 +36,7 @@ const LOGS_AT_ONCE = 200;
 /**
  * Removes logs whose time is up. An age limit that the operator has set applies to every log. Otherwise the retention
  * of the job's queue decides, and without one, the default age limit, which the kept runs of schedules outlast.
+ * A job that polls keeps only the logs of its last checks.
  */
 export class LogExpiry {
   private reviews = new WeakMap<Manifest, Review>();
@@ -83,6 +84,7 @@ export class LogExpiry {
     const nowMs = clock.wallMs();
     const isOld = nowMs - log.writtenAtMs > archive.settings.keptForMs;
     if (isOld && archive.settings.isAgeExplicit) return true;
+    if (this.isOldCheck(log)) return true;
     const isKept = view.keptRuns.includes(log.run);
     // A child job follows the queue of its outermost parent, which the manifest doesn't name.
     const mayHaveRetention = log.isChild ? view.retentions.size > 0 : view.retentions.has(log.queue);
@@ -90,6 +92,13 @@ export class LogExpiry {
     const review = await this.review(log, nowMs);
     if (review === undefined) return true;
     return review.retainedUntilMs === undefined ? isOld && !isKept : nowMs >= review.retainedUntilMs;
+  }
+
+  /** Whether a log belongs to a job that polls, and to an attempt that the job's record no longer lists. */
+  private isOldCheck({ jobId, attempt }: Manifest): boolean {
+    const { archive, findOwnJob } = this.modules;
+    const isForgotten = archive.index.ofJob(jobId).some((later) => later.attempt >= attempt + MAX_KEPT_ATTEMPTS);
+    return isForgotten && findOwnJob(jobId)?.spec.poll !== undefined;
   }
 
   /** Returns undefined if the job's record is gone. Nobody can read its output then. */

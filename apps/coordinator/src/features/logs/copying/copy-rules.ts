@@ -17,8 +17,9 @@ export function exceedsRecord({ stdoutTail, stderrTail }: AttemptEnd): boolean {
   return stdoutTail.length >= FULL_TAIL_CHARACTERS || stderrTail.length >= FULL_TAIL_CHARACTERS;
 }
 
-/** Whether a finished attempt belongs to a schedule's run, has failed, or was long. */
+/** Whether a finished attempt belongs to a schedule's run, has failed, or was long. Checks that said "not yet" don't count. */
 export function isCopiedByDefault(job: JobRecord, { state, startedAtMs, finishedAtMs }: AttemptRecord): boolean {
+  if (state === 'snoozed' && job.spec.poll !== undefined) return false;
   if (runRefOf(job) !== undefined || (state !== 'succeeded' && state !== 'snoozed')) return true;
   return startedAtMs !== undefined && finishedAtMs !== undefined && finishedAtMs - startedAtMs >= LONG_ATTEMPT_MS;
 }
@@ -33,6 +34,9 @@ export function whyNotArchived(
   if (settings === undefined)
     return 'its worker no longer has it, and this coordinator keeps no copies (--keep-logs-mib)';
   if (!settings.copiesAll && !isCopiedByDefault(job, attempt)) {
+    if (attempt.state === 'snoozed' && job.spec.poll !== undefined) {
+      return 'coordinators don\'t copy the output of checks that said "not yet", unless --keep-logs-mib is set';
+    }
     return 'coordinators copy only the output of scheduled, failed and long attempts, unless --keep-logs-mib is set';
   }
   if (nowMs - (attempt.finishedAtMs ?? nowMs) > settings.keptForMs) {

@@ -125,6 +125,15 @@ describe('log collector', () => {
     expect(bench.copied).toEqual(copied);
   });
 
+  it('by default, does not copy a check that said "not yet", however long it was', () => {
+    const bench = new Bench();
+    bench.state.apply({ type: 'setFeatureLevel', level: 13 });
+    const jobId = bench.start({ poll: { everyMs: 1_000, timeoutMs: 86_400_000, notYet: [] } });
+    bench.collector.applied(bench.report(jobId, anEnd({ ...LARGE, ...FAILED, exitCode: 1 }), 1 + LONG_ATTEMPT_MS));
+    expect(bench.state.machine.job(jobId)?.waitReason).toBe('snooze');
+    expect(bench.copied).toEqual([]);
+  });
+
   it('does not even look up a job whose record holds all of its output', async () => {
     const bench = new Bench();
     for (const end of [{}, FAILED, SMALL, { ...SMALL, ...FAILED }]) bench.run(end, { durationMs: LONG_ATTEMPT_MS });

@@ -188,6 +188,7 @@ export class JobTable {
     job.finishedOrder = 0;
     job.failedAttempts = 0;
     job.snoozedAttempts = 0;
+    job.polling = undefined;
     job.lostAttempts = 0;
     job.drainedAttempts = 0;
     job.cancelRequested = false;

@@ -40,6 +40,8 @@ export interface Job {
   'signal'?: (_synod_v1_Signal | null) | undefined;
   'snoozedAttempts'?: (number) | undefined;
   'attemptsNotKept'?: (boolean) | undefined;
+  'pollChecks'?: (number | string | Long) | undefined;
+  'pollDeadlineMs'?: (number | string | Long) | undefined;
   'awaitedRun'?: (_synod_v1_AwaitedRun | null) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
@@ -53,6 +55,8 @@ export interface Job {
   '_date'?: "date" | undefined;
   '_snoozedAttempts'?: "snoozedAttempts" | undefined;
   '_attemptsNotKept'?: "attemptsNotKept" | undefined;
+  '_pollChecks'?: "pollChecks" | undefined;
+  '_pollDeadlineMs'?: "pollDeadlineMs" | undefined;
 }
 
 export interface Job__Output {
@@ -86,6 +90,8 @@ export interface Job__Output {
   'signal': (_synod_v1_Signal__Output | null);
   'snoozedAttempts'?: (number);
   'attemptsNotKept'?: (boolean);
+  'pollChecks'?: (string);
+  'pollDeadlineMs'?: (string);
   'awaitedRun': (_synod_v1_AwaitedRun__Output | null);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
@@ -99,4 +105,6 @@ export interface Job__Output {
   '_date'?: "date";
   '_snoozedAttempts'?: "snoozedAttempts";
   '_attemptsNotKept'?: "attemptsNotKept";
+  '_pollChecks'?: "pollChecks";
+  '_pollDeadlineMs'?: "pollDeadlineMs";
 }

@@ -13,6 +13,7 @@ import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec
 import type { ArraySpec as _synod_v1_ArraySpec, ArraySpec__Output as _synod_v1_ArraySpec__Output } from '../../synod/v1/ArraySpec.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from '../../synod/v1/Parameter.js';
 import type { DuplicatePolicy as _synod_v1_DuplicatePolicy, DuplicatePolicy__Output as _synod_v1_DuplicatePolicy__Output } from '../../synod/v1/DuplicatePolicy.js';
+import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v1_PollPolicy__Output } from '../../synod/v1/PollPolicy.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JobSpec {
@@ -50,6 +51,7 @@ export interface JobSpec {
   'uniqueKey'?: (string) | undefined;
   'onDuplicate'?: (_synod_v1_DuplicatePolicy) | undefined;
   'maxDelayMs'?: (number | string | Long) | undefined;
+  'poll'?: (_synod_v1_PollPolicy | null) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -91,6 +93,7 @@ export interface JobSpec__Output {
   'uniqueKey': (string);
   'onDuplicate': (_synod_v1_DuplicatePolicy__Output);
   'maxDelayMs': (string);
+  'poll': (_synod_v1_PollPolicy__Output | null);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";
