@@ -66,6 +66,14 @@ describe('edit', () => {
     expect(specOf()?.keepRuns).toBeUndefined();
   });
 
+  it('changes one setting of a poll and keeps the others, and unsets the poll with its interval', async () => {
+    await run('edit', 'x', '--poll-every', '5m', '--poll-not-yet', '1,75');
+    await run('edit', 'x', '--poll-timeout', '12h');
+    expect(specOf()?.job?.poll).toMatchObject({ everyMs: '300000', timeoutMs: '43200000', notYet: [1, 75] });
+    await run('edit', 'x', '--unset', 'poll-every');
+    expect(specOf()?.job?.poll).toBeNull();
+  });
+
   it.each<[string[], object, string?]>([
     [
       ['--cron', '0 4 * * *'],

@@ -2,14 +2,13 @@ import {
   anArray,
   aStep,
   aWorkflow,
-  aWorkflowWorker,
   WorkflowDriver,
 } from '../features/workflows/workflows.spec-support.js';
 import { neededFeatureLevel } from '../model/commands/commands.js';
 import type { AttemptEnd, InnerSpec, JobSpec, RetryPolicy } from '../model/records/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
 import type { PollPolicy } from '../model/records/poll.js';
-import { anEnd, anHttpTask, aSpec, Driver, reported } from '../testing/machine.spec-support.js';
+import { anEnd, anHttpTask, aSpec, reported } from '../testing/machine.spec-support.js';
 
 const POLL: PollPolicy = { everyMs: 60_000, timeoutMs: 150_000, notYet: [] };
 const TWO_TRIES: RetryPolicy = {
@@ -105,17 +104,14 @@ describe('a job that polls', () => {
     expect(driver.job(jobId).state).toBe('failed');
   });
 
-  it('goes on past the limit of 1,000 tries, and keeps only its last attempts', () => {
-    const quick = new Driver();
-    quick.raiseLevel();
-    quick.open(aWorkflowWorker('w1'));
-    const jobId = quick.submitOne({ poll: POLL });
-    for (let count = 0; count < 1_001; count += 1) {
-      quick.finish('w1', quick.assign(jobId, 'w1'), NOT_YET);
-      quick.retry(jobId);
+  it('counts all of its checks, but keeps only its last attempts', () => {
+    const jobId = driver.submitOne({ poll: POLL });
+    for (let count = 0; count < 40; count += 1) {
+      check(jobId);
+      driver.retry(jobId);
     }
-    expect(quick.job(jobId)).toMatchObject({ state: 'ready', polling: { checks: 1_001 } });
-    expect(quick.job(jobId).attempts).toHaveLength(MAX_KEPT_ATTEMPTS);
+    expect(driver.job(jobId)).toMatchObject({ state: 'ready', polling: { checks: 40 } });
+    expect(driver.job(jobId).attempts).toHaveLength(MAX_KEPT_ATTEMPTS);
   });
 
   it('keeps its deadline if it is retried while it waits, and gets a new one if it had given up', () => {

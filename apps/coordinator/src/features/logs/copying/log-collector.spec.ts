@@ -128,7 +128,8 @@ describe('log collector', () => {
   it('by default, does not copy a check that said "not yet", however long it was', () => {
     const bench = new Bench();
     bench.state.apply({ type: 'setFeatureLevel', level: 13 });
-    const jobId = bench.start({ poll: { everyMs: 1_000, timeoutMs: 86_400_000, notYet: [] } });
+    const task = { kind: 'exec', command: 'test', args: [], env: {}, cwd: '', stdin: '', user: '' } as const;
+    const jobId = bench.start({ task, poll: { everyMs: 1_000, timeoutMs: 86_400_000, notYet: [] } });
     bench.collector.applied(bench.report(jobId, anEnd({ ...LARGE, ...FAILED, exitCode: 1 }), 1 + LONG_ATTEMPT_MS));
     expect(bench.state.machine.job(jobId)?.waitReason).toBe('snooze');
     expect(bench.copied).toEqual([]);
