@@ -3,6 +3,7 @@
 import asyncio
 import os
 import socket
+import threading
 import time
 from datetime import timedelta
 
@@ -40,6 +41,12 @@ async def await_softly() -> str:
 @synod.handler("oversleep", retry_for=(OSError,))
 def oversleep() -> None:
     time.sleep(FOREVER_SECONDS)
+
+
+@synod.handler("await_interrupt_timer")
+def await_interrupt_timer() -> None:
+    while not any(thread.name == "synod-worker-interrupt" for thread in threading.enumerate()):
+        time.sleep(0.01)
 
 
 @synod.handler("flaky", retry_for=(OSError,), retry={"max_attempts": 3, "initial": timedelta(0)})

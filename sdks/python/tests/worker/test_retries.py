@@ -48,6 +48,12 @@ def test_a_timeout_interrupts_a_sleeping_handler_so_that_finally_runs() -> None:
     assert cleaned == [True]
 
 
+def test_the_timeout_of_a_job_schedules_an_interrupt_for_a_handler_without_a_soft_timeout(harness: Harness) -> None:
+    start(harness)
+    job = slow_tasks.await_interrupt_timer.job(timeout=timedelta(milliseconds=100), kill_grace=timedelta(hours=1))
+    assert harness.outcomes(harness.submit(job)) == ["timedOut"]
+
+
 def test_a_handler_that_looks_for_its_cancellation_is_not_interrupted() -> None:
     @synod.handler("tidy")
     def tidy(_: None, context: synod.Context) -> str:

@@ -88,14 +88,16 @@ class Attempt:
         self._process = process
         self.started_at_ms = time.time_ns() // 1_000_000
         self.long_at = time.monotonic() + _LONG_ATTEMPT_SECONDS
+        timeout_grace_seconds = None
         if spec.start_to_close_timeout_ms:
+            timeout_grace_seconds = self.grace_seconds
             self.timeout_at = time.monotonic() + spec.start_to_close_timeout_ms / 1000
         task = spec.handler
         context = _context_arguments(self.assignment)
         tries = tuple(_tries_of(self.assignment))
         encoded_spec = spec.SerializeToString()
         return Run(
-            key, task.handler, task.payload, task.secret_payload, encoded_spec, context, tries, self.grace_seconds
+            key, task.handler, task.payload, task.secret_payload, encoded_spec, context, tries, timeout_grace_seconds
         )
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:

@@ -4,6 +4,7 @@ import asyncio
 import logging
 import math
 import os
+import select
 import signal
 import socket
 import subprocess
@@ -262,6 +263,9 @@ class ChildProcess:
         self._stops = Pipe(stops)
         self._stdout = Pipe(stdout, partial(self._process_output, is_stderr=False))
         self._stderr = Pipe(stderr, partial(self._process_output, is_stderr=True))
+        self._output_poll = select.poll()
+        for fd in (stdout, stderr):
+            self._output_poll.register(fd, select.POLLIN)
 
     def _receive(self, data: bytes) -> None:
         self._received += data
@@ -332,7 +336,9 @@ class ChildProcess:
     def _release(self, key: int, end: wire.AttemptEnd) -> None:
         attempt = self.attempts.pop(key)
         self.update_deadline()
-        self._relay.end_lines_of(attempt.author)
+        # An attempt without a log has printed nothing.
+        if attempt.log is not None:
+            self._relay.end_lines_of(attempt.author)
         # This comes first, because `on_end` hands out the next attempt.
         if excess := self._limits.job_excess(self._last_key) or self._limits.memory_excess(self._pid):
             self.replace(excess)
@@ -392,8 +398,10 @@ class ChildProcess:
         return time.monotonic() - self._shared.loop_ran_at
 
     def _read_output(self) -> None:
-        self._stdout.read_available()
-        self._stderr.read_available()
+        # Most attempts print nothing, and asking is cheaper than two reads that fail.
+        if self._output_poll.poll(0):
+            self._stdout.read_available()
+            self._stderr.read_available()
 
     def _process_output(self, data: bytes, *, is_stderr: bool) -> None:
         owner = next(iter(self.attempts.values())) if len(self.attempts) == 1 else None

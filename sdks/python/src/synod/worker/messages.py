@@ -54,7 +54,8 @@ class Run(NamedTuple):
     """The arguments of `Context`, with the webhook as a dict."""
     tries: tuple[Any, ...]
     """The fields of `JobTries`."""
-    grace_seconds: float
+    timeout_grace_seconds: float | None
+    """How long the handler may run on after its timeout. None if the job has no timeout."""
 
 
 class Stop(NamedTuple):

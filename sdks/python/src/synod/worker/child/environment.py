@@ -28,7 +28,7 @@ class Environment:
         hooks.wrap(os, "unsetenv", self._write)
 
     def is_intact(self) -> bool:
-        return os.environ is self._environ and not self._changed()
+        return os.environ is self._environ and not (self._written and self._changed())
 
     def keep_set_up(self) -> None:
         """Makes the variables that set-up code has left part of the state that `restore` returns to."""

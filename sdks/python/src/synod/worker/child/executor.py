@@ -13,7 +13,7 @@ from concurrent.futures import ThreadPoolExecutor
 from contextlib import suppress
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
-from functools import partial
+from functools import lru_cache, partial
 from typing import TYPE_CHECKING, Any
 
 from synod import _wait_observer
@@ -194,7 +194,8 @@ class Executor:
             os._exit(1)
         webhook = run.context.pop("webhook", None)
         nominal_ms = run.context.pop("nominal_ms", None)
-        rules = RetryRules.of_handler(self._handlers.get(run.handler), JobTries(*run.tries))
+        handler = self._handlers.get(run.handler)
+        rules = _retry_rules(handler, run.tries)
         context = Context(
             **run.context,
             handler=run.handler,
@@ -206,7 +207,7 @@ class Executor:
             write_log=partial(self._output.write_line, run.key),
             load_spec=partial(_load_spec, run.spec),
         )
-        work = self._tracker.begin(run.key, _package_of(self._handlers.get(run.handler)))
+        work = self._tracker.begin(run.key, _package_of(handler))
         with self._lock:
             if not self._contexts and self._may_change_while_idle:
                 self._process_state.restore(is_in_use=False)
@@ -257,7 +258,9 @@ class Executor:
 
         def invoke() -> Any:
             payload = handler.decode_payload(run.payload, secret=run.secret_payload)
-            return Interrupts(context, run.grace_seconds).invoke(handler, payload, context)
+            if run.timeout_grace_seconds is None and handler.soft_timeout is None:
+                return handler.invoke(payload, context)
+            return Interrupts(context, run.timeout_grace_seconds or 0).invoke(handler, payload, context)
 
         return run_attempt(handler, context, invoke, self._create_bridge)
 
@@ -278,7 +281,9 @@ class Executor:
             del self._contexts[key]
             self._may_change_while_idle |= work.has_activities or error is not None
             changed_setting = self._process_state.restore(is_in_use=bool(self._contexts))
-        finished = self._outcome_of(call, result, error)._replace(saw_stop=context.cancelled, is_exposed=is_exposed)
+        finished = self._outcome_of(call, result, error)
+        if context.cancelled or is_exposed:
+            finished = finished._replace(saw_stop=context.cancelled, is_exposed=is_exposed)
         self._output.flush()
         if changed_setting:
             self._link.send(Retire(key, f"ended with a change to {changed_setting}"))
@@ -286,7 +291,9 @@ class Executor:
         if finished.error_type is None and finished.snooze_ms is None and not finished.saw_stop:
             work.state = "succeeded"
             self._tracker.forget(work)
-            self._link.send(finished._replace(may_have_background_work=work.has_activities or work.has_programs))
+            if work.has_activities or work.has_programs:
+                finished = finished._replace(may_have_background_work=True)
+            self._link.send(finished)
             return
         work.state = "abandoned"
         leftovers = Leftovers(work, self._tracker, self._link)
@@ -346,6 +353,12 @@ def _is_requested_exit(error: BaseException, context: Context) -> bool:
     if isinstance(error, Retry):
         return context.retry_request is not None
     return context.cancelled and isinstance(error, Cancelled | asyncio.CancelledError)
+
+
+@lru_cache(maxsize=256)
+def _retry_rules(handler: Handler[Any, Any] | None, tries: tuple[Any, ...]) -> RetryRules:
+    """Most attempts of a handler are first tries under the same policy, so they share their rules."""
+    return RetryRules.of_handler(handler, JobTries(*tries))
 
 
 def _package_of(handler: Handler[Any, Any] | None) -> str:

@@ -2,14 +2,15 @@
 
 import asyncio
 import importlib
+import operator
 import os
 import resource
 import signal
 import socket
 import sys
-from collections.abc import Callable, Set
+from collections.abc import Callable, Sequence, Set
 from contextlib import suppress
-from dataclasses import dataclass
+from functools import partial
 from types import CodeType
 from typing import Any
 
@@ -31,17 +32,38 @@ _LIMITS = (
 _raw_signal = importlib.import_module("_signal")
 
 
-@dataclass(frozen=True)
+_Probe = Callable[[], Any]
+"""Reads one value of the process."""
+
+
 class _Setting:
-    name: str
-    check: Callable[[], bool]
-    restore: Callable[[], object] | None = None
+    def __init__(
+        self,
+        name: str,
+        probes: Sequence[_Probe],
+        write: Callable[[list[Any]], object] | None = None,
+        is_acceptable: Callable[[Any, Any], bool] = operator.eq,
+    ) -> None:
+        """`write` gets the initial values of all probes. `is_acceptable` gets a probe's current and initial value."""
+        self.name = name
+        self.probes = probes
+        self.initial = _read(probes)
+        self._write = write
+        self._is_acceptable = is_acceptable
 
     def is_intact(self) -> bool:
         try:
-            return self.check()
+            return all(map(self._is_acceptable, _read(self.probes), self.initial))
         except Exception:
             return False
+
+    def restore(self) -> bool:
+        """Returns whether the setting is intact again."""
+        if self._write is None:
+            return False
+        with suppress(Exception):
+            self._write(self.initial)
+        return self.is_intact()
 
 
 class ProcessState:
@@ -63,9 +85,11 @@ class ProcessState:
             _umask(),
             _environment(self._environment),
             _value("the default timeout of sockets", socket.getdefaulttimeout, socket.setdefaulttimeout),
-            _value("the user or group", lambda: (os.geteuid(), os.getegid())),
-            _value("the event loop", lambda: _is_usable(loop)),
+            _Setting("the user or group", [os.geteuid, os.getegid]),
+            _value("the event loop", partial(_is_usable, loop)),
         ]
+        self._probes = [probe for setting in self._settings for probe in setting.probes]
+        self._initial = [value for setting in self._settings for value in setting.initial]
 
     def restore(self, *, is_in_use: bool) -> str | None:
         """Returns the name of a setting that stays changed, if there is one.
@@ -74,58 +98,62 @@ class ProcessState:
         """
         if not is_in_use:
             self._environment.keep_set_up()
+        if self._is_untouched():
+            return None
         changed = None
         for setting in self._settings:
-            if setting.is_intact():
-                continue
-            if setting.restore is not None and not is_in_use:
-                with suppress(Exception):
-                    setting.restore()
-                if setting.is_intact():
-                    continue
-            changed = changed or setting.name
+            if not setting.is_intact() and (is_in_use or not setting.restore()):
+                changed = changed or setting.name
         return changed
 
+    def _is_untouched(self) -> bool:
+        """Most attempts change nothing. One comparison shows that much faster than a check of each setting."""
+        try:
+            return _read(self._probes) == self._initial
+        except Exception:
+            return False
 
-def _value(name: str, read: Callable[[], Any], write: Callable[[Any], object] | None = None) -> _Setting:
-    initial = read()
-    return _Setting(name, lambda: bool(read() == initial), None if write is None else lambda: write(initial))
+
+def _read(probes: Sequence[_Probe]) -> list[Any]:
+    return [probe() for probe in probes]
+
+
+def _value(name: str, read: _Probe, write: Callable[[Any], object] | None = None) -> _Setting:
+    return _Setting(name, [read], None if write is None else lambda initial: write(initial[0]))
 
 
 def _recursion_limit() -> _Setting:
     """A higher limit fails no job, so it stays. The same goes for the limits of resources."""
-    initial = sys.getrecursionlimit()
     return _Setting(
-        "the recursion limit", lambda: sys.getrecursionlimit() >= initial, lambda: sys.setrecursionlimit(initial)
+        "the recursion limit", [sys.getrecursionlimit], lambda initial: sys.setrecursionlimit(initial[0]), operator.ge
     )
 
 
 def _resource_limits() -> _Setting:
-    initial = {kind: resource.getrlimit(kind) for kind in _LIMITS}
-
-    def is_lowered(kind: int) -> bool:
-        limits = resource.getrlimit(kind)
-        return limits != initial[kind] and any(
-            now != resource.RLIM_INFINITY and (before == resource.RLIM_INFINITY or now < before)
-            for now, before in zip(limits, initial[kind], strict=True)
+    def is_no_lower(limits: tuple[int, int], initial_limits: tuple[int, int]) -> bool:
+        return all(
+            now == resource.RLIM_INFINITY or (before != resource.RLIM_INFINITY and now >= before)
+            for now, before in zip(limits, initial_limits, strict=True)
         )
 
-    def restore() -> None:
-        for kind in filter(is_lowered, _LIMITS):
-            resource.setrlimit(kind, initial[kind])
+    def write(initial: list[tuple[int, int]]) -> None:
+        for kind, limits in zip(_LIMITS, initial, strict=True):
+            if not is_no_lower(resource.getrlimit(kind), limits):
+                resource.setrlimit(kind, limits)
 
-    return _Setting("a resource limit", lambda: not any(map(is_lowered, _LIMITS)), restore)
+    return _Setting("a resource limit", [partial(resource.getrlimit, kind) for kind in _LIMITS], write, is_no_lower)
 
 
 def _alarms() -> _Setting:
     # A profiler may have set a timer when it was imported.
     unused = [timer for timer in _TIMERS if not signal.getitimer(timer)[0]]
 
-    def restore() -> None:
+    def write(_: object) -> None:
         for timer in unused:
             signal.setitimer(timer, 0)
 
-    return _Setting("an alarm", lambda: not any(signal.getitimer(timer)[0] for timer in unused), restore)
+    probes = [partial(signal.getitimer, timer) for timer in unused]
+    return _Setting("an alarm", probes, write, lambda times, _: not times[0])
 
 
 def _signal_handlers() -> _Setting:
@@ -142,23 +170,23 @@ def _signal_handlers() -> _Setting:
 def _signal_mask() -> _Setting:
     return _value(
         "the signal mask",
-        lambda: _raw_signal.pthread_sigmask(signal.SIG_BLOCK, ()),
+        partial(_raw_signal.pthread_sigmask, signal.SIG_BLOCK, ()),
         lambda mask: signal.pthread_sigmask(signal.SIG_SETMASK, mask),
     )
 
 
 def _streams() -> _Setting:
-    def read() -> list[tuple[Any, bool]]:
-        streams = (getattr(sys, name, None) for name in _STREAM_NAMES)
-        return [(stream, getattr(stream, "closed", False)) for stream in streams]
+    streams = {name: getattr(sys, name, None) for name in _STREAM_NAMES}
 
-    def write(initial: list[tuple[Any, bool]]) -> None:
-        for name, (stream, _) in zip(_STREAM_NAMES, initial, strict=True):
+    def write(_: object) -> None:
+        for name, stream in streams.items():
             with suppress(Exception):
                 getattr(sys, name).flush()
             setattr(sys, name, stream)
 
-    return _value("a standard stream", read, write)
+    probes: list[_Probe] = [partial(getattr, sys, name, None) for name in streams]
+    probes += [partial(getattr, stream, "closed", False) for stream in streams.values()]
+    return _Setting("a standard stream", probes, write)
 
 
 def _descriptors() -> _Setting:
@@ -166,13 +194,16 @@ def _descriptors() -> _Setting:
     for fd in (0, 1, 2):
         with suppress(OSError):
             copies[fd] = os.dup(fd)
+    is_blocking = {fd: os.get_blocking(fd) for fd in copies}
 
-    def write(initial: list[tuple[object, bool]]) -> None:
-        for (fd, copy), (_, is_blocking) in zip(copies.items(), initial, strict=True):
+    def write(_: object) -> None:
+        for fd, copy in copies.items():
             os.dup2(copy, fd)
-            os.set_blocking(fd, is_blocking)
+            os.set_blocking(fd, is_blocking[fd])
 
-    return _value("a standard descriptor", lambda: [(_identity(fd), os.get_blocking(fd)) for fd in copies], write)
+    probes: list[_Probe] = [partial(_identity, fd) for fd in copies]
+    probes += [partial(os.get_blocking, fd) for fd in copies]
+    return _Setting("a standard descriptor", probes, write)
 
 
 def _directory() -> _Setting:
@@ -185,29 +216,29 @@ def _directory() -> _Setting:
         os.chdir(path)
         _warn("the working directory")
 
-    return _value("the working directory", lambda: _identity("."), write)
+    return _value("the working directory", partial(_identity, "."), write)
 
 
 def _umask() -> _Setting:
     initial = os.umask(0o077)
     os.umask(initial)
 
-    def check() -> bool:
+    def read() -> int:
         # The mask can only be read by setting it.
         current = os.umask(initial)
         if current != initial:
             os.umask(current)
-        return current == initial
+        return current
 
-    return _Setting("the umask", check, lambda: os.umask(initial))
+    return _value("the umask", read, os.umask)
 
 
 def _environment(environment: Environment) -> _Setting:
-    def restore() -> None:
+    def write(_: object) -> None:
         if names := environment.restore():
             _warn(f"os.environ[{min(names)!r}]")
 
-    return _Setting("os.environ", environment.is_intact, restore)
+    return _value("os.environ", environment.is_intact, write)
 
 
 def _is_usable(loop: asyncio.AbstractEventLoop) -> bool:
