@@ -1,7 +1,7 @@
 // Deliberate bugs that the tests must catch. They break the recovery of a cluster from its surviving members, or its
 // restore from a backup (pitfall P24 in docs/internals/mutants.md).
 import { consensus, edit, mutant } from '../mutant.mjs';
-import { SIMULATOR, tests } from '../places.mjs';
+import { SIMULATOR, tests, testsNamed } from '../places.mjs';
 
 const SUCCESSION = consensus('succession.ts');
 const RULES = { dies: [SIMULATOR, tests('libs/consensus', 'succession.spec')] };
@@ -77,6 +77,7 @@ export const DISASTER_MUTANTS = [
     title: 'a restore copies the backup into the checkpoint, but leaves out what the new group has changed',
     quietBecause: 'the restored coordinator runs on the state in its memory until it restarts',
     dies: [tests('apps/coordinator', 'restore-backup.spec')],
+    quiet: [testsNamed('apps/coordinator', 'leaves no checkpoint', 'restore-backup.spec')],
     edits: [
       edit(
         'apps/coordinator/src/features/backup/restore-backup.ts',
