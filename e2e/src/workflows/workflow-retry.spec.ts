@@ -142,3 +142,30 @@ it('a step with always runs after its workflow has timed out', async () => {
   expect(await client.wait(id)).toMatchObject({ state: 'failed', parts: { failure: 'it ran longer than 1000 ms' } });
   expect(await logs(`${id}.tidy`)).toBe('tidied');
 });
+
+it('a run that has succeeded with failures says so, and each kind of retry runs only what failed', async () => {
+  const ran = file('fetched', '');
+  const fetch = `printf $SYNOD_ITEM >> ${ran}; echo $SYNOD_ITEM > $SYNOD_RESULT; [ $SYNOD_ITEM = a ] || [ $SYNOD_ATTEMPT -gt 3 ]`;
+  const text = [
+    'jobs:',
+    `  fetch: {forEach: [a, b], allowFailure: true, exec: '${fetch}'}`,
+    '  report: {needs: fetch, exec: cat $SYNOD_RESULTS/fetch $SYNOD_RESULTS/fetch.outcomes}',
+  ];
+  const submitted = await cluster.cli(['submit', file('feeds.yaml', text.join('\n')), '--wait']);
+  const id = submitted.stdout.trim();
+  expect(submitted.status).toBe(0);
+  expect(submitted.stderr).toContain('step fetch: allowed failure: 1 of 2 items failed: "b" (index 1)');
+  expect(submitted.stderr).toContain(`synod workflow retry ${id}`);
+  expect((await cluster.cli(['job', 'show', id])).stdout).toContain('succeeded with failures');
+  expect(await logs(`${id}.report`)).toBe(
+    '["a",null][{"index":0,"item":"a","state":"succeeded"},{"index":1,"item":"b","state":"failed"}]',
+  );
+
+  await runToEnd(id, 'workflow', 'retry', id);
+  await runToEnd(id, 'job', 'retry', `${id}.fetch.1`);
+  await runToEnd(id, 'bulk', 'retry', '--child-jobs', '--text', 'fetched');
+  const { state, parts } = await client.wait(id);
+  expect([state, parts?.allowedFailures]).toEqual(['succeeded', undefined]);
+  expect(readFileSync(ran, 'utf8').split('').sort().join('')).toBe('abbbb');
+  expect(await logs(`${id}.report`)).toContain('["a","b"]');
+});

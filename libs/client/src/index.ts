@@ -206,6 +206,6 @@ export type { JobChange } from './client.js';
 export type { AccessClient } from './access.js';
 export type { SignalOptions } from './signals.js';
 export { waitForSignal, workflow } from './workflow.js';
-export type { StepOptions, WorkflowOptions, Workflow } from './workflow.js';
+export type { ItemOutcome, StepOptions, WorkflowOptions, Workflow } from './workflow.js';
 export { Retry, RetryRefused, UnrecoverableError } from './worker/retries.js';
 export { Snoozed } from './worker/snooze.js';

@@ -5,7 +5,7 @@ import { checked } from './convert/checks.js';
 import type { Incident, NotificationChange, TestedReceiver, UnsentMessage } from './generated/api-types.js';
 import { wholeList } from './whole-list.js';
 
-export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster' | 'signal';
+export type Trouble = 'failed' | 'late' | 'workerLost' | 'cluster' | 'signal' | 'allowedFailure';
 
 /** Defines which alerts are sent, and to which receivers. */
 export interface NotificationSpec {
@@ -15,8 +15,8 @@ export interface NotificationSpec {
    */
   readonly to: readonly string[];
   /**
-   * The kinds of alert to send. The default is all kinds. If any of the filters `queue`, `schedule` and `labels` is
-   * set, the default is only `failed` and `late`.
+   * The kinds of alert to send. The default is all kinds but `signal` and `allowedFailure`. If any of the filters
+   * `queue`, `schedule` and `labels` is set, the default is only `failed` and `late`.
    */
   readonly on?: readonly Trouble[];
   /** `queue`, `schedule` and `labels` restrict the alerts to matching jobs and schedules. */

@@ -100,7 +100,15 @@ export interface Schedule {
   readonly nextNominalMs: number | undefined;
   readonly counts: Readonly<Record<Exclude<FiringOutcome, 'notTaken'>, number>>;
   /** The result of the schedule's most recently finished job. */
-  readonly lastResult?: { readonly jobId: string; readonly state: JobState; readonly finishedAtMs: number } | undefined;
+  readonly lastResult?:
+    | {
+        readonly jobId: string;
+        readonly state: JobState;
+        readonly finishedAtMs: number;
+        /** How many steps and items of the job failed with `allowFailure`, if any did. */
+        readonly allowedFailures?: number | undefined;
+      }
+    | undefined;
   readonly lastSuccessMs?: number | undefined;
   /**
    * When the schedule became late, which means that none of its jobs succeeded within `lateMs` of a scheduled time.

@@ -54,13 +54,30 @@ export interface StepOptions<Results> {
    * have to finish, with any outcome.
    */
   readonly always?: boolean;
+  /**
+   * Lets the workflow go on and succeed although the step fails. If the step runs once for each item, this applies to
+   * each item, and the step's result has `null` for those that failed. See {@link Workflow.outcomesIn}.
+   */
+  readonly allowFailure?: boolean;
+}
+
+/** How one item of a step with `allowFailure` has ended. */
+export interface ItemOutcome {
+  /** The item's position, also in the step's result. */
+  readonly index: number;
+  /** The item of a `forEach`, or the worker of a broadcast. Absent in an array. */
+  readonly item?: string;
+  readonly state: 'succeeded' | 'failed' | 'cancelled';
 }
 
 type OneResult<Spec> = Spec extends { readonly '~result'?: infer Result } ? Result : unknown;
 type Repeats = { readonly forEach: unknown } | { readonly array: unknown } | { readonly broadcast: true };
 type MaySkip = { readonly when: unknown } | { readonly needs: Readonly<Record<string, unknown>> };
+type IfMayFail<Options, Missing> = Options extends { readonly allowFailure: true } ? Missing : never;
 type StepResult<Spec, Options> =
-  | (Spec & Options extends Repeats ? readonly OneResult<Spec>[] : OneResult<Spec>)
+  | (Spec & Options extends Repeats
+      ? readonly (OneResult<Spec> | IfMayFail<Options, null>)[]
+      : OneResult<Spec> | IfMayFail<Options, undefined>)
   | (Options extends MaySkip ? undefined : never);
 
 /** The options of a workflow as a whole, and the environment that the commands of its steps inherit. */
@@ -96,8 +113,16 @@ export class Workflow<Results = object> {
   }
 
   /**
+   * Returns how each item of an earlier step with `allowFailure` has ended, in the order of that step's result. Returns
+   * undefined for any other step, and for one that was skipped.
+   */
+  outcomesIn({ results }: Pick<HandlerContext, 'results'>, name: Names<Results>): readonly ItemOutcome[] | undefined {
+    return results[`${name}.outcomes`] as readonly ItemOutcome[] | undefined;
+  }
+
+  /**
    * Waits for one step of a submitted workflow, and returns its result. The result is a list if the step ran once per
-   * item, and undefined if the step was skipped.
+   * item, with `null` for the items that were allowed to fail. It is undefined if the step was skipped.
    * @throws JobFailedError if the step failed or was cancelled
    */
   async result<Name extends Names<Results>>(
@@ -110,7 +135,9 @@ export class Workflow<Results = object> {
     if (step.state !== 'succeeded') throw new JobFailedError(step);
     if (step.parts === undefined) return resultOf(step);
     const results: unknown[] = [];
-    for await (const item of client.list({ parent: step.jobId })) results.push(resultOf(item));
+    for await (const item of client.list({ parent: step.jobId })) {
+      results.push(item.state === 'succeeded' ? resultOf(item) : null);
+    }
     return results as Results[Name];
   }
 }
@@ -133,6 +160,7 @@ interface PlainOptions {
   readonly when?: string;
   readonly forEach?: string | readonly unknown[];
   readonly always?: boolean;
+  readonly allowFailure?: boolean;
 }
 
 function stepOf(name: string, job: JobSpec, { needs = {}, forEach, ...rest }: PlainOptions): StepSpec {

@@ -33,16 +33,21 @@ function stepsToWire(
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map((step, index) => {
     const { name, needs, always } = step;
-    const { jobId, reason, result = '', signal, awaited } = notes.get(index) ?? {};
+    const { jobId, reason, result = '', signal, awaited, allowedFailures } = notes.get(index) ?? {};
     const state = ENUM_NAMES.PartState[states.get(index)];
     const { task } = step.job;
     const isAwaiting = task.kind === 'wait' && task.schedule === undefined && states.get(index) === 'ready';
-    const warnings = [ofConditions.get(index), resultWarning(step, result)].filter((text) => text !== undefined);
+    const warnings = [
+      allowedFailures === undefined ? undefined : allowedFailureWarning(reason),
+      ofConditions.get(index),
+      resultWarning(step, result),
+    ].filter((text) => text !== undefined);
     return {
       name,
       state,
       needs,
       always,
+      allowedFailures,
       stage: stages.get(index),
       jobId,
       reason,
@@ -52,6 +57,10 @@ function stepsToWire(
       ...(awaited && { awaitedRun: awaitedRunToWire(awaited, states.get(index) !== 'ready') }),
     };
   });
+}
+
+function allowedFailureWarning(reason = ''): string {
+  return `allowed failure: ${reason || 'it was cancelled'}`;
 }
 
 function failedIndexes(states: ChildStates): string {

@@ -1,6 +1,15 @@
 import { unreachable } from '@synod/base';
 import type { JobRecord, JobSpec, RunInputs, Task } from '@synod/jobs';
-import { childName, durationMs, inputsOf, scheduleIdOf, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
+import {
+  childName,
+  countAllowedFailures,
+  durationMs,
+  inputsOf,
+  scheduleIdOf,
+  startedAtMs,
+  stepsOf,
+  withoutSecrets,
+} from '@synod/jobs';
 import { messageBytes, REPLY_ITEM_MAX_BYTES } from '@synod/wire';
 import type { WireJobInput, WireStepStatusInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
@@ -39,6 +48,8 @@ function withShortTexts(step: WireStepStatusInput): WireStepStatusInput {
     ...step,
     reason: short(reason),
     awaitedRun: step.awaitedRun && { ...step.awaitedRun, result: undefined },
+    // The warning about an allowed failure repeats the reason.
+    warning: step.allowedFailures === undefined ? step.warning : short(step.warning),
     awaitedSignal: awaitedSignal && { ...awaitedSignal, prompt: short(awaitedSignal.prompt) },
     signal: signal && { ...signal, reason: short(signal.reason), sender: short(signal.sender) },
   };
@@ -87,6 +98,8 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
     wire.awaitedRun = awaitedRunToWire(part.awaited, record.state !== 'waiting', record.signal?.data);
   if (parts !== undefined)
     wire.parts = childrenToWire(parts, task.kind === 'workflow' ? task.steps : undefined, record.spec.inputs);
+  const allowedFailures = countAllowedFailures(record);
+  if (allowedFailures > 0) wire.parts = { ...wire.parts, allowedFailures };
   return Object.assign(wire, originToWire(record));
 }
 

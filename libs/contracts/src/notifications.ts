@@ -14,8 +14,8 @@ export type Receiver =
   | { readonly kind: ChatKind | 'webhook'; readonly url: URL };
 
 const MAX_RECEIVERS = 16;
-/** A wanted signal is not a problem, and usually has other receivers, so it must be asked for. */
-const DEFAULT_ALERTS = ALERTS.filter((alert) => alert !== 'signal');
+/** A wanted signal and an allowed failure are expected, and usually have other receivers, so they must be asked for. */
+const DEFAULT_ALERTS = ALERTS.filter((alert) => alert !== 'signal' && alert !== 'allowedFailure');
 const NAME_RULE = { ...QUEUE_RULE, required: true };
 const KEY_RULE = {
   maxCharacters: 94,

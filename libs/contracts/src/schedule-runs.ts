@@ -1,4 +1,13 @@
-import { ChildStates, durationMs, inputsOf, parseJobId, startedAtMs, stepsOf, withoutSecrets } from '@synod/jobs';
+import {
+  ChildStates,
+  countAllowedFailures,
+  durationMs,
+  inputsOf,
+  parseJobId,
+  startedAtMs,
+  stepsOf,
+  withoutSecrets,
+} from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
 import type { WireGetRecentRunsRequest, WireListScheduleRunsRequest, WireScheduleRunInput } from '@synod/wire';
 import { jobStates } from './enums.js';
@@ -46,6 +55,7 @@ export function runToWire(job: JobRecord): WireScheduleRunInput {
     startedAtMs: startedAtMs(job),
     durationMs: durationMs(job),
     failedStep: failedStepOf(job),
+    allowedFailures: countAllowedFailures(job) || undefined,
   };
 }
 
@@ -63,8 +73,10 @@ function shortened(value: string): string {
 
 function failedStepOf({ spec, parts }: JobRecord): string | undefined {
   if (parts === undefined || spec.task.kind !== 'workflow') return undefined;
-  for (const { from, state } of new ChildStates(parts.size, parts.states).runs()) {
-    if (state === 'failed') return stepsOf(spec)[from]?.name;
-  }
-  return undefined;
+  const states = new ChildStates(parts.size, parts.states);
+  const allowed = new Set(parts.notes.filter((note) => note.allowedFailures !== undefined).map(({ index }) => index));
+  if (states.counts.failed === 0 && allowed.size === 0) return undefined;
+  const steps = stepsOf(spec);
+  const fatal = steps.find((_, index) => states.get(index) === 'failed' && !allowed.has(index));
+  return (fatal ?? steps.find((_, index) => allowed.has(index)))?.name;
 }

@@ -159,6 +159,7 @@ function readStep(
     ...(forEach === '' ? {} : { forEach }),
     ...(items.length === 0 ? {} : { items }),
     ...(wire.always ? { always: true } : {}),
+    ...(wire.allowFailure ? { allowFailure: true } : {}),
   };
 }
 

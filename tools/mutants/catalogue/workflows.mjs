@@ -77,6 +77,32 @@ export const WORKFLOW_MUTANTS = [
     quiet,
   }),
   mutant({
+    id: 'p25-stopped-step-counts-as-allowed',
+    title: 'a cancelled workflow succeeds if the step that was stopped has allowFailure',
+    quietBecause: 'no step is allowed to fail',
+    edits: [edit(jobs('model/tables/jobs/parents.ts'), ' && !this.willCancel(job))', ')')],
+    dies: [UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-allowed-items-ignore-the-stop',
+    title: 'a step takes the items that its workflow’s timeout has cancelled for allowed failures',
+    quietBecause: 'no step is allowed to fail',
+    edits: [
+      edit(jobs('features/workflows/fatal-failures.ts'), 'isStopping(array) || parents.willCancel(array)', 'false'),
+    ],
+    dies: [UNIT],
+    quiet,
+  }),
+  mutant({
+    id: 'p25-retry-overlooks-allowed-failures',
+    title: 'the retry of a workflow that has succeeded with failures runs all steps again',
+    quietBecause: 'no step is allowed to fail',
+    edits: [edit(jobs('life-cycle/retry-children.ts'), ' || parts.hasAllowedFailure(index)', '')],
+    dies: [UNIT],
+    quiet,
+  }),
+  mutant({
     id: 'p26-proposals-hold-nothing',
     title: 'the planner does not reserve resources for proposed assignments, and apply trusts the planner',
     quietBecause: 'one job is planned at a time',

@@ -1,6 +1,7 @@
 import type { Job, NotKept, Schedule } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { checked, withExamples } from '../flags/flags.js';
+import { stateOf } from '../output/child-jobs-text.js';
 import { notKeptText } from '../output/not-kept-text.js';
 import { parametersText } from '../output/parameter-text.js';
 import { localTime } from '../output/times.js';
@@ -83,7 +84,7 @@ function hasStarted({ attempts, parts, state }: Job): boolean {
 }
 
 function runText(job: Job): string {
-  const { jobId, nominalMs, date, state, attempts, parts } = job;
+  const { jobId, nominalMs, date, attempts, parts } = job;
   const last = attempts.at(-1);
   const exitCode = last?.state === 'snoozed' ? undefined : last?.exitCode;
   const exit = exitCode === undefined ? '' : `, exit ${exitCode}`;
@@ -91,5 +92,5 @@ function runText(job: Job): string {
   const time = localTime(nominalMs);
   const otherDate = date === undefined || time.startsWith(date) ? '' : `, with the date ${date}`;
   const values = parametersText(job);
-  return `job ${jobId}, for ${time}${otherDate}${values && `, ${values}`}: ${state}${exit}${failure}`;
+  return `job ${jobId}, for ${time}${otherDate}${values && `, ${values}`}: ${stateOf(job)}${exit}${failure}`;
 }

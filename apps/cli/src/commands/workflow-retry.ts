@@ -35,7 +35,8 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
     .description(
       'Retries the steps of a workflow that did not succeed, and all steps downstream of them. Of a step with ' +
         'forEach or array, and of an array, it retries only the items that did not succeed. The workflow or array ' +
-        'must have finished. The results of the other steps and all earlier attempts are kept. With --file, ' +
+        'must have finished; it may have succeeded with failures that allowFailure permits. ' +
+        'The results of the other steps and all earlier attempts are kept. With --file, ' +
         'the conditions, lists and approvals that the change affects are decided again.',
     )
     .argument('<id>', 'id of the workflow or array')
@@ -65,14 +66,16 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
     }
     const before = await session.client.get(jobId);
     const { state, revision, scheduleId } = before;
-    if (from === undefined && state === 'succeeded') {
+    const hasAllowedFailures = before.parts?.allowedFailures !== undefined;
+    if (from === undefined && state === 'succeeded' && !hasAllowedFailures) {
       return session.show(
         { jobId, retried: false },
         () => `job ${jobId} has succeeded: nothing runs again without --from\n`,
       );
     }
     const target = from === undefined ? jobId : `${jobId}.${from}`;
-    const options = { ...(from === undefined ? { ifRevision: revision } : { alsoFrom }), keepResults, dryRun };
+    const unsuccessful = { ifRevision: revision, ...(hasAllowedFailures && { failedItemsOnly: true }) };
+    const options = { ...(from === undefined ? unsuccessful : { alsoFrom }), keepResults, dryRun };
     let result: RetryResult;
     if (file === undefined) result = await session.client.retry(target, options);
     else {

@@ -1,7 +1,7 @@
 import { UsageError } from '@synod/config';
 import type { UsageCommand } from '@synod/config';
 import { withExamples } from '../flags/flags.js';
-import { progressText, stepWarnings } from '../output/child-jobs-text.js';
+import { progressText, stateOf, stepWarnings } from '../output/child-jobs-text.js';
 import { graphSvg } from '../output/graph-svg.js';
 import { graphText } from '../output/graph-text.js';
 import { signalCommands } from '../output/signal-text.js';
@@ -43,7 +43,7 @@ function addGraph(workflow: UsageCommand, session: CliSession): void {
       ];
       await session.show(
         { jobId, state, ...parts },
-        ({ steps }) => `${graphText(steps, session.paint)}${notes.join('')}${state}: ${progressText(parts)}\n`,
+        ({ steps }) => `${graphText(steps, session.paint)}${notes.join('')}${stateOf(job)}: ${progressText(parts)}\n`,
       );
     }),
   );

@@ -9,8 +9,19 @@ export function jobName({ jobId, parent, part }: Job): string {
   return parent === undefined ? jobId : `${parent}.${part}`;
 }
 
-export function stateOf({ state, skipped }: Job): string {
-  return skipped ? 'skipped' : state;
+export function stateOf({ state, skipped, parts }: Job): string {
+  return skipped ? 'skipped' : stateWithFailures(state, parts?.allowedFailures);
+}
+
+/** Tells a success with allowed failures from a plain one. */
+export function stateWithFailures(state: string, allowedFailures: number | undefined): string {
+  return state === 'succeeded' && allowedFailures !== undefined ? 'succeeded with failures' : state;
+}
+
+/** Returns the command that retries what was allowed to fail, if the job has succeeded with such failures. */
+export function retryOfFailures(job: Job): string | undefined {
+  if (job.state !== 'succeeded' || job.parts?.allowedFailures === undefined) return undefined;
+  return job.parent === undefined ? `synod workflow retry ${job.jobId}` : `synod job retry ${jobName(job)}`;
 }
 
 /** Formats the progress of a workflow or array, such as `3 of 10 succeeded, 2 running, 5 waiting`. */
@@ -53,6 +64,7 @@ export function childJobLines(job: Job): [string, string][] {
     ['failure', parts?.failure ?? ''],
     ['failed', parts?.failedIndexes ?? ''],
     ...stepWarnings(parts).map((warning): [string, string] => ['warning', warning]),
+    ['to retry', retryOfFailures(job) ?? ''],
     ['resources', resourcesText(spec.resources)],
     ['constraint', spec.constraints?.join('; ') ?? ''],
   ];

@@ -38,6 +38,7 @@ const STATE_COLOURS: Readonly<Record<string, Colour>> = {
   lost: 'red',
   unreachable: 'red',
   expired: 'red',
+  'succeeded with failures': 'yellow',
   cancelled: 'yellow',
   candidate: 'yellow',
   cordoned: 'yellow',

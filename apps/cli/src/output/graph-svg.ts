@@ -14,6 +14,8 @@ const FILLS: Readonly<Record<string, string>> = {
   skipped: '#e5e7eb',
 };
 
+const ALLOWED_FAILURE_FILL = '#fed7aa';
+
 interface Box {
   readonly step: StepStatus;
   readonly x: number;
@@ -62,9 +64,10 @@ function edge(from: Box, to: Box, boxWidth: number, end: string): string {
 
 function node({ step, x, y }: Box, width: number): string {
   const { name, state, reason, awaitedSignal } = step;
+  const fill = step.allowedFailures === undefined ? (FILLS[state] ?? '#fff') : ALLOWED_FAILURE_FILL;
   return [
     `<g transform="translate(${x} ${y})"><title>${escaped(reason || stepSignalText(step) || state)}</title>`,
-    `<rect width="${width}" height="${BOX_HEIGHT}" rx="6" fill="${FILLS[state] ?? '#fff'}" stroke="#555"/>`,
+    `<rect width="${width}" height="${BOX_HEIGHT}" rx="6" fill="${fill}" stroke="#555"/>`,
     `<text x="12" y="19" font-weight="bold">${escaped(name)}</text><text x="12" y="35">${awaitedSignal === undefined ? state : 'signal?'}</text></g>`,
   ].join('');
 }

@@ -2,6 +2,7 @@ import type { FiringDecision, JobSpec, Schedule, ScheduleSpec } from '@synod/cli
 import { offsetMsAt } from '@synod/cron';
 import { KEEP_RUNS_DEFAULT } from '@synod/wire';
 import { counted } from '../text/counted.js';
+import { stateWithFailures } from './child-jobs-text.js';
 import { containerLines } from './container-text.js';
 import { filesLines } from './files-text.js';
 import { sourceLines, taskText } from './job-text.js';
@@ -79,7 +80,8 @@ function childLines({ workflow, array, broadcast }: JobSpec): [string, string][]
 
 /** Formats the state of the schedule's last job, and whether the schedule is late. */
 export function lastText({ lastResult, lateSinceMs }: Schedule): string {
-  return [lastResult?.state ?? [], lateSinceMs === undefined ? [] : 'late'].flat().join(', ') || '-';
+  const state = lastResult && stateWithFailures(lastResult.state, lastResult.allowedFailures);
+  return [state ?? [], lateSinceMs === undefined ? [] : 'late'].flat().join(', ') || '-';
 }
 
 function reasonOf({ pauseReason }: Schedule): string {

@@ -26,9 +26,14 @@ export async function failedChildOf(client: SynodClient, parent: Job): Promise<F
 
 async function search(client: SynodClient, { jobId, parts }: Job, path: string): Promise<FailedChild | undefined> {
   if (parts === undefined) return undefined;
-  const states: JobState[] = parts.failed > 0 ? ['failed'] : ['cancelled'];
+  // A step that was allowed to fail doesn't explain the failure.
+  const allowed = parts.steps.filter(({ allowedFailures }) => allowedFailures !== undefined);
+  const allowedNames = new Set(allowed.map(({ name }) => name));
+  const states: JobState[] =
+    parts.failed > allowed.filter(({ state }) => state === 'failed').length ? ['failed'] : ['cancelled'];
   let examined = 0;
   for await (const child of client.list({ parent: jobId, states, view: 'summary', pageSize: MAX_EXAMINED })) {
+    if (allowedNames.has(child.part ?? '')) continue;
     const name = `${path}.${child.part}`;
     const found =
       child.attempts.length > 0 ? { name, job: await client.get(child.jobId) } : await search(client, child, name);

@@ -2,7 +2,7 @@ import { constants } from 'node:os';
 import type { Job } from '@synod/client';
 import { EXIT } from '../errors/failure.js';
 import { unsentFileHint } from '../files/unsent-file-hint.js';
-import { stepWarnings } from '../output/child-jobs-text.js';
+import { retryOfFailures, stepWarnings } from '../output/child-jobs-text.js';
 import { failureTail, outputTail } from '../output/failure-tail.js';
 import type { CliSession } from '../session/session.js';
 import { failedChildOf } from './failed-child.js';
@@ -22,7 +22,10 @@ interface JobOutcome {
  */
 function outcomeOf(job: Job): JobOutcome {
   const last = job.attempts.at(-1);
-  if (job.state === 'succeeded') return { status: EXIT.ok, line: undefined };
+  if (job.state === 'succeeded') {
+    const retry = retryOfFailures(job);
+    return { status: EXIT.ok, line: retry && `job ${job.jobId} has succeeded with failures; to retry them: ${retry}` };
+  }
   if (job.skipped) return { status: EXIT.ok, line: `job ${job.jobId} was skipped: ${job.cancelReason}` };
   if (job.state === 'failed' && job.parts !== undefined) {
     const filter = job.parts.failed > 0 ? ' --state failed' : '';

@@ -7,6 +7,8 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
   warn: [
     'approval',
     'awaitsApproval',
+    'succeededWithFailures',
+    'allowedFailure',
     'paused',
     'skipped',
     'cordoned',

@@ -8,7 +8,7 @@ import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
 import { navigate } from '../shell/router.js';
 import { ResubmitDialog } from '../start/resubmit-dialog.js';
-import { hasEnded } from '../text/jobs.js';
+import { hasEnded, stateOf } from '../text/jobs.js';
 import { retryJob } from './retry-job.js';
 
 export function JobActions({ job }: { job: Job }) {
@@ -48,12 +48,12 @@ export function JobActions({ job }: { job: Job }) {
     job.waitReason !== undefined &&
     job.waitReason !== 'signal' &&
     job.waitReason !== 'uniqueKey';
-  const canRetry = canRunNow || (hasEnded(job) && state !== 'succeeded');
+  const canRetry = canRunNow || (hasEnded(job) && stateOf(job) !== 'succeeded');
   return (
     <>
       {canRetry && may('retryJob', spec?.queue) && (
         <Action class="primary" run={retry}>
-          {state === 'waiting' ? 'Run now' : 'Retry'}
+          {state === 'waiting' ? 'Run now' : state === 'succeeded' ? 'Retry failures' : 'Retry'}
         </Action>
       )}
       {spec && !job.parent && may('resubmitJob', spec.queue) && (

@@ -9,7 +9,7 @@ import { RanFor } from '../components/ran-for.js';
 import { NotKeptNote } from '../components/not-kept.js';
 import { Table, type Column } from '../components/table.js';
 import { givenName, jobDetails, jobName, jobTitle } from '../text/job-title.js';
-import { stateOf, taskOf } from '../text/jobs.js';
+import { allowedFailuresOf, stateOf, taskOf } from '../text/jobs.js';
 import { dayOf, shortClockOf, timeOf } from '../text/times.js';
 import { counted, number } from '../text/format.js';
 
@@ -94,7 +94,7 @@ function activityOf(job: Job): string | undefined {
   if (parts === undefined) return givenName(job) && taskOf(spec);
   const progress = `${number(parts.succeeded)} of ${counted(parts.size, spec?.workflow ? 'step' : 'task')} succeeded`;
   const pending = parts.pendingReason && `Pending: ${parts.pendingReason.replace(`${jobId}.`, '')}`;
-  return [progress, pending ?? parts.failure].filter(Boolean).join(' · ');
+  return [progress, allowedFailuresOf(job), pending ?? parts.failure].filter(Boolean).join(' · ');
 }
 
 export function useNewestJobs(filter: Query = {}): Live<JobList> {

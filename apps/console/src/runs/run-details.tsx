@@ -11,8 +11,8 @@ import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { here } from '../shell/router.js';
 import { counted, number, pairs } from '../text/format.js';
-import { hasEnded, outcomeOf, signalOf, stateOf } from '../text/jobs.js';
-import { FailedChildOutput } from '../workflow/child-jobs.js';
+import { allowedFailuresOf, hasEnded, outcomeOf, signalOf, stateOf } from '../text/jobs.js';
+import { FailureOutput } from '../workflow/child-jobs.js';
 import { runName } from './run-text.js';
 
 interface Props {
@@ -83,14 +83,16 @@ function Outcome({ job, params }: { job: Job; params: string }) {
 function explanationOf(job: Job): string | undefined {
   if (job.signal) return signalOf(job.signal);
   if (job.waitReason === 'signal') return job.spec?.wait?.prompt;
-  if (job.state === 'succeeded') return undefined;
+  if (job.state === 'succeeded') return allowedFailuresOf(job);
   if (hasEnded(job)) return outcomeOf(job);
   if (job.parts) return job.parts.pendingReason;
   return job.attempts.length === 0 ? 'It has not started, so there is no output yet.' : outcomeOf(job);
 }
 
-function JobOutput({ job: { jobId, parts, attempts, retriedAtMs } }: { job: Job }) {
-  if (parts && parts.failed > 0) return <FailedChildOutput parent={jobId} />;
+function JobOutput({ job }: { job: Job }) {
+  const { jobId, parts, attempts, retriedAtMs } = job;
+  if (parts && (parts.failed > 0 || parts.steps.some(({ allowedFailures }) => allowedFailures)))
+    return <FailureOutput job={job} parts={parts} />;
   if (parts) return <Output key={`${jobId} ${retriedAtMs}`} jobId={jobId} title="Output" />;
   const attempt = attempts.at(-1)?.attempt;
   return attempt === undefined ? null : (

@@ -6,6 +6,7 @@ import { toneOf } from '../components/tones.js';
 import { here, parameter } from '../shell/router.js';
 import { roughly } from '../text/durations.js';
 import { spaced } from '../text/format.js';
+import { stateWithFailures } from '../text/jobs.js';
 import { moveFocus } from './arrow-keys.js';
 import { axisLabels, elapsedMs, inTimeOrder, runName, runSummary, stepStateOf } from './run-text.js';
 
@@ -52,7 +53,7 @@ export function RunGrid({ runs, steps }: Pick<RunList, 'runs' | 'steps'>) {
                   data-row=""
                   data-column={column}
                 >
-                  <OutcomeMark state={run.state} label={runSummary(run)} />
+                  <OutcomeMark state={stateWithFailures(run)} label={runSummary(run)} />
                 </a>
               </div>
             ))}
@@ -112,7 +113,7 @@ function Durations({ runs, selectedRun }: { runs: readonly Run[]; selectedRun: s
               {ms !== undefined && (
                 <>
                   <small>{roughly(ms)}</small>
-                  <i class={toneOf(run.state)} style={{ height: `${(75 * ms) / (longestMs || 1)}%` }} />
+                  <i class={toneOf(stateWithFailures(run))} style={{ height: `${(75 * ms) / (longestMs || 1)}%` }} />
                 </>
               )}
             </span>

@@ -9,6 +9,7 @@ import type { Live } from '../live/use-live.js';
 import { here, parameter } from '../shell/router.js';
 import { roughly } from '../text/durations.js';
 import { counted, number, spaced } from '../text/format.js';
+import { stateWithFailures } from '../text/jobs.js';
 import { RunDetails } from './run-details.js';
 import { RunGrid } from './run-grid.js';
 import { hasFailed, stepStateOf } from './run-text.js';
@@ -81,13 +82,15 @@ function summaryOf(runs: readonly Run[]): string {
   const succeeded = runs.filter(({ state }) => state === 'succeeded');
   const durations = succeeded.flatMap(({ durationMs }) => durationMs ?? []).map(Number);
   const medianMs = durations.toSorted((left, right) => left - right)[Math.floor(durations.length / 2)];
-  const counts = `${counted(runs.length, 'run')}: ${succeeded.length} succeeded, ${runs.filter(hasFailed).length} failed.`;
+  const withFailures = succeeded.filter(({ allowedFailures }) => allowedFailures).length;
+  const partly = withFailures === 0 ? '' : ` (${withFailures} with failures)`;
+  const counts = `${counted(runs.length, 'run')}: ${succeeded.length} succeeded${partly}, ${runs.filter(hasFailed).length} failed.`;
   return medianMs === undefined ? counts : `${counts} A successful run typically takes ${roughly(medianMs)}.`;
 }
 
 function StateLegend({ runs, steps }: Pick<RunList, 'runs' | 'steps'>) {
   const letters = new Set(steps.map((step) => step.states).join(''));
-  const states = new Set([...runs.map(({ state }) => state), ...Array.from(letters, stepStateOf)]);
+  const states = new Set([...runs.map(stateWithFailures), ...Array.from(letters, stepStateOf)]);
   return (
     <p class="row legend run-legend" aria-hidden="true">
       {[...states]

@@ -1,7 +1,7 @@
 import type { Run } from '../api/types.js';
 import { roughly } from '../text/durations.js';
-import { pairs } from '../text/format.js';
-import { hasEnded } from '../text/jobs.js';
+import { pairs, spaced } from '../text/format.js';
+import { hasEnded, stateWithFailures } from '../text/jobs.js';
 import { dayOf, shortClockOf } from '../text/times.js';
 
 /** The states that the letters of a step's history stand for. */
@@ -11,6 +11,7 @@ const STEP_STATES: Readonly<Record<string, string>> = {
   a: 'awaitsApproval',
   r: 'running',
   s: 'succeeded',
+  p: 'succeededWithFailures',
   f: 'failed',
   c: 'cancelled',
   k: 'skipped',
@@ -50,7 +51,8 @@ export function runName(run: Run): string {
 
 /** Describes a run in one line, such as `2026-12-20 02:00: failed at load, 3 min, region=eu`. */
 export function runSummary(run: Run): string {
-  const outcome = hasFailed(run) && run.failedStep ? `failed at ${run.failedStep}` : run.state;
+  const outcome =
+    hasFailed(run) && run.failedStep ? `failed at ${run.failedStep}` : spaced(stateWithFailures(run) ?? '');
   const details = [outcome, run.durationMs && roughly(run.durationMs), pairs(run.params)];
   return `${runName(run)}: ${details.filter(Boolean).join(', ')}`;
 }

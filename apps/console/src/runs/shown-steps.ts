@@ -7,8 +7,8 @@ export const MAX_ROWS = 50;
 export function shownSteps(steps: RunList['steps'], search: string): RunList['steps'] {
   const wanted = search.trim().toLowerCase();
   const matches = steps.filter(({ name }) => name.toLowerCase().includes(wanted));
-  const failed = matches.filter(({ states }) => states.includes('f'));
-  const others = matches.filter(({ states }) => !states.includes('f'));
+  const failed = matches.filter(({ states }) => /[fp]/.test(states));
+  const others = matches.filter(({ states }) => !/[fp]/.test(states));
   const kept = new Set([...failed, ...others].slice(0, MAX_ROWS));
   return matches.filter((step) => kept.has(step));
 }

@@ -1,5 +1,5 @@
 import type { Attempt, Job, JobSpec } from '../api/types.js';
-import { spaced } from './format.js';
+import { counted, spaced } from './format.js';
 
 const SHOWN_HASH_DIGITS = 12;
 
@@ -53,12 +53,24 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
   return ['succeeded', 'failed', 'cancelled', 'expired'].includes(state);
 }
 
-/** The job's state for display, including the derived states `awaitsApproval`, `polling`, `skipped` and `cancelling`. */
+/** The job's state for display, including derived states such as `awaitsApproval`, `polling` and `cancelling`. */
 export function stateOf(job: Job): string | undefined {
   if (job.waitReason === 'signal') return 'awaitsApproval';
   if (job.waitReason === 'snooze' && job.spec?.poll) return 'polling';
   if (job.skipped) return 'skipped';
-  return job.cancelRequested && !hasEnded(job) ? 'cancelling' : job.state;
+  return job.cancelRequested && !hasEnded(job)
+    ? 'cancelling'
+    : stateWithFailures({ state: job.state, allowedFailures: job.parts?.allowedFailures });
+}
+
+interface Outcome {
+  readonly state?: string | undefined;
+  readonly allowedFailures?: number | undefined;
+}
+
+/** The state of a run or a step for display, which tells a success with allowed failures from a plain one. */
+export function stateWithFailures({ state, allowedFailures }: Outcome): string | undefined {
+  return state === 'succeeded' && allowedFailures ? 'succeededWithFailures' : state;
 }
 
 /** Describes how an attempt ended. Returns an empty string while it is still running. */
@@ -80,4 +92,9 @@ export function outcomeOf({ state, cancelReason, attempts, parts }: Job): string
 export function signalOf({ rejected, principal, sender, reason }: NonNullable<Job['signal']>): string {
   const who = [principal, sender].filter(Boolean).join(', ');
   return `${rejected ? 'rejected' : 'approved'}${who && ` by ${who}`}${reason && `: ${reason}`}`;
+}
+
+/** Counts what has failed with `allowFailure`, such as `2 allowed failures`. Undefined if nothing has. */
+export function allowedFailuresOf({ parts }: Job): string | undefined {
+  return parts?.allowedFailures ? counted(parts.allowedFailures, 'allowed failure') : undefined;
 }

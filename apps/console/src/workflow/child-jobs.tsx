@@ -1,4 +1,4 @@
-import { withQuery } from '../api/paths.js';
+import { path, withQuery } from '../api/paths.js';
 import type { Job, JobList, Parts } from '../api/types.js';
 import { Took } from '../components/marks.js';
 import { useLive } from '../live/use-live.js';
@@ -40,16 +40,31 @@ function Steps({ job, parts }: Props) {
       <Progress jobId={job.jobId} parts={parts}>
         <Graph jobId={job.jobId} steps={parts.steps} durationOf={durationOf} />
       </Progress>
-      {parts.failed > 0 && <FailedChildOutput parent={job.jobId} />}
+      <FailureOutput job={job} parts={parts} />
       <Timeline job={job} steps={parts.steps} times={times} />
     </>
   );
 }
 
+/** Shows the output of the step that has failed the workflow, or else of the first one with allowed failures. */
+export function FailureOutput({ job: { jobId }, parts }: Props) {
+  const allowed = parts.steps.find(({ allowedFailures }) => allowedFailures);
+  if (allowed === undefined) return parts.failed > 0 ? <FailedChildOutput parent={jobId} /> : null;
+  const fatal = parts.steps.find(({ state, allowedFailures }) => state === 'failed' && !allowedFailures);
+  return <FailedStepOutput jobId={`${jobId}.${(fatal ?? allowed).name}`} />;
+}
+
+function FailedStepOutput({ jobId }: { jobId: string }) {
+  return <ChildOutput job={useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs']).data} prefix="" />;
+}
+
 /** Shows the output of a failed workflow step or array task, which explains the failure of its parent. */
-export function FailedChildOutput({ parent, prefix = '' }: { parent: string; prefix?: string }) {
+function FailedChildOutput({ parent, prefix = '' }: { parent: string; prefix?: string }) {
   const url = withQuery('/v1/jobs', { parent, states: 'failed', view: 'summary', pageSize: 1 });
-  const job = useLive<JobList>(url, ['jobs']).data?.jobs[0];
+  return <ChildOutput job={useLive<JobList>(url, ['jobs']).data?.jobs[0]} prefix={prefix} />;
+}
+
+function ChildOutput({ job, prefix }: { job: Job | undefined; prefix: string }) {
   if (job?.parts) return <FailedChildOutput parent={job.jobId} prefix={`${job.part}.`} />;
   const attempt = job?.attempts.at(-1)?.attempt;
   const noun = /^\d+$/.test(job?.part ?? '') ? 'task' : 'step';

@@ -96,7 +96,7 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
                 <span aria-hidden="true">
                   <OutcomeMark state={shownStateOf(step)} />
                 </span>
-                {step.awaitedSignal ? 'awaits approval' : step.state} {durationOf?.(step.name)}
+                {step.awaitedSignal ? 'awaits approval' : stateText(step)} {durationOf?.(step.name)}
               </small>
             )}
           </a>
@@ -104,6 +104,11 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
       </div>
     </div>
   );
+}
+
+/** A box has no room for the words "succeeded with failures". */
+function stateText({ state, allowedFailures }: GraphStep): string | undefined {
+  return state === 'succeeded' && allowedFailures ? `${number(allowedFailures)} failed` : state;
 }
 
 function labelOf({ name, needs, reason, always, awaitedSignal, signal }: GraphStep): string {

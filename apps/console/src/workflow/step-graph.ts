@@ -1,12 +1,13 @@
 import type { JobSpec, Step } from '../api/types.js';
+import { stateWithFailures } from '../text/jobs.js';
 
 /** A step in a graph. A step of a definition has no state. */
 export type GraphStep = Pick<Step, 'name' | 'needs' | 'stage'> & Partial<Step>;
 type Dependent = Pick<Step, 'name' | 'needs'>;
 
 /** A step's state as it is shown. The API reports a step that waits for approval as ready. */
-export function shownStateOf({ state, awaitedSignal }: Partial<Step>): string | undefined {
-  return awaitedSignal ? 'awaitsApproval' : state;
+export function shownStateOf({ state, awaitedSignal, allowedFailures }: Partial<Step>): string | undefined {
+  return awaitedSignal ? 'awaitsApproval' : stateWithFailures({ state, allowedFailures });
 }
 
 /** Maps each step's name to the names of the steps that need it. */

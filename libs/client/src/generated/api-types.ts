@@ -942,6 +942,11 @@ export interface StepSpec {
    * `finished` for the steps that it cleans up after. Needs feature level 10.
    */
   readonly always?: boolean;
+  /**
+   * If true, the workflow goes on and can succeed although this step fails. In a step with `forEach`, `items`,
+   * `array` or `broadcast`, this applies to each item, up to the array's `maxFailed`. Needs feature level 13.
+   */
+  readonly allowFailure?: boolean;
 }
 
 /** The settings of a new access token. */
@@ -1537,7 +1542,7 @@ export interface Hold {
 /** A problem that triggered an alert and is not yet resolved. */
 export interface Incident {
   readonly incidentKey: string;
-  /** The kind of alert: `failed`, `late`, `workerLost`, `cluster` or `signal`. */
+  /** The kind of alert: `failed`, `late`, `workerLost`, `cluster`, `signal` or `allowedFailure`. */
   readonly trouble: string;
   /** A human-readable description of what the incident is about. */
   readonly subject: string;
@@ -1977,6 +1982,11 @@ export interface Parts {
    */
   readonly pendingReason?: string | undefined;
   /**
+   * How many steps and items have failed with `allowFailure`. Unset if none has. A workflow that is `succeeded`
+   * and has this field has succeeded with failures, and a retry runs those steps and items again.
+   */
+  readonly allowedFailures?: number | undefined;
+  /**
    * Set while a run of a schedule lets the schedule's other runs go ahead: `givenUp` while its steps only wait
    * for runs, and `wanted` once it could go on and waits for its turn.
    */
@@ -2265,16 +2275,21 @@ export interface StepStatus {
   readonly stage: number;
   /** The id of the step's job. Empty if no job has been created for the step. */
   readonly jobId: string;
-  /** Why the step didn't succeed. */
+  /** Why the step didn't succeed, or which of its items failed with `allowFailure`. */
   readonly reason: string;
   /**
    * Set if later steps receive an altered result from this step, because a secret was masked in it or an HTTP
    * response was truncated. Also set if a near miss decided the step's `when`, such as `True` in a comparison
-   * with `true`.
+   * with `true`, and if the step has `allowedFailures`.
    */
   readonly warning: string;
   /** True if the step also runs after the workflow was cancelled or timed out. */
   readonly always?: boolean | undefined;
+  /**
+   * Set if the step has ended with failures that `allowFailure` permits: the number of such items, or 1 for a
+   * step without items. A step with items is `succeeded` if at least one of them succeeded.
+   */
+  readonly allowedFailures?: number | undefined;
   /** Set while the step waits for a signal. */
   readonly awaitedSignal?: WaitTaskSpec | undefined;
   /** The signal that the step was given, without its data. */

@@ -2,8 +2,9 @@ import type { WirePartInput } from '@synod/wire';
 import { parseResult } from '../job-result.js';
 import { isObject } from '../values/plain.js';
 import { unlessThrown } from '../values/text-of.js';
+import { allowsFailedItems, hasSucceeded, outcomesText } from './allowed-failures.js';
 import { needsOf } from './check-workflow.js';
-import { inputsOf, type TestJob } from './test-job.js';
+import { hasFinished, inputsOf, type TestJob } from './test-job.js';
 
 /** Returns the steps that a step directly depends on, each with the outcome that is needed. */
 export function neededSteps({ place }: TestJob): (readonly [needed: TestJob, end: string])[] {
@@ -30,20 +31,30 @@ export function partInputOf(child: TestJob): WirePartInput | null {
   return item === undefined ? task : { ...task, item };
 }
 
-/** Returns the results of the successful steps that a step depends on, directly or not. */
+/** Returns the results of the steps that a step depends on, directly or not. */
 function resultsBefore(step: TestJob): Record<string, string> {
   const reached = new Set([step]);
   for (const later of reached) {
     for (const [needed] of neededSteps(later)) reached.add(needed);
   }
-  const succeeded = [...reached].filter(({ job }) => job.state === 'JOB_STATE_SUCCEEDED');
-  return Object.fromEntries(succeeded.map((earlier) => [nameOf(earlier), resultText(earlier)]));
+  const results: [name: string, text: string][] = [];
+  for (const earlier of reached) {
+    if (earlier === step || !hasResult(earlier)) continue;
+    results.push([nameOf(earlier), resultText(earlier)]);
+    if (allowsFailedItems(earlier)) results.push([`${nameOf(earlier)}.outcomes`, outcomesText(earlier)]);
+  }
+  return Object.fromEntries(results);
+}
+
+/** A step whose items may fail has a result even if all did. */
+function hasResult(step: TestJob): boolean {
+  return hasSucceeded(step) || (hasFinished(step) && allowsFailedItems(step));
 }
 
 /** The result of an array is the JSON list of its tasks' results. */
 function resultText({ job, children }: TestJob): string {
   if (children === undefined) return Buffer.from(job.attempts.at(-1)?.result ?? '').toString();
-  return `[${children.map((child) => asJson(resultText(child).trim())).join()}]`;
+  return `[${children.map((child) => (hasSucceeded(child) ? asJson(resultText(child).trim()) : 'null')).join()}]`;
 }
 
 function asJson(text: string): string {
@@ -61,9 +72,14 @@ export interface NotRun {
 export function readItems(step: TestJob, forEach: string): readonly string[] | NotRun {
   const [source = '', ...path] = forEach.split('.');
   const [earlier] = neededSteps(step).find(([needed]) => nameOf(needed) === source) ?? [];
-  if (earlier !== undefined && earlier.job.state !== 'JOB_STATE_SUCCEEDED') {
+  if (earlier !== undefined && !hasResult(earlier)) {
     return { state: 'skipped', reason: `${source} has no result` };
   }
+  const hasFailed = (index: number): boolean => {
+    const item = earlier?.children?.[index];
+    return item !== undefined && !hasSucceeded(item);
+  };
+  if (hasFailed(Number(path[0]))) return { state: 'skipped', reason: `${source}.${path[0]} has no result` };
   let value: unknown =
     earlier === undefined
       ? Object.fromEntries(inputsOf(step).params.map((parameter) => [parameter.name, parameter.value]))
@@ -73,7 +89,9 @@ export function readItems(step: TestJob, forEach: string): readonly string[] | N
     value = isObject(outer) && Object.hasOwn(outer, key) ? outer[key] : undefined;
   }
   if (value === undefined) return { state: 'failed', reason: `the result of ${source} has no ${path.join('.')}` };
-  return itemsOf(opened(value)) ?? { state: 'failed', reason: `${forEach} is no list` };
+  const items = itemsOf(opened(value));
+  if (items === undefined) return { state: 'failed', reason: `${forEach} is no list` };
+  return path.length > 0 ? items : items.filter((_, index) => !hasFailed(index));
 }
 
 /** A path also leads into a string that holds JSON. */

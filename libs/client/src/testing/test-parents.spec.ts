@@ -59,6 +59,51 @@ describe('a test client with workflows and arrays', () => {
     expect(await client.bulk.count({ queue: 'alerts' })).toMatchObject({ total: 1 });
   });
 
+  it('goes on after allowed failures, and tells later steps which items failed', async () => {
+    const picky = defineHandler<undefined, string>('picky');
+    const client = new TestClient({
+      handlers: [
+        picky.handler(({ item = '' }) => (item === 'dead' ? Promise.reject(new Error('gone')) : item.toUpperCase())),
+        collect.handler(({ results }) => results),
+        fail.handler(() => Promise.reject(new Error('broken'))),
+      ],
+    });
+    const flow = workflow({ onFailure: collect.job(undefined, { queue: 'alerts' }) })
+      .step('fetch', picky.job(), { forEach: ['a', 'dead'], allowFailure: true })
+      .step('parse', picky.job(), { forEach: 'fetch' })
+      .step('extra', fail.job(), { allowFailure: true })
+      .step('branch', collect.job(), { needs: { extra: 'ran' } })
+      .step('report', collect.job(), { needs: ['parse', 'extra'] });
+    const { jobId } = await client.submit(flow.job());
+    const { state, parts } = await client.wait(jobId);
+    expect([state, parts?.allowedFailures]).toEqual(['succeeded', 2]);
+    expect(parts?.steps.map((step) => step.state)).toEqual([
+      'succeeded',
+      'succeeded',
+      'failed',
+      'skipped',
+      'succeeded',
+    ]);
+    await expect(flow.result(client, jobId, 'fetch')).resolves.toEqual(['A', null]);
+    const results = (await flow.result(client, jobId, 'report')) as Record<string, unknown>;
+    expect(flow.resultsIn({ results })).toMatchObject({ fetch: ['A', null], parse: ['A'] });
+    expect(flow.outcomesIn({ results }, 'fetch')).toEqual([
+      { index: 0, item: 'a', state: 'succeeded' },
+      { index: 1, item: 'dead', state: 'failed' },
+    ]);
+    expect(await client.bulk.count({ queue: 'alerts' })).toMatchObject({ total: 0 });
+  });
+
+  it.each([
+    [0, 'succeeded'],
+    [2, 'failed'],
+  ])('with maxFailed %i, a workflow whose items all fail although they may has %s', async (maxFailed, state) => {
+    const client = newClient();
+    const flow = workflow().step('all', fail.job(undefined, { array: { size: 2, maxFailed } }), { allowFailure: true });
+    const job = await client.wait((await client.submit(flow.job())).jobId);
+    expect([job.state, job.parts?.steps[0]?.state]).toEqual([state, 'failed']);
+  });
+
   it('cancels all steps of a cancelled workflow except its clean-up', async () => {
     const client = newClient();
     const flow = workflow()

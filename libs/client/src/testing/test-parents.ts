@@ -1,5 +1,6 @@
 import { ENUM_NAMES, type WireJobSpec, type WirePartsInput, type WireStep } from '@synod/wire';
 import type { PartState } from '../generated/api-types.js';
+import { allowedFailuresOf, allowsFailedItems, hasSucceeded } from './allowed-failures.js';
 import { nameOf, neededSteps, readItems, type NotRun } from './child-inputs.js';
 import { hasFinished, hasStarted, type ChildPlace, type FinalState, type TestJob } from './test-job.js';
 
@@ -102,8 +103,12 @@ export function partsOf(parent: TestJob): WirePartsInput {
     needs: Object.fromEntries(neededSteps(step).map(([needed, end]) => [nameOf(needed), end])),
     jobId: step.job.jobId,
     reason: reasonOf(step),
+    allowedFailures: allowedFailuresOf(step) || undefined,
   }));
-  return { size: children.length, ...counts, failure: failureOf(parent), steps };
+  const ofSteps = steps.reduce((sum, { allowedFailures = 0 }) => sum + allowedFailures, 0);
+  const ofItems = hasSucceeded(parent) ? allowedFailuresOf(parent) : 0;
+  const allowedFailures = ofSteps + ofItems || undefined;
+  return { size: children.length, ...counts, failure: failureOf(parent), steps, allowedFailures };
 }
 
 function stepSpec(workflow: WireJobSpec, step: WireStep): WireJobSpec {
@@ -122,6 +127,10 @@ function decideByNeeds(step: TestJob): NotRun | undefined {
     const name = nameOf(needed);
     const state = stateOf(needed);
     const didNotFail = state === 'succeeded' || state === 'skipped';
+    if (allowedFailuresOf(needed) > 0) {
+      if (end === 'ran' && !didNotFail) skipped ??= { state: 'skipped', reason: `${name} did not succeed` };
+      continue;
+    }
     if ((end === 'succeeded' || end === 'ran') && !didNotFail) {
       const what = state === 'failed' ? 'failed' : 'was cancelled';
       return { state: 'cancelled', reason: `it needs ${name}, which ${what}` };
@@ -140,16 +149,24 @@ function stateOf(child: TestJob): PartState {
   return hasStarted(child) ? 'running' : 'waiting';
 }
 
-function finalStateOf({ job, children = [] }: TestJob): FinalState {
-  if (children.map(stateOf).every((state) => state === 'succeeded' || state === 'skipped'))
-    return 'JOB_STATE_SUCCEEDED';
+function finalStateOf(parent: TestJob): FinalState {
+  const { job, children = [] } = parent;
+  if (fatalFailures(parent).length === 0) return 'JOB_STATE_SUCCEEDED';
+  if (allowsFailedItems(parent) && children.some(hasSucceeded)) return 'JOB_STATE_SUCCEEDED';
   return job.cancelRequested ? 'JOB_STATE_CANCELLED' : 'JOB_STATE_FAILED';
 }
 
-function failureOf({ spec, job, children = [] }: TestJob): string {
+/** Returns the child jobs that failed or were cancelled, except for the steps that were allowed to. */
+function fatalFailures({ children = [] }: TestJob): readonly TestJob[] {
+  return children.filter((child) => ['failed', 'cancelled'].includes(stateOf(child)) && allowedFailuresOf(child) === 0);
+}
+
+function failureOf(parent: TestJob): string {
+  const { spec, job, children = [] } = parent;
   if (job.state !== 'JOB_STATE_FAILED') return '';
-  const worst = children.some((child) => stateOf(child) === 'failed') ? 'failed' : 'cancelled';
-  const culprits = children.filter((child) => stateOf(child) === worst);
+  const fatal = fatalFailures(parent);
+  const worst = fatal.some((child) => stateOf(child) === 'failed') ? 'failed' : 'cancelled';
+  const culprits = fatal.filter((child) => stateOf(child) === worst);
   const [first] = culprits;
   if (!spec.workflow || first === undefined) return `${culprits.length} of ${children.length} ${worst}`;
   const reason = reasonOf(first);
@@ -158,6 +175,7 @@ function failureOf({ spec, job, children = [] }: TestJob): string {
 
 function reasonOf(child: TestJob): string {
   const { job, children } = child;
+  if (children && allowedFailuresOf(child) > 0) return `${allowedFailuresOf(child)} of ${children.length} items failed`;
   if (!hasFinished(child) || stateOf(child) === 'succeeded') return '';
   return job.cancelReason || (children ? failureOf(child) : job.attempts.at(-1)?.message) || '';
 }

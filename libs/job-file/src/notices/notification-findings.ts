@@ -38,6 +38,12 @@ function mismatches(
   if (on.includes('signal') && steps.every(({ wait }) => wait === undefined)) {
     findings.push({ key: ['on'], text: `is on signal, but ${schedule} has no step with wait: remove signal` });
   }
+  if (on.includes('allowedFailure') && !job.workflow?.steps.some(({ allowFailure }) => allowFailure)) {
+    findings.push({
+      key: ['on'],
+      text: `is on allowedFailure, but ${schedule} has no step with allowFailure: remove allowedFailure`,
+    });
+  }
   if (queue && !matched.some((it) => queueOf(it) === queue)) {
     findings.push({
       key: ['queue'],

@@ -34,8 +34,9 @@ export class StepFindings {
     return conditionDoubts(when, this.declared).map((text) => ({ key: ['when'], text }));
   }
 
+  /** An allowed failure cancels nothing, and may leave the results of other items. */
   private ofNeeds({ needs = {}, when, forEach }: StepSpec): Finding[] {
-    const failed = Object.keys(needs).filter((name) => needs[name] === 'failed');
+    const failed = Object.keys(needs).filter((name) => needs[name] === 'failed' && !this.steps.get(name)?.allowFailure);
     if (failed.length === 0) return [];
     const unreadable = stepsReadBy(when, forEach).find((name) => failed.includes(name));
     if (unreadable !== undefined) {

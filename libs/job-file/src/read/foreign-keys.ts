@@ -26,6 +26,11 @@ const FOREIGN_KEYS: readonly ForeignKey[] = [
   { keys: DEPENDENCY_KEYS, instead: 'needs: [extract]', of: 'step' },
   { keys: /^(withItems|withParam|for_each|matrix)$/, instead: 'forEach: [a, b] or forEach: extract.files', of: 'step' },
   { keys: /^(finally|onExit|on_exit|ensure)$/, instead: 'always: true', of: 'step' },
+  {
+    keys: /^(allow_failure|continue-on-error|continueOn|ignore_errors|soft_fail)$/,
+    instead: 'allowFailure: true',
+    of: 'step',
+  },
   { keys: /^if$/, instead: 'when: extract.rows > 0', of: 'step' },
   { keys: /^(steps|tasks|workflow)$/, instead: 'jobs:', of: 'workflow' },
   { keys: /^(run|command|commands|cmd)$/, instead: 'exec: (one command) or script: (several lines)', of: 'command' },

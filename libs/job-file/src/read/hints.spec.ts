@@ -60,6 +60,7 @@ const SETTINGS = [
   'needs: [extract]',
   'forEach: [a, b]',
   'always: true',
+  'allowFailure: true',
   'when: extract.rows > 0',
   'mounts: [/srv/data:/data:ro]',
   'pull: missing',
@@ -77,7 +78,8 @@ function follow(hint: string, holder: Holder): string {
   return isInStep ? holder.inStep(`exec: ls, image: a, ${setting}`) : holder.with(setting);
 }
 
-const FOREIGN_KEYS = 'after matrix finally if steps run container entrypoint volumes imagePullPolicy'.split(' ');
+const FOREIGN_KEYS =
+  'after matrix finally continue-on-error if steps run container entrypoint volumes imagePullPolicy'.split(' ');
 
 describe.each(Object.entries<Holder>(HOLDERS))('in %s', (_name, holder) => {
   it.each(FOREIGN_KEYS)('the hint for the key %s leads to a valid file', async (key) => {

@@ -5,7 +5,7 @@ import { keysOf } from './fields.js';
 /** Where a job stands in its file, which decides the keys that it may have. */
 export type JobRole = 'submitted' | 'step' | 'scheduled' | 'onFailure';
 
-export const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always'];
+export const ORDER_KEYS: readonly string[] = ['needs', 'when', 'forEach', 'always', 'allowFailure'];
 export const STEP_KEYS: readonly string[] = ['name', ...ORDER_KEYS];
 export const TASK_KEYS: readonly string[] = ['exec', 'script', 'http', 'handler', 'wait', 'jobs'];
 

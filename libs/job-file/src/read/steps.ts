@@ -46,8 +46,8 @@ function hasTask(job: unknown): boolean {
 }
 
 /**
- * True if the jobs of a job file form a workflow. That is the case if any job has `needs`, `when`, `forEach` or
- * `always`, or has `wait` and a `name`. It is also the case if there are several jobs and at least one has a `name`.
+ * True if the jobs of a job file form a workflow. That is the case if any job has one of the `ORDER_KEYS`, such as
+ * `needs`, or has `wait` and a `name`. It is also the case if there are several jobs and at least one has a `name`.
  */
 export function isWorkflow(jobs: readonly ListedJob[]): boolean {
   const keys = jobs.length > 1 ? STEP_KEYS : ORDER_KEYS;
@@ -70,7 +70,7 @@ export function parseWorkflow(jobs: readonly ListedJob[], place: FilePlace, pars
 function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJob: JobReader): StepSpec {
   if (!isFields(fields))
     throw malformed(unnamed.called(`step ${index + 1}`), 'is not a mapping with a key exec, script, http or handler');
-  const { name: given = `step${index + 1}`, needs, when, forEach, always: givenAlways, ...job } = fields;
+  const { name: given = `step${index + 1}`, needs, when, forEach, always: givenAlways, allowFailure, ...job } = fields;
   const name = scalar(given, unnamed.at('name'));
   const place = unnamed.called(`step ${name}`);
   const always = givenAlways !== undefined && flag(givenAlways, place.at('always'));
@@ -81,6 +81,7 @@ function parseStep({ fields, place: unnamed }: ListedJob, index: number, parseJo
     ...(when === undefined ? {} : { when: filled(when, place.at('when')) }),
     ...(forEach === undefined ? {} : loopOf(forEach, place.at('forEach'))),
     ...(always ? { always } : {}),
+    ...(allowFailure !== undefined && flag(allowFailure, place.at('allowFailure')) && { allowFailure: true }),
   };
   stepPlaces.set(step, place);
   return step;

@@ -27,7 +27,8 @@ export function rememberRun(parts: ChildrenEntry, index: number, child: JobEntry
   }
   if (child.parts === undefined || child.parts.states.size === 0) return;
   const tasks = child.parts.toTasks(child.spec);
-  const maxUnits = final === 'succeeded' ? MAX_SUCCEEDED_TASK_UNITS : MAX_RESULT_UNITS - parts.resultUnits;
+  const hasWhollySucceeded = final === 'succeeded' && !parts.hasAllowedFailure(index);
+  const maxUnits = hasWhollySucceeded ? MAX_SUCCEEDED_TASK_UNITS : MAX_RESULT_UNITS - parts.resultUnits;
   if (parts.taskUnits + unitsOfTasks(tasks) <= maxUnits) parts.note(index, { tasks });
 }
 

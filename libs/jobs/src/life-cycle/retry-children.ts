@@ -20,15 +20,23 @@ export interface RetriedSteps {
  * Returns the steps that a retry runs again: the step `part` if it is given, and otherwise the unsuccessful steps, or
  * all steps if none was unsuccessful. The `extraSteps` and the steps downstream of all those run again too.
  */
-export function retriedSteps(steps: readonly Step[], states: ChildStates, selection: ChildSelection): RetriedSteps {
+export function retriedSteps(parts: ChildrenEntry, selection: ChildSelection): RetriedSteps {
   const { part, extraSteps = [] } = selection;
-  const { behind } = graphOf(steps);
-  const retried = retriedStates(states);
-  const named = part === undefined ? [...steps.keys()].filter((index) => retried.includes(states.get(index))) : [part];
+  const { behind } = graphOf(parts.steps);
+  const named = part === undefined ? unsuccessfulOrAllSteps(parts) : [part];
   const chosen = [...named, ...extraSteps];
   const all = reachable(behind, chosen);
   const afresh = new Set([...extraSteps, ...[...all].flatMap((index) => behind[index] ?? [])]);
   return { all, first: new Set(named.filter((index) => !afresh.has(index))) };
+}
+
+/** A step that has succeeded with failed items counts as unsuccessful. */
+function unsuccessfulOrAllSteps(parts: ChildrenEntry): readonly number[] {
+  const all = [...parts.steps.keys()];
+  const unsuccessful = all.filter(
+    (index) => ['failed', 'cancelled'].includes(parts.states.get(index)) || parts.hasAllowedFailure(index),
+  );
+  return unsuccessful.length > 0 ? unsuccessful : all;
 }
 
 /** Whether a retry runs all items of a step, even those that succeeded. Naming a step does that by default. */
@@ -51,13 +59,16 @@ function retriedStates({ size, counts }: ChildStates): readonly PartState[] {
 }
 
 function resetSteps(spec: JobSpec, parts: ChildrenEntry, selection: ChildSelection): void {
-  const { all, first } = retriedSteps(parts.steps, parts.states, selection);
+  const { all, first } = retriedSteps(parts, selection);
   for (const index of all) {
+    const step = parts.steps[index] as Step;
     const { tasks } = parts.noteOf(index);
+    // Items that a stop has cancelled must run, or the step would take them for allowed failures and go on.
+    const resumesCancelled = step.allowFailure === true && !parts.hasAllowedFailure(index);
     parts.resetChild(index);
     // A step downstream of another retried step may get other items or other input, so it starts afresh.
     if (tasks === undefined || !first.has(index)) continue;
-    const kept = tasksAfterReset(stepSpec(spec, parts.steps[index] as Step), tasks, selection);
+    const kept = tasksAfterReset(stepSpec(spec, step), tasks, selection, resumesCancelled);
     if (kept !== undefined) parts.note(index, { tasks: kept });
   }
 }
@@ -68,12 +79,18 @@ function resetTasks(parts: ChildrenEntry, states: readonly PartState[]): void {
 }
 
 /** Returns the progress with which the next job of a step starts, or undefined if it starts afresh. */
-function tasksAfterReset(spec: JobSpec, tasks: TasksRecord, selection: ChildSelection): TasksRecord | undefined {
+function tasksAfterReset(
+  spec: JobSpec,
+  tasks: TasksRecord,
+  selection: ChildSelection,
+  resumesCancelled: boolean,
+): TasksRecord | undefined {
   const parts = new ChildrenEntry(spec);
   parts.resume(tasks);
   if (selection.item !== undefined) parts.resetChild(selection.item);
   else if (retriesAllItems(selection)) resetTasks(parts, ['succeeded', 'failed', 'cancelled']);
   else resetTasks(parts, retriedStates(parts.states));
+  if (resumesCancelled) resetTasks(parts, ['cancelled']);
   // A broadcast that runs again as a whole goes to the workers that match by then.
   if (spec.broadcast && selection.item === undefined && parts.states.counts.waiting === tasks.size) return undefined;
   return parts.toTasks(spec);

@@ -986,6 +986,7 @@ export interface ReadStep {
   readonly forEach?: string;
   readonly items?: readonly (string)[];
   readonly always?: boolean;
+  readonly allowFailure?: boolean;
 }
 
 export function readStep(wire: WireStep): ReadStep {
@@ -995,6 +996,7 @@ export function readStep(wire: WireStep): ReadStep {
   if (wire.forEach) read.forEach = wire.forEach;
   if (wire.items.length > 0) read.items = wire.items;
   if (wire.always) read.always = wire.always;
+  if (wire.allowFailure) read.allowFailure = wire.allowFailure;
   return read;
 }
 
@@ -1150,6 +1152,7 @@ export interface ReadParts {
   readonly failedIndexes: string;
   readonly steps: readonly (ReadStepStatus)[];
   readonly pendingReason: string | undefined;
+  readonly allowedFailures: number | undefined;
   readonly turn: string | undefined;
 }
 
@@ -1167,6 +1170,7 @@ export function readParts(wire: WireParts): ReadParts {
     failedIndexes: wire.failedIndexes,
     steps: wire.steps.map(readStepStatus),
     pendingReason: wire.pendingReason,
+    allowedFailures: wire.allowedFailures,
     turn: wire.turn,
   };
 }
@@ -1180,6 +1184,7 @@ export interface ReadStepStatus {
   readonly reason: string;
   readonly warning: string;
   readonly always: boolean | undefined;
+  readonly allowedFailures: number | undefined;
   readonly awaitedSignal: ReadWaitTask | undefined;
   readonly signal: ReadSignal | undefined;
   readonly awaitedRun: ReadAwaitedRun | undefined;
@@ -1195,6 +1200,7 @@ export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
     reason: wire.reason,
     warning: wire.warning,
     always: wire.always,
+    allowedFailures: wire.allowedFailures,
     awaitedSignal: wire.awaitedSignal ? readWaitTask(wire.awaitedSignal) : undefined,
     signal: wire.signal ? readSignal(wire.signal) : undefined,
     awaitedRun: wire.awaitedRun ? readAwaitedRun(wire.awaitedRun) : undefined,
@@ -1648,6 +1654,7 @@ export interface ReadScheduleResult {
   readonly jobId: string;
   readonly state: Word<'JobState'> | 'unknown';
   readonly finishedAtMs: number;
+  readonly allowedFailures: number | undefined;
 }
 
 export function readScheduleResult(wire: WireScheduleResult): ReadScheduleResult {
@@ -1655,6 +1662,7 @@ export function readScheduleResult(wire: WireScheduleResult): ReadScheduleResult
     jobId: wire.jobId,
     state: JOB_STATE[wire.state] ?? 'unknown',
     finishedAtMs: Number(wire.finishedAtMs),
+    allowedFailures: wire.allowedFailures,
   };
 }
 
@@ -2773,6 +2781,7 @@ export interface GivenStep {
   readonly forEach?: string | undefined;
   readonly items?: readonly (string)[] | undefined;
   readonly always?: boolean | undefined;
+  readonly allowFailure?: boolean | undefined;
 }
 
 export function writeStep(given: GivenStep): WireStepInput {
@@ -2784,6 +2793,7 @@ export function writeStep(given: GivenStep): WireStepInput {
     forEach: given.forEach,
     items: given.items,
     always: given.always,
+    allowFailure: given.allowFailure,
   };
 }
 
@@ -3397,6 +3407,7 @@ export interface GivenParts {
   readonly failedIndexes?: string | undefined;
   readonly steps?: readonly (GivenStepStatus)[] | undefined;
   readonly pendingReason?: string | undefined;
+  readonly allowedFailures?: number | undefined;
   readonly turn?: string | undefined;
 }
 
@@ -3414,6 +3425,7 @@ export function writeParts(given: GivenParts): WirePartsInput {
     failedIndexes: given.failedIndexes,
     steps: given.steps?.map(writeStepStatus),
     pendingReason: given.pendingReason,
+    allowedFailures: given.allowedFailures,
     turn: given.turn,
   };
 }
@@ -3428,6 +3440,7 @@ export interface GivenStepStatus {
   readonly reason?: string | undefined;
   readonly warning?: string | undefined;
   readonly always?: boolean | undefined;
+  readonly allowedFailures?: number | undefined;
   readonly awaitedSignal?: GivenWaitTask | null | undefined;
   readonly signal?: GivenSignal | null | undefined;
   readonly awaitedRun?: GivenAwaitedRun | null | undefined;
@@ -3443,6 +3456,7 @@ export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
     reason: given.reason,
     warning: given.warning,
     always: given.always,
+    allowedFailures: given.allowedFailures,
     awaitedSignal: given.awaitedSignal && writeWaitTask(given.awaitedSignal),
     signal: given.signal && writeSignal(given.signal),
     awaitedRun: given.awaitedRun && writeAwaitedRun(given.awaitedRun),
@@ -3770,6 +3784,7 @@ export interface GivenScheduleResult {
   readonly jobId?: string | undefined;
   readonly state?: Word<'JobState'> | undefined;
   readonly finishedAtMs?: number | string | undefined;
+  readonly allowedFailures?: number | undefined;
 }
 
 export function writeScheduleResult(given: GivenScheduleResult): WireScheduleResultInput {
@@ -3777,6 +3792,7 @@ export function writeScheduleResult(given: GivenScheduleResult): WireScheduleRes
     jobId: given.jobId,
     state: given.state && ENUM_NAMES.JobState[given.state],
     finishedAtMs: given.finishedAtMs,
+    allowedFailures: given.allowedFailures,
   };
 }
 

@@ -1840,6 +1840,10 @@ const schema: unknown = {
                 "always": {
                   "type": "bool",
                   "id": 7
+                },
+                "allowFailure": {
+                  "type": "bool",
+                  "id": 8
                 }
               }
             },
@@ -2520,6 +2524,11 @@ const schema: unknown = {
                     "pendingReason"
                   ]
                 },
+                "_allowedFailures": {
+                  "oneof": [
+                    "allowedFailures"
+                  ]
+                },
                 "_turn": {
                   "oneof": [
                     "turn"
@@ -2579,6 +2588,13 @@ const schema: unknown = {
                     "proto3_optional": true
                   }
                 },
+                "allowedFailures": {
+                  "type": "uint32",
+                  "id": 13,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
                 "turn": {
                   "type": "string",
                   "id": 150,
@@ -2605,6 +2621,11 @@ const schema: unknown = {
                 "_always": {
                   "oneof": [
                     "always"
+                  ]
+                },
+                "_allowedFailures": {
+                  "oneof": [
+                    "allowedFailures"
                   ]
                 }
               },
@@ -2641,6 +2662,13 @@ const schema: unknown = {
                 "always": {
                   "type": "bool",
                   "id": 10,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "allowedFailures": {
+                  "type": "uint32",
+                  "id": 11,
                   "options": {
                     "proto3_optional": true
                   }
@@ -3392,6 +3420,13 @@ const schema: unknown = {
               }
             },
             "ScheduleResult": {
+              "oneofs": {
+                "_allowedFailures": {
+                  "oneof": [
+                    "allowedFailures"
+                  ]
+                }
+              },
               "fields": {
                 "jobId": {
                   "type": "string",
@@ -3404,6 +3439,13 @@ const schema: unknown = {
                 "finishedAtMs": {
                   "type": "int64",
                   "id": 3
+                },
+                "allowedFailures": {
+                  "type": "uint32",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -3967,6 +4009,11 @@ const schema: unknown = {
                   "oneof": [
                     "durationMs"
                   ]
+                },
+                "_allowedFailures": {
+                  "oneof": [
+                    "allowedFailures"
+                  ]
                 }
               },
               "fields": {
@@ -4011,6 +4058,13 @@ const schema: unknown = {
                   "keyType": "string",
                   "type": "string",
                   "id": 8
+                },
+                "allowedFailures": {
+                  "type": "uint32",
+                  "id": 9,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

@@ -574,6 +574,10 @@ class Step(TypedDict, total=False):
     always: bool
     """If true, the step also runs after the workflow was cancelled or timed out. Its `needs` still apply,
     so use `finished` for the steps that it cleans up after. Needs feature level 10."""
+    allow_failure: bool
+    """If true, the workflow goes on and can succeed although this step fails. In a step with for_each,
+    `items`, `array` or `broadcast`, this applies to each item, up to the array's max_failed. Needs
+    feature level 13."""
 
 
 class WaitTask(TypedDict, total=False):
@@ -1350,8 +1354,9 @@ class NotificationSpec(TypedDict, total=False):
     """From 1 to 16 receivers: `mailto:ops@example.org`, a webhook URL, or the URL of a chat's incoming
     webhook after `slack:`, `teams:`, `discord:` or `mattermost:`."""
     on: Sequence[str]
-    """The kinds of alert to send: `failed`, `late`, `workerLost`, `cluster` or `signal`. The default is the
-    first four. If `queue`, `schedule` or `labels` is set, the default is only `failed` and `late`."""
+    """The kinds of alert to send: `failed`, `late`, `workerLost`, `cluster`, `signal` or `allowedFailure`.
+    The default is the first four. If `queue`, `schedule` or `labels` is set, the default is only
+    `failed` and `late`."""
     queue: str
     """Only alerts for jobs and schedules in this queue."""
     schedule: str
@@ -1517,6 +1522,10 @@ class Parts:
     """Why no child job is running, such as `ID.load: the queue night is paused`. Set only while the
     workflow or array is in the state RUNNING, has no child job on a worker, and can't start one.
     Explaining the job gives all reasons."""
+    allowed_failures: int | None = None
+    """How many steps and items have failed with allow_failure. Unset if none has. A workflow that is
+    SUCCEEDED and has this field has succeeded with failures, and a retry runs those steps and items
+    again."""
     turn: str | None = None
     """Set while a run of a schedule lets the schedule's other runs go ahead: `givenUp` while its steps only
     wait for runs, and `wanted` once it could go on and waits for its turn."""
@@ -1535,13 +1544,16 @@ class StepStatus:
     job_id: str = ""
     """The id of the step's job. Empty if no job has been created for the step."""
     reason: str = ""
-    """Why the step didn't succeed."""
+    """Why the step didn't succeed, or which of its items failed with allow_failure."""
     warning: str = ""
     """Set if later steps receive an altered result from this step, because a secret was masked in it or an
     HTTP response was truncated. Also set if a near miss decided the step's `when`, such as `True` in a
-    comparison with `true`."""
+    comparison with `true`, and if the step has allowed_failures."""
     always: bool | None = None
     """True if the step also runs after the workflow was cancelled or timed out."""
+    allowed_failures: int | None = None
+    """Set if the step has ended with failures that allow_failure permits: the number of such items, or 1
+    for a step without items. A step with items is SUCCEEDED if at least one of them succeeded."""
     awaited_signal: WaitTask | None = None
     """Set while the step waits for a signal."""
     signal: Signal | None = None
@@ -2121,6 +2133,8 @@ class ScheduleResult:
     job_id: str = ""
     state: JobState | Literal["unknown"] = "unknown"
     finished_at: dt.datetime = EPOCH
+    allowed_failures: int | None = None
+    """The same as Parts.allowed_failures."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

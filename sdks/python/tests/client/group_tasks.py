@@ -44,3 +44,8 @@ def inputs(payload: None, context: synod.Context) -> dict[str, Any]:
         "date": context.date,
     }
     return {name: value for name, value in found.items() if value not in (None, {})}
+
+
+@synod.handler("groups.inverse")
+def inverse(payload: None, context: synod.Context) -> float:
+    return 1 / float(context.item or 0)

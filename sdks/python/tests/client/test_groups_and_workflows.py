@@ -81,6 +81,42 @@ def test_results_that_do_not_fit_into_the_workflow_fail_their_members(client: sy
     assert "keep large data in a store" in job.parts.failure
 
 
+def test_a_workflow_goes_on_after_allowed_failures_and_says_which_items_failed(client: synod.Client) -> None:
+    flow = (
+        synod.Workflow()
+        .step("each", tasks.inverse.job(), for_each=[2, 0], allow_failure=True)
+        .step("back", tasks.inverse.job(), for_each="each")
+        .step("bad", tasks.day.job(INVALID_DAY), allow_failure=True)
+        .step("branch", tasks.nothing.job(), needs={"bad": "ran"})
+        .step("report", tasks.inputs.job(), needs=["back", "bad"])
+    )
+    job_id = client.submit(flow)
+    results = client.result(job_id)
+    assert (results["each"], results["bad"]) == ([0.5, None], None)
+    assert results["report"]["results"] == {
+        "each": [0.5, None],
+        "each.outcomes": [
+            {"index": 0, "item": "2", "state": "succeeded"},
+            {"index": 1, "item": "0", "state": "failed"},
+        ],
+        "back": [2],
+    }
+    job = client.get(job_id)
+    assert job.parts is not None
+    assert job.parts.allowed_failures == 2
+    assert steps_of(job)["branch"] == ("skipped", "bad did not succeed")
+    assert steps_of(job)["each"][1].startswith("1 of 2 items failed")
+
+
+@pytest.mark.parametrize(("max_failed", "state"), [(0, "succeeded"), (2, "failed")])
+def test_only_max_failed_fails_a_workflow_whose_items_may_fail(
+    client: synod.Client, max_failed: int, state: str
+) -> None:
+    items = tasks.inverse.job(array={"size": 2, "max_failed": max_failed})
+    job = client.wait(client.submit(synod.Workflow().step("all", items, allow_failure=True)))
+    assert (job.state, steps_of(job)["all"][0]) == (state, "failed")
+
+
 def test_a_steps_needs_decide_whether_it_runs(client: synod.Client) -> None:
     flow = (
         synod.Workflow()

@@ -7,6 +7,7 @@ const UNKNOWN_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
     'synod-python',
     [
       'ScheduleSpec.keepRuns',
+      'Step.allowFailure',
       'WebhookSpec.onSkip',
       'JobSpec.poll',
       'PollPolicy.everyMs',

@@ -27,6 +27,12 @@ describe('a bulk retry', () => {
     expect(retried.sort()).toEqual(['flow', 'single']);
   });
 
+  it('retries a workflow that has succeeded with failures for its failed item', async () => {
+    const flow = { ...aJob('flow', 'succeeded'), parts: { notes: [{ allowedFailures: 1 }] } } as unknown as JobRecord;
+    const outcome = await retry([aJob('item', 'failed', 'loop')], flow, aJob('loop', 'succeeded', 'flow'));
+    expect(outcome).toEqual({ reasons: [undefined], retried: ['flow'] });
+  });
+
   it('skips a child job whose parent the caller may not see', async () => {
     expect(await retry([aJob('step', 'failed', 'hidden')])).toEqual({ reasons: [expect.any(String)], retried: [] });
   });

@@ -1,4 +1,4 @@
-import { FINAL_JOB_STATES } from '@synod/jobs';
+import { countAllowedFailures, FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
 import { retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
@@ -36,7 +36,8 @@ export class BulkRetry {
         return `its parent ${jobId} is no longer known, or has steps in queues that you may not use`;
       const { part, state, revision } = parent;
       if (part !== undefined) return this.retryParent(modules, part.parent, evenIfCancelled);
-      if (state !== 'failed' && !(state === 'cancelled' && evenIfCancelled))
+      const hasFailures = state === 'failed' || (state === 'succeeded' && countAllowedFailures(parent) > 0);
+      if (!hasFailures && !(state === 'cancelled' && evenIfCancelled))
         return `the state of its parent ${jobId} is ${state}`;
       await retryJob(modules, { type: 'retryJob', jobId, ifRevision: revision });
       return undefined;

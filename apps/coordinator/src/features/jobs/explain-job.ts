@@ -1,5 +1,5 @@
 import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts';
-import { conditionWarnings, stepsOf } from '@synod/jobs';
+import { conditionWarnings, countAllowedFailures, stepsOf } from '@synod/jobs';
 import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
@@ -62,7 +62,7 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
       return {
         state: jobStates.toWire[state],
         ...(jobsBefore === undefined ? {} : { jobsBefore }),
-        summary: summary + warningsText(job),
+        summary: summary + allowedFailuresText(job) + warningsText(job),
         hindrances: hindrances.map(pendingReasonToWire),
         ...(state === 'ready' ? { workers: searchWorkers(view.workers(), job.spec) } : {}),
         ...choiceToWire(job),
@@ -72,13 +72,18 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
   });
 }
 
+function allowedFailuresText(job: JobRecord): string {
+  const count = countAllowedFailures(job);
+  return count === 0 ? '' : `; ${count} of its steps or items failed, which allowFailure permits`;
+}
+
 function retiredToWire(jobId: string, job: JobRecord | undefined) {
   if (job === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
   const reason = job.parts?.failure || (job.part === undefined ? '' : job.cancelReason);
   const why = reason === '' ? '' : `: ${reason}`;
   return {
     state: jobStates.toWire[job.state],
-    summary: `it has ended${why}${warningsText(job)}`,
+    summary: `it has ended${why}${allowedFailuresText(job)}${warningsText(job)}`,
     hindrances: [],
     ...choiceToWire(job),
   };

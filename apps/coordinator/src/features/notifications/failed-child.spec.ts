@@ -1,4 +1,4 @@
-import type { AttemptEnd, JobSpec } from '@synod/jobs';
+import type { Alert, AttemptEnd, JobSpec } from '@synod/jobs';
 import { anArray, aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { failedChildOf } from './failed-child.js';
 import { messageOf } from './message.js';
@@ -13,9 +13,9 @@ const FAILURE: Partial<AttemptEnd> = {
 };
 const FACTS = { exitCode: 3, host: 'db1', workerId: 'w1', lastLines: ['disk is full'] };
 
-function watched(spec: Partial<JobSpec>, level?: number): TestParent {
+function watched(spec: Partial<JobSpec>, level?: number, alert: Alert = 'failed'): TestParent {
   const state = new TestParent(spec, level);
-  const watch = { to: ['mailto:ops@example.org'], on: ['failed'], queue: '', schedule: '', labels: {} } as const;
+  const watch = { to: ['mailto:ops@example.org'], on: [alert], queue: '', schedule: '', labels: {} } as const;
   state.apply({ type: 'setNotification', name: 'ops', notification: watch, keepsKey: false });
   return state;
 }
@@ -60,6 +60,29 @@ describe('the message about a failed workflow or array', () => {
     await state.run('convert.0');
     await state.run('convert.1', FAILURE);
     expect((await sent(state)).job).toMatchObject({ ...FACTS, part: 'convert.1' });
+  });
+
+  it('does not name a step that was allowed to fail', async () => {
+    const state = watched(aWorkflow(aStep('extra', [], { allowFailure: true }), aStep('load')));
+    await state.run('extra', { ...FAILURE, exitCode: 4 });
+    await state.run('load', FAILURE);
+    expect((await sent(state)).job).toMatchObject({ ...FACTS, part: 'load' });
+  });
+
+  it('names the failed item of a workflow that has succeeded with failures', async () => {
+    const fetch = aStep('fetch', [], { items: ['bus', 'tram'], allowFailure: true });
+    const state = watched(aWorkflow(fetch), undefined, 'allowedFailure');
+    await state.run('fetch.0');
+    await state.run('fetch.1', FAILURE);
+    expect(await sent(state)).toMatchObject({
+      type: 'allowedFailure',
+      title: 'A job of the queue default succeeded with failures',
+      job: {
+        ...FACTS,
+        part: 'fetch.1',
+        message: 'step fetch: 1 of 2 items failed: "tram" (index 1); fetch.1: exited with status 3',
+      },
+    });
   });
 
   it('names the step that was running when the workflow timed out', async () => {

@@ -1,5 +1,5 @@
 import { childName, describeFailedJob } from '@synod/jobs';
-import type { FailedJob, IncidentRecord, JobRecord, JobsView } from '@synod/jobs';
+import type { ChildStates, FailedJob, IncidentRecord, JobRecord, JobsView } from '@synod/jobs';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { ReadChildren } from '../workflows/index.js';
 
@@ -31,7 +31,7 @@ export async function failedChildOf(
   // Only a job without an attempt can be a parent.
   if (facts.job?.workerId !== '') return undefined;
   const parent = await modules.findJob(facts.job.jobId);
-  if (parent?.state !== 'failed' || (parent.finishedAtMs ?? 0) > lastAtMs) return undefined;
+  if (parent?.state !== facts.job.state || (parent.finishedAtMs ?? 0) > lastAtMs) return undefined;
   let lookups = 0;
   for await (const { part, job } of unsuccessfulChildren(modules, parent)) {
     const attempt = job.attempts.at(-1);
@@ -51,14 +51,22 @@ async function* unsuccessfulChildren(
 ): AsyncGenerator<{ readonly part: string; readonly job: JobRecord }> {
   if (parent.parts === undefined) return;
   const reader = modules.readChildren(parent, parent.parts);
-  const wanted = reader.states.counts.failed > 0 ? 'failed' : 'cancelled';
-  for (const { from, length, state } of reader.states.runs()) {
+  for (const index of unsuccessfulIndexes(parent, reader.states)) {
+    const job = await reader.at(index);
+    const part = job.part === undefined ? String(index) : childName(job.part);
+    for await (const task of unsuccessfulChildren(modules, job)) yield { ...task, part: `${part}.${task.part}` };
+    yield { part, job };
+  }
+}
+
+/** Steps with allowed failures explain a workflow that has succeeded, and never one that has failed. */
+function* unsuccessfulIndexes({ state: parentState, parts }: JobRecord, states: ChildStates): Generator<number> {
+  const allowed = new Set(parts?.notes.filter((note) => note.allowedFailures !== undefined).map(({ index }) => index));
+  if (parentState === 'succeeded' && allowed.size > 0) return yield* allowed;
+  const allowedCount = [...allowed].filter((index) => states.get(index) === 'failed').length;
+  const wanted = states.counts.failed > allowedCount ? 'failed' : 'cancelled';
+  for (const { from, length, state } of states.runs()) {
     if (state !== wanted) continue;
-    for (let index = from; index < from + length; index += 1) {
-      const job = await reader.at(index);
-      const part = job.part === undefined ? String(index) : childName(job.part);
-      for await (const task of unsuccessfulChildren(modules, job)) yield { ...task, part: `${part}.${task.part}` };
-      yield { part, job };
-    }
+    for (let index = from; index < from + length; index += 1) if (!allowed.has(index)) yield index;
   }
 }

@@ -131,11 +131,12 @@ export function titleOf(incident: IncidentRecord, { findScheduleDay }: MessageSo
 }
 
 function problemOf({ subject: { trouble, kind, id }, facts: { workers = [] } }: IncidentRecord, runs: RunText): string {
+  const ending = trouble === 'allowedFailure' ? 'succeeded with failures' : 'failed';
   switch (kind) {
     case 'schedule':
-      return `Schedule ${id} ${trouble === 'late' ? 'is late' : 'failed'}${runs.ofProblem()}`;
+      return `Schedule ${id} ${trouble === 'late' ? 'is late' : ending}${runs.ofProblem()}`;
     case 'queue':
-      return `A job of the queue ${id} failed${runs.ofRun()}`;
+      return `A job of the queue ${id} ${ending}${runs.ofRun()}`;
     case 'workers':
       return workers.length === 1 ? `Worker ${workers[0]?.workerId} was lost` : 'Workers were lost';
     case 'member':
@@ -155,15 +156,16 @@ function problemOf({ subject: { trouble, kind, id }, facts: { workers = [] } }: 
 
 function titleOfEnd(incident: IncidentRecord, runs: RunText): string {
   const {
-    subject: { kind, id },
+    subject: { trouble, kind, id },
     ends,
   } = incident;
   if (ends?.ending !== 'recovered') return `Closed: ${problemOf(incident, runs)}`;
-  if (kind === 'schedule') return `Over: Schedule ${id} has succeeded${runs.ofRun()}`;
+  const fully = trouble === 'allowedFailure' ? ' without failures' : '';
+  if (kind === 'schedule') return `Over: Schedule ${id} has succeeded${fully}${runs.ofRun()}`;
   if (kind === 'step') return `Over: Step ${id} no longer waits for a signal${runs.ofRun()}`;
   if (kind === 'backlog') return 'Over: The cluster has room for jobs again';
   if (kind === 'component') return `Over: ${componentText(id)} works again`;
-  if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed again`;
+  if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed${fully} again`;
   return kind === 'member' ? `Over: Coordinator ${id} is back` : 'Over: The lost workers are back';
 }
 

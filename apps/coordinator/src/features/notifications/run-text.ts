@@ -105,9 +105,11 @@ export class RunText {
     const named = [...failedRuns.passed, ...failedRuns.open].slice(-MAX_NAMED_RUNS);
     const unnamed = this.failedCount - named.length;
     if (unnamed === 0 && named.every(({ jobId }) => jobId === describedJobId)) return [];
+    const isAllowed = this.incident.subject.trouble === 'allowedFailure';
+    const listing = isAllowed ? 'steps and items: synod jobs --child-jobs' : 'runs: synod jobs';
     // The command comes first, because chat services cut the end of a long message.
     return [
-      `To list the failed runs: synod jobs --schedule ${this.scheduleId} --state failed,expired`,
+      `To list the failed ${listing} --schedule ${this.scheduleId} --state failed,expired`,
       ...named.map((run) => `Still failed: ${[this.day(run), oneLine(run.ownValues)].join(' ').trim()} (${run.jobId})`),
       ...(unnamed === 0 ? [] : [`Other runs that failed: ${unnamed}`]),
     ];

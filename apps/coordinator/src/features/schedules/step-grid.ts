@@ -15,6 +15,7 @@ const LETTERS: Readonly<Record<PartState, string>> = {
   skipped: 'k',
 };
 const AWAITING_SIGNAL = 'a';
+const WITH_FAILED_ITEMS = 'p';
 const ABSENT = '-';
 
 /** Collects the states of steps by name, so that runs of different definitions line up. */
@@ -45,11 +46,13 @@ function columnOf({ spec, parts }: JobRecord): { name: string; letter: string }[
   if (steps.length === 0) return [];
   const states = new ChildStates(steps.length, parts?.states);
   const stages = stagesOf(graphOf(steps));
+  const allowed = new Set(parts?.notes.filter((note) => note.allowedFailures !== undefined).map(({ index }) => index));
   return steps
     .map(({ name, job }, index) => {
       const state = states.get(index);
       const letter = state === 'ready' && job.task.kind === 'wait' ? AWAITING_SIGNAL : LETTERS[state];
-      return { name, letter, stage: stages.get(index) ?? 0 };
+      const hasFailedItems = state === 'succeeded' && allowed.has(index);
+      return { name, letter: hasFailedItems ? WITH_FAILED_ITEMS : letter, stage: stages.get(index) ?? 0 };
     })
     .sort((left, right) => left.stage - right.stage);
 }

@@ -117,7 +117,7 @@ function withExtraSteps(command: RetryJob, indexes: readonly number[]): RetryJob
 }
 
 function extentsOf(parts: ChildrenEntry, command: RetryJob): readonly Extent[] {
-  const { all, first } = retriedSteps(parts.steps, parts.states, command);
+  const { all, first } = retriedSteps(parts, command);
   return parts.steps.map((_, index) => {
     if (!all.has(index)) return 'kept';
     const { tasks } = parts.noteOf(index);
@@ -181,7 +181,9 @@ function planOf(
   const keepsSuccess = (index: number): boolean =>
     (extents[index] === 'kept' || extents[index] === 'partial') && hasSuccess(parts, index);
   const keepsFailure = (index: number): boolean =>
-    extents[index] === 'kept' && ['failed', 'cancelled'].includes(parts.states.get(index));
+    extents[index] === 'kept' &&
+    ['failed', 'cancelled'].includes(parts.states.get(index)) &&
+    !parts.hasAllowedFailure(index);
   return {
     steps: stepsWhere((index) => extents[index] !== 'kept'),
     partialSteps: stepsWhere((index) => extents[index] === 'partial'),

@@ -1,5 +1,5 @@
-import { FAILED_JOB_LABEL } from '@synod/jobs';
-import type { JobRecord, JobState } from '@synod/jobs';
+import { FAILED_JOB_LABEL, retainedAs } from '@synod/jobs';
+import type { JobRecord } from '@synod/jobs';
 import type { BlockShare } from '@synod/storage';
 
 // The store counts finished jobs by group, and finds each group's oldest jobs. All jobs of a group fall under the same
@@ -44,10 +44,6 @@ export function parseGroup(name: string): Group {
   return { queue, outcome, kind, keptBy } as Group;
 }
 
-export function outcomeOf(state: JobState): 'succeeded' | 'failed' {
-  return state === 'succeeded' ? 'succeeded' : 'failed';
-}
-
 export function kindOf({ part, firing, retriedAtMs, spec }: JobRecord): Group['kind'] {
   if (part !== undefined) return 'child';
   const isLinked = firing !== undefined || retriedAtMs !== undefined || spec.labels[FAILED_JOB_LABEL] !== undefined;
@@ -56,7 +52,7 @@ export function kindOf({ part, firing, retriedAtMs, spec }: JobRecord): Group['k
 
 /** Returns where a job is placed when it enters the history. */
 export function firstPlacement(record: JobRecord): Placement {
-  const group = nameOfGroup({ queue: record.spec.queue, outcome: outcomeOf(record.state), kind: kindOf(record) });
+  const group = nameOfGroup({ queue: record.spec.queue, outcome: retainedAs(record), kind: kindOf(record) });
   return { group, atMs: record.finishedAtMs ?? 0 };
 }
 

@@ -1,7 +1,7 @@
-import { FAILED_JOB_LABEL, FINAL_JOB_STATES, retentionMs, runRefOf } from '@synod/jobs';
+import { FAILED_JOB_LABEL, FINAL_JOB_STATES, retainedAs, retentionMs, runRefOf } from '@synod/jobs';
 import type { JobId, JobRecord, JobsView, RunRef } from '@synod/jobs';
 import type { HistoryStore } from '@synod/storage';
-import { kindOf, MAX_GROUPS, nameOfGroup, OTHER_GROUP, OTHER_QUEUES, outcomeOf, parseGroup } from './history-groups.js';
+import { kindOf, MAX_GROUPS, nameOfGroup, OTHER_GROUP, OTHER_QUEUES, parseGroup } from './history-groups.js';
 import type { Group, Placement } from './history-groups.js';
 import type { RetentionSetting } from './history-horizons.js';
 import type { HistoryLimits } from './history-limits.js';
@@ -158,7 +158,7 @@ export class RetentionRules {
     if (lacksRelative && this.sources.hasGap()) return undefined;
     return {
       queue: job.spec.queue,
-      outcome: FINAL_JOB_STATES.has(job.state) ? outcomeOf(job.state) : 'pending',
+      outcome: FINAL_JOB_STATES.has(job.state) ? retainedAs(job) : 'pending',
       finishedAtMs: job.finishedAtMs ?? 0,
       isOrphan: part !== undefined,
       run: runRefOf(job) ?? (failed && runRefOf(failed)),

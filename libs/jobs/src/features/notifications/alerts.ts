@@ -4,7 +4,10 @@ import type { KeyKind } from '../../model/records/idempotency-key.js';
 import { signalText } from '../../model/records/signal.js';
 import { successOwedAfterMs } from '../../model/records/schedule.js';
 import type { ScheduleResults } from '../../model/records/schedule.js';
+import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
+import { hasChildren } from '../../model/tables/jobs/parents.js';
+import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { ReviewIncidents } from '../../model/commands/notification-commands.js';
 import { coveredThroughMs } from './failed-runs.js';
@@ -39,11 +42,12 @@ import type {
 const TAIL_CHARACTERS = 2_000;
 const MESSAGE_CHARACTERS = 500;
 const MAX_NAMED_WORKERS = 50;
+const MAX_NAMED_STEPS = 3;
 const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
 const BACKLOG: Subject = { trouble: 'cluster', kind: 'backlog', id: '' };
 
 const ofSchedule = (alert: Alert, id: string): Subject => ({ trouble: alert, kind: 'schedule', id });
-const ofQueue = ({ spec }: JobEntry): Subject => ({ trouble: 'failed', kind: 'queue', id: spec.queue });
+const ofQueue = (alert: Alert, { spec }: JobEntry): Subject => ({ trouble: alert, kind: 'queue', id: spec.queue });
 const ofMember = (id: string): Subject => ({ trouble: 'cluster', kind: 'member', id });
 const ofComponent = (id: string): Subject => ({ trouble: 'cluster', kind: 'component', id });
 const ofStep = ({ part }: JobEntry): Subject => ({
@@ -56,17 +60,34 @@ const ofStep = ({ part }: JobEntry): Subject => ({
 export function noteJobEnd(state: JobsState, job: JobEntry): void {
   const finished = finishedRunOf(state, job);
   if (finished !== undefined) recordScheduleResult(state, finished);
-  if ((job.state === 'failed' || job.state === 'expired') && !job.cancelRequested) noteFailure(state, job, finished);
-  if (job.state !== 'succeeded' || state.incidents.size === 0) return;
+  if ((job.state === 'failed' || job.state === 'expired') && !job.cancelRequested) {
+    noteFailure(state, 'failed', job, finished);
+  }
+  if (job.state !== 'succeeded') return;
+  if (hasChildren(job)) noteAllowedFailures(state, job, finished);
+  if (state.incidents.size === 0) return;
   if (finished !== undefined) return noteSuccessfulRun(state, finished);
   for (const name of subscribers(state, 'failed', job.spec, job.firing?.scheduleId)) {
-    recovered(state, openIncident(state, name, ofQueue(job)));
+    recovered(state, openIncident(state, name, ofQueue('failed', job)));
   }
 }
 
-function noteFailure(state: JobsState, job: JobEntry, finished: FinishedRun | undefined): void {
-  const subject = finished === undefined ? ofQueue(job) : ofSchedule('failed', finished.schedule.scheduleId);
-  for (const name of subscribers(state, 'failed', job.spec, job.firing?.scheduleId)) {
+/** Raises an alert for a run that has succeeded with failures. A run without any settles the earlier alerts. */
+function noteAllowedFailures(state: JobsState, job: ParentEntry, finished: FinishedRun | undefined): void {
+  if (job.parts.allowedFailures > 0) return noteFailure(state, 'allowedFailure', job, finished);
+  if (finished !== undefined) {
+    const subject = ofSchedule('allowedFailure', finished.schedule.scheduleId);
+    for (const incident of openIncidentsFor(state, subject)) settleFailures(state, incident, finished);
+  } else if (job.parts.steps.some(({ allowFailure }) => allowFailure)) {
+    for (const name of subscribers(state, 'allowedFailure', job.spec, job.firing?.scheduleId)) {
+      recovered(state, openIncident(state, name, ofQueue('allowedFailure', job)));
+    }
+  }
+}
+
+function noteFailure(state: JobsState, alert: Alert, job: JobEntry, finished: FinishedRun | undefined): void {
+  const subject = finished === undefined ? ofQueue(alert, job) : ofSchedule(alert, finished.schedule.scheduleId);
+  for (const name of subscribers(state, alert, job.spec, job.firing?.scheduleId)) {
     const listsRuns = finished !== undefined && state.featureLevel >= RUN_ALERTS_LEVEL;
     const runs = listsRuns && { failedRuns: failedRunsAfter(state, openIncident(state, name, subject), finished) };
     recordOccurrence(state, name, subject, { job: describe(state, job), ...factsOfRun(state, job), ...runs });
@@ -198,7 +219,13 @@ function finishedRunOf(state: JobsState, job: JobEntry): FinishedRun | undefined
 /** Stores the result of a run in its schedule's record. */
 function recordScheduleResult(state: JobsState, finished: FinishedRun): void {
   const { schedule, job } = finished;
-  const lastResult = { jobId: job.jobId, state: job.state, finishedAtMs: state.timeMs };
+  const allowedFailures = job.parts?.allowedFailures ?? 0;
+  const lastResult = {
+    jobId: job.jobId,
+    state: job.state,
+    finishedAtMs: state.timeMs,
+    ...(allowedFailures > 0 && { allowedFailures }),
+  };
   const success = job.state === 'succeeded' ? resultsOfSuccess(state, finished) : {};
   schedule.results = { ...schedule.results, lastResult, ...success };
   state.schedules.touch(schedule);
@@ -228,7 +255,20 @@ function covers({ queue, schedule, labels }: NotificationSpec, job: JobSpec, sch
 }
 
 function describe(state: JobsState, job: JobEntry): FailedJob {
-  return describeFailedJob(job, state.workers.get(job.attempts.at(-1)?.workerId ?? '')?.description.host ?? '');
+  const host = state.workers.get(job.attempts.at(-1)?.workerId ?? '')?.description.host ?? '';
+  const described = describeFailedJob(job, host);
+  if (job.state !== 'succeeded' || job.parts === undefined) return described;
+  return { ...described, message: allowedFailuresText(job.parts) };
+}
+
+function allowedFailuresText(parts: ChildrenEntry): string {
+  const indexes = parts.stepsWithAllowedFailures();
+  const texts = indexes.slice(0, MAX_NAMED_STEPS).map((index) => {
+    const { reason } = parts.noteOf(index);
+    return `step ${parts.steps[index]?.name}: ${reason || parts.states.get(index)}`;
+  });
+  const unnamed = indexes.length - texts.length;
+  return [...texts, ...(unnamed > 0 ? [`and ${unnamed} more`] : [])].join('; ');
 }
 
 /** Returns the details of a failed job that an alert includes. `host` is the host of the job's last attempt. */

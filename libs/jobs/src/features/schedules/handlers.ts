@@ -128,6 +128,7 @@ export function deleteSchedule(
   forgetAllRuns(state, schedule);
   state.deliveries.forgetSchedule(scheduleId);
   clearAlert(state, 'failed', scheduleId);
+  clearAlert(state, 'allowedFailure', scheduleId);
   clearAlert(state, 'late', scheduleId);
   const { revision } = schedule;
   entry.events.push({ type: 'scheduleChanged', scheduleId, revision, change: 'deleted' });

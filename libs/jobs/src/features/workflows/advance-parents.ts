@@ -1,3 +1,4 @@
+import { assert } from '@synod/base';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -5,6 +6,7 @@ import { cancelUnfinished, finishJob } from '../../life-cycle/transitions.js';
 import { childBudgetOf } from './child-budget.js';
 import { runCleanUp } from './clean-up.js';
 import { createArrayTasks, createSteps } from './create-children.js';
+import { countFatalFailures } from './fatal-failures.js';
 import { isStopping } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
@@ -36,17 +38,17 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
   else if (parts.steps.length > 0) createSteps(state, entry, parent);
   else createArrayTasks(state, entry, parent);
   if (upstreamsOf(spec).length > 0) advanceRunWaits(state, entry, parent, childBudgetOf(state, entry));
-  const { waiting, failed, cancelled } = parts.states.counts;
-  if (waiting + parts.live.size > 0 || parts.resumeAtMs > 0) {
+  if (parts.states.counts.waiting + parts.live.size > 0 || parts.resumeAtMs > 0) {
     state.jobs.touch(parent);
     if (parts.live.size > 0) emitJobEvent(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
     return;
   }
   // If no child job failed or was cancelled, all the work is done. The workflow or array then succeeds, even if it was
   // cancelled or timed out at the last moment. Otherwise a user might retry work that is already complete.
-  if (failed + cancelled === 0 && parts.states.size > 0) parts.failure = '';
+  const fatalFailures = countFatalFailures(state.parents, parent);
+  if (fatalFailures === 0 && parts.states.size > 0) parts.failure = '';
   else if (parent.cancelRequested && !hadTimedOut(parts)) return finishJob(state, entry, parent, 'cancelled');
-  if (failed + cancelled > 0) parts.failure ||= failureOf(parts);
+  if (fatalFailures > 0) parts.failure ||= failureOf(parts);
   finishJob(state, entry, parent, parts.failure === '' ? 'succeeded' : 'failed');
 }
 
@@ -81,9 +83,13 @@ function cancelRest(state: JobsState, entry: EntryContext, parent: ParentEntry):
 
 function failureOf(parts: ChildrenEntry): string {
   const { states, steps } = parts;
-  const worst = states.counts.failed > 0 ? 'failed' : 'cancelled';
-  if (steps.length === 0) return `${states.counts[worst]} of ${states.size} ${worst}`;
-  const index = steps.findIndex((_, at) => states.get(at) === worst);
+  if (steps.length === 0) {
+    const worst = states.counts.failed > 0 ? 'failed' : 'cancelled';
+    return `${states.counts[worst]} of ${states.size} ${worst}`;
+  }
+  const fatal = [...steps.keys()].filter((at) => !parts.hasAllowedFailure(at));
+  const index = fatal.find((at) => states.get(at) === 'failed') ?? fatal.find((at) => states.get(at) === 'cancelled');
+  assert(index !== undefined, 'a workflow fails because of a step');
   const { reason } = parts.noteOf(index);
-  return `step ${steps[index]?.name} ${worst}${reason === '' ? '' : `: ${reason}`}`;
+  return `step ${steps[index]?.name} ${states.get(index)}${reason === '' ? '' : `: ${reason}`}`;
 }

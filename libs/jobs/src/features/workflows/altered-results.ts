@@ -1,6 +1,6 @@
 import type { Step } from '../../model/records/job.js';
 import { SECRET_MASK } from '../../model/records/secrets.js';
-import { isParent } from '../../model/storage/children-entry.js';
+import { hasItems } from '../../model/storage/children-entry.js';
 import { valueAt } from '../../model/records/result-values.js';
 
 // An agent alters a result in two ways: it masks secrets, and it truncates the body of a long HTTP response.
@@ -17,8 +17,7 @@ export function isMasked(text: string): boolean {
 export function readsTruncatedBody(step: Step, resultJson: string, path: readonly string[]): boolean {
   if (!hasTruncatedBody(step, resultJson)) return false;
   // The result of a step that runs several times is a list of responses, so its paths begin with an index.
-  const isList = step.forEach !== undefined || step.items !== undefined || isParent(step.job);
-  const responseDepth = isList ? 1 : 0;
+  const responseDepth = hasItems(step) ? 1 : 0;
   const field = path[responseDepth];
   if (field !== undefined && !BODY_FIELDS.includes(field)) return false;
   return hasTruncatedBody(step, valueAt(resultJson, path.slice(0, responseDepth)) ?? '');

@@ -1,3 +1,4 @@
+import { OUTCOMES_SUFFIX } from '../../model/records/allowed-failures.js';
 import type { Step } from '../../model/records/job.js';
 import type { RunInputs } from '../../model/records/parameter.js';
 import { inputsOf } from '../parameters/run-inputs.js';
@@ -18,7 +19,7 @@ export interface PartInput {
   readonly index?: number | undefined;
   readonly size?: number | undefined;
   readonly item?: string | undefined;
-  /** The results of earlier steps that succeeded, by step name. */
+  /** The results of earlier steps by step name, and the outcomes of the items that were allowed to fail. */
   readonly results?: Readonly<Record<string, string>> | undefined;
   /** The inputs of the outermost parent job. */
   readonly inputs?: RunInputs | undefined;
@@ -48,6 +49,13 @@ export function partInput(parents: Parents, place: ChildPlace): PartInput {
 function resultsBefore(parts: ChildrenEntry, index: number): Readonly<Record<string, string>> {
   const { before } = graphOf(parts.steps);
   const earlier = [...reachable(before, before[index] ?? [], MAX_EARLIER_STEPS)];
-  const succeeded = earlier.filter((at) => parts.states.get(at) === 'succeeded');
-  return Object.fromEntries(succeeded.map((at) => [(parts.steps[at] as Step).name, parts.noteOf(at).result]));
+  const results: [name: string, text: string][] = [];
+  for (const at of earlier) {
+    if (!parts.hasResult(at)) continue;
+    const { name } = parts.steps[at] as Step;
+    const { result, outcomes } = parts.noteOf(at);
+    results.push([name, result]);
+    if (outcomes !== undefined) results.push([name + OUTCOMES_SUFFIX, outcomes]);
+  }
+  return Object.fromEntries(results);
 }

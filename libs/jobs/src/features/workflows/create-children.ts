@@ -17,6 +17,7 @@ import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { childBudgetOf } from './child-budget.js';
 import { arrayTaskSpec, pinnedSpec, stepSpec } from '../../model/records/child-specs.js';
 import type { ChildStates } from '../../model/records/child-states.js';
+import { hasItems } from '../../model/storage/children-entry.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ChildPlace } from '../../model/records/workflow.js';
 import { MAX_ITEMS } from '../../model/records/workflow.js';
@@ -83,6 +84,8 @@ export function createSteps(state: JobsState, entry: EntryContext, parent: Paren
     entry.readUnits = (entry.readUnits ?? 0) + units;
     const decision = decideStep(parts, index, state.featureLevel, parent.spec.inputs);
     if (decision.state !== 'ready') {
+      const isAllowed = decision.state === 'failed' && step.allowFailure && !hasItems(step);
+      if (isAllowed) parts.note(index, { allowedFailures: 1 });
       parts.end(index, decision.state, decision.reason);
       continue;
     }

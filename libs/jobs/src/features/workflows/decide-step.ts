@@ -1,3 +1,4 @@
+import { failedItemIndexes } from '../../model/records/allowed-failures.js';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { Step } from '../../model/records/job.js';
 import { parameterAt, readParameter, readsParameter } from './read-parameter.js';
@@ -39,7 +40,8 @@ export function readUnitsOf(parts: ChildrenEntry, index: number, inputs: RunInpu
   const lengthOf = (path: ResultPath | undefined): number => {
     if (path === undefined) return 0;
     if (readsParameter(parts.steps, path)) return parameterAt(inputs, path)?.value.length ?? 0;
-    return parts.noteOf(graphOf(parts.steps).indexOf.get(path.step) as number).result.length;
+    const { result, outcomes = '' } = parts.noteOf(graphOf(parts.steps).indexOf.get(path.step) as number);
+    return result.length + outcomes.length;
   };
   const condition = when ? parseCondition(when) : undefined;
   const comparisons = condition === undefined || condition.kind === 'invalid' ? [] : comparisonsOf(condition);
@@ -49,14 +51,19 @@ export function readUnitsOf(parts: ChildrenEntry, index: number, inputs: RunInpu
 
 /**
  * Decides whether a workflow step must be cancelled or skipped because of how the steps that it depends on ended.
- * Cancelling takes precedence over skipping. Returns undefined if the step may run.
+ * Cancelling takes precedence over skipping. An allowed failure cancels nothing. Returns undefined if the step may run.
  */
-function byNeeds({ steps, states }: ChildrenEntry, { needs }: Step, index: number): NotRun | undefined {
+function byNeeds(parts: ChildrenEntry, { needs }: Step, index: number): NotRun | undefined {
+  const { steps, states } = parts;
   let skipped: NotRun | undefined;
   for (const needed of graphOf(steps).before[index] ?? []) {
     const { name } = steps[needed] as Step;
     const state = states.get(needed);
     const didNotFail = state === 'succeeded' || state === 'skipped';
+    if (parts.hasAllowedFailure(needed)) {
+      if (needs[name] === 'ran' && !didNotFail) skipped ??= { state: 'skipped', reason: `${name} did not succeed` };
+      continue;
+    }
     if ((needs[name] === 'succeeded' || needs[name] === 'ran') && !didNotFail) {
       return {
         state: 'cancelled',
@@ -97,6 +104,14 @@ function byItems(
   }
   const items = itemsOf(value);
   if (items === undefined) return { state: 'failed', reason: `${forEach} is no list: ${excerpt(value)}` };
-  if (items.length <= MAX_ITEMS) return { state: 'ready', items };
+  if (items.length <= MAX_ITEMS) return { state: 'ready', items: withoutFailedItems(parts, path, items) };
   return { state: 'failed', reason: `${forEach} has ${items.length} items; at most ${MAX_ITEMS} are allowed` };
+}
+
+/** A loop over the results of another step's items leaves out the items that were allowed to fail, and have none. */
+function withoutFailedItems(parts: ChildrenEntry, source: ResultPath, items: readonly string[]): readonly string[] {
+  const index = graphOf(parts.steps).indexOf.get(source.step);
+  if (index === undefined || source.path.length > 0) return items;
+  const failed = failedItemIndexes(parts.noteOf(index));
+  return items.filter((_, at) => !failed.has(at));
 }

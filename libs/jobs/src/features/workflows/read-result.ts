@@ -1,3 +1,4 @@
+import { failedItemIndexes } from '../../model/records/allowed-failures.js';
 import type { Step } from '../../model/records/job.js';
 import { isMasked, readsTruncatedBody } from './altered-results.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
@@ -19,7 +20,10 @@ export interface NotRun {
 export function readResult(parts: ChildrenEntry, source: ResultPath, isExact: boolean): string | NotRun {
   const { step, path } = source;
   const index = graphOf(parts.steps).indexOf.get(step) as number;
-  if (parts.states.get(index) !== 'succeeded') return { state: 'skipped', reason: `${step} has no result` };
+  if (!parts.hasResult(index)) return { state: 'skipped', reason: `${step} has no result` };
+  if (path.length > 0 && failedItemIndexes(parts.noteOf(index)).has(Number(path[0]))) {
+    return { state: 'skipped', reason: `${step}.${path[0]} has no result` };
+  }
   const result = asJson(parts.noteOf(index).result);
   if (isExact && readsTruncatedBody(parts.steps[index] as Step, result, path)) {
     return {

@@ -349,6 +349,8 @@ export const workflowStep = record({
   items: optional(texts),
   /** If true, the step also runs after its workflow was cancelled or timed out. */
   always: added(since(10, only(true))),
+  /** If true, a failure of the step doesn't fail the workflow. In a step with items, this applies to each item. */
+  allowFailure: added(since(13, only(true)), 'allowFailure'),
 });
 export type Step = ValueOf<typeof workflowStep>;
 

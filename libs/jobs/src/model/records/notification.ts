@@ -17,8 +17,8 @@ import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { sinceIf, sinceWords } from '../../record-declarations/since.js';
 
-export const ALERTS = ['failed', 'late', 'workerLost', 'cluster', 'signal'] as const;
-const alert = sinceWords({ signal: 10 }, word(...ALERTS));
+export const ALERTS = ['failed', 'late', 'workerLost', 'cluster', 'signal', 'allowedFailure'] as const;
+const alert = sinceWords({ signal: 10, allowedFailure: 13 }, word(...ALERTS));
 export type Alert = ValueOf<typeof alert>;
 
 export const notificationSpec = record({

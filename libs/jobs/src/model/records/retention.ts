@@ -1,3 +1,4 @@
+import { countAllowedFailures } from './allowed-failures.js';
 import type { JobId, JobRecord, JobState } from './job.js';
 
 /**
@@ -13,9 +14,13 @@ export interface QueueRetention {
 }
 
 /** The fields of a job that decide its retention. */
-export interface RetainedJob extends Pick<JobRecord, 'state' | 'finishedAtMs'> {
+export interface RetainedJob extends Pick<JobRecord, 'state' | 'finishedAtMs' | 'part' | 'parts'> {
   readonly spec: Pick<JobRecord['spec'], 'queue'>;
-  readonly part?: JobRecord['part'] | undefined;
+}
+
+/** Returns which retention applies to a finished job. A run with allowed failures is kept for a retry, like a failed one. */
+export function retainedAs(job: Pick<RetainedJob, 'state' | 'part' | 'parts'>): 'succeeded' | 'failed' {
+  return job.state === 'succeeded' && countAllowedFailures(job) === 0 ? 'succeeded' : 'failed';
 }
 
 /** Returns how long a job in this final state is kept, or undefined if its queue has no setting for that state. */
@@ -39,6 +44,6 @@ export function retainedUntilMs(
   if (retentions.size === 0) return undefined;
   const parent = job.part && findJob(job.part.parent);
   if (parent !== undefined) return retainedUntilMs(parent, retentions, findJob);
-  const keptMs = retentionMs(retentions.get(job.spec.queue), job.state);
+  const keptMs = retentionMs(retentions.get(job.spec.queue), retainedAs(job));
   return keptMs === undefined || job.finishedAtMs === undefined ? undefined : job.finishedAtMs + keptMs;
 }

@@ -183,7 +183,9 @@ export type FiringDecision = ValueOf<typeof firingDecision>;
 
 export const scheduleResults = record({
   /** The result of the schedule's most recently finished job. */
-  lastResult: optional(record({ jobId: text, state: jobState, finishedAtMs: count })),
+  lastResult: optional(
+    record({ jobId: text, state: jobState, finishedAtMs: count, allowedFailures: added(count, 'allowedFailures') }),
+  ),
   lastSuccessMs: optional(count),
   /**
    * When the schedule's timing (its cron expression or interval) or its `lateMs` deadline last changed. The schedule

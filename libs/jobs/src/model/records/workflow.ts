@@ -110,6 +110,13 @@ const childNote = record({
   signalKeys: added(texts),
   /** The day that a `wait` step with a schedule waits for. A retry of the step removes it. Available since feature level 13. */
   awaited: added(awaitedRun, 'awaited'),
+  /**
+   * Set if the step has ended with failures that `allowFailure` permits: the number of such items, or 1 for a step
+   * without items. Available since feature level 13, like `outcomes`.
+   */
+  allowedFailures: added(count, 'allowedFailures'),
+  /** How each item of a step with `allowFailure` ended, as later steps receive it. See `outcomesText`. */
+  outcomes: added(text, 'outcomes'),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 

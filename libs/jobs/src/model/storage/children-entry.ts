@@ -14,6 +14,11 @@ export function isParent({ task, array, broadcast }: JobSpec): boolean {
   return task.kind === 'workflow' || array !== undefined || broadcast !== undefined;
 }
 
+/** Whether the step runs once for each item, array index or worker. */
+export function hasItems({ job, forEach, items }: Step): boolean {
+  return forEach !== undefined || items !== undefined || isParent(job);
+}
+
 /** About what a note takes apart from its result, in UTF-16 code units. */
 const NOTE_UNITS = 64;
 
@@ -85,6 +90,11 @@ export class ChildrenEntry {
     return this.resultUnits + this.taskUnits;
   }
 
+  /** How many steps and items of a workflow have failed with `allowFailure`. */
+  get allowedFailures(): number {
+    return this.stepsWithAllowedFailures().reduce((sum, index) => sum + (this.noteOf(index).allowedFailures ?? 0), 0);
+  }
+
   get nextDueMs(): number | undefined {
     const dueMs = Math.min(this.resumeAtMs || Infinity, this.deadlineMs || Infinity);
     return dueMs === Infinity ? undefined : dueMs;
@@ -141,6 +151,21 @@ export class ChildrenEntry {
   /** Whether the child at `index` is a step that runs even after its workflow was cancelled or timed out. */
   isCleanUp(index: number): boolean {
     return this.steps[index]?.always === true;
+  }
+
+  /** Whether the step at `index` has ended with a failure, or with failed items, that `allowFailure` permits. */
+  hasAllowedFailure(index: number): boolean {
+    return this.notes.get(index)?.allowedFailures !== undefined;
+  }
+
+  /** Returns the indexes of the steps for which {@link hasAllowedFailure} holds, in ascending order. */
+  stepsWithAllowedFailures(): readonly number[] {
+    return [...this.steps.keys()].filter((index) => this.hasAllowedFailure(index));
+  }
+
+  /** Whether later steps get a result of the step at `index`. A step whose items may fail has one even if all did. */
+  hasResult(index: number): boolean {
+    return this.states.get(index) === 'succeeded' || this.notes.get(index)?.outcomes !== undefined;
   }
 
   /** Like {@link close}, but spares the clean-up steps. Only the first call has an effect on a workflow that has any. */
@@ -223,7 +248,7 @@ export class ChildrenEntry {
 
   private countNote(note: ChildNote | undefined, sign: 1 | -1): void {
     if (note === undefined) return;
-    this.resultUnits += sign * note.result.length;
+    this.resultUnits += sign * (note.result.length + (note.outcomes?.length ?? 0));
     if (note.tasks !== undefined) this.taskUnits += sign * unitsOfTasks(note.tasks);
     if (note.lastRun !== undefined) this.rememberedRuns += sign;
   }

@@ -62,6 +62,7 @@ function someStep(situation: Situation, name: string, needs: Step['needs']): Ste
     needs,
     ...(read !== undefined && dice.chance(0.3) && { when: someCondition(situation, read) }),
     ...(uses(situation, 10, 0.15) && { always: true as const }),
+    ...(uses(situation, 13, 0.3) && { allowFailure: true as const }),
   };
   if (uses(situation, 10, 0.25)) {
     const task = { kind: 'wait', prompt: 'Ship it?', timeoutMs: dice.pick([0, 300]) } as const;

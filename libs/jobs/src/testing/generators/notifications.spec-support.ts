@@ -4,6 +4,7 @@ import type { Generators } from './situation.spec-support.js';
 
 const NOTIFICATIONS = ['on-call', 'on-call/x'] as const;
 const RECEIVERS = ['https://example.org/alerts', 'slack:https://example.org/chat'] as const;
+const ALERT_LEVELS: Readonly<Record<string, number>> = { signal: 10, allowedFailure: 13 };
 const MEMBERS = ['c1', 'c2'] as const;
 const COMPONENTS = ['c1/history', 'c2/events'] as const;
 
@@ -14,7 +15,7 @@ export const NOTIFICATION_GENERATORS: Generators<
     const { dice } = situation;
     const notification = {
       to: [dice.pick(RECEIVERS), ...dice.subset(['mailto:ops@example.org'])],
-      on: ALERTS.filter((alert) => alert === 'failed' || uses(situation, alert === 'signal' ? 10 : 8, 0.7)),
+      on: ALERTS.filter((alert) => alert === 'failed' || uses(situation, ALERT_LEVELS[alert] ?? 8, 0.7)),
       queue: dice.chance(0.2) ? dice.pick(QUEUES) : '',
       schedule: dice.chance(0.1) ? dice.pick(SCHEDULES) : '',
       labels: dice.chance(0.1) ? { zone: 'a' } : {},

@@ -159,6 +159,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "for_each": Field("forEach", "string"),
         "items": Field("items", "string", is_list=True),
         "always": Field("always", "bool"),
+        "allow_failure": Field("allowFailure", "bool"),
     },
     "WaitTask": {
         "prompt": Field("prompt", "string"),
@@ -542,6 +543,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "failed_indexes": Field("failedIndexes", "string"),
         "steps": Field("steps", "StepStatus", is_list=True),
         "pending_reason": Field("pendingReason", "string", has_presence=True),
+        "allowed_failures": Field("allowedFailures", "int32", has_presence=True),
         "turn": Field("turn", "string", has_presence=True),
     },
     "StepStatus": {
@@ -553,6 +555,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "reason": Field("reason", "string"),
         "warning": Field("warning", "string"),
         "always": Field("always", "bool", has_presence=True),
+        "allowed_failures": Field("allowedFailures", "int32", has_presence=True),
         "awaited_signal": Field("awaitedSignal", "WaitTask", has_presence=True),
         "signal": Field("signal", "Signal", has_presence=True),
         "awaited_run": Field("awaitedRun", "AwaitedRun", has_presence=True),
@@ -805,6 +808,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "job_id": Field("jobId", "string"),
         "state": Field("state", "JobState"),
         "finished_at": Field("finishedAtMs", "time"),
+        "allowed_failures": Field("allowedFailures", "int32", has_presence=True),
     },
     "WebhookRefusals": {
         "deliveries": Field("deliveries", "RefusedDelivery", is_list=True),

@@ -42,6 +42,7 @@ class Workflow:
         when: str | None = None,
         for_each: str | Iterable[object] | None = None,
         always: bool = False,
+        allow_failure: bool = False,
     ) -> Workflow:
         """Add a step to this workflow, and return the workflow.
 
@@ -54,6 +55,9 @@ class Workflow:
                 such as `extract.files`. Items that aren't strings reach the job as JSON.
             always: Runs the step even after the workflow was cancelled or timed out. The steps that `needs` lists
                 then only have to finish.
+            allow_failure: Lets the workflow go on and succeed although the step fails. If the step runs once for
+                each item, this applies to each item: its result has None for those that failed, and later steps
+                find how each ended in `context.results["NAME.outcomes"]`.
         """
         if name in self._steps:
             raise InvalidArgumentError.for_field("name", f"the workflow already has a step {name!r}")
@@ -67,6 +71,8 @@ class Workflow:
             step["when"] = when
         if always:
             step["always"] = always
+        if allow_failure:
+            step["allow_failure"] = allow_failure
         if isinstance(for_each, str):
             step["for_each"] = for_each
         elif for_each is not None:

@@ -5,7 +5,7 @@ from __future__ import annotations
 import graphlib
 import json
 from collections import deque
-from collections.abc import Mapping, Sequence
+from collections.abc import Container, Mapping, Sequence
 from typing import Any, NamedTuple, cast
 
 from synod.errors import InvalidArgumentError
@@ -87,11 +87,21 @@ def array_of(spec: JobSpec) -> Mapping[str, int]:
     return cast("Mapping[str, int]", spec.get("array", {}))
 
 
-def decide_by_needs(needs: Mapping[str, str], states: Mapping[str, PartState]) -> NotRun | None:
+def has_items(step: Step) -> bool:
+    return "for_each" in step or "items" in step or "array" in job_of(step)
+
+
+def decide_by_needs(
+    needs: Mapping[str, str], states: Mapping[str, PartState], with_allowed_failures: Container[str]
+) -> NotRun | None:
     """Returns None if the step may run. Cancelling takes precedence over skipping."""
     skipped = None
     for name, outcome in needs.items():
         has_failed = states[name] not in ("succeeded", "skipped")
+        if name in with_allowed_failures:
+            if outcome == "ran" and has_failed:
+                skipped = skipped or NotRun("skipped", f"{name} did not succeed")
+            continue
         if outcome in ("succeeded", "ran") and has_failed:
             ending = "failed" if states[name] == "failed" else "was cancelled"
             return NotRun("cancelled", f"it needs {name}, which {ending}")
@@ -120,7 +130,13 @@ def read_items(path: str, sources: Mapping[str, str]) -> list[str] | NotRun:
     source, *keys = path.split(".")
     if source not in sources:
         return NotRun("skipped", f"{source} has no result")
+    outcomes = json.loads(sources.get(f"{source}.outcomes", "[]"))
+    failed = {str(outcome["index"]) for outcome in outcomes if outcome["state"] != "succeeded"}
+    if keys and keys[0] in failed:
+        return NotRun("skipped", f"{source}.{keys[0]} has no result")
     value = parse_result(sources[source])
+    if failed and not keys:
+        value = [each for index, each in enumerate(value) if str(index) not in failed]
     for key in keys:
         value = _opened(value)
         try:

@@ -51,6 +51,8 @@ class _Children:
     """The steps whose needs have all finished, and that are not decided yet."""
     outcomes: dict[str, PartState] = field(default_factory=dict)
     results: dict[str, str] = field(default_factory=dict)
+    allowed_failures: dict[str, int] = field(default_factory=dict)
+    """For each step that has ended with failures that `allow_failure` permits, their number."""
     kept_characters: int = 0
     failed: int = 0
     failure: str = ""
@@ -157,7 +159,8 @@ class InMemoryWorkflows(InMemoryJobs):
         return job.state == "ready" and obstacle is None
 
     def _failed_descendant(self, job_id: str) -> Job | None:
-        failed = self.matching({"parent": job_id, "states": ["failed"]})
+        allowed = self._children[job_id].allowed_failures if job_id in self._children else {}
+        failed = [job for job in self.matching({"parent": job_id, "states": ["failed"]}) if job.part not in allowed]
         return self._failed_descendant(failed[0].job_id) or failed[0] if failed else None
 
     def _next_ready(self, root: str) -> str:
@@ -185,8 +188,9 @@ class InMemoryWorkflows(InMemoryJobs):
                 children = self._children[job.parent]
                 if children.steps:
                     earlier = steps.steps_before(job.part, children.needs)
+                    names = [name for step in earlier for name in (step, f"{step}.outcomes")]
                     results = children.results
-                    context.result_texts = {name: results[name] for name in earlier if name in results}
+                    context.result_texts = {name: results[name] for name in names if name in results}
                 else:
                     context.array_index, context.array_size = int(job.part), len(children.names)
                     context.item = children.items[int(job.part)] if children.items else None
@@ -243,7 +247,8 @@ class InMemoryWorkflows(InMemoryJobs):
     def _decide_step(self, parent_id: str, name: str) -> None:
         children = self._children[parent_id]
         step, job = children.steps[name], self._jobs[f"{parent_id}.{name}"]
-        decision = steps.decide_by_needs(children.needs[name], children.outcomes) or self._items_of(parent_id, step)
+        by_needs = steps.decide_by_needs(children.needs[name], children.outcomes, children.allowed_failures)
+        decision = by_needs or self._items_of(parent_id, step)
         if isinstance(decision, steps.NotRun):
             self._update(job.job_id, cancel_reason=decision.reason, skipped=decision.state == "skipped" or None)
             self._record_end(job.job_id, "failed" if decision.state == "failed" else "cancelled")
@@ -276,6 +281,10 @@ class InMemoryWorkflows(InMemoryJobs):
             children = self._children[job.parent]
             if state == "succeeded" and not self._keep_result(job, job.part, children):
                 state = "failed"
+            elif state == "succeeded" and (items := self._children.get(job_id)):
+                state = self._end_of_items(job.part, items, children)
+            if state != "succeeded" and self._may_fail(job, state):
+                children.allowed_failures[job.part] = 1
             children.outcomes[job.part] = "skipped" if job.skipped else cast(PartState, state)
             children.failed += state == "failed"
             for name in children.dependents.get(job.part, ()):
@@ -284,10 +293,40 @@ class InMemoryWorkflows(InMemoryJobs):
                     children.due.append(name)
         super()._finish(job_id, state)
 
+    def _end_of_items(self, name: str, items: _Children, workflow: _Children) -> JobState:
+        """Notes the items of a step that were allowed to fail. Returns the step's state, which is failed if all did."""
+        failures = _count_unsuccessful(items)
+        if failures == 0:
+            return "succeeded"
+        workflow.allowed_failures[name] = failures
+        if failures < len(items.names):
+            return "succeeded"
+        items.failure = _failed_items_text(items)
+        return "failed"
+
+    def _step_of(self, job: Job) -> Step | None:
+        return self._children[job.parent].steps.get(job.part or "") if job.parent else None
+
+    def _may_fail(self, job: Job, state: JobState) -> bool:
+        """Whether the job is a step without items whose workflow goes on although it ends in this state."""
+        step = self._step_of(job)
+        if step is None or not step.get("allow_failure") or steps.has_items(step):
+            return False
+        is_stopped = self._jobs[_root_of(job.job_id)].cancel_requested and not step.get("always")
+        return not is_stopped and (state == "failed" or job.state != "waiting")
+
+    def _has_fatal_failures(self, job: Job, children: _Children) -> bool:
+        """Whether a child that failed or was cancelled keeps the finished children's parent from succeeding."""
+        step = self._step_of(job)
+        if step is not None and step.get("allow_failure") and not job.cancel_requested:
+            max_failed = steps.array_of(job.spec).get("max_failed")
+            return bool(max_failed and _count_unsuccessful(children) >= max_failed)
+        return any(outcome in ("failed", "cancelled") for outcome in _fatal_outcomes(children).values())
+
     def _keep_result(self, job: Job, name: str, children: _Children) -> bool:
         """Stores a child's result for later steps. Returns False if the workflow has no room for it."""
         if tasks := self._children.get(job.job_id):
-            result = f"[{','.join(tasks.results[index] or 'null' for index in tasks.names)}]"
+            result = f"[{','.join(tasks.results.get(index) or 'null' for index in tasks.names)}]"
         else:
             result = job.attempts[-1].result.decode()
         if name in children.dependents:
@@ -300,6 +339,8 @@ class InMemoryWorkflows(InMemoryJobs):
                 return False
             children.kept_characters += len(result)
         children.results[name] = result
+        if tasks and children.steps[name].get("allow_failure"):
+            children.results[f"{name}.outcomes"] = _outcomes_text(tasks)
         return True
 
     def _advance(self, job_id: str) -> None:
@@ -317,7 +358,7 @@ class InMemoryWorkflows(InMemoryJobs):
         job = self._jobs[job_id]
         if job.finished_at is not None or len(children.outcomes) < len(children.names):
             return
-        if not {"failed", "cancelled"} & set(children.outcomes.values()):
+        if not self._has_fatal_failures(job, children):
             self._finish(job_id, "succeeded")
         elif job.cancel_requested:
             self._finish(job_id, "cancelled")
@@ -334,8 +375,9 @@ class InMemoryWorkflows(InMemoryJobs):
 
     def _failure_of(self, job_id: str) -> str:
         children = self._children[job_id]
-        worst = "failed" if children.failed else "cancelled"
-        names = [name for name in children.names if children.outcomes[name] == worst]
+        outcomes = _fatal_outcomes(children)
+        worst = "failed" if "failed" in outcomes.values() else "cancelled"
+        names = [name for name in children.names if outcomes.get(name) == worst]
         if not children.steps:
             return f"{len(names)} of {len(children.names)} {worst}"
         reason = self._reason_of(f"{job_id}.{names[0]}")
@@ -344,6 +386,8 @@ class InMemoryWorkflows(InMemoryJobs):
     def _reason_of(self, job_id: str) -> str:
         """Says why a finished child job didn't succeed."""
         job = self._jobs[job_id]
+        if job.state == "succeeded" and (items := self._children.get(job_id)) and _count_unsuccessful(items):
+            return _failed_items_text(items)
         if job.finished_at is None or job.state == "succeeded":
             return ""
         failure = self._children[job_id].failure if job_id in self._children else ""
@@ -363,11 +407,39 @@ class InMemoryWorkflows(InMemoryJobs):
                 needs=children.needs[name],
                 job_id=f"{job_id}.{name}",
                 reason=self._reason_of(f"{job_id}.{name}"),
+                allowed_failures=children.allowed_failures.get(name),
             )
             for name in children.steps
         ]
         counts = cast("Mapping[str, Any]", Counter(states.values()))
-        return Parts(size=len(states), failure=children.failure, steps=statuses, **counts)
+        allowed = sum(children.allowed_failures.values())
+        if not children.steps and self._jobs[job_id].state == "succeeded":
+            allowed = _count_unsuccessful(children)
+        return Parts(
+            size=len(states), failure=children.failure, steps=statuses, allowed_failures=allowed or None, **counts
+        )
+
+
+def _fatal_outcomes(children: _Children) -> dict[str, PartState]:
+    """Returns the outcomes of the children, without those of the steps that were allowed to fail."""
+    return {name: outcome for name, outcome in children.outcomes.items() if name not in children.allowed_failures}
+
+
+def _count_unsuccessful(items: _Children) -> int:
+    return sum(outcome != "succeeded" for outcome in items.outcomes.values())
+
+
+def _failed_items_text(items: _Children) -> str:
+    return f"{_count_unsuccessful(items)} of {len(items.names)} items failed"
+
+
+def _outcomes_text(items: _Children) -> str:
+    """Returns the list that later steps receive as `NAME.outcomes`."""
+    outcomes = [
+        {"index": index, **({"item": items.items[index]} if items.items else {}), "state": items.outcomes[name]}
+        for index, name in enumerate(items.names)
+    ]
+    return json.dumps(outcomes, separators=(",", ":"), ensure_ascii=False)
 
 
 def _root_of(job_id: str) -> str:

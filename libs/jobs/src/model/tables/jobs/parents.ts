@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import { failedItemsText, outcomesText } from '../../records/allowed-failures.js';
 import type { JobId, JobState } from '../../records/job.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import type { PartState } from '../../records/child-states.js';
@@ -69,7 +70,7 @@ export class Parents {
   /**
    * Records in the parent job that one of its child jobs is finishing. Returns the child's final state, which is
    * normally `wanted`. It is `failed` instead when later workflow steps need a result that can't be stored, for example
-   * because the result is too large.
+   * because the result is too large, and when a step's items were allowed to fail and all did.
    */
   childEnds(job: JobEntry, part: ChildPlace, wanted: JobState): JobState {
     const parent = this.of(part);
@@ -77,9 +78,17 @@ export class Parents {
       wanted === 'succeeded' && this.isResultRead(parent, part) ? keepResult(parent.parts, part, job) : '';
     if (problem !== '') job.cancelReason = problem;
     const final = problem === '' ? wanted : 'failed';
-    if (final === 'succeeded') parent.parts.end(part.index, final, '');
-    else parent.parts.end(part.index, final === 'cancelled' ? final : 'failed', reasonOf(job, final));
     this.changed.add(parent);
+    const { parts } = parent;
+    const allowsFailure = parts.steps[part.index]?.allowFailure === true;
+    if (final === 'succeeded') {
+      if (allowsFailure && hasChildren(job)) return endStepWithItems(parts, part, job);
+      parts.end(part.index, final, '');
+      return final;
+    }
+    // A step that ends while its workflow is being stopped has not had its chance, whatever outcome it reports.
+    if (allowsFailure && !hasChildren(job) && !this.willCancel(job)) parts.note(part.index, { allowedFailures: 1 });
+    parts.end(part.index, final === 'cancelled' ? final : 'failed', reasonOf(job, final));
     return final;
   }
 
@@ -89,6 +98,21 @@ export class Parents {
   }
 }
 
+/** Records the end of a step whose items were allowed to fail. Returns `failed` if all did, and otherwise `succeeded`. */
+function endStepWithItems(parts: ChildrenEntry, { index }: ChildPlace, { parts: items }: ParentEntry): JobState {
+  const { size, counts } = items.states;
+  if (counts.succeeded === size) {
+    parts.end(index, 'succeeded', '');
+    return 'succeeded';
+  }
+  const final = counts.succeeded > 0 ? 'succeeded' : 'failed';
+  const reason = failedItemsText(items);
+  if (final === 'failed') items.failure = reason;
+  parts.note(index, { allowedFailures: size - counts.succeeded });
+  parts.end(index, final, reason);
+  return final;
+}
+
 /**
  * Stores a finished child job's result in its parent, so that later workflow steps can use it. Returns an error
  * message, or an empty string on success.
@@ -96,10 +120,12 @@ export class Parents {
 function keepResult(parts: ChildrenEntry, { index }: ChildPlace, job: JobEntry): string {
   const result = resultOf(job);
   if (result === undefined) return 'its result is not UTF-8: later steps take text or JSON';
-  if (parts.resultUnits + result.length > MAX_RESULT_UNITS) {
+  const outcomes = parts.steps[index]?.allowFailure && job.parts && outcomesText(job.parts);
+  if (parts.resultUnits + result.length + (outcomes?.length ?? 0) > MAX_RESULT_UNITS) {
     return `the results of its workflow would pass ${MAX_RESULT_UNITS} characters: keep large data in a store, and pass its address`;
   }
   if (result !== '') parts.note(index, { result });
+  if (outcomes !== undefined) parts.note(index, { outcomes });
   return '';
 }
 

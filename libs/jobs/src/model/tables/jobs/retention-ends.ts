@@ -37,7 +37,8 @@ export class RetentionEnds {
 
   /** Adds a job, or moves it after a change of its queue's settings. */
   add(job: JobEntry): void {
-    const keptMs = retentionMs(this.queues.retentions.get(job.terms.queue), job.state);
+    const outcome = job.parts?.allowedFailures ? 'failed' : job.state;
+    const keptMs = retentionMs(this.queues.retentions.get(job.terms.queue), outcome);
     const atMs = keptMs === undefined ? undefined : (job.finishedAtMs ?? 0) + keptMs;
     const known = this.ends.get(job);
     if (known !== undefined && known.atMs === atMs) return;

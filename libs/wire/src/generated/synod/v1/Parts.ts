@@ -15,8 +15,10 @@ export interface Parts {
   'failedIndexes'?: (string) | undefined;
   'steps'?: readonly (_synod_v1_StepStatus)[] | undefined;
   'pendingReason'?: (string) | undefined;
+  'allowedFailures'?: (number) | undefined;
   'turn'?: (string) | undefined;
   '_pendingReason'?: "pendingReason" | undefined;
+  '_allowedFailures'?: "allowedFailures" | undefined;
   '_turn'?: "turn" | undefined;
 }
 
@@ -33,7 +35,9 @@ export interface Parts__Output {
   'failedIndexes': (string);
   'steps': (_synod_v1_StepStatus__Output)[];
   'pendingReason'?: (string);
+  'allowedFailures'?: (number);
   'turn'?: (string);
   '_pendingReason'?: "pendingReason";
+  '_allowedFailures'?: "allowedFailures";
   '_turn'?: "turn";
 }

@@ -7,10 +7,14 @@ export interface ScheduleResult {
   'jobId'?: (string) | undefined;
   'state'?: (_synod_v1_JobState) | undefined;
   'finishedAtMs'?: (number | string | Long) | undefined;
+  'allowedFailures'?: (number) | undefined;
+  '_allowedFailures'?: "allowedFailures" | undefined;
 }
 
 export interface ScheduleResult__Output {
   'jobId': (string);
   'state': (_synod_v1_JobState__Output);
   'finishedAtMs': (string);
+  'allowedFailures'?: (number);
+  '_allowedFailures'?: "allowedFailures";
 }

@@ -12,9 +12,11 @@ export interface ScheduleRun {
   'durationMs'?: (number | string | Long) | undefined;
   'failedStep'?: (string) | undefined;
   'params'?: ({[key: string]: string}) | undefined;
+  'allowedFailures'?: (number) | undefined;
   '_date'?: "date" | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_durationMs'?: "durationMs" | undefined;
+  '_allowedFailures'?: "allowedFailures" | undefined;
 }
 
 export interface ScheduleRun__Output {
@@ -26,7 +28,9 @@ export interface ScheduleRun__Output {
   'durationMs'?: (string);
   'failedStep': (string);
   'params': ({[key: string]: string});
+  'allowedFailures'?: (number);
   '_date'?: "date";
   '_startedAtMs'?: "startedAtMs";
   '_durationMs'?: "durationMs";
+  '_allowedFailures'?: "allowedFailures";
 }

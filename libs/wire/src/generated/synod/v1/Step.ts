@@ -10,6 +10,7 @@ export interface Step {
   'forEach'?: (string) | undefined;
   'items'?: readonly (string)[] | undefined;
   'always'?: (boolean) | undefined;
+  'allowFailure'?: (boolean) | undefined;
 }
 
 export interface Step__Output {
@@ -20,4 +21,5 @@ export interface Step__Output {
   'forEach': (string);
   'items': (string)[];
   'always': (boolean);
+  'allowFailure': (boolean);
 }

@@ -14,10 +14,12 @@ export interface StepStatus {
   'reason'?: (string) | undefined;
   'warning'?: (string) | undefined;
   'always'?: (boolean) | undefined;
+  'allowedFailures'?: (number) | undefined;
   'awaitedSignal'?: (_synod_v1_WaitTask | null) | undefined;
   'signal'?: (_synod_v1_Signal | null) | undefined;
   'awaitedRun'?: (_synod_v1_AwaitedRun | null) | undefined;
   '_always'?: "always" | undefined;
+  '_allowedFailures'?: "allowedFailures" | undefined;
 }
 
 export interface StepStatus__Output {
@@ -29,8 +31,10 @@ export interface StepStatus__Output {
   'reason': (string);
   'warning': (string);
   'always'?: (boolean);
+  'allowedFailures'?: (number);
   'awaitedSignal': (_synod_v1_WaitTask__Output | null);
   'signal': (_synod_v1_Signal__Output | null);
   'awaitedRun': (_synod_v1_AwaitedRun__Output | null);
   '_always'?: "always";
+  '_allowedFailures'?: "allowedFailures";
 }

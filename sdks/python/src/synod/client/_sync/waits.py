@@ -143,6 +143,8 @@ def _failed_child(list_jobs: ListJobs, job: Job) -> Job | None:
     """Find a failed step or task, whose traceback explains why its workflow or array failed."""
     if job.parts is None or job.state != "failed":
         return None
+    allowed = {step.name for step in job.parts.steps if step.allowed_failures}
     for child in list_jobs(parent=job.job_id, states=["failed"]):
-        return _failed_child(list_jobs, child) or child
+        if child.part not in allowed:
+            return _failed_child(list_jobs, child) or child
     return None

@@ -377,7 +377,8 @@ class Step(Message):
     for_each: str
     items: Sequence[str]
     always: bool
-    def __init__(self, *, name: str | None = ..., job: JobSpec | None = ..., needs: Mapping[str, str] | None = ..., when: str | None = ..., for_each: str | None = ..., items: Sequence[str] | None = ..., always: bool | None = ...) -> None: ...
+    allow_failure: bool
+    def __init__(self, *, name: str | None = ..., job: JobSpec | None = ..., needs: Mapping[str, str] | None = ..., when: str | None = ..., for_each: str | None = ..., items: Sequence[str] | None = ..., always: bool | None = ..., allow_failure: bool | None = ...) -> None: ...
 
 class TailLogs(Message):
     tail_id: str

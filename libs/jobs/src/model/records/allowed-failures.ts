@@ -1,0 +1,75 @@
+import { ChildStates } from './child-states.js';
+import type { PartState } from './child-states.js';
+import type { JobRecord } from './job.js';
+import { excerpt } from './result-values.js';
+import { MAX_ITEMS } from './workflow.js';
+import type { ChildNote } from './workflow.js';
+
+// A step with `allowFailure` may fail, wholly or in some items, without failing its workflow (ADR 0077). The texts below
+// are stored in the state, so changing one needs a new feature level.
+
+/** Later steps receive the outcomes of a step's items like a result, under the step's name with this suffix. */
+export const OUTCOMES_SUFFIX = '.outcomes';
+
+const MAX_NAMED_ITEMS = 3;
+
+/** The tasks of a finished step. `items` is empty for a plain array. */
+interface EndedItems {
+  readonly states: ChildStates;
+  readonly items: readonly string[];
+}
+
+interface ItemOutcome {
+  readonly index: number;
+  readonly item: string | undefined;
+  readonly state: PartState;
+}
+
+/** Returns how many steps and items of a workflow, or how many items of a step, have failed with `allowFailure`. */
+export function countAllowedFailures({ state, part, parts }: Pick<JobRecord, 'state' | 'part' | 'parts'>): number {
+  if (parts === undefined) return 0;
+  if (part === undefined) return parts.notes.reduce((sum, { allowedFailures = 0 }) => sum + allowedFailures, 0);
+  return state === 'succeeded' ? parts.size - new ChildStates(parts.size, parts.states).counts.succeeded : 0;
+}
+
+/**
+ * Returns the JSON list that says how each item ended, in the order of the step's result. Returns undefined for an
+ * array that is too large to have its results collected.
+ */
+export function outcomesText({ states, items }: EndedItems): string | undefined {
+  if (states.size > MAX_ITEMS) return undefined;
+  const outcomeAt = (index: number): ItemOutcome => ({ index, item: items[index], state: states.get(index) });
+  return JSON.stringify(Array.from({ length: states.size }, (_, index) => outcomeAt(index)));
+}
+
+/** Returns the positions in a step's result that stand for items which didn't succeed. */
+export function failedItemIndexes({ allowedFailures, outcomes }: ChildNote): ReadonlySet<number> {
+  if (allowedFailures === undefined || outcomes === undefined) return new Set();
+  const all = JSON.parse(outcomes) as readonly ItemOutcome[];
+  return new Set(all.filter(({ state }) => state !== 'succeeded').map(({ index }) => index));
+}
+
+/** Names the first items that didn't succeed, as in `1 of 10 items failed: "bus" (index 3)`. */
+export function failedItemsText({ states, items }: EndedItems): string {
+  const { failed, cancelled } = states.counts;
+  const names = firstFailedIndexes(states).map((index) => {
+    const item = items[index];
+    return item === undefined ? `index ${index}` : `${JSON.stringify(excerpt(item))} (index ${index})`;
+  });
+  const unnamed = failed + cancelled - names.length;
+  const ending = cancelled === 0 ? 'failed' : 'failed or were cancelled';
+  const more = unnamed === 0 ? '' : ` and ${unnamed} more`;
+  return `${failed + cancelled} of ${states.size} items ${ending}: ${names.join(', ')}${more}`;
+}
+
+function firstFailedIndexes(states: ChildStates): readonly number[] {
+  const indexes: number[] = [];
+  for (const { from, length, state } of states.runs()) {
+    if (state === 'succeeded') continue;
+    for (let index = from; index < from + length; index += 1) {
+      indexes.push(index);
+      if (indexes.length === MAX_NAMED_ITEMS) return indexes;
+    }
+  }
+  return indexes;
+}
