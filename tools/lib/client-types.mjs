@@ -15,6 +15,7 @@ const ENUMS = {
   Backoff: {},
   CatchUpPolicy: {},
   ContainerNetwork: {},
+  DayOffPolicy: {},
   DiskState: { fallback: 'unknown' },
   DstRule: {},
   DuplicatePolicy: {},

@@ -25,6 +25,7 @@ export type {
   CalendarQuery,
   Caller,
   CatchUpPolicy,
+  DayOffPolicy,
   ClusterMember,
   ClusterRelease,
   ClusterStatus,

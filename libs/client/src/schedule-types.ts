@@ -1,5 +1,6 @@
 import type {
   CatchUpPolicy,
+  DayOffPolicy,
   DstRule,
   FiringDecision,
   FiringOutcome,
@@ -69,8 +70,13 @@ export interface ScheduleSpec {
    * late. By default, a schedule is never late.
    */
   readonly lateMs?: number;
-  /** The name of a set of working days (see `client.workdays`). Scheduled times on other days are skipped. */
+  /** The name of a set of working days (see `client.workdays`). Scheduled times on other days are skipped or moved. */
   readonly workdays?: string;
+  /**
+   * With `workdays`, whether a time on a day off is skipped, or moves to the next or the previous working day. Defaults
+   * to `skip`, which the cluster leaves out when it returns a schedule.
+   */
+  readonly onDayOff?: DayOffPolicy;
   /** The parameters of the job. In a schedule with a timing or a webhook, each needs a default. */
   readonly params?: readonly Parameter[];
   /** Lets a verified request to `POST /v1/hooks/SCHEDULE_ID` trigger the schedule. */

@@ -1,5 +1,6 @@
 import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import {
+  ENUM_NAMES,
   readCalendarRow,
   readTriggerScheduleResponse,
   writeBackfillScheduleRequest,
@@ -192,7 +193,7 @@ export class Schedules {
 
   /**
    * Returns the next times at which a schedule will fire. The parameter `of` is either the id of an existing schedule,
-   * or a cron expression or interval to try out. With the latter, `workdays` may name a set of working days.
+   * or a cron expression or interval to try out. With the latter, `workdays` and `onDayOff` work as in a schedule.
    */
   async preview(
     of: string | ScheduleTiming,
@@ -200,11 +201,16 @@ export class Schedules {
       count = 10,
       afterMs,
       workdays,
+      onDayOff,
       ...options
-    }: CallOptions & { readonly count?: number; readonly afterMs?: number; readonly workdays?: string } = {},
+    }: CallOptions & { readonly count?: number; readonly afterMs?: number } & Pick<
+        ScheduleSpec,
+        'workdays' | 'onDayOff'
+      > = {},
   ): Promise<readonly number[]> {
     const what = typeof of === 'string' ? { scheduleId: of } : { timing: timingToWire(of) };
-    const request = { ...what, ...checked('PreviewScheduleRequest', { count, afterMs, workdays }) };
+    const given = checked('PreviewScheduleRequest', { count, afterMs, workdays, onDayOff });
+    const request = { ...given, onDayOff: onDayOff && ENUM_NAMES.DayOffPolicy[onDayOff], ...what };
     const { nominalMs } = await this.calls.withFailover(
       ({ schedules }, once) => callUnary(schedules, 'previewSchedule', request, once),
       options,

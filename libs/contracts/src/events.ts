@@ -132,10 +132,11 @@ function ofSchedule(
     wire.message = `${event.scheduleId}: ${event.change}`;
     return wire;
   }
-  const { outcome, reason, fromMs, count, jobId, workdays } = event.decision;
+  const { outcome, reason, fromMs, count, jobId, workdays, movedFrom } = event.decision;
   if (jobId !== undefined) wire.jobId = jobId;
   const why = workdays === undefined ? reason : `${reason} in ${workdays}`;
   wire.message = `${event.scheduleId}: ${outcome} (${why}), ${count} from ${fromMs}`;
+  if (movedFrom !== undefined) wire.message += `, moved from ${movedFrom}`;
   return wire;
 }
 

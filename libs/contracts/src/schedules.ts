@@ -137,7 +137,7 @@ function readSpec(
     jitterMs: readUpTo(violations, 'jitter_ms', wire.jitterMs, JITTER_MAX_MS),
     ...readBounds(wire, violations),
     ...readLate(wire, violations),
-    ...readWorkdays(wire.workdays, 'spec', violations),
+    ...readWorkdays(wire, 'spec', violations),
     ...(params.length === 0 ? {} : { params }),
     ...readWebhook(wire.webhook, violations),
     ...readKeepRuns(wire, violations),
@@ -277,7 +277,9 @@ function readBackfillTurns(
 }
 
 export interface PreviewQuery {
-  readonly of: { readonly scheduleId: string } | { readonly when: TimingQuery; readonly workdays?: string };
+  readonly of:
+    | { readonly scheduleId: string }
+    | ({ readonly when: TimingQuery } & Pick<ScheduleSpec, 'workdays' | 'onDayOff'>);
   readonly count: number;
   /** The preview lists scheduled times after this time. Undefined means now. */
   readonly afterMs: number | undefined;
@@ -296,9 +298,10 @@ export function previewScheduleFromWire(request: WirePreviewScheduleRequest): Pr
   if (hasId && request.workdays !== undefined) {
     violations.add('', 'workdays', 'does not go with schedule_id: a schedule is previewed with its own working days');
   }
+  const days = readWorkdays(request, '', violations);
   const of = hasId
     ? { scheduleId: readId(violations, request.scheduleId) }
-    : { when: readWhen(request, '', violations), ...readWorkdays(request.workdays, '', violations) };
+    : { when: readWhen(request, '', violations), ...days };
   violations.throwIfAny();
   return { of, count, afterMs };
 }

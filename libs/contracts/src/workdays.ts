@@ -1,5 +1,8 @@
-import type { SetWorkdays } from '@synod/jobs';
+import type { ScheduleSpec, SetWorkdays } from '@synod/jobs';
+import { ENUM_NAMES } from '@synod/wire';
 import type { WireSetWorkdaysRequest } from '@synod/wire';
+import { enumCodec } from './enums.js';
+import { enumValue } from './reader.js';
 import { SCHEDULE_ID_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
@@ -8,6 +11,8 @@ const DEFAULT_WEEKDAYS = WEEKDAYS.slice(0, 5);
 const MAX_LIST_ITEMS = 1_000;
 const FIRST_DATE = '1970-01-01';
 const LAST_DATE = '2199-12-31';
+
+const readDayOffPolicy = enumValue(enumCodec(ENUM_NAMES.DayOffPolicy), 'skip');
 
 /**
  * Validates a set of working days. The lists are sorted and freed of duplicates, so that equal sets compare as equal.
@@ -34,13 +39,24 @@ export function workdaysNameFromWire(request: { readonly name: string }): string
   return name;
 }
 
-/** Reads the field `workdays` of a message at `path`, which may name a set of working days. */
+/**
+ * Reads the fields `workdays` and `onDayOff` of a message at `path`. The default policy is left out, so that naming it
+ * changes no definition, and older clients can still edit the schedule.
+ */
 export function readWorkdays(
-  name: string | undefined,
+  wire: { readonly workdays?: string | undefined; readonly onDayOff?: unknown },
   path: string,
   violations: Violations,
-): { readonly workdays?: string } {
-  return name === undefined ? {} : { workdays: violations.text(path, 'workdays', name, SCHEDULE_ID_RULE) };
+): Pick<ScheduleSpec, 'workdays' | 'onDayOff'> {
+  const onDayOff = readDayOffPolicy(wire.onDayOff, violations, path, 'on_day_off');
+  if (wire.workdays === undefined) {
+    if (onDayOff !== 'skip') {
+      violations.add(path, 'on_day_off', 'needs workdays, which says what a day off is: name a set, or remove it');
+    }
+    return {};
+  }
+  const workdays = violations.text(path, 'workdays', wire.workdays, SCHEDULE_ID_RULE);
+  return onDayOff === 'skip' ? { workdays } : { workdays, onDayOff };
 }
 
 function readWeekdays(value: unknown, violations: Violations): readonly string[] {

@@ -1,6 +1,4 @@
-import type { NominalTimes } from '@synod/base';
-import type { DstRule } from './timing.js';
-import type { WallTimes } from './wall-times.js';
+import type { DstRule, Walls, ZonedTimes } from './timing.js';
 import type { ZoneClock, ZoneSegment } from './zone-clock.js';
 
 /**
@@ -26,16 +24,20 @@ const CORRECTION_MS = 180 * MINUTE_MS;
  *   three hours or more count as corrections and act like `both`. An instant can fire only once, so the skipped times
  *   fire one millisecond apart, followed by any time that is due at the jump itself.
  */
-export class CronTimes implements NominalTimes {
+export class CronTimes implements ZonedTimes {
   private readonly rule: Exclude<DstRule, 'cron'> | 'fixed';
 
   constructor(
-    private readonly walls: WallTimes,
+    readonly walls: Walls,
     private readonly clock: ZoneClock,
-    rule: DstRule,
+    readonly dst: DstRule,
   ) {
-    if (rule === 'cron') this.rule = walls.isWildcard ? 'both' : 'fixed';
-    else this.rule = rule;
+    if (dst === 'cron') this.rule = walls.isWildcard ? 'both' : 'fixed';
+    else this.rule = dst;
+  }
+
+  get timeZone(): string {
+    return this.clock.timeZone;
   }
 
   next(afterMs: number): number | undefined {

@@ -4,7 +4,7 @@ import { refuseForeignWeekdays } from './cron-fields.js';
 import { CronTimes } from './cron-times.js';
 import { IntervalTimes } from './interval-times.js';
 import { DST_RULES } from './timing.js';
-import type { IntervalTiming, Timing } from './timing.js';
+import type { IntervalTiming, Timing, ZonedTimes } from './timing.js';
 import { WallTimes } from './wall-times.js';
 import { ZoneClock } from './zone-clock.js';
 
@@ -17,7 +17,7 @@ const clocks = new Map<string, ZoneClock>();
  * Validates a schedule's cron expression or interval, and returns an object that computes the schedule's run times.
  * Throws a {@link CronError} that says what is wrong.
  */
-export function nominalTimes(timing: Timing): NominalTimes {
+export function nominalTimes(timing: Timing): ZonedTimes {
   if (timing.kind === 'every') {
     checkInterval(timing);
     return new IntervalTimes(timing.everyMs, timing.offsetMs);
@@ -38,7 +38,7 @@ export function nominalTimes(timing: Timing): NominalTimes {
  * too large to keep for every schedule. A lookup of invalid text throws, as {@link parseTiming} does.
  */
 export class KeptTimes {
-  private readonly kept = new Map<string, NominalTimes>();
+  private readonly kept = new Map<string, ZonedTimes>();
 
   constructor(private readonly maxKept = 256) {}
 
@@ -46,7 +46,7 @@ export class KeptTimes {
     return this.kept.size;
   }
 
-  of(text: string): NominalTimes {
+  of(text: string): ZonedTimes {
     const times = this.kept.get(text) ?? timesOf(parseTiming(text));
     this.kept.delete(text);
     this.kept.set(text, times);
@@ -59,7 +59,7 @@ export class KeptTimes {
   }
 }
 
-function timesOf(timing: Timing): NominalTimes {
+function timesOf(timing: Timing): ZonedTimes {
   if (timing.kind === 'every') return nominalTimes(timing);
   return new CronTimes(new WallTimes(timing.expression), clockOf(timing.timeZone), timing.dst);
 }

@@ -1,3 +1,5 @@
+import type { NominalTimes } from '@synod/base';
+
 /** How a schedule treats the times that a daylight saving change skips or repeats; see `CronTimes`. */
 export type DstRule = 'cron' | 'skip' | 'once' | 'both';
 
@@ -25,3 +27,20 @@ export interface IntervalTiming {
 
 /** When a schedule is due. */
 export type Timing = CronTiming | IntervalTiming;
+
+/** The local dates and times ("wall times") that a timing names, as milliseconds, as if they were UTC. */
+export interface Walls {
+  /** True if the times simply follow the clock when it changes; see `CronTimes`. */
+  readonly isWildcard: boolean;
+  /** True if all days that have any times have the same times of day. */
+  readonly isSameEachDay: boolean;
+  /** Returns the first wall time at or after `wallMs`. */
+  notBefore(wallMs: number): number | undefined;
+}
+
+/** The times of a timing, with what they are computed from. */
+export interface ZonedTimes extends NominalTimes {
+  readonly walls: Walls;
+  readonly timeZone: string;
+  readonly dst: DstRule;
+}

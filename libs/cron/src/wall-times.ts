@@ -1,15 +1,17 @@
 import { Cron } from 'croner';
 import { cronInvalid } from './cron-error.js';
 import { parseCronFields } from './cron-fields.js';
+import type { Walls } from './timing.js';
 
 /**
  * Finds the local times that match a cron expression, using the `croner` library. This class knows no time zones: it
  * represents a local date and time (a "wall time") as milliseconds, as if it were UTC. `CronTimes` handles time zones
  * and daylight saving.
  */
-export class WallTimes {
+export class WallTimes implements Walls {
   /** True if the expression's second, minute or hour field starts with `*`. */
   readonly isWildcard: boolean;
+  readonly isSameEachDay = true;
   private readonly cron: Cron;
 
   /** Throws `cronInvalid` if the expression can't be parsed. */

@@ -1,5 +1,7 @@
 import type { NominalTimes } from '@synod/base';
+import { MovedTimes } from './moved-times.js';
 import { clockOf } from './nominal-times.js';
+import type { ZonedTimes } from './timing.js';
 
 const DAY_MS = 24 * 3_600_000;
 /** The days of the week, beginning with that of 1970-01-01. */
@@ -11,6 +13,9 @@ const WEEKDAYS_FROM_EPOCH = ['thu', 'fri', 'sat', 'sun', 'mon', 'tue', 'wed'];
  */
 const MAX_WEEKDAY_MISSES = 200;
 
+/** The longest possible series of days off: a set has one working weekday, and excepts that day 1,000 times. */
+const MAX_DAYS_OFF = 7 * 1_001;
+
 interface Days {
   readonly weekdays: readonly string[];
   readonly except: readonly string[];
@@ -21,14 +26,15 @@ interface Days {
 export class WorkingDays {
   private readonly weekdays: ReadonlySet<number>;
   private readonly except: ReadonlySet<number>;
-  private readonly also: readonly number[];
+  /** In ascending order. */
+  private readonly also: ReadonlySet<number>;
 
   /** `weekdays` holds names from `mon` to `sun`. `except` and `also` hold valid dates such as `2026-12-25`. */
   constructor({ weekdays, except, also }: Days) {
     const dayOf = (date: string): number => Date.parse(date) / DAY_MS;
     this.weekdays = new Set(weekdays.map((name) => WEEKDAYS_FROM_EPOCH.indexOf(name)));
     this.except = new Set(except.map(dayOf));
-    this.also = also.map(dayOf).sort((left, right) => left - right);
+    this.also = new Set(also.map(dayOf).sort((left, right) => left - right));
   }
 
   /** Whether an instant falls on a working day in a time zone. Throws `timeZoneUnknown`. */
@@ -42,6 +48,20 @@ export class WorkingDays {
     return { next: (afterMs) => this.next(times, timeZone, afterMs) };
   }
 
+  /** Returns `day` if it is a working day, or else the nearest working day after it (1) or before it (-1). */
+  nearest(day: number, step: 1 | -1): number | undefined {
+    for (let distance = 0; distance <= MAX_DAYS_OFF; distance += 1) {
+      if (this.isWorkingDay(day + distance * step)) return day + distance * step;
+    }
+    return undefined;
+  }
+
+  /** Returns the times at which a schedule with these working days runs. */
+  runsOf(times: ZonedTimes, onDayOff: 'skip' | 'next' | 'previous' = 'skip'): NominalTimes {
+    if (onDayOff === 'skip') return this.filter(times, times.timeZone);
+    return new MovedTimes(times, { days: this, to: onDayOff });
+  }
+
   private next(times: NominalTimes, timeZone: string, afterMs: number): number | undefined {
     let misses = 0;
     let timeMs = times.next(afterMs);
@@ -50,7 +70,7 @@ export class WorkingDays {
       const day = Math.floor((timeMs + offsetMs) / DAY_MS);
       if (this.isWorkingDay(day)) return timeMs;
       if (!this.except.has(day)) misses += 1;
-      const nextExtraDay = this.also.find((extra) => extra > day) ?? Infinity;
+      const nextExtraDay = this.nextExtraDay(day);
       const nextDay = misses > MAX_WEEKDAY_MISSES ? nextExtraDay : Math.min(nextExtraDay, this.nextWeekday(day));
       if (nextDay === Infinity) return undefined;
       // The offset is known only until the clocks change, so the search doesn't jump past that change.
@@ -60,7 +80,15 @@ export class WorkingDays {
   }
 
   private isWorkingDay(day: number): boolean {
-    return (this.weekdays.has(day % 7) && !this.except.has(day)) || this.also.includes(day);
+    return (this.weekdays.has(day % 7) && !this.except.has(day)) || this.also.has(day);
+  }
+
+  /** The first of the extra working days after `day`, or Infinity if there is none. */
+  private nextExtraDay(day: number): number {
+    for (const extra of this.also) {
+      if (extra > day) return extra;
+    }
+    return Infinity;
   }
 
   /** The first day after `day` whose day of the week is a working day, or Infinity if there is none. */

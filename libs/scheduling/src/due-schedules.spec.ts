@@ -14,7 +14,7 @@ function record(scheduleId: string, changes: Partial<ScheduleRecord> = {}, spec:
 function setUp(...records: readonly ScheduleRecord[]) {
   const byId = new Map(records.map((it) => [it.scheduleId, it]));
   const asked: string[] = [];
-  const due = new DueSchedules((timing) => {
+  const due = new DueSchedules(({ spec: { timing } }) => {
     asked.push(timing);
     return timing === 'second' ? EVERY_SECOND : undefined;
   });

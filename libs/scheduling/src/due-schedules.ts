@@ -38,12 +38,12 @@ export class DueSchedules {
   private readonly unsettled = new Set<string>();
 
   /**
-   * `timesOf` parses a schedule's cron expression or interval, and returns undefined if the text is invalid. `failed`
+   * `timesOf` returns the times that a schedule's timer decides, or undefined if its timing is invalid. `failed`
    * receives the error of a schedule whose runs could not be computed, and by default throws it. That schedule is not
    * tracked until {@link answered} or {@link changed} is called for it.
    */
   constructor(
-    private readonly timesOf: (timing: string) => NominalTimes | undefined,
+    private readonly timesOf: (record: ScheduleRecord) => NominalTimes | undefined,
     private readonly failed: (error: unknown, scheduleId: string) => void = (error) => {
       throw error;
     },
@@ -146,9 +146,9 @@ export class DueSchedules {
     this.heap.push(upcoming);
   }
 
-  private nextOf({ spec }: ScheduleRecord, afterMs: number): number | undefined {
-    const next = this.timesOf(spec.timing)?.next(afterMs);
-    return next === undefined || next > (spec.endAtMs ?? next) ? undefined : next;
+  private nextOf(record: ScheduleRecord, afterMs: number): number | undefined {
+    const next = this.timesOf(record)?.next(afterMs);
+    return next === undefined || next > (record.spec.endAtMs ?? next) ? undefined : next;
   }
 }
 

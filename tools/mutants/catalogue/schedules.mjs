@@ -9,8 +9,28 @@ const IN_JOBS = {
   quiet: [testsNamed('libs/jobs', 'submits a job for a nominal time that is due|is skipped by skip', 'schedules.spec')],
 };
 const IN_CRON = { dies: [tests('libs/cron', 'dst.spec')], quiet: [tests('libs/cron', 'cron.spec')] };
+const IN_MOVED_RUNS = {
+  dies: [tests('apps/coordinator', 'moved-runs.spec')],
+  quiet: [tests('libs/cron', 'moved-times.spec')],
+};
 
 export const SCHEDULE_MUTANTS = [
+  mutant({
+    id: 'p23-moved-run-twice',
+    title: 'a run that was moved from a day off fires again when the working days change',
+    quietBecause: 'the working days stay the same',
+    edits: [edit(FIRE, 'advanceProgress(schedule, nominalMs, originalDate ?? date);', '')],
+    ...IN_MOVED_RUNS,
+  }),
+  mutant({
+    id: 'p23-moved-run-lost',
+    title: 'a time whose previous working day has passed gets neither a run nor a line in the ledger',
+    quietBecause: 'the schedule exists before the working day',
+    edits: [
+      edit('apps/coordinator/src/features/schedules/schedule-times.ts', 'unmovedMs < nextRunMs', 'unmovedMs < 0'),
+    ],
+    ...IN_MOVED_RUNS,
+  }),
   mutant({
     id: 'p23-proposal-of-a-past-state',
     title: 'a proposal counts although other times were decided since it was computed',

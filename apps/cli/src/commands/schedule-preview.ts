@@ -1,3 +1,4 @@
+import type { DayOffPolicy } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { Option } from 'commander';
 import { checked, withExamples } from '../flags/flags.js';
@@ -5,7 +6,7 @@ import { timeTextFlag, zonedTimeFlag } from '../flags/time-flags.js';
 import { timeInZone } from '../output/schedule-text.js';
 import {
   addTimingFlags,
-  addWorkdaysFlag,
+  addWorkdaysFlags,
   noTiming,
   timingOf,
   zoneOf,
@@ -19,6 +20,7 @@ interface PreviewFlags extends TimingFlags {
   readonly count?: number;
   readonly after?: string;
   readonly workdays?: string;
+  readonly onDayOff?: DayOffPolicy;
 }
 
 export function addPreview(schedule: UsageCommand, session: CliSession): void {
@@ -35,7 +37,7 @@ export function addPreview(schedule: UsageCommand, session: CliSession): void {
     ),
   );
   addTimingFlags(command);
-  addWorkdaysFlag(command);
+  addWorkdaysFlags(command);
   withExamples(command, [
     [
       'synod schedule preview --cron "30 2 * * *" --time-zone Europe/Berlin --after 2027-03-26',
@@ -49,11 +51,12 @@ export function addPreview(schedule: UsageCommand, session: CliSession): void {
     if (id !== undefined && timing !== undefined) {
       throw new UsageError({ code: 'invalidCombination', option: '--cron' }, 'give an id, or say when; not both');
     }
-    const { count = 10, after, workdays } = flags;
+    const { count = 10, after, workdays, onDayOff } = flags;
     const zone = zoneOf(timing ?? (await session.client.schedules.get(id ?? '')).spec.timing);
     const times = await session.client.schedules.preview(of, {
       count,
       ...(workdays === undefined ? {} : { workdays }),
+      ...(onDayOff === undefined ? {} : { onDayOff }),
       ...(after === undefined ? {} : { afterMs: zonedTimeFlag('--after', zone)(after) }),
     });
     const rows = times.map((nominalMs) => ({ nominalMs, time: new Date(nominalMs).toISOString() }));

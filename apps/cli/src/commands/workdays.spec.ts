@@ -34,6 +34,14 @@ describe('synod workdays', () => {
     expect(cluster.known.get('s')?.spec?.workdays).toBeUndefined();
   });
 
+  it('shows where a schedule moves its runs, and unsets that with the set', async () => {
+    await synod('schedule create s --every 1h --workdays de --on-day-off next -- true');
+    await synod('schedule edit s --every 2h');
+    expect((await synod('schedule show s')).stdout).toMatch(/workdays: +de; .* the next working day\n/);
+    await synod('schedule edit s --unset workdays');
+    expect(cluster.known.get('s')?.spec?.onDayOff).toBe('DAY_OFF_POLICY_UNSPECIFIED');
+  });
+
   it.each([
     ['workdays: {de: {}, at: {except: [2026-02-30]}}', /except.*2026-02-30/],
     ['{workdays: {de: {}}, schedules: {s: {every: 1h, workdays: fr, job: {exec: ls}}}}', /fr; known are de/],

@@ -14,6 +14,7 @@ const RULES = [
   'endAtMs',
   'lateMs',
   'workdays',
+  'onDayOff',
   'params',
   'webhook',
   'keepRuns',

@@ -36,7 +36,7 @@ export function scheduleText(schedule: Schedule): string {
   const lines: [string, string][] = [
     ['schedule', schedule.scheduleId],
     ['when', timingText(spec.timing, spec.timeZone)],
-    ...(spec.workdays === undefined ? [] : [['workdays', spec.workdays] as [string, string]]),
+    ...workdaysLines(schedule),
     ...webhookLines(schedule),
     ['task', taskText(spec.job)],
     ...childLines(spec.job),
@@ -67,6 +67,12 @@ export function scheduleText(schedule: Schedule): string {
     ...(schedule.set === undefined ? [] : [['set', schedule.set] as [string, string]]),
   ];
   return lines.map(([name, value]) => `${`${name}:`.padEnd(12)} ${value}\n`).join('');
+}
+
+function workdaysLines({ spec: { workdays, onDayOff = 'skip' } }: Schedule): [string, string][] {
+  if (workdays === undefined) return [];
+  const move = onDayOff === 'skip' ? '' : `; a time on a day off moves to the ${onDayOff} working day`;
+  return [['workdays', `${workdays}${move}`]];
 }
 
 /** Says which child jobs each run has, if the schedule's job is a workflow, an array or a broadcast. */
@@ -101,10 +107,15 @@ export function ledgerColumns() {
     { title: 'through', value: through(localTime), narrow: through(shortLocalTime) },
     { title: 'times', value: (it: FiringDecision) => `${it.count}`, align: 'right' as const },
     { title: 'outcome', value: (it: FiringDecision) => it.outcome },
-    { title: 'reason', value: (it: FiringDecision) => (it.workdays ? `${it.reason} (${it.workdays})` : it.reason) },
+    { title: 'reason', value: ledgerReason },
     { title: 'origin', value: (it: FiringDecision) => it.origin, dispensable: 1 },
     { title: 'job', value: (it: FiringDecision) => it.jobId ?? '-' },
   ];
+}
+
+function ledgerReason({ reason, workdays, movedFrom }: FiringDecision): string {
+  if (movedFrom) return `${reason} (moved from ${movedFrom})`;
+  return workdays ? `${reason} (${workdays})` : reason;
 }
 
 type ShowTime = (timeMs: number | undefined) => string;

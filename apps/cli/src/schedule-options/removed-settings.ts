@@ -46,6 +46,7 @@ const ALWAYS_REPLACED = new Set([
 const FLAGS: Readonly<Record<string, readonly string[]>> = {
   catchUp: ['--catch-up', '--window'],
   catchUpWindowMs: ['--catch-up', '--window'],
+  onDayOff: ['--on-day-off', '--workdays'],
   placementOptions: ['--placement'],
   policy: ['--limits-policy'],
   expectedStatuses: ['--expect-status'],

@@ -1,4 +1,4 @@
-import type { CatchUpPolicy, DstRule, OverlapPolicy, ScheduleSpec, ScheduleTiming } from '@synod/client';
+import type { CatchUpPolicy, DayOffPolicy, DstRule, OverlapPolicy, ScheduleSpec, ScheduleTiming } from '@synod/client';
 import { option, UsageError } from '@synod/config';
 import { CronError } from '@synod/cron';
 import { anyDelay, InvalidValue, parseTime } from '@synod/job-file';
@@ -32,6 +32,7 @@ export interface RulesFlags {
   readonly window?: number;
   readonly late?: number;
   readonly workdays?: string;
+  readonly onDayOff?: DayOffPolicy;
   readonly jitter?: number;
   readonly from?: GivenTime;
   readonly until?: GivenTime;
@@ -108,7 +109,7 @@ export function addRulesFlags(command: Command): void {
     'delay each firing by up to this long, spread evenly',
     checked('--jitter', jitter),
   );
-  addWorkdaysFlag(command);
+  addWorkdaysFlags(command);
   add(command, '--from <time>', 'do not fire before this time, such as 2026-12-01T00:00Z', boundFlag('--from'));
   add(command, '--until <time>', 'do not fire after this time', boundFlag('--until'));
   add(
@@ -119,8 +120,16 @@ export function addRulesFlags(command: Command): void {
   );
 }
 
-export function addWorkdaysFlag(command: Command): void {
+export function addWorkdaysFlags(command: Command): void {
   add(command, '--workdays <name>', 'fire only on the working days of this set; see synod workdays');
+  command.addOption(
+    new Option(
+      '--on-day-off <policy>',
+      'with --workdays: skip a time on a day off (default), or move it to a working day',
+    )
+      .choices(Object.keys(ENUM_NAMES.DayOffPolicy))
+      .helpGroup(GROUP),
+  );
 }
 
 /** Adds `--overlap` to a command that fires a schedule. `defaultText` describes the policy without the flag. */
@@ -165,13 +174,14 @@ export function timingFieldsOf(flags: TimingFlags): Pick<ScheduleSpec, 'timing' 
 }
 
 export function rulesOf(flags: RulesFlags) {
-  const { overlap, catchUp, window, jitter: jitterMs, late: lateMs, from, until, workdays } = flags;
+  const { overlap, catchUp, window, jitter: jitterMs, late: lateMs, from, until, workdays, onDayOff } = flags;
   return {
     ...(overlap === undefined ? {} : { overlap }),
     ...(catchUp === undefined && window === undefined ? {} : { catchUp: catchUp ?? ('window' as const) }),
     ...(window === undefined ? {} : { catchUpWindowMs: window }),
     ...(lateMs === undefined ? {} : { lateMs }),
     ...(workdays === undefined ? {} : { workdays }),
+    ...(onDayOff === undefined ? {} : { onDayOff }),
     ...(jitterMs === undefined ? {} : { jitterMs }),
     ...(from === undefined ? {} : { startAtMs: from.timeMs }),
     ...(until === undefined ? {} : { endAtMs: until.timeMs }),

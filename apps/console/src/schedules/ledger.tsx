@@ -79,11 +79,12 @@ function rowOf(decision: Decision, page: RunList | undefined): Row {
   return { ...decision, run, isNotKept: isUnlisted && Number(decision.decidedAtMs) < Number(page.notKept?.beforeMs) };
 }
 
-function detailsOf({ origin = 'timer', outcome, reason, workdays, fromMs, run, isNotKept }: Row): string {
+function detailsOf({ origin = 'timer', outcome, reason, workdays, movedFrom, fromMs, run, isNotKept }: Row): string {
   return [
     ORIGINS[origin],
     outcome === 'caughtUp' && 'caught up after an outage',
     (origin === 'timer' || reason !== 'due') && reasonOf(reason, workdays),
+    movedFrom && `moved from the day off ${movedFrom}`,
     run?.date && run.date !== dayOf(fromMs) && `for ${run.date}`,
     pairs(run?.params),
     isNotKept && 'no longer kept',

@@ -8,8 +8,8 @@ import { Dialog } from '../components/dialog.js';
 import { Choice, Field, Select, useFields, useDebounced, type Bound } from '../components/fields.js';
 import { Failure } from '../components/layout.js';
 import { navigate } from '../shell/router.js';
-import { formOf, overlapOfForm, specOf, timingOfForm, type ScheduleForm } from './schedule-form.js';
-import { CATCH_UPS, DEFAULT_KEEP_RUNS, DST_RULES, OVERLAPS } from './schedule-text.js';
+import { formOf, onDayOffOfForm, overlapOfForm, specOf, timingOfForm, type ScheduleForm } from './schedule-form.js';
+import { CATCH_UPS, DAY_OFF_POLICIES, DEFAULT_KEEP_RUNS, DST_RULES, OVERLAPS } from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 
 const KINDS: Readonly<Record<string, string>> = { exec: 'Shell command', http: 'URL', handler: 'Handler' };
@@ -89,6 +89,7 @@ function When({
           <Field label="Offset" placeholder="none" {...bind('offset')} />
         </div>
       )}
+      {workdays && <Select label={`On a day off in ${workdays}`} options={DAY_OFF_POLICIES} {...bind('onDayOff')} />}
       <div class="preview">{previewOf(useDebounced(form), workdays)}</div>
     </>
   );
@@ -96,7 +97,7 @@ function When({
 
 function previewOf(form: ScheduleForm, workdays: string | undefined) {
   try {
-    return <TimesPreview timing={timingOfForm(form)} workdays={workdays} inCronZone />;
+    return <TimesPreview timing={timingOfForm(form)} workdays={workdays} onDayOff={onDayOffOfForm(form)} inCronZone />;
   } catch (error) {
     return <Failure text={messageOf(error)} />;
   }

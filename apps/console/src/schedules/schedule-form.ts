@@ -24,6 +24,7 @@ export function formOf(spec: ScheduleSpec | undefined) {
     overlap: spec?.overlap ?? '',
     catchUp: spec?.catchUp ?? 'latest',
     window: durationField(spec?.catchUpWindowMs),
+    onDayOff: spec?.onDayOff ?? 'skip',
     keepRuns: String(spec?.keepRuns ?? ''),
   };
 }
@@ -37,6 +38,11 @@ function editableKind(job: NonNullable<ScheduleSpec['job']>): string {
 /** The chosen overlap policy. Until one is chosen, it is the default for the form's kind of timing. */
 export function overlapOfForm({ overlap, by }: ScheduleForm): string {
   return overlap || (by === 'request' ? 'allowAll' : 'skip');
+}
+
+/** The chosen policy for days off. The default is left out, because older coordinators refuse the field. */
+export function onDayOffOfForm({ onDayOff }: ScheduleForm): string | undefined {
+  return onDayOff === 'skip' ? undefined : onDayOff;
 }
 
 /** Builds a schedule's timing from the form. @throws Error if a duration is invalid */
@@ -68,6 +74,7 @@ export function specOf(form: ScheduleForm, before: ScheduleSpec | undefined): ob
     catchUp,
     catchUpWindowMs: catchUp === 'window' ? parseDuration(form.window, 'Window') : undefined,
     lateMs: parseDuration(form.late, 'Late after'),
+    onDayOff: onDayOffOfForm(form),
     keepRuns,
     job,
   };

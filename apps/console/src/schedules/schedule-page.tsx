@@ -17,7 +17,15 @@ import { stepsOfDefinition } from '../workflow/step-graph.js';
 import { Ledger } from './ledger.js';
 import { RefusedDeliveries } from './refused-deliveries.js';
 import { ScheduleActions } from './schedule-actions.js';
-import { CATCH_UPS, DEFAULT_KEEP_RUNS, hasRun, OVERLAPS, statusOf, timingOf } from './schedule-text.js';
+import {
+  CATCH_UPS,
+  DAY_OFF_POLICIES,
+  DEFAULT_KEEP_RUNS,
+  hasRun,
+  OVERLAPS,
+  statusOf,
+  timingOf,
+} from './schedule-text.js';
 import { TimesPreview } from './times-preview.js';
 import { Week } from './week.js';
 
@@ -59,7 +67,7 @@ function Details({ schedule }: { schedule: Schedule }) {
       <Week scheduleId={scheduleId} />
       {timing && (
         <Card title="Upcoming times">
-          <TimesPreview timing={timing} workdays={spec?.workdays} />
+          <TimesPreview timing={timing} workdays={spec?.workdays} onDayOff={spec?.onDayOff} />
         </Card>
       )}
     </>
@@ -73,6 +81,7 @@ function Definition({ spec, ...it }: Schedule) {
         of={{
           When: <code>{timingOf(spec)}</code>,
           'Working days': spec?.workdays,
+          'On a day off': spec?.workdays && DAY_OFF_POLICIES[spec.onDayOff ?? 'skip'],
           Parameters: spec?.params
             .map((it) => (it.default === undefined ? it.name : `${it.name}=${it.default}`))
             .join(', '),

@@ -16,6 +16,11 @@ export const CATCH_UPS = {
   all: 'Run all times',
   window: 'Run those in a window',
 };
+export const DAY_OFF_POLICIES = {
+  skip: 'Skip the run',
+  next: 'Run on the next working day',
+  previous: 'Run on the previous working day',
+};
 export const DST_RULES = {
   cron: 'As cron does',
   once: 'Run exactly once',

@@ -21,6 +21,7 @@ interface Timing {
 interface Props {
   readonly timing: Timing;
   readonly workdays?: string | undefined;
+  readonly onDayOff?: string | undefined;
   /** Shows the times in the cron expression's time zone instead of the page's, for comparing them with it. */
   readonly inCronZone?: boolean;
 }
@@ -29,11 +30,11 @@ interface Props {
  * Shows a schedule's next run times, and its run times around upcoming daylight saving changes. The coordinator
  * computes the times.
  */
-export function TimesPreview({ timing, workdays, inCronZone }: Props) {
+export function TimesPreview({ timing, workdays, onDayOff, inCronZone }: Props) {
   const shownZone = inCronZone && timing.cron ? timing.cron.timeZone || 'UTC' : timeZone.value;
-  const live = useLive(JSON.stringify([timing, workdays, shownZone]), [], {
+  const live = useLive(JSON.stringify([timing, workdays, onDayOff, shownZone]), [], {
     idleMs: 60_000,
-    load: (stop) => loadGroups(timing, workdays, shownZone, stop),
+    load: (stop) => loadGroups({ timing, workdays, onDayOff }, shownZone, stop),
   });
   return (
     <Loaded from={live}>
@@ -55,10 +56,10 @@ export function TimesPreview({ timing, workdays, inCronZone }: Props) {
   );
 }
 
-async function loadGroups(timing: Timing, workdays: string | undefined, shownZone: string, stop: AbortSignal) {
+async function loadGroups({ timing, ...days }: Omit<Props, 'inCronZone'>, shownZone: string, stop: AbortSignal) {
   const ask = async (count: number, afterMs?: number) =>
     (
-      await read<{ nominalMs: string[] }>('/v1/schedules:preview', stop, { timing, workdays, count, afterMs })
+      await read<{ nominalMs: string[] }>('/v1/schedules:preview', stop, { timing, ...days, count, afterMs })
     ).nominalMs.map(Number);
   // Ask the coordinator before using the time zone here. If the zone is invalid, the user then sees the coordinator's
   // error message instead of a browser exception.

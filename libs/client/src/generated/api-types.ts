@@ -57,6 +57,14 @@ export type CatchUpPolicy = 'none' | 'latest' | 'all' | 'window';
 export type ContainerNetwork = 'bridge' | 'none' | 'host';
 
 /**
+ * What happens to a scheduled time that falls on a day off.
+ * - `skip`: No job is submitted.
+ * - `next`: The time moves to the next working day, at the same time of day.
+ * - `previous`: The time moves to the previous working day, at the same time of day.
+ */
+export type DayOffPolicy = 'skip' | 'next' | 'previous';
+
+/**
  * The health of a coordinator's disk.
  * - `low`: Free disk space is below the configured minimum. A coordinator in this state doesn't act as the
  * leader, and accepts no new work.
@@ -1497,6 +1505,8 @@ export interface FiringDecision {
   readonly decidedAtMs: number;
   /** If the reason is `dayOff`, the name of the set of working days that left these times out. */
   readonly workdays: string | undefined;
+  /** If the job's time was moved from a day off, that day, such as 2027-01-01. */
+  readonly movedFrom: string | undefined;
 }
 
 /** One reason why a job can't start yet. */

@@ -87,6 +87,7 @@ it.each([
   [schedule(`${DAILY}, until: 20270305`), 'write 2027-03-05T23:59:59 to'],
   [schedule(`${DAILY}, from: 2027-03-05T07:00, until: 2027-03-05T20:00`), 'between from and until'],
   [`workdays: {w: {}}\n${schedule('cron: 0 6 * * sun, workdays: w')}`, 'none of its times is a working day'],
+  [`workdays: {w: {weekdays: [sat]}}\n${schedule('cron: 0 6 1W * *, workdays: w, onDayOff: next')}`, 'write 1 for'],
   [schedule('cron: 0 6 8-14 * mon'), 'mon#2'],
   [schedule(`${DAILY}, jitter: 1h, late: 30m`), 'make late longer than 1h'],
   [schedule(DAILY, 'exec: a, expiresAt: 2027-03-05T00:00Z'), 'every run of the schedule expires'],

@@ -21,7 +21,13 @@ export function scheduleFindings(spec: ScheduleDefinition, context: ScheduleCont
   const instead = 'write the key itself, or leave it out to have one generated';
   const inKey = unexpanded(['webhook', 'key'], spec.webhook?.key, instead, true);
   if (!('cron' in spec) && !('everyMs' in spec)) return inKey;
-  return [...inKey, ...timeFindings(spec, context), ...cronFindings(spec), ...lateFindings(spec)];
+  return [
+    ...inKey,
+    ...timeFindings(spec, context),
+    ...cronFindings(spec),
+    ...weekendFindings(spec, context),
+    ...lateFindings(spec),
+  ];
 }
 
 /** Says that a schedule is over. That happens to correct definitions too, so it is no finding. */
@@ -37,7 +43,7 @@ function timeFindings(spec: ScheduleDefinition & ScheduleTiming, context: Schedu
   const timeZone = zone || 'UTC';
   const allTimes = timesOf(spec, timeZone);
   if (allTimes === undefined) return [];
-  const times = workdays === undefined ? allTimes : workingDaysOf(workdays).filter(allTimes, timeZone);
+  const times = workdays === undefined ? allTimes : workingDaysOf(workdays).runsOf(allTimes, spec.onDayOff);
 
   const firstAfter = (afterMs: number) => times.next(Math.max(afterMs, (startAtMs ?? 0) - 1));
   const nextMs = firstAfter(nowMs);
@@ -85,6 +91,21 @@ function cronFindings(timing: ScheduleTiming): Finding[] {
   const week = WEEKS_OF_MONTH.indexOf(dayOfMonth) + 1;
   if (week === 0 || !/^(?:\d|[a-z]{3})$/i.test(weekday)) return [];
   const text = `fires on the days ${dayOfMonth} and also on every weekday ${weekday}: for one day a month, write * and ${weekday}#${week}`;
+  return [{ key: ['cron'], text }];
+}
+
+/** `1W` and `LW` pass over Saturday and Sunday, so they miss the first or last working day of a set that has those. */
+function weekendFindings(spec: ScheduleDefinition & ScheduleTiming, { workdays }: ScheduleContext): Finding[] {
+  if (!('cron' in spec) || workdays === undefined) return [];
+  const dayOfMonth = spec.cron.trim().split(/\s+/).at(-3)?.toUpperCase();
+  const isFirst = dayOfMonth === '1W' && spec.onDayOff === 'next';
+  const isLast = dayOfMonth === 'LW' && spec.onDayOff === 'previous';
+  if (!isFirst && !isLast) return [];
+  const { weekdays = DEFAULT_WEEKDAYS, also = [] } = workdays;
+  const isWeekend = (date: string) => [0, 6].includes(new Date(date).getUTCDay());
+  if (!weekdays.includes('sat') && !weekdays.includes('sun') && !also.some(isWeekend)) return [];
+  const advice = isFirst ? 'write 1 for the first working day' : 'write L for the last working day';
+  const text = `has ${dayOfMonth}, which passes over weekends although ${spec.workdays} has working days there: ${advice}`;
   return [{ key: ['cron'], text }];
 }
 

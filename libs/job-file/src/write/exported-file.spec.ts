@@ -187,6 +187,7 @@ const RULES = {
   lateMs: 7_200_000,
   keepRuns: 0,
   workdays: 'de',
+  onDayOff: 'next' as const,
   params: [{ name: 'id', type: 'integer' as const, default: '007', enum: ['007'], pattern: '0.*', description: 'Id' }],
   webhook: { verify: 'github' as const, key: '[synod:secret]', keyGraceMs: 3_600_000 },
   jitterMs: 5_000,

@@ -191,6 +191,7 @@ const PART_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.PartState);
 const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.OverlapPolicy);
 const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.CatchUpPolicy);
 const DST_RULE = /* @__PURE__ */ wordsByName(ENUM_NAMES.DstRule);
+const DAY_OFF_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.DayOffPolicy);
 const WEBHOOK_VERIFICATION = /* @__PURE__ */ wordsByName(ENUM_NAMES.WebhookVerification);
 const WEBHOOK_SKIP_ANSWER = /* @__PURE__ */ wordsByName(ENUM_NAMES.WebhookSkipAnswer);
 const WORKER_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.WorkerState);
@@ -418,6 +419,7 @@ export interface ReadFiringDecision {
   readonly jobId: string | undefined;
   readonly decidedAtMs: number;
   readonly workdays: string | undefined;
+  readonly movedFrom: string | undefined;
 }
 
 export function readFiringDecision(wire: WireFiringDecision): ReadFiringDecision {
@@ -431,6 +433,7 @@ export function readFiringDecision(wire: WireFiringDecision): ReadFiringDecision
     jobId: wire.jobId || undefined,
     decidedAtMs: Number(wire.decidedAtMs),
     workdays: wire.workdays,
+    movedFrom: wire.movedFrom,
   };
 }
 
@@ -1572,6 +1575,7 @@ export interface ReadScheduleSpec {
   readonly params?: readonly (ReadParameter)[];
   readonly webhook?: ReadWebhookSpec;
   readonly keepRuns?: number;
+  readonly onDayOff?: Word<'DayOffPolicy'>;
 }
 
 export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
@@ -1591,6 +1595,8 @@ export function readScheduleSpec(wire: WireScheduleSpec): ReadScheduleSpec {
   if (wire.params.length > 0) read.params = wire.params.map(readParameter);
   if (wire.webhook) read.webhook = readWebhookSpec(wire.webhook);
   if (wire.keepRuns !== undefined) read.keepRuns = wire.keepRuns;
+  const onDayOff = DAY_OFF_POLICY[wire.onDayOff];
+  if (onDayOff !== undefined) read.onDayOff = onDayOff;
   return read;
 }
 
@@ -3050,6 +3056,7 @@ export interface GivenScheduleSpec {
   readonly params?: readonly (GivenParameter)[] | undefined;
   readonly webhook?: GivenWebhookSpec | null | undefined;
   readonly keepRuns?: number | undefined;
+  readonly onDayOff?: Word<'DayOffPolicy'> | undefined;
 }
 
 export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInput {
@@ -3072,6 +3079,7 @@ export function writeScheduleSpec(given: GivenScheduleSpec): WireScheduleSpecInp
     params: given.params?.map(writeParameter),
     webhook: given.webhook && writeWebhookSpec(given.webhook),
     keepRuns: given.keepRuns,
+    onDayOff: given.onDayOff && ENUM_NAMES.DayOffPolicy[given.onDayOff],
   };
 }
 
@@ -3193,6 +3201,7 @@ export interface GivenPreviewScheduleRequest {
   readonly everyMs?: number | string | undefined;
   readonly offsetMs?: number | string | undefined;
   readonly workdays?: string | undefined;
+  readonly onDayOff?: Word<'DayOffPolicy'> | undefined;
 }
 
 export function writePreviewScheduleRequest(given: GivenPreviewScheduleRequest): WirePreviewScheduleRequestInput {
@@ -3207,6 +3216,7 @@ export function writePreviewScheduleRequest(given: GivenPreviewScheduleRequest):
     everyMs: given.everyMs,
     offsetMs: given.offsetMs,
     workdays: given.workdays,
+    onDayOff: given.onDayOff && ENUM_NAMES.DayOffPolicy[given.onDayOff],
   };
 }
 
@@ -3763,6 +3773,7 @@ export interface GivenFiringDecision {
   readonly jobId?: string | undefined;
   readonly decidedAtMs?: number | string | undefined;
   readonly workdays?: string | undefined;
+  readonly movedFrom?: string | undefined;
 }
 
 export function writeFiringDecision(given: GivenFiringDecision): WireFiringDecisionInput {
@@ -3776,6 +3787,7 @@ export function writeFiringDecision(given: GivenFiringDecision): WireFiringDecis
     jobId: given.jobId,
     decidedAtMs: given.decidedAtMs,
     workdays: given.workdays,
+    movedFrom: given.movedFrom,
   };
 }
 

@@ -153,6 +153,7 @@ export interface ProtoGrpcType {
       CheckJobFileResponse: MessageTypeDefinition<_synod_v1_CheckJobFileResponse, _synod_v1_CheckJobFileResponse__Output>
       ContainerNetwork: EnumTypeDefinition
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
+      DayOffPolicy: EnumTypeDefinition
       Definition: MessageTypeDefinition<_synod_v1_Definition, _synod_v1_Definition__Output>
       DefinitionChange: MessageTypeDefinition<_synod_v1_DefinitionChange, _synod_v1_DefinitionChange__Output>
       DefinitionService: SubtypeConstructor<typeof grpc.Client, _synod_v1_DefinitionServiceClient> & { service: _synod_v1_DefinitionServiceDefinition }

@@ -2890,6 +2890,14 @@ const schema: unknown = {
                 "CATCH_UP_POLICY_WINDOW": 4
               }
             },
+            "DayOffPolicy": {
+              "values": {
+                "DAY_OFF_POLICY_UNSPECIFIED": 0,
+                "DAY_OFF_POLICY_SKIP": 1,
+                "DAY_OFF_POLICY_NEXT": 2,
+                "DAY_OFF_POLICY_PREVIOUS": 3
+              }
+            },
             "CronTiming": {
               "fields": {
                 "expression": {
@@ -3198,6 +3206,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "onDayOff": {
+                  "type": "DayOffPolicy",
+                  "id": 140
                 }
               }
             },
@@ -3225,6 +3237,11 @@ const schema: unknown = {
                 "_workdays": {
                   "oneof": [
                     "workdays"
+                  ]
+                },
+                "_movedFrom": {
+                  "oneof": [
+                    "movedFrom"
                   ]
                 }
               },
@@ -3264,6 +3281,13 @@ const schema: unknown = {
                 "workdays": {
                   "type": "string",
                   "id": 40,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "movedFrom": {
+                  "type": "string",
+                  "id": 140,
                   "options": {
                     "proto3_optional": true
                   }
@@ -3882,6 +3906,10 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "onDayOff": {
+                  "type": "DayOffPolicy",
+                  "id": 140
                 }
               }
             },

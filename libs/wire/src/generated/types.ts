@@ -88,6 +88,7 @@ export type { ScheduleServiceClient, ScheduleServiceDefinition } from './synod/v
 export type { DstRule as WireDstRuleInput, DstRule__Output as WireDstRule } from './synod/v1/DstRule.js';
 export type { OverlapPolicy as WireOverlapPolicyInput, OverlapPolicy__Output as WireOverlapPolicy } from './synod/v1/OverlapPolicy.js';
 export type { CatchUpPolicy as WireCatchUpPolicyInput, CatchUpPolicy__Output as WireCatchUpPolicy } from './synod/v1/CatchUpPolicy.js';
+export type { DayOffPolicy as WireDayOffPolicyInput, DayOffPolicy__Output as WireDayOffPolicy } from './synod/v1/DayOffPolicy.js';
 export type { CronTiming as WireCronTimingInput, CronTiming__Output as WireCronTiming } from './synod/v1/CronTiming.js';
 export type { IntervalTiming as WireIntervalTimingInput, IntervalTiming__Output as WireIntervalTiming } from './synod/v1/IntervalTiming.js';
 export type { Timing as WireTimingInput, Timing__Output as WireTiming } from './synod/v1/Timing.js';

@@ -134,6 +134,11 @@ export const ENUM_NAMES = {
     all: 'CATCH_UP_POLICY_ALL',
     window: 'CATCH_UP_POLICY_WINDOW',
   },
+  DayOffPolicy: {
+    skip: 'DAY_OFF_POLICY_SKIP',
+    next: 'DAY_OFF_POLICY_NEXT',
+    previous: 'DAY_OFF_POLICY_PREVIOUS',
+  },
   WebhookVerification: {
     token: 'WEBHOOK_VERIFICATION_TOKEN',
     github: 'WEBHOOK_VERIFICATION_GITHUB',

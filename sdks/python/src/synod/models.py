@@ -173,6 +173,13 @@ overlap policy.
 - `refuse`: The status is 409, so the sender may try again."""
 
 
+DayOffPolicy: TypeAlias = Literal["skip", "next", "previous"]
+"""What happens to a scheduled time that falls on a day off.
+- `skip`: No job is submitted.
+- `next`: The time moves to the next working day, at the same time of day.
+- `previous`: The time moves to the previous working day, at the same time of day."""
+
+
 AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"]
 """The state of an attempt.
 - `snoozed`: The attempt put its job back to run again later. It counts neither as a failure nor as a
@@ -1175,8 +1182,8 @@ class ScheduleSpec(TypedDict, total=False):
     """A deadline for monitoring. If no job of the schedule has succeeded this long after a scheduled time,
     the schedule is reported as late. From 1 second to 366 days."""
     workdays: str
-    """The name of a set of working days. Scheduled times on other days are skipped. Days are judged in the
-    schedule's time zone, which is UTC for an interval."""
+    """The name of a set of working days. Scheduled times on other days are skipped, or moved by
+    `on_day_off`. Days are judged in the schedule's time zone, which is UTC for an interval."""
     params: Sequence[Parameter]
     """The parameters of the schedule's job, at most 64. In a schedule with a timing or a webhook, each
     needs a default. Needs feature level 10."""
@@ -1186,6 +1193,10 @@ class ScheduleSpec(TypedDict, total=False):
     """How many of the schedule's last runs are kept with their steps, output and files, however old they
     are and however busy other queues are. From 0 to 10,000. Defaults to 100, which responses leave out.
     Needs feature level 13."""
+    on_day_off: DayOffPolicy
+    """With `workdays`, whether a time on a day off is skipped, or moves to the next or the previous working
+    day. A moved run has the date on which it runs, and times that land together fire once. Defaults to
+    skipping, which responses leave out. Needs feature level 13."""
 
 
 class Timing(TypedDict, total=False):
@@ -1301,6 +1312,8 @@ class PreviewOptions(TypedDict, total=False):
     workdays: str
     """With a cron expression or interval, the name of a set of working days. Times on other days are left
     out."""
+    on_day_off: DayOffPolicy
+    """With `workdays`, moves the times on days off instead of leaving them out."""
 
 
 class StatsOptions(TypedDict, total=False):
@@ -2124,6 +2137,8 @@ class FiringDecision:
     decided_at: dt.datetime = EPOCH
     workdays: str | None = None
     """If the reason is `dayOff`, the name of the set of working days that left these times out."""
+    moved_from: str | None = None
+    """If the job's time was moved from a day off, that day, such as 2027-01-01."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -8,6 +8,7 @@ const UNKNOWN_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
     [
       'ScheduleSpec.keepRuns',
       'Step.allowFailure',
+      'ScheduleSpec.onDayOff',
       'WebhookSpec.onSkip',
       'JobSpec.poll',
       'PollPolicy.everyMs',

@@ -62,6 +62,7 @@ export async function backfill(
       nominalMs,
       overlap,
       ...datesField(view, record, nominalMs),
+      ...times.originalDatesField(record, nominalMs),
       ...(params && { params }),
       ...(maxRunning !== undefined && { maxRunning }),
     } as const;

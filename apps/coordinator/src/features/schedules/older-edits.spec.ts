@@ -96,6 +96,18 @@ describe('replacing a schedule that has fields added after the first 0.2 release
     expect(answer).toMatchObject({ json: { code: 'CLIENT_TOO_OLD' } });
   });
 
+  it('neither an older client nor the older Python library can drop onDayOff, and its default hinders neither', async () => {
+    await bench.call('PUT', '/v1/workdays/de', { spec: {} });
+    const spec = { cron: '@yearly', workdays: 'de', job: COMMAND };
+    const put = (onDayOff: string) => bench.call('PUT', '/v1/schedules/moving', { spec: { ...spec, onDayOff } });
+    const putFromPython = () => bench.call('PUT', '/v1/schedules/moving', { spec }, { 'user-agent': 'synod-python' });
+    await put('next');
+    await expect(callPatiently(client, 'setSchedule', { scheduleId: 'moving', spec })).rejects.toMatchObject(TOO_OLD);
+    expect(await putFromPython()).toMatchObject({ json: { code: 'CLIENT_TOO_OLD' } });
+    await put('skip');
+    expect(await putFromPython()).toMatchObject({ json: { change: 'unchanged' } });
+  });
+
   it('a client that sends them back needs no header', async () => {
     await set('kept', SCRIPT);
     expect(await set('kept', SCRIPT, new Metadata(), '@monthly')).toMatchObject({ change: 'updated' });

@@ -1,13 +1,13 @@
 import type { Clock, Logger, NominalTimes, Timers } from '@synod/base';
 import { CronError, KeptTimes } from '@synod/cron';
 import { MAX_FIRINGS_PER_COMMAND, ON_REQUEST_TIMING } from '@synod/jobs';
-import type { AppliedEntry, Command, CommandReply, JobsView } from '@synod/jobs';
+import type { AppliedEntry, Command, CommandReply, JobsView, ScheduleRecord } from '@synod/jobs';
 import { DueSchedules } from '@synod/scheduling';
 import type { Component } from '../../kernel/components/component.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { datesField } from './run-dates.js';
-import { ScheduleTimes } from './schedule-times.js';
+import { hasMovedRuns, ScheduleTimes } from './schedule-times.js';
 
 export interface ScheduleLoopModules {
   readonly view: Pick<JobsView, 'schedule' | 'scheduleIds' | 'timeMs' | 'workdaySet' | 'featureLevel'>;
@@ -63,7 +63,7 @@ export class ScheduleLoop implements LeaderTask {
   constructor(private readonly modules: ScheduleLoopModules) {
     this.scheduleTimes = new ScheduleTimes(modules.view);
     this.due = new DueSchedules(
-      (timing) => this.timesOf(timing),
+      (record) => this.timesOf(record),
       (error, scheduleId) => this.failed(error, scheduleId),
     );
     this.settling = new LeaderLoop(() => {
@@ -155,13 +155,15 @@ export class ScheduleLoop implements LeaderTask {
   }
 
   /**
-   * Parses a schedule's stored cron expression or interval. Returns undefined if parsing fails. The text was validated
+   * Returns the times that a schedule's timer decides, or undefined if its timing can't be parsed. The text was validated
    * before it was stored, so that happens only if the storing coordinator had a newer version or other time zone data.
    */
-  private timesOf(timing: string): NominalTimes | undefined {
+  private timesOf(record: ScheduleRecord): NominalTimes | undefined {
+    const { timing } = record.spec;
     if (timing === ON_REQUEST_TIMING) return undefined;
     try {
-      return this.times.of(timing);
+      const times = this.times.of(timing);
+      return hasMovedRuns(record) ? this.scheduleTimes.forTimer(record) : times;
     } catch (error) {
       if (!(error instanceof CronError)) throw error;
       this.modules.logger.error(

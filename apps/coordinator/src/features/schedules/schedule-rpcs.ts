@@ -33,7 +33,7 @@ import { refuseDroppedFields } from './older-edits.js';
 import { runArchive } from './run-archive.js';
 import type { RunArchiveSources } from './run-archive.js';
 import { ScheduleTimes } from './schedule-times.js';
-import { requireTiming, timesOfRequest, timingOfRecord, zoneOf } from './schedule-timing.js';
+import { requireTiming, timesOfRequest, timingOfRecord } from './schedule-timing.js';
 import { setScheduleCommand } from './set-schedule.js';
 import { trigger } from './trigger.js';
 import type { TriggerModules } from './trigger.js';
@@ -339,7 +339,7 @@ function preview(modules: Modules, { of, count, afterMs }: PreviewQuery): number
     const times = timesOfRequest(of.when);
     if (of.workdays === undefined) return previewTimes(times, after, count);
     const days = new WorkingDays(requireWorkdays(modules.view, of.workdays).days);
-    return previewTimes(days.filter(times, zoneOf(of.when.timing)), after, count);
+    return previewTimes(days.runsOf(times, of.onDayOff), after, count);
   }
   const record = requireSchedule(modules, of.scheduleId);
   requireTiming(record, 'preview');

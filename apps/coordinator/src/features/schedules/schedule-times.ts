@@ -1,7 +1,8 @@
 import type { NominalTimes } from '@synod/base';
-import { CronError, KeptTimes, parseTiming, WorkingDays } from '@synod/cron';
+import { CronError, KeptTimes, MovedTimes, parseTiming, WorkingDays } from '@synod/cron';
+import type { ZonedTimes } from '@synod/cron';
 import { firingTimeMs, ON_REQUEST_TIMING, successOwedAfterMs } from '@synod/jobs';
-import type { DueSchedule, JobsView, ScheduleRecord, WorkdaySet } from '@synod/jobs';
+import type { DueSchedule, JobsView, ScheduleRecord, ScheduleSpec, WorkdaySet } from '@synod/jobs';
 import { zoneOf } from './schedule-timing.js';
 
 const NO_TIMES: NominalTimes = { next: () => undefined };
@@ -23,7 +24,7 @@ export class ScheduleTimes {
   of(record: ScheduleRecord): NominalTimes {
     const times = this.withDaysOff(record);
     const days = this.workingDaysOf(record);
-    if (days === undefined || times === NO_TIMES) return times;
+    if (days === undefined || times === NO_TIMES || record.spec.onDayOff !== undefined) return times;
     return days.filter(times, zoneOf(parseTiming(record.spec.timing)));
   }
 
@@ -31,36 +32,55 @@ export class ScheduleTimes {
   daysOffAmong(record: ScheduleRecord, nominalMs: readonly number[]): readonly number[] {
     const days = this.workingDaysOf(record);
     if (days === undefined) return [];
+    if (record.spec.onDayOff !== undefined) {
+      // A clock change at midnight can push a moved run into a day off, so the day alone doesn't tell.
+      const runs = this.of(record);
+      return nominalMs.filter((timeMs) => runs.next(timeMs - 1) !== timeMs);
+    }
     const timeZone = zoneOf(parseTiming(record.spec.timing));
     return nominalMs.filter((timeMs) => !days.includes(timeMs, timeZone));
   }
 
-  /** Marks the due runs of a schedule that fall on its days off, so that the state machine skips them. */
+  /** Marks the due runs of a schedule that fall on its days off, which the state machine skips, or that were moved. */
   markDaysOff(record: ScheduleRecord, due: DueSchedule, nowMs: number): DueSchedule {
     if (record.spec.workdays === undefined) return due;
     const nextMs = due.more ? this.of(record).next(Math.max(...due.nominalMs)) : undefined;
     const more = nextMs !== undefined && firingTimeMs(record.scheduleId, record.spec, nextMs) <= nowMs;
-    return { ...due, more, dayOffMs: this.daysOffAmong(record, due.nominalMs) };
+    const dayOffMs = this.daysOffAmong(record, due.nominalMs);
+    return { ...due, more, dayOffMs, ...this.originalDatesField(record, due.nominalMs) };
+  }
+
+  /** Returns the field `originalDates` of a command that fires these times, or no field if the schedule moves none. */
+  originalDatesField(record: ScheduleRecord, nominalMs: readonly number[]): Pick<DueSchedule, 'originalDates'> {
+    const times = record.spec.onDayOff && this.movedTimesOf(record, record.spec.onDayOff);
+    return times === undefined ? {} : { originalDates: nominalMs.map((timeMs) => times.originalDateOf(timeMs)) };
   }
 
   /**
-   * Returns the times at which the schedule is due, between its start and end. Returns no times if the schedule's
-   * timing can't be parsed, which happens if a newer version of Synod wrote it.
+   * Returns the times at which the schedule is due, between its start and end. A schedule that moves its runs is due
+   * only at the moved times. Returns no times if the schedule's timing can't be parsed, which happens if a newer version
+   * of Synod wrote it.
    */
-  withDaysOff({ spec: { timing, startAtMs = 0, endAtMs = Infinity } }: ScheduleRecord): NominalTimes {
-    if (timing === ON_REQUEST_TIMING) return NO_TIMES;
-    try {
-      const times = this.kept.of(timing);
-      return {
-        next(afterMs) {
-          const next = times.next(Math.max(afterMs, startAtMs - 1));
-          return next === undefined || next > endAtMs ? undefined : next;
-        },
-      };
-    } catch (error) {
-      if (error instanceof CronError) return NO_TIMES;
-      throw error;
-    }
+  withDaysOff(record: ScheduleRecord): NominalTimes {
+    const times = hasMovedRuns(record) ? this.movedTimesOf(record, record.spec.onDayOff) : this.timingOf(record);
+    return withinBounds(times, record);
+  }
+
+  /**
+   * Returns the times that the timer decides next. Beside those of {@link withDaysOff}, they include the times on days
+   * off whose previous working day has passed without a run for them, so that the ledger records them as skipped.
+   */
+  forTimer(record: ScheduleRecord): NominalTimes {
+    const due = this.withDaysOff(record);
+    if (record.spec.onDayOff !== 'previous') return due;
+    const unmoved = withinBounds(this.movedTimesOf(record, undefined), record);
+    const nextRunMs = due.next(record.decidedThroughMs) ?? Infinity;
+    return {
+      next(afterMs) {
+        const unmovedMs = unmoved.next(afterMs) ?? Infinity;
+        return unmovedMs < nextRunMs ? unmovedMs : due.next(afterMs);
+      },
+    };
   }
 
   /**
@@ -81,6 +101,23 @@ export class ScheduleTimes {
     return lateAtMs <= nowMs ? lateAtMs : undefined;
   }
 
+  private timingOf({ spec: { timing } }: ScheduleRecord): ZonedTimes | undefined {
+    if (timing === ON_REQUEST_TIMING) return undefined;
+    try {
+      return this.kept.of(timing);
+    } catch (error) {
+      if (error instanceof CronError) return undefined;
+      throw error;
+    }
+  }
+
+  /** Returns the schedule's times with those on days off moved `to` a working day, and without those that have run. */
+  private movedTimesOf(record: ScheduleRecord, to: ScheduleSpec['onDayOff']): MovedTimes | undefined {
+    const times = this.timingOf(record);
+    const days = this.workingDaysOf(record);
+    return times && new MovedTimes(times, to && days && { days, to }, record.progress);
+  }
+
   private workingDaysOf({ spec: { workdays } }: ScheduleRecord): WorkingDays | undefined {
     const set = workdays === undefined ? undefined : this.view.workdaySet(workdays);
     if (set === undefined) return undefined;
@@ -88,4 +125,20 @@ export class ScheduleTimes {
     this.keptDays.set(set, days);
     return days;
   }
+}
+
+/** Whether a schedule moves its runs from days off, or did so earlier. Its times then depend on more than its timing. */
+export function hasMovedRuns({ spec, progress }: ScheduleRecord): boolean {
+  return spec.onDayOff !== undefined || progress !== undefined;
+}
+
+function withinBounds(times: NominalTimes | undefined, { spec }: ScheduleRecord): NominalTimes {
+  if (times === undefined) return NO_TIMES;
+  const { startAtMs = 0, endAtMs = Infinity } = spec;
+  return {
+    next(afterMs) {
+      const next = times.next(Math.max(afterMs, startAtMs - 1));
+      return next === undefined || next > endAtMs ? undefined : next;
+    },
+  };
 }

@@ -1,7 +1,7 @@
 import { ContractError } from '@synod/contracts';
 import type { TimingFields, TimingQuery } from '@synod/contracts';
 import { CronError, nominalTimes, offsetMsAt, parseTiming, timingFieldOf } from '@synod/cron';
-import type { NominalTimes } from '@synod/base';
+import type { ZonedTimes } from '@synod/cron';
 import { ON_REQUEST_TIMING } from '@synod/jobs';
 import type { ScheduleRecord } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
@@ -10,7 +10,7 @@ import { failedPrecondition } from '@synod/rpc';
  * Parses a request's cron expression or interval into the times at which it fires. Throws `invalidRequest`, naming the
  * invalid field.
  */
-export function timesOfRequest({ timing, names }: TimingQuery): NominalTimes {
+export function timesOfRequest({ timing, names }: TimingQuery): ZonedTimes {
   try {
     return nominalTimes(timing);
   } catch (error) {

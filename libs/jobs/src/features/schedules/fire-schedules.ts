@@ -3,6 +3,7 @@ import type { DueSchedule, FireSchedules } from '../../model/commands/commands.j
 import type { FireRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
+import { advanceProgress, excuseLeftOutTimes, withOriginalDate } from './moved-runs.js';
 import { firingTimeMs } from './schedule-times.js';
 import type { FiringReason } from '../../model/records/schedule.js';
 import { ON_TIME_MS } from '../../model/records/schedule.js';
@@ -32,18 +33,20 @@ function decide(state: JobsState, entry: EntryContext, due: DueSchedule): FireRe
   const inputs = scheduledInputs(schedule);
   for (const [index, nominalMs] of due.nominalMs.entries()) {
     const isNewest = nominalMs === newestMs && !due.more;
+    excuseLeftOutTimes(schedule, daysOff.has(nominalMs) ? nominalMs : nominalMs - 1);
     schedule.decidedThroughMs = nominalMs;
     if (daysOff.has(nominalMs)) {
       writer.add(dayOff(entry, schedule, 'timer', nominalMs));
       continue;
     }
+    const date = due.dates?.[index];
+    const originalDate = due.originalDates?.[index];
+    advanceProgress(schedule, nominalMs, originalDate ?? date);
     const decision = decideCatchUp(schedule, nominalMs, entry.timeMs, isNewest);
     if (decision === 'fired' || decision === 'caughtUp') {
       const { overlap } = schedule.rules;
-      const date = due.dates?.[index];
-      writer.add(
-        fire(state, entry, schedule, { origin: 'timer', nominalMs, outcome: decision, overlap, date, inputs }),
-      );
+      const wanted = { origin: 'timer', nominalMs, outcome: decision, overlap, date, inputs } as const;
+      writer.add(withOriginalDate(fire(state, entry, schedule, wanted), date, originalDate));
     } else {
       const span = { fromMs: nominalMs, throughMs: nominalMs, count: 1, jobId: undefined };
       writer.add({ origin: 'timer', outcome: 'missed', reason: decision, ...span, decidedAtMs: entry.timeMs });

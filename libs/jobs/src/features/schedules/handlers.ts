@@ -14,6 +14,7 @@ import { refuseForeignBundles } from '../bundles/check-bundles.js';
 import { refuseUngrantedSecrets } from '../secrets/grants.js';
 import { dayOff, DecisionWriter, fire, scheduledInputs } from './firing.js';
 import { forgetAllRuns, trimKeptRuns } from './keep-runs.js';
+import { carryProgressOver, withOriginalDate } from './moved-runs.js';
 import { RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
 import { jobSpec } from '../../model/records/job.js';
 import { clearAlert } from '../notifications/alerts.js';
@@ -72,7 +73,8 @@ export function setSchedule(
   if (jobSpec.equal(known.job, job) && scheduleRules.equal(known.rules, rules)) {
     return { type: 'scheduleChanged', revision: known.revision, change: 'unchanged' };
   }
-  if (known.rules.timing !== rules.timing) passOver(state, entry, known, 'redefined');
+  carryProgressOver(known, rules);
+  if (changesTimes(known.rules, rules)) passOver(state, entry, known, 'redefined');
   if (changesLateness(known.rules, rules)) measureLatenessFromNow(state, entry, known);
   state.bundles.retain(job);
   state.bundles.release(known.job);
@@ -193,7 +195,7 @@ export function triggerSchedule(state: JobsState, entry: EntryContext, command: 
 export function backfillSchedule(
   state: JobsState,
   entry: EntryContext,
-  { scheduleId, revision, nominalMs, overlap, dayOffMs, dates, params, maxRunning }: BackfillSchedule,
+  { scheduleId, revision, nominalMs, overlap, dayOffMs, dates, originalDates, params, maxRunning }: BackfillSchedule,
 ): StoredReply {
   const schedule = state.schedules.get(scheduleId);
   if (schedule === undefined) return scheduleUnknown(scheduleId);
@@ -218,7 +220,7 @@ export function backfillSchedule(
       inputs,
     });
     if (decision.outcome === 'fired') fired += 1;
-    writer.add(decision);
+    writer.add(withOriginalDate(decision, date, originalDates?.[index]));
   }
   writer.flush();
   return { type: 'scheduleBackfilled', fired, skipped: nominalMs.length - fired };
@@ -265,9 +267,14 @@ function measureLatenessFromNow(state: JobsState, entry: EntryContext, schedule:
   clearAlert(state, 'late', schedule.scheduleId);
 }
 
+/** Whether the new rules have other times, of which those in the past must not be caught up. */
+function changesTimes(before: ScheduleRules, after: ScheduleRules): boolean {
+  return before.timing !== after.timing || before.onDayOff !== after.onDayOff;
+}
+
 function changesLateness(before: ScheduleRules, after: ScheduleRules): boolean {
   if (before.lateMs === undefined && after.lateMs === undefined) return false;
-  return (['lateMs', 'timing', 'startAtMs', 'endAtMs', 'workdays'] as const).some(
+  return (['lateMs', 'timing', 'startAtMs', 'endAtMs', 'workdays', 'onDayOff'] as const).some(
     (field) => before[field] !== after[field],
   );
 }

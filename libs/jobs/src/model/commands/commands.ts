@@ -416,6 +416,8 @@ const backfillSchedule = record({
   params: added(since(10, labels)),
   /** How many of the runs may be active at once, if more than one. Only for the policy `bufferAll`. */
   maxRunning: added(since(13, count)),
+  /** If the schedule moves its runs, the day on which its timing has each time in `nominalMs`. */
+  originalDates: added(since(13, texts), 'originalDates'),
 });
 /** Runs a schedule's job for scheduled times in the past, whether or not it has run for them before. */
 export type BackfillSchedule = ValueOf<typeof backfillSchedule>;
@@ -436,6 +438,8 @@ const dueSchedule = record({
   dayOffMs: optional(since(10, list(integer))),
   /** The day of each time in `nominalMs`, in the schedule's time zone. */
   dates: added(since(10, texts)),
+  /** If the schedule moves its runs, the day on which its timing has each time in `nominalMs`. */
+  originalDates: added(since(13, texts), 'originalDates'),
 });
 /** The runs of one schedule that are due, as the leader computed them from its view of the state. */
 export type DueSchedule = ValueOf<typeof dueSchedule>;

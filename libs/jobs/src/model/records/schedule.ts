@@ -82,7 +82,7 @@ const firingRules = record({
  */
 const lateMs = added(since(8, count));
 
-/** The name of a set of working days. Runs on other days are skipped. */
+/** The name of a set of working days. Runs on other days are skipped or moved. */
 const workdays = added(since(10, text));
 
 /** The parameters of the schedule's job. If present, the list is not empty. */
@@ -96,7 +96,19 @@ const keepRuns = added(since(13, count), 'keepRuns');
 /** The time zone of the runs' dates, in a schedule that runs only on request. Absent for UTC. */
 const timeZone = added(since(13, text), 'timeZone');
 
-export const scheduleRules = record({ ...firingRules.fields, lateMs, workdays, params, webhook, keepRuns, timeZone });
+/** The working day to which a run on a day off moves. Absent if such runs are skipped. */
+const onDayOff = added(since(13, word('next', 'previous')), 'onDayOff');
+
+export const scheduleRules = record({
+  ...firingRules.fields,
+  lateMs,
+  workdays,
+  params,
+  webhook,
+  keepRuns,
+  timeZone,
+  onDayOff,
+});
 /** The part of a schedule's definition that says when and how it runs. It leaves out the job to submit. */
 export type ScheduleRules = ValueOf<typeof scheduleRules>;
 
@@ -110,6 +122,7 @@ export const scheduleSpec = record({
   webhook,
   keepRuns,
   timeZone,
+  onDayOff,
 });
 /** A schedule's full definition, validated and with its defaults filled in. */
 export type ScheduleSpec = ValueOf<typeof scheduleSpec>;
@@ -175,11 +188,22 @@ export const firingDecision = record({
   decidedAtMs: count,
   /** The set of working days that left these runs out. Set only if the reason is `dayOff`. */
   workdays: added(text),
+  /** The day off from which the run was moved. Set only if the run created a job. Available since feature level 13. */
+  movedFrom: added(text, 'movedFrom'),
 });
 /**
  * One entry in a schedule's history: the outcome of one scheduled run, or of consecutive runs with the same outcome.
  */
 export type FiringDecision = ValueOf<typeof firingDecision>;
+
+export const timerProgress = record({
+  /** The last time that was due on a working day, whether or not it created a job. */
+  nominalMs: integer,
+  /** The latest date whose own time has been due, on that day or on another. Defaults to the day of `nominalMs`. */
+  originalDate: optional(text),
+});
+/** How far the timer has come, in a schedule that moves its runs or once did. Available since feature level 13. */
+export type TimerProgress = ValueOf<typeof timerProgress>;
 
 export const scheduleResults = record({
   /** The result of the schedule's most recently finished job. */
@@ -226,6 +250,7 @@ export interface ScheduleRecord {
   readonly source: JobSource | undefined;
   /** Every run scheduled at or before this time has been handled: started, skipped or missed. */
   readonly decidedThroughMs: number;
+  readonly progress?: TimerProgress | undefined;
   /** The number of scheduled runs with each outcome since the schedule was created. */
   readonly counts: Readonly<Record<CountedOutcome, number>>;
   readonly results?: ScheduleResults | undefined;

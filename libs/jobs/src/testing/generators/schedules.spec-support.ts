@@ -137,6 +137,7 @@ function someScheduleSpec(situation: Situation): ScheduleSpec {
     ...(uses(situation, 10, view.workdaySet(workdays) === undefined ? 0.05 : 0.5) && { workdays }),
     ...(uses(situation, 10, 0.3) && { params: PARAMETERS }),
     ...(uses(situation, 13, 0.5) && { keepRuns: dice.integer(0, 3) }),
+    ...(view.featureLevel >= 13 && catchUp === 'latest' && { onDayOff: 'next' }),
     ...(view.featureLevel >= 13 && catchUp === 'none' && { timeZone: 'Asia/Tokyo' }),
     ...(uses(situation, 10, 0.5) && { webhook: { verify: 'token', key: dice.pick(['old', 'new']), keyGraceMs: 500 } }),
     ...(view.featureLevel >= 13 &&
@@ -170,6 +171,7 @@ function daysOf(situation: Situation, schedule: ScheduleRecord | undefined, nomi
   return {
     ...(schedule?.spec.workdays !== undefined && { dayOffMs: situation.dice.subset(nominalMs) }),
     ...(uses(situation, 10, 1) && { dates: nominalMs.map(() => TODAY) }),
+    ...(schedule?.spec.onDayOff !== undefined && { originalDates: nominalMs.map(() => '2023-11-12') }),
   };
 }
 

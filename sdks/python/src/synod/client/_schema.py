@@ -23,6 +23,7 @@ ENUMS: dict[str, list[str]] = {
     "CatchUpPolicy": ["none", "latest", "all", "window"],
     "WebhookVerification": ["token", "github", "standard", "stripe"],
     "WebhookSkipAnswer": ["acknowledge", "refuse"],
+    "DayOffPolicy": ["skip", "next", "previous"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
     "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
@@ -394,6 +395,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "params": Field("params", "Parameter", is_list=True),
         "webhook": Field("webhook", "WebhookSpec", has_presence=True),
         "keep_runs": Field("keepRuns", "int32", has_presence=True),
+        "on_day_off": Field("onDayOff", "DayOffPolicy"),
     },
     "Timing": {
         "cron": Field("cron", "CronTiming", has_presence=True),
@@ -442,6 +444,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "every": Field("everyMs", "duration", has_presence=True),
         "offset": Field("offsetMs", "duration", has_presence=True),
         "workdays": Field("workdays", "string", has_presence=True),
+        "on_day_off": Field("onDayOff", "DayOffPolicy"),
     },
     "StatsOptions": {
         "since": Field("sinceMs", "time", has_presence=True),
@@ -803,6 +806,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "job_id": Field("jobId", "string"),
         "decided_at": Field("decidedAtMs", "time"),
         "workdays": Field("workdays", "string", has_presence=True),
+        "moved_from": Field("movedFrom", "string", has_presence=True),
     },
     "ScheduleResult": {
         "job_id": Field("jobId", "string"),

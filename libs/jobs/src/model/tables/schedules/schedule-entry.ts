@@ -7,7 +7,7 @@ import type { RefusedDeliveries } from '../../records/refused-deliveries.js';
 import { added, count, flag, text } from '../../../record-declarations/cells.js';
 import { list, record } from '../../../record-declarations/records.js';
 import type { ValueOf } from '../../../record-declarations/shape.js';
-import { firingDecision, scheduleResults, scheduleRules } from '../../records/schedule.js';
+import { firingDecision, scheduleResults, scheduleRules, timerProgress } from '../../records/schedule.js';
 import type {
   CountedOutcome,
   FiringDecision,
@@ -15,6 +15,7 @@ import type {
   ScheduleResults,
   ScheduleRules,
   ScheduleSpec,
+  TimerProgress,
 } from '../../records/schedule.js';
 import { Row } from '../../rows/rows.js';
 import type { RowKind } from '../../rows/rows.js';
@@ -43,6 +44,7 @@ const scheduleRow = record({
   kept: added(keptRuns, 'kept'),
   refusedDeliveries: added(refusedDeliveries, 'refusedDeliveries'),
   days: added(runDays, 'days'),
+  progress: added(timerProgress, 'progress'),
 });
 /** The replicated data of a schedule. */
 export type ScheduleRow = ValueOf<typeof scheduleRow>;
@@ -65,6 +67,7 @@ export class ScheduleEntry extends Row {
   previousWebhookKey: PreviousWebhookKey | undefined = undefined;
   refusedDeliveries: RefusedDeliveries | undefined = undefined;
   decidedThroughMs = 0;
+  progress: TimerProgress | undefined = undefined;
   counts: DecisionCounts = { fired: 0, caughtUp: 0, skipped: 0, missed: 0 };
   ledger = ScheduleLedger.EMPTY;
   /** Undefined until the schedule runs or changes at feature level 13. The ledger names its kept runs until then. */
@@ -106,6 +109,7 @@ export class ScheduleEntry extends Row {
       previousWebhookKey: this.previousWebhookKey,
       ...(this.refusedDeliveries && { refusedDeliveries: this.refusedDeliveries }),
       decidedThroughMs: this.decidedThroughMs,
+      ...(this.progress && { progress: this.progress }),
       counts: { ...this.counts },
       // `ledger` is the history of the schedule's recent runs. It is decoded only on access, because most queries don't
       // need it.
@@ -127,6 +131,7 @@ export class ScheduleEntry extends Row {
       ...(previousWebhookKey && { previousWebhookKey }),
       ...(kept && { kept }),
       ...(this.days && { days: this.days }),
+      ...(this.progress && { progress: this.progress }),
       ...(this.refusedDeliveries && { refusedDeliveries: this.refusedDeliveries }),
     };
   }

@@ -31,6 +31,9 @@ const LINE = 7;
 const WORD = 256;
 const INDEX = 2 ** 20;
 
+/** The fields of a decision that are texts. Most decisions have none. */
+type Texts = Pick<FiringDecision, 'workdays' | 'movedFrom'>;
+
 /**
  * A schedule's recent history. Each entry is a decision: whether a due run was started, skipped or missed. The ledger
  * keeps the last {@link MAX_KEPT_DECISIONS} decisions, oldest first. It is immutable, so it can be shared without
@@ -43,16 +46,16 @@ export class ScheduleLedger {
 
   private constructor(
     private readonly cells: Float64Array,
-    /** The `workdays` field of each decision. Undefined as long as no decision has had that field. */
-    private readonly workdays?: readonly (string | undefined)[],
+    /** The texts of each decision. Undefined as long as no decision has had any. */
+    private readonly texts?: readonly (Texts | undefined)[],
   ) {}
 
   static of(decisions: readonly FiringDecision[]): ScheduleLedger {
     assert(decisions.length <= MAX_KEPT_DECISIONS, 'S4 ledgers are bounded');
     const cells = new Float64Array(decisions.length * LINE);
     for (const [at, decision] of decisions.entries()) write(cells, at, decision);
-    const workdays = decisions.map((decision) => decision.workdays);
-    return new ScheduleLedger(cells, workdays.some((name) => name !== undefined) ? workdays : undefined);
+    const texts = decisions.map(textsOf);
+    return new ScheduleLedger(cells, texts.some((it) => it !== undefined) ? texts : undefined);
   }
 
   get length(): number {
@@ -78,22 +81,22 @@ export class ScheduleLedger {
       const cells = this.cells.slice();
       const { throughMs, decidedAtMs } = decision;
       write(cells, length - 1, { ...last, throughMs, decidedAtMs, count: last.count + decision.count });
-      return new ScheduleLedger(cells, this.workdays);
+      return new ScheduleLedger(cells, this.texts);
     }
     const kept = Math.min(length, MAX_KEPT_DECISIONS - 1);
     const cells = new Float64Array((kept + 1) * LINE);
     cells.set(this.cells.subarray((length - kept) * LINE));
     write(cells, kept, decision);
-    if (this.workdays === undefined && decision.workdays === undefined) return new ScheduleLedger(cells);
-    const keptWorkdays = Array.from({ length: kept }, (_, at) => this.workdays?.[length - kept + at]);
-    return new ScheduleLedger(cells, [...keptWorkdays, decision.workdays]);
+    const texts = textsOf(decision);
+    if (this.texts === undefined && texts === undefined) return new ScheduleLedger(cells);
+    const keptTexts = Array.from({ length: kept }, (_, at) => this.texts?.[length - kept + at]);
+    return new ScheduleLedger(cells, [...keptTexts, texts]);
   }
 
   private decision(at: number): FiringDecision {
     const words = this.cell(at, WORDS);
     const slot = this.cell(at, JOB_SLOT);
     const rest = this.cell(at, JOB_REST);
-    const workdays = this.workdays?.[at];
     return {
       origin: FIRING_ORIGINS[words % WORD] as FiringOrigin,
       outcome: FIRING_OUTCOMES[Math.floor(words / WORD) % WORD] as FiringOutcome,
@@ -103,13 +106,19 @@ export class ScheduleLedger {
       count: this.cell(at, COUNT),
       jobId: slot === 0 ? undefined : mintJobId(Math.floor(rest / INDEX), slot, rest % INDEX),
       decidedAtMs: this.cell(at, DECIDED_AT_MS),
-      ...(workdays === undefined ? {} : { workdays }),
+      ...this.texts?.[at],
     };
   }
 
   private cell(at: number, which: number): number {
     return this.cells[at * LINE + which] as number;
   }
+}
+
+/** A line names either the set that skipped its times, or the day from which its job was moved. */
+function textsOf({ workdays, movedFrom }: FiringDecision): Texts | undefined {
+  if (workdays !== undefined) return { workdays };
+  return movedFrom === undefined ? undefined : { movedFrom };
 }
 
 function write(cells: Float64Array, at: number, decision: FiringDecision): void {

@@ -14,7 +14,9 @@ export interface FiringDecision {
   'jobId'?: (string) | undefined;
   'decidedAtMs'?: (number | string | Long) | undefined;
   'workdays'?: (string) | undefined;
+  'movedFrom'?: (string) | undefined;
   '_workdays'?: "workdays" | undefined;
+  '_movedFrom'?: "movedFrom" | undefined;
 }
 
 export interface FiringDecision__Output {
@@ -27,5 +29,7 @@ export interface FiringDecision__Output {
   'jobId': (string);
   'decidedAtMs': (string);
   'workdays'?: (string);
+  'movedFrom'?: (string);
   '_workdays'?: "workdays";
+  '_movedFrom'?: "movedFrom";
 }

@@ -2,6 +2,7 @@
 
 import type { Timing as _synod_v1_Timing, Timing__Output as _synod_v1_Timing__Output } from '../../synod/v1/Timing.js';
 import type { DstRule as _synod_v1_DstRule, DstRule__Output as _synod_v1_DstRule__Output } from '../../synod/v1/DstRule.js';
+import type { DayOffPolicy as _synod_v1_DayOffPolicy, DayOffPolicy__Output as _synod_v1_DayOffPolicy__Output } from '../../synod/v1/DayOffPolicy.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface PreviewScheduleRequest {
@@ -15,6 +16,7 @@ export interface PreviewScheduleRequest {
   'everyMs'?: (number | string | Long) | undefined;
   'offsetMs'?: (number | string | Long) | undefined;
   'workdays'?: (string) | undefined;
+  'onDayOff'?: (_synod_v1_DayOffPolicy) | undefined;
   '_afterMs'?: "afterMs" | undefined;
   '_cron'?: "cron" | undefined;
   '_timeZone'?: "timeZone" | undefined;
@@ -34,6 +36,7 @@ export interface PreviewScheduleRequest__Output {
   'everyMs'?: (string);
   'offsetMs'?: (string);
   'workdays'?: (string);
+  'onDayOff': (_synod_v1_DayOffPolicy__Output);
   '_afterMs'?: "afterMs";
   '_cron'?: "cron";
   '_timeZone'?: "timeZone";

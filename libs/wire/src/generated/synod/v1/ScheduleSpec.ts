@@ -7,6 +7,7 @@ import type { CatchUpPolicy as _synod_v1_CatchUpPolicy, CatchUpPolicy__Output as
 import type { DstRule as _synod_v1_DstRule, DstRule__Output as _synod_v1_DstRule__Output } from '../../synod/v1/DstRule.js';
 import type { Parameter as _synod_v1_Parameter, Parameter__Output as _synod_v1_Parameter__Output } from '../../synod/v1/Parameter.js';
 import type { WebhookSpec as _synod_v1_WebhookSpec, WebhookSpec__Output as _synod_v1_WebhookSpec__Output } from '../../synod/v1/WebhookSpec.js';
+import type { DayOffPolicy as _synod_v1_DayOffPolicy, DayOffPolicy__Output as _synod_v1_DayOffPolicy__Output } from '../../synod/v1/DayOffPolicy.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface ScheduleSpec {
@@ -28,6 +29,7 @@ export interface ScheduleSpec {
   'params'?: readonly (_synod_v1_Parameter)[] | undefined;
   'webhook'?: (_synod_v1_WebhookSpec | null) | undefined;
   'keepRuns'?: (number) | undefined;
+  'onDayOff'?: (_synod_v1_DayOffPolicy) | undefined;
   '_startAtMs'?: "startAtMs" | undefined;
   '_endAtMs'?: "endAtMs" | undefined;
   '_cron'?: "cron" | undefined;
@@ -58,6 +60,7 @@ export interface ScheduleSpec__Output {
   'params': (_synod_v1_Parameter__Output)[];
   'webhook': (_synod_v1_WebhookSpec__Output | null);
   'keepRuns'?: (number);
+  'onDayOff': (_synod_v1_DayOffPolicy__Output);
   '_startAtMs'?: "startAtMs";
   '_endAtMs'?: "endAtMs";
   '_cron'?: "cron";
