@@ -30,6 +30,7 @@ export const FOLLOWED = {
   'cli/apply.spec.ts': ['docs/using/apply.md'],
   'manual/workflow-files.spec.ts': ['docs/using/workflows.md'],
   'containers/jobs.spec.ts': ['docs/using/containers.md'],
+  'manual/airflow.spec.ts': ['docs/using/from-airflow.md'],
   'manual/pipeline.spec.ts': ['docs/using/pipeline.md'],
   'manual/troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
   'packaging/deployment.release.spec.ts': ['docs/operating/deployment.md'],
