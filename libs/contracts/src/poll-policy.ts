@@ -22,7 +22,11 @@ const readFields = messageReader<Partial<PollPolicy> & Pick<PollPolicy, 'notYet'
 export function readPollPolicy(wire: object, prefix: string, violations: Violations): PollPolicy {
   const { everyMs, timeoutMs = POLL_TIMEOUT_DEFAULT_MS, notYet } = readFields(wire, prefix, violations);
   if (everyMs !== undefined && timeoutMs > 0 && everyMs > timeoutMs) {
-    violations.add(prefix, 'every_ms', "is longer than the poll's timeout (1d unless it is set): shorten it, or raise the timeout");
+    violations.add(
+      prefix,
+      'every_ms',
+      "is longer than the poll's timeout (1d unless it is set): shorten it, or raise the timeout",
+    );
   }
   return { everyMs: everyMs ?? Math.min(POLL_EVERY_DEFAULT_MS, timeoutMs), timeoutMs, notYet };
 }

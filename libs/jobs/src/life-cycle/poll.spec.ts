@@ -1,9 +1,4 @@
-import {
-  anArray,
-  aStep,
-  aWorkflow,
-  WorkflowDriver,
-} from '../features/workflows/workflows.spec-support.js';
+import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
 import { neededFeatureLevel } from '../model/commands/commands.js';
 import type { AttemptEnd, InnerSpec, JobSpec, RetryPolicy } from '../model/records/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
