@@ -7,6 +7,7 @@ import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';
 import { LEASE_MUTANTS } from './catalogue/leases.mjs';
 import { LIVENESS_MUTANTS } from './catalogue/liveness.mjs';
 import { MEMBER_MUTANTS } from './catalogue/members.mjs';
+import { NAMED_SECRET_MUTANTS } from './catalogue/named-secrets.mjs';
 import { WORKER_HOLD_MUTANTS } from './catalogue/worker-holds.mjs';
 import { WORKFLOW_MUTANTS } from './catalogue/workflows.mjs';
 import { PARAMETER_MUTANTS } from './catalogue/parameters.mjs';
@@ -41,6 +42,7 @@ export const MUTANTS = Object.freeze([
     ...SESSION_MUTANTS,
     ...SNAPSHOT_MUTANTS,
     ...MEMBER_MUTANTS,
+    ...NAMED_SECRET_MUTANTS,
     ...DISASTER_MUTANTS,
     ...STORAGE_MUTANTS,
     ...STREAM_MUTANTS,

@@ -32,4 +32,5 @@ export const PITFALLS = Object.freeze({
   P27: 'prefetching overfills a worker, or delays or penalises a job',
   P28: 'an attempt gets other parameters or another date than its run was given',
   P29: 'a job that is assigned on submission passes another, or a report waits although somebody needs it',
+  P30: 'a named secret reaches a queue that it is not granted to',
 });

@@ -105,6 +105,7 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'secretUnknown':
     case 'secretIncomplete':
     case 'secretUnavailable':
+    case 'secretUnfit':
     case 'tooManySecrets':
     case 'secretsFull':
       return describeSecretRefusal(refusal);

@@ -1,4 +1,5 @@
 import { unreachable } from '@synod/base';
+import { unavailableSecretText } from '@synod/jobs';
 import type { CommandRefusal } from '@synod/jobs';
 import type { StatusDescription, StatusName } from '@synod/wire';
 
@@ -25,6 +26,13 @@ export function describeSecretRefusal(refusal: SecretRefusal): StatusDescription
       );
     case 'secretUnavailable':
       return describeUnavailable(refusal);
+    case 'secretUnfit':
+      return described(
+        'FAILED_PRECONDITION',
+        'SECRET_UNFIT',
+        `The job can't run, because ${unavailableSecretText(refusal)}.`,
+        { name: refusal.name },
+      );
     case 'tooManySecrets':
       return described(
         'RESOURCE_EXHAUSTED',

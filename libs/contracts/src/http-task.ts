@@ -92,6 +92,10 @@ function readHeaders(
   });
 }
 
+export function isHeaderValue(text: string): boolean {
+  return text.length <= HTTP_HEADER_MAX_CHARACTERS && HEADER_VALUE.test(text);
+}
+
 function headerNameProblem(name: string): string | undefined {
   if (!HEADER_NAME.test(name)) return 'has a name that no header can have';
   return RESERVED_HEADERS.has(name.toLowerCase()) ? 'is set by the worker: leave it out' : undefined;

@@ -106,7 +106,7 @@ export { isMaskViolation } from './secrets.js';
 export { bundleIdFromWire } from './bundles.js';
 export { describeBundleRefusal } from './describe-bundle-refusal.js';
 export { newWebhookKey, standardKeyBytes } from './webhook.js';
-export { secretNameFromWire, secretUpdateFromWire } from './named-secrets.js';
+export { factsOfValue, secretNameFromWire, secretUpdateFromWire } from './named-secrets.js';
 export type { SecretUpdate } from './named-secrets.js';
 export { setWorkdaysFromWire, workdaysNameFromWire } from './workdays.js';
 export { hasMasks, withKeptSecrets } from './kept-secrets.js';

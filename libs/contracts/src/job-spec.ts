@@ -4,6 +4,8 @@ import {
   featureOfLabel,
   filterSecrets,
   labelsForSecrets,
+  MAX_TASK_SECRETS_BYTES,
+  namedSecretsOf,
   neededFeatures,
   namesSecretFiles,
   CHILD_JOBS_LABEL,
@@ -180,7 +182,7 @@ export function readJobSpec(
     // whose access token covers only the steps' queues could not submit the workflow.
     if (!wire.queue) spec.queue = task.steps[0]?.job.queue ?? spec.queue;
   }
-  const maxBytes = task.kind === 'workflow' ? WORKFLOW_MAX_BYTES : SPEC_MAX_BYTES;
+  const maxBytes = maxBytesOf(task);
   if (!violations.any && specBytesBound(spec) > maxBytes) {
     const sizeBytes = specBytes(spec);
     if (sizeBytes > maxBytes) {
@@ -189,6 +191,12 @@ export function readJobSpec(
     }
   }
   return spec;
+}
+
+/** A worker checks the size again, and by then the values of the named secrets are part of the spec. */
+function maxBytesOf(task: Task): number {
+  if (task.kind === 'workflow') return WORKFLOW_MAX_BYTES;
+  return namedSecretsOf(task).length === 0 ? SPEC_MAX_BYTES : SPEC_MAX_BYTES - MAX_TASK_SECRETS_BYTES;
 }
 
 /** Checks the rules that involve more than one field. */

@@ -1,6 +1,8 @@
 import { SECRET_MASK } from '@synod/jobs';
+import type { ValueFacts } from '@synod/jobs';
 import { SECRET_NAME_MAX_CHARACTERS, SECRET_QUEUES_MAX, SECRET_VALUE_MAX_BYTES } from '@synod/wire';
 import type { WireSetSecretRequest } from '@synod/wire';
+import { isHeaderValue } from './http-task.js';
 import { QUEUE_RULE } from './rules.js';
 import { IS_MASK, SECRET_NAME } from './secrets.js';
 import { Violations } from './violations.js';
@@ -43,6 +45,10 @@ export function secretNameFromWire(request: { readonly name: string }): string {
   const name = violations.text('', 'name', request.name, NAME_RULE);
   violations.throwIfAny();
   return name;
+}
+
+export function factsOfValue(value: string): ValueFacts {
+  return { jsonBytes: Buffer.byteLength(JSON.stringify(value)), fitsHeader: isHeaderValue(value) };
 }
 
 function valueProblem(value: string): string | undefined {

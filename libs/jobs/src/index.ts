@@ -252,7 +252,8 @@ export {
   withoutSecrets,
 } from './model/records/secrets.js';
 export { filterSecrets, secretNameOf, secretNamesIn } from './model/records/secret-references.js';
-export type { EncryptedValue, NamedSecret, SetSecret } from './model/records/named-secret.js';
+export type { EncryptedValue, NamedSecret, SetSecret, ValueFacts } from './model/records/named-secret.js';
+export { MAX_TASK_SECRETS_BYTES } from './model/records/named-secret.js';
 export { NAMED_SECRETS_LEVEL } from './model/records/feature-levels.js';
 export { unavailableSecretText } from './features/secrets/grants.js';
 export type { SecretsView } from './features/secrets/secrets-view.js';

@@ -1,4 +1,4 @@
-import { secretNameFromWire, secretUpdateFromWire } from '@synod/contracts';
+import { factsOfValue, secretNameFromWire, secretUpdateFromWire } from '@synod/contracts';
 import type { SecretUpdate } from '@synod/contracts';
 import type { Command, JobsView, SetSecret } from '@synod/jobs';
 import { unary } from '@synod/rpc';
@@ -81,15 +81,14 @@ async function setSecret(
   const command: SetSecret = {
     type: 'setSecret',
     name,
-    ...(value !== undefined && { encrypted: keyring.encrypt(name, value) }),
+    ...(value !== undefined && { encrypted: keyring.encrypt(name, value), facts: factsOfValue(value) }),
     ...(queues !== undefined && { queues }),
   };
   const change = await proposeChange(modules, command, call);
   const warnings = [
     ...(value === undefined ? [] : valueWarnings(value)),
-    ...(queues === undefined
-      ? []
-      : [...withdrawalWarnings(formerQueues, queues), ...scheduleWarnings(view, name, call)]),
+    ...withdrawalWarnings(formerQueues, queues ?? formerQueues),
+    ...scheduleWarnings(view, name, call),
   ];
   return { change, warnings };
 }

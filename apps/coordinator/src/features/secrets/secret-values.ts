@@ -24,7 +24,7 @@ export function withSecretValues(
     if (name === undefined) return [];
     const secret = secrets.get(name);
     if (!secret?.queues.includes(queue)) {
-      throw new Error(unavailableSecretText({ name, queue, exists: secret !== undefined }));
+      throw new Error(unavailableSecretText({ code: 'secretUnavailable', name, queue, exists: secret !== undefined }));
     }
     return [[target, keyring.decrypt(name, secret.encrypted)] as const];
   });

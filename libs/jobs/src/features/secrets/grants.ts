@@ -1,12 +1,13 @@
 import type { CommandRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobSpec, Task } from '../../model/records/job.js';
+import { MAX_TASK_SECRETS_BYTES } from '../../model/records/named-secret.js';
 import { namedSecretsOf } from '../../model/records/secrets.js';
 
 // Every attempt is checked when it is assigned, and that check alone keeps a secret within its queues. The checks of
 // submissions, retries and moves tell the user at once what would otherwise fail later.
 
-export type SecretRefusal = Extract<CommandRefusal, { readonly code: 'secretUnavailable' }>;
+export type SecretRefusal = Extract<CommandRefusal, { readonly code: 'secretUnavailable' | 'secretUnfit' }>;
 
 export function isGranted({ secrets }: JobsState, name: string, queue: string): boolean {
   return secrets.get(name)?.queues.includes(queue) ?? false;
@@ -14,9 +15,14 @@ export function isGranted({ secrets }: JobsState, name: string, queue: string): 
 
 /** Returns why a task can't have its named secrets in this queue. The steps of a workflow are not looked at. */
 export function refusalOfTask(state: JobsState, task: Task, queue: string): SecretRefusal | undefined {
+  let totalBytes = 0;
   for (const name of namedSecretsOf(task)) {
-    if (isGranted(state, name, queue)) continue;
-    return { code: 'secretUnavailable', name, queue, exists: state.secrets.get(name) !== undefined };
+    const secret = state.secrets.get(name);
+    if (!isGranted(state, name, queue)) return { code: 'secretUnavailable', name, queue, exists: secret !== undefined };
+    const { jsonBytes = 0, fitsHeader = true } = secret?.facts ?? {};
+    if (task.kind === 'http' && !fitsHeader) return { code: 'secretUnfit', name, problem: 'header' };
+    totalBytes += jsonBytes;
+    if (totalBytes > MAX_TASK_SECRETS_BYTES) return { code: 'secretUnfit', name, problem: 'size' };
   }
   return undefined;
 }
@@ -55,7 +61,13 @@ export function refusalOfMove(state: JobsState, spec: JobSpec, queue: string): S
 }
 
 /** Says why a job didn't start. The text is stored with the job, so changing it needs a new feature level. */
-export function unavailableSecretText({ name, queue, exists }: Omit<SecretRefusal, 'code'>): string {
+export function unavailableSecretText(refusal: SecretRefusal): string {
+  if (refusal.code === 'secretUnfit') {
+    return refusal.problem === 'header'
+      ? `the secret ${refusal.name} can't be a header, which is one line of up to 8,192 Latin-1 characters: set another value`
+      : `with the secret ${refusal.name}, the job's secrets take more than ${MAX_TASK_SECRETS_BYTES / 1024} KiB: use fewer or smaller ones`;
+  }
+  const { name, queue, exists } = refusal;
   return exists
     ? `the secret ${name} is not granted to the queue ${queue}: grant it with synod secret set, then retry the job`
     : `the secret ${name} was deleted: create it with synod secret set, then retry the job`;

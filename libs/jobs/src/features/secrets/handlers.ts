@@ -19,7 +19,17 @@ export function setSecret(state: JobsState, command: SetSecret, { principal, sta
   // The state machine's time stands still while a restored cluster is held.
   const updatedAtMs = Math.max(state.timeMs, stampMs);
   const order = known?.order ?? revision;
-  state.secrets.set({ name, order, revision, queues, encrypted, updatedAtMs, updatedBy: principal });
+  const facts = command.encrypted === undefined ? known?.facts : command.facts;
+  state.secrets.set({
+    name,
+    order,
+    revision,
+    queues,
+    encrypted,
+    updatedAtMs,
+    updatedBy: principal,
+    ...(facts && { facts }),
+  });
   return { type: 'secretChanged', change: known === undefined ? 'created' : 'updated' };
 }
 

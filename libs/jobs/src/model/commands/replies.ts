@@ -155,6 +155,8 @@ const commandRefusal = choice('code', {
   secretIncomplete: record({ code: only('secretIncomplete'), name: text, missing: word('value', 'queues') }),
   /** A job in `queue` refers to a secret that doesn't exist, or that is not granted to that queue. */
   secretUnavailable: record({ code: only('secretUnavailable'), name: text, queue: text, exists: flag }),
+  /** No header can hold the secret's value, or it makes the secrets of one task too large together. */
+  secretUnfit: record({ code: only('secretUnfit'), name: text, problem: word('header', 'size') }),
   tooManySecrets: record({ code: only('tooManySecrets'), limit: count }),
   secretsFull: record({ code: only('secretsFull'), limitBytes: count }),
   /** The caller has not uploaded this bundle, or not recently. `paths` are the first paths that the job shows for it. */

@@ -1,4 +1,4 @@
-import { count, only, optional, secretMark, text, texts } from '../../record-declarations/cells.js';
+import { count, flag, only, optional, secretMark, text, texts } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
@@ -11,6 +11,14 @@ const encryptedValue = record({
 /** A secret's value. Coordinators encrypt it before they propose it, and the state machine never looks inside. */
 export type EncryptedValue = ValueOf<typeof encryptedValue>;
 
+const valueFacts = record({
+  /** The size of the value as a JSON string, which is how workers measure a job. */
+  jsonBytes: count,
+  fitsHeader: flag,
+});
+/** What the state machine must know about a value, so that it assigns no job that a worker would refuse. */
+export type ValueFacts = ValueOf<typeof valueFacts>;
+
 export const namedSecret = record({
   name: text,
   order: count,
@@ -22,6 +30,7 @@ export const namedSecret = record({
   /** When a user last set the value or the queues. */
   updatedAtMs: count,
   updatedBy: text,
+  facts: optional(valueFacts),
 });
 /** A value that the cluster keeps, and that jobs refer to as `cluster:NAME`. Available since feature level 13. */
 export type NamedSecret = ValueOf<typeof namedSecret>;
@@ -32,6 +41,8 @@ export const setSecretCommand = record({
   encrypted: optional(encryptedValue),
   /** Sorted, and not empty. */
   queues: optional(texts),
+  /** Comes with `encrypted`. */
+  facts: optional(valueFacts),
 });
 /** Creates a secret, or replaces its value, its queues or both. A new secret needs both. */
 export type SetSecret = ValueOf<typeof setSecretCommand>;
@@ -53,3 +64,5 @@ export type RekeySecret = ValueOf<typeof rekeySecretCommand>;
 export const MAX_NAMED_SECRETS = 1_000;
 /** The limit for the ciphertexts and queue names of all secrets together. */
 export const MAX_NAMED_SECRETS_BYTES = 4 * 1024 * 1024;
+/** The limit for the `jsonBytes` of all named secrets of one task. */
+export const MAX_TASK_SECRETS_BYTES = 160 * 1024;

@@ -10,7 +10,10 @@ export const SECRET_GENERATORS: Generators<'setSecret' | 'deleteSecret' | 'rekey
     return {
       type: 'setSecret',
       name: dice.pick(SECRETS),
-      ...(dice.chance(0.9) && { encrypted: someValue(situation) }),
+      ...(dice.chance(0.9) && {
+        encrypted: someValue(situation),
+        facts: { jsonBytes: 9, fitsHeader: dice.chance(0.8) },
+      }),
       ...(dice.chance(0.9) && { queues: dice.chance(0.6) ? QUEUES : [dice.pick(QUEUES)] }),
     };
   },
