@@ -1,14 +1,15 @@
 import type { Command } from '../../model/commands/commands.js';
-import type { ExecTask, JobId, JobSpec } from '../../model/records/job.js';
+import type { ExecTask, InnerSpec, JobId, JobSpec } from '../../model/records/job.js';
 import { MAX_NAMED_SECRETS, MAX_NAMED_SECRETS_BYTES } from '../../model/records/named-secret.js';
 import { anEnd, anHttpTask, aScheduleSpec, aSpec, Driver, refused } from '../../testing/machine.spec-support.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflows.spec-support.js';
 
 const encrypted = { keyFingerprint: 'key1', ciphertext: 'first' };
 const task: ExecTask = { ...(aSpec().task as ExecTask), secrets: { PGPASSWORD: 'cluster:db' } };
-const needsDb = (queue: string, changes: Partial<JobSpec> = {}) => aSpec({ task, queue, ...changes });
+const needsDb = (queue: string, changes: Partial<JobSpec> = {}) =>
+  aSpec({ task, queue, ...changes }) as InnerSpec;
 const workflowOf = (...jobs: JobSpec[]) =>
-  aSpec({ queue: 'etl', ...aWorkflow(...jobs.map((job, index) => aStep(`s${index}`, {}, { job }))) });
+  aSpec({ queue: 'etl', ...aWorkflow(...jobs.map((job, index) => aStep(`s${index}`, {}, { job: job as InnerSpec }))) });
 const grant = (...queues: string[]): Command => ({ type: 'setSecret', name: 'db', queues });
 const submit = (spec: JobSpec): Command => ({ type: 'submitJobs', specs: [spec], idempotencyKey: '' });
 const move = (jobId: JobId, queue: string, part?: number): Command => ({
