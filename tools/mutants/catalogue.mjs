@@ -20,6 +20,7 @@ import { RECOVERY_MUTANTS } from './catalogue/recovery.mjs';
 import { SCHEDULE_MUTANTS } from './catalogue/schedules.mjs';
 import { SCHEDULER_RULE_MUTANTS } from './catalogue/scheduler-rules.mjs';
 import { SESSION_MUTANTS } from './catalogue/sessions.mjs';
+import { RUN_WAIT_MUTANTS } from './catalogue/run-waits.mjs';
 import { SIGNAL_MUTANTS } from './catalogue/signals.mjs';
 import { POLL_MUTANTS } from './catalogue/poll.mjs';
 import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
@@ -52,6 +53,7 @@ export const MUTANTS = Object.freeze([
     ...QUEUE_CAP_MUTANTS,
     ...BACKLOG_BUDGET_MUTANTS,
     ...SIGNAL_MUTANTS,
+    ...RUN_WAIT_MUTANTS,
     ...SNOOZE_MUTANTS,
     ...POLL_MUTANTS,
     ...WORKFLOW_MUTANTS,

@@ -215,3 +215,49 @@ describe('a plan', () => {
     expect(await applyOne(withHook(''))).toEqual({ change: 'unchanged', generatedKey: '' });
   });
 });
+
+describe('schedules that wait for each other', () => {
+  beforeEach(() => start(13));
+
+  const waiting = (name: string, upstream: string) =>
+    schedule(name, { job: { workflow: { steps: [{ name: 'w', job: { wait: { schedule: upstream } } }] } } });
+  const hourly = (name: string) => schedule(name, { cron: '@hourly' });
+
+  /** Plans the definitions of the set, carries the plan out in its order, and returns the names in that order. */
+  async function carryOut(...definitions: WireDefinitionInput[]): Promise<string[]> {
+    const changes = await plan(definitions, { pruneSet: 'red', allowEmpty: true });
+    expect(changes.filter(({ problem }) => problem !== '')).toEqual([]);
+    for (const { name } of changes) {
+      const definition = definitions.find((given) => given.name === name);
+      if (definition !== undefined) await applyOne(definition);
+      else await callPatiently(pool.get(address), 'pruneDefinition', { kind: 'schedule', name, set: 'red' });
+    }
+    return changes.map(({ name }) => name);
+  }
+
+  it('are planned in an order in which no wait is ever broken', async () => {
+    expect(await carryOut(waiting('a', 'b'), waiting('b', 'c'), schedule('c'))).toEqual(['c', 'b', 'a']);
+    expect(await carryOut(waiting('c', 'b'), waiting('b', 'a'), schedule('a'))).toEqual(['a', 'b', 'c']);
+    expect(await carryOut(hourly('a'), hourly('b'))).toEqual(['c', 'b', 'a']);
+    await carryOut(waiting('a', 'b'), schedule('b'));
+    expect(await carryOut()).toEqual(['a', 'b']);
+  });
+
+  it.each([
+    ['an unknown upstream', [waiting('a', 'nobody'), schedule('b')], 'no such schedule'],
+    ['a cycle', [waiting('a', 'b'), waiting('b', 'a')], 'b waits for a waits for b'],
+    ['an upstream that becomes hourly', [waiting('a', 'b'), hourly('b')], 'more than once a day'],
+    ['a pruned upstream', [waiting('a', 'b')], 'wait for the runs of b: a'],
+  ])('a plan reports %s', async (_what, definitions, expected) => {
+    await apply(schedule('b'), waiting('a', 'b'));
+    const problems = (await plan(definitions, { pruneSet: 'red' })).map(({ problem }) => problem);
+    expect(problems.join('')).toContain(expected);
+  });
+
+  it('a token cannot plan or apply a wait for a schedule that it may not read', async () => {
+    await apply(schedule('b', { job: { ...JOB, queue: 'sales' } }));
+    token = { role: 'admin', queues: ['default'] };
+    await expect(plan([waiting('a', 'b')])).rejects.toMatchObject({ reason: 'WRONG_QUEUE' });
+    await expect(applyOne(waiting('a', 'b'))).rejects.toMatchObject({ reason: 'WRONG_QUEUE' });
+  });
+});

@@ -38,6 +38,7 @@ describe('replacing a schedule that has fields added after the first 0.2 release
     ['image', CONTAINER, COMMAND],
     ['inherited-image', { workflow: { ...workflowOf(COMMAND).workflow, image: 'a' } }, workflowOf(COMMAND)],
     ['step', workflowOf(SCRIPT), workflowOf(COMMAND)],
+    ['yesterday', workflowOf({ wait: { schedule: 'yesterday', daysBefore: 1 } }), workflowOf(COMMAND)],
     ['on-failure', { ...COMMAND, onFailure: SCRIPT }, { ...COMMAND, onFailure: COMMAND }],
   ])('an older client can’t drop one, and a current client can: %s', async (id, withField, without) => {
     const { revision } = await set(id, withField);

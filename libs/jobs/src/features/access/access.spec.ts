@@ -4,6 +4,8 @@ import { aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { MAX_AUDIT_RECORDS } from '../../model/tables/audit-table.js';
 import type { NewToken } from '../../model/records/tokens.js';
+import { afterWaits, aRunWait } from '../run-waits/run-waits.spec-support.js';
+import { stepsOf } from '../../model/records/step-graph.js';
 
 const submit = (...specs: Parameters<typeof aSpec>[0][]): Command => ({
   type: 'submitJobs',
@@ -174,4 +176,16 @@ describe('a duplicate', () => {
     as('all', submit({ ...unique, onFailure: aSpec({ queue: 'blue' }) }));
     expect(as('red', submit(unique))).toEqual(refused({ code: 'wrongQueue', queue: 'blue' }));
   });
+});
+
+it('a token cannot make a schedule wait for one in a queue that it does not cover', () => {
+  const { as } = group();
+  as('all', schedule('blue'));
+  const job = { ...afterWaits(aRunWait('s')), queue: 'red' };
+  const steps = stepsOf(job).map((step) => ({ ...step, job: { ...step.job, queue: 'red' } }));
+  const spec = aScheduleSpec({ job: { ...job, task: { kind: 'workflow', steps } } });
+  const set: Command = { type: 'setSchedule', scheduleId: 'report', spec, paused: false };
+  expect(as('red', set)).toEqual(refused({ code: 'wrongQueue', queue: 'blue' }));
+  as('all', schedule('red'));
+  expect(as('red', set)).toMatchObject({ change: 'created' });
 });

@@ -1,10 +1,11 @@
 import { ON_REQUEST_TIMING } from '../../model/records/schedule.js';
 import type { OverlapPolicy, ScheduleRecord, ScheduleSpec } from '../../model/records/schedule.js';
 import type { DueSchedule } from '../../model/commands/commands.js';
-import { aScheduleSpec } from '../machine.spec-support.js';
+import { aScheduleSpec, aSpec } from '../machine.spec-support.js';
 import { PARAMETERS, someSpec } from './job-specs.spec-support.js';
 import { SCHEDULES, seenRevision, someApplyTerms, someSource, uses, WORKDAY_SETS } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
+import type { JobSpec } from '../../model/records/job.js';
 
 const TODAY = '2023-11-14';
 
@@ -127,7 +128,7 @@ function someScheduleSpec(situation: Situation): ScheduleSpec {
   const workdays = dice.pick(WORKDAY_SETS);
   return aScheduleSpec({
     timing: uses(situation, 10, 0.1) ? ON_REQUEST_TIMING : `every ${dice.integer(1, 2)}`,
-    job: someSpec(situation),
+    job: withRunWaits(situation, someSpec(situation)),
     overlap: someOverlap(situation),
     catchUp,
     catchUpWindowMs: catchUp === 'window' ? 20_000 : 0,
@@ -143,6 +144,20 @@ function someScheduleSpec(situation: Situation): ScheduleSpec {
     ...(view.featureLevel >= 13 &&
       catchUp === 'all' && { webhook: { verify: 'stripe', key: 'new', onSkip: 'refuse' } }),
   });
+}
+
+/** Sometimes makes a workflow's steps that need no other step wait for the run of a schedule. */
+function withRunWaits(situation: Situation, spec: JobSpec): JobSpec {
+  const { dice, view } = situation;
+  if (spec.task.kind !== 'workflow' || !uses(situation, 13, 0.5)) return spec;
+  const steps = spec.task.steps.map((step) => {
+    if (Object.keys(step.needs).length > 0) return step;
+    const schedule = dice.pick([...view.scheduleIds()].sort()) ?? SCHEDULES[0];
+    const timeoutMs = dice.pick([0, 300]);
+    const task = { kind: 'wait', prompt: '', timeoutMs, schedule, ...(dice.chance(0.5) && { daysBefore: 1 }) } as const;
+    return { name: step.name, needs: step.needs, job: { ...aSpec(), task } };
+  });
+  return { ...spec, task: { kind: 'workflow', steps } };
 }
 
 function someOverlap({ dice }: Situation): OverlapPolicy {
