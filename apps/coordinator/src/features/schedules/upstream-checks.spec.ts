@@ -46,7 +46,7 @@ it('an upstream can be neither made hourly nor deleted', async () => {
 });
 
 it('a submitted workflow cannot wait for a schedule, because it has no date', async () => {
-  const answer = await bench.call('POST', '/v1/jobs', { specs: [waitingFor({ schedule: 'orders' })] });
+  const answer = await bench.call('POST', '/v1/jobs', waitingFor({ schedule: 'orders' }));
   expect(answer).toMatchObject({ status: 400, json: { detail: expect.stringContaining('needs the date of a run') } });
 });
 

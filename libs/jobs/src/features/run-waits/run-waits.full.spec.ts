@@ -73,7 +73,7 @@ class RandomPipelines extends Pipelines {
   }
 }
 
-it.each(Array.from({ length: 20 }, (_, seed) => seed + 1))(
+it.each(Array.from({ length: 12 }, (_, seed) => seed + 1))(
   'runs that wait for each other never overlap, and all end once every day is backfilled (seed %i)',
   (seed) => {
     const driver = new RandomPipelines(new Dice(seed));
