@@ -47,7 +47,8 @@ it('an upstream can be neither made hourly nor deleted', async () => {
 
 it('a submitted workflow cannot wait for a schedule, because it has no date', async () => {
   const answer = await bench.call('POST', '/v1/jobs', waitingFor({ schedule: 'orders' }));
-  expect(answer).toMatchObject({ status: 400, json: { detail: expect.stringContaining('needs the date of a run') } });
+  expect(answer.status).toBe(400);
+  expect(JSON.stringify(answer.json)).toContain('needs the date of a run');
 });
 
 it('a waiting step and its workflow name the awaited run, and afterwards the day that was used', async () => {

@@ -83,10 +83,12 @@ export class UnfinishedRuns {
   }
 }
 
-function fileIn(lists: RunLists, { handle, finishedOrder, waitReason, parts }: JobEntry): void {
-  const isUnfinished = finishedOrder === 0;
-  setListed(lists.waiting, handle, isUnfinished && waitReason === 'overlap');
-  setListed(lists.started, handle, isUnfinished && waitReason !== 'overlap');
+function fileIn(lists: RunLists, job: JobEntry): void {
+  const { handle, parts } = job;
+  const isUnfinished = job.finishedOrder === 0;
+  const waits = job.waitReason === 'overlap';
+  setListed(lists.waiting, handle, isUnfinished && waits);
+  setListed(lists.started, handle, isUnfinished && !waits);
   if (parts === undefined) return;
   setListed(lists.withoutTurn, handle, isUnfinished && lacksTurn(parts.turn));
   setListed(lists.returning, handle, isUnfinished && parts.turn === 'wanted');
