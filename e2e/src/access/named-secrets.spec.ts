@@ -142,7 +142,7 @@ describe('named secrets (3 coordinators with tokens, 1 agent)', () => {
       await expect(admin.change(jobId, { queue: 'web' })).rejects.toMatchObject(refusal('SECRET_NOT_GRANTED'));
       expect(await admin.bulk.change({ jobIds: [jobId], queue: 'web' })).toMatchObject({
         jobIds: [],
-        skipped: [{ jobId, reason: expect.stringContaining('not granted') }],
+        skipped: [{ jobId, reason: expect.stringContaining('not granted') as string }],
       });
       await admin.cancel(jobId);
     });

@@ -8,7 +8,7 @@ import { secretUpdateFromWire } from './named-secrets.js';
 const secrets = { PGPASSWORD: 'cluster:db' };
 const read = (input: WireJobSpecInput) => jobSpecFromWire(wireSpec(input));
 const readUpdate = (request: Partial<WireSetSecretRequest>) =>
-  secretUpdateFromWire({ name: 'db', queues: [], ...request } as WireSetSecretRequest);
+  secretUpdateFromWire({ name: 'db', queues: [], ...request });
 const variables = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, index) => [`V${index}`, '']));
 
 describe('a request to set a secret', () => {

@@ -7,8 +7,8 @@ export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>>
   release: 'only a group that was restored or recovered is held, and this world keeps its first group',
   forgetDeletions: 'a deletion is remembered for eleven minutes, which is longer than a run',
   setSecret: 'coordinators have no key here, because the cipher’s random nonces would make two runs of a seed differ',
-  rekeySecret: 'there is no named secret',
   deleteSecret: 'there is no named secret',
+  rekeySecret: 'there is no named secret',
 };
 
 /** The uses of a command that are features of their own. */

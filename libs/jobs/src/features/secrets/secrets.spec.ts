@@ -6,8 +6,7 @@ import { anArray, aStep, aWorkflow, WorkflowDriver } from '../workflows/workflow
 
 const encrypted = { keyFingerprint: 'key1', ciphertext: 'first' };
 const task: ExecTask = { ...(aSpec().task as ExecTask), secrets: { PGPASSWORD: 'cluster:db' } };
-const needsDb = (queue: string, changes: Partial<JobSpec> = {}) =>
-  aSpec({ task, queue, ...changes }) as InnerSpec;
+const needsDb = (queue: string, changes: Partial<JobSpec> = {}) => aSpec({ task, queue, ...changes }) as InnerSpec;
 const workflowOf = (...jobs: JobSpec[]) =>
   aSpec({ queue: 'etl', ...aWorkflow(...jobs.map((job, index) => aStep(`s${index}`, {}, { job: job as InnerSpec }))) });
 const grant = (...queues: string[]): Command => ({ type: 'setSecret', name: 'db', queues });
@@ -104,7 +103,8 @@ describe('a named secret', () => {
     expect(driver.command(submit(spec))).toEqual(refused({ code: 'secretUnfit', name: 'db', problem }));
     expect(driver.command(submit(needsDb('etl')))).toMatchObject({ type: 'jobsSubmitted' });
     tryToAssign(driver, jobId);
-    expect(driver.job(jobId)).toMatchObject({ state: 'failed', cancelReason: expect.stringContaining('secret db') });
+    expect(driver.job(jobId).state).toBe('failed');
+    expect(driver.job(jobId).cancelReason).toContain('secret db');
   });
 
   it('can be referred to only from feature level 13', () => {
