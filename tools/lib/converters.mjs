@@ -11,7 +11,9 @@ const READ =
   `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse RetryJobResponse
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
   GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse
-  GetCallerResponse GetAccessReportResponse SignalJobResponse AuditRecord PlanDefinitionsResponse`.split(/\s+/);
+  GetDependentsResponse GetCallerResponse GetAccessReportResponse SignalJobResponse AuditRecord PlanDefinitionsResponse`.split(
+    /\s+/,
+  );
 
 /**
  * The protobuf messages for which an encoding function is generated. Messages nested in these are included

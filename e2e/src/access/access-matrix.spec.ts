@@ -13,6 +13,7 @@ const OF_NO_QUEUE = names(
 const READER = [
   ...OF_NO_QUEUE,
   ...names('listScheduleRuns getRecentRuns listSecrets'),
+  'getDependents',
   ...names('getJobTimeline getTaskMap listStuckJobs'),
   ...names(`metrics getJob listJobs explainJob watchEvents getJobLogs checkFence getSchedule listSchedules
   previewSchedule getQueue explainQueue listQueues showPlacement simulatePlacement

@@ -28,7 +28,7 @@ export const FOLLOWED = {
     'README.md',
   ],
   'cli/apply.spec.ts': ['docs/using/apply.md'],
-  'manual/workflow-files.spec.ts': ['docs/using/workflows.md'],
+  'manual/workflow-files.spec.ts': ['docs/using/workflows.md', 'docs/using/waiting-for-runs.md'],
   'containers/jobs.spec.ts': ['docs/using/containers.md'],
   'manual/airflow.spec.ts': ['docs/using/from-airflow.md'],
   'manual/pipeline.spec.ts': ['docs/using/pipeline.md'],

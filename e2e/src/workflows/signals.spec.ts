@@ -1,7 +1,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { SynodClient, waitForSignal, workflow } from '@synod/client';
+import { resultOf, SynodClient, waitForSignal, workflow } from '@synod/client';
 import type { TokenRequest } from '@synod/client';
 import { LocalCluster } from '../index.js';
 
@@ -56,6 +56,82 @@ describe('steps that wait for a signal, in a cluster with tokens', () => {
     expect(await answer.json()).toEqual({ outcome: 'delivered' });
     expect(await stdoutOf(`job show ${jobId}`)).toMatch(/step approve rejected by .*anna.*: wrong region/);
     expect(await stdoutOf('audit')).toMatch(/anna.*rejected.*step approve/);
+  });
+
+  describe('steps that wait for the run of a schedule', () => {
+    // Both schedules have ended, so their timers start no run. A run of orders succeeds only when it is retried.
+    const file = `
+schedules:
+  report:
+    cron: 0 3 * * *
+    until: 2026-04-01T12:00:00
+    jobs:
+      orders: { wait: { schedule: orders, timeout: 12h }, queue: reports }
+  orders:
+    cron: 0 2 * * *
+    overlap: allowAll
+    until: 2026-04-01T12:00:00
+    job: { exec: test $SYNOD_ATTEMPT -gt 1, queue: orders }
+`;
+    const run = (line: string) => cluster.cli(line.split(' '));
+    const trigger = async (scheduleId: string, date: string) =>
+      (await stdoutOf(`schedule trigger ${scheduleId} --date ${date}`)).trim();
+
+    beforeAll(async () => {
+      const { status, stderr } = await cluster.cli(['submit', '-f', '-'], { stdin: file });
+      if (status !== 0) throw new Error(stderr);
+    });
+
+    it('the command line names the awaited run, and the runs that used a day which runs again', async () => {
+      const { client } = cluster;
+      const reportId = await trigger('report', '2026-03-02');
+      expect(await stdoutOf(`job explain ${reportId}`)).toContain('synod schedule trigger orders --date 2026-03-02');
+      expect(await stdoutOf('jobs --awaiting-signal')).not.toContain(reportId);
+
+      const ordersId = await trigger('orders', '2026-03-02');
+      expect(await client.wait(ordersId)).toMatchObject({ state: 'failed' });
+      const views = ['job show', 'job explain', 'workflow graph'].map((command) => stdoutOf(`${command} ${reportId}`));
+      for (const text of await Promise.all(views)) {
+        expect(text).toMatch(new RegExp(`waits for the run of orders for 2026-03-02.+${ordersId}.+failed`));
+      }
+
+      expect((await run(`job retry ${ordersId}`)).stderr).not.toContain(reportId);
+      expect(await client.wait(reportId)).toMatchObject({ state: 'succeeded' });
+      expect(await stdoutOf(`job show ${reportId}`)).toContain('step orders used the run of orders for 2026-03-02');
+
+      const repeat = `synod workflow retry ${reportId} --from orders`;
+      expect((await run('bulk retry --schedule orders --state succeeded --dry-run')).stderr).toContain(repeat);
+      expect((await run(`job retry ${ordersId}`)).stderr).toContain(repeat);
+      await client.wait(ordersId);
+      const reruns = [
+        `job resubmit ${ordersId}`,
+        'schedule trigger orders --date 2026-03-02',
+        'schedule backfill orders --from 2026-03-01 --through 2026-03-02',
+      ];
+      for (const { stderr } of await Promise.all(reruns.map(run))) {
+        expect(stderr).toContain(repeat);
+      }
+      expect((await run('schedule trigger orders --date 2026-02-27')).stderr).not.toContain(reportId);
+
+      const token = await tokenOf({ role: 'reader', queues: ['orders'] });
+      const limited = new SynodClient({ addresses: cluster.addresses, token });
+      const seen = await limited.schedules.dependents('orders', { from: '2026-03-02' }).finally(() => limited.close());
+      expect(seen).toEqual({ scheduleIds: [], runs: [], incomplete: false });
+    });
+
+    it('a signal overrides the wait, and the run has then not used that day', async () => {
+      const { client } = cluster;
+      const reportId = await trigger('report', '2026-03-10');
+      expect(await stdoutOf(`job signal ${reportId}.orders`)).toContain('went on without the run of orders');
+      const step = await client.wait(`${reportId}.orders`);
+      expect(resultOf(step)).toEqual({ schedule: 'orders', date: '2026-03-10', outcome: 'overridden' });
+      expect((await client.schedules.dependents('orders', { from: '2026-03-10' })).runs).toEqual([]);
+    });
+
+    it('a change of the awaited schedule gets a notice about the schedule that waits for it', async () => {
+      const { stderr } = await run('schedule edit orders --time-zone Asia/Tokyo');
+      expect(stderr).toMatch(/step orders of the schedule report waits for orders.+Asia\/Tokyo/);
+    });
   });
 
   it('a wait, its timeout and a kept signal outlive the leader', async () => {

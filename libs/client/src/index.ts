@@ -16,6 +16,7 @@ export type {
   AuditFilter,
   AuditRecord,
   AuditSubject,
+  AwaitedRun,
   Backoff,
   Backlog,
   BackupStatus,
@@ -34,6 +35,9 @@ export type {
   DuplicatePolicy,
   DegradedComponent,
   DeleteResult,
+  DependentRun,
+  Dependents,
+  DependentsQuery,
   Durations,
   ExecLimits,
   ExecTaskSpec,
@@ -206,7 +210,7 @@ export type { QueuesClient } from './queues.js';
 export type { JobChange } from './client.js';
 export type { AccessClient } from './access.js';
 export type { SignalOptions } from './signals.js';
-export { waitForSignal, workflow } from './workflow.js';
-export type { ItemOutcome, StepOptions, WorkflowOptions, Workflow } from './workflow.js';
+export { waitForRun, waitForSignal, workflow } from './workflow.js';
+export type { ItemOutcome, RunWaitResult, StepOptions, WorkflowOptions, Workflow } from './workflow.js';
 export { Retry, RetryRefused, UnrecoverableError } from './worker/retries.js';
 export { Snoozed } from './worker/snooze.js';

@@ -47,6 +47,8 @@ function causeOf(last: Attempt): { readonly text: string; readonly error: Error 
  */
 export function resultOf<Result = unknown>(job: Job): Result {
   if (job.state !== 'succeeded') throw new JobFailedError(job);
+  const waitResult = job.awaitedRun?.result;
+  if (waitResult !== undefined) return resultValue(job, waitResult, 'job.awaitedRun.result') as Result;
   if (job.signal !== undefined) return resultValue(job, job.signal.data, 'job.signal.data') as Result;
   if (job.attemptsNotKept) {
     const message = `job ${job.jobId} has succeeded, but its result was deleted or is no longer kept`;

@@ -2,6 +2,7 @@ import { callUnary, knownFieldsMetadata } from '@synod/rpc';
 import {
   ENUM_NAMES,
   readCalendarRow,
+  readGetDependentsResponse,
   readTriggerScheduleResponse,
   writeBackfillScheduleRequest,
   writeTriggerScheduleRequest,
@@ -12,7 +13,7 @@ import { givenValues } from './convert/parameters.js';
 import { scheduleFromWire, scheduleSpecToWire, timingToWire } from './convert/schedule.js';
 import { clientError, type SynodClientError } from './errors.js';
 import { toClientError } from './faults.js';
-import type { CalendarQuery, OverlapPolicy } from './generated/api-types.js';
+import type { CalendarQuery, Dependents, DependentsQuery, OverlapPolicy } from './generated/api-types.js';
 import type {
   BackfillResult,
   BackfillSpan,
@@ -216,6 +217,19 @@ export class Schedules {
       options,
     );
     return nominalMs.map(Number);
+  }
+
+  /**
+   * Returns the schedules that wait for this schedule, and those of their runs that have used the given days. Running
+   * a day again doesn't repeat such runs.
+   */
+  async dependents(scheduleId: string, days: DependentsQuery = {}, options: CallOptions = {}): Promise<Dependents> {
+    const request = checked('GetDependentsRequest', { scheduleId, ...days });
+    const response = await this.calls.withFailover(
+      ({ schedules }, once) => callUnary(schedules, 'getDependents', request, once),
+      options,
+    );
+    return readGetDependentsResponse(response);
   }
 
   /** Iterates over the schedules in order of id. Each row has a schedule's past runs and its upcoming times. */

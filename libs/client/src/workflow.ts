@@ -155,6 +155,28 @@ export function waitForSignal<Data = unknown>(wait: WaitTaskSpec = {}): JobSpec 
   return { wait };
 }
 
+/** The result of a step that has waited for the run of a schedule. */
+export interface RunWaitResult {
+  readonly schedule: string;
+  /** The day that the step has waited for, such as `2026-12-20`. */
+  readonly date: string;
+  /** It is `first` if the step's own schedule had no run that early, and `overridden` after a signal. */
+  readonly outcome: 'succeeded' | 'first' | 'overridden';
+  /** The data of that signal, if it had any. */
+  readonly data?: unknown;
+}
+
+/**
+ * Returns the job of a step that waits until a schedule's run has succeeded. That is the run for the same day as the
+ * step's own run, or for `daysBefore` days earlier. Only a schedule's workflow can have such a step.
+ */
+export function waitForRun(
+  schedule: string,
+  options: Pick<WaitTaskSpec, 'daysBefore' | 'timeoutMs'> = {},
+): JobSpec & { readonly '~result'?: RunWaitResult } {
+  return { wait: { schedule, ...options } };
+}
+
 interface PlainOptions {
   readonly needs?: object;
   readonly when?: string;

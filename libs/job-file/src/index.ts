@@ -7,6 +7,7 @@ export { jobFindings } from './notices/job-findings.js';
 export { missingTargets, missingTargetText, queuesUsedBy } from './notices/missing-targets.js';
 export type { MissingTarget } from './notices/missing-targets.js';
 export { endedText, scheduleFindings } from './notices/schedule-findings.js';
+export { awaitedSchedules, WaitFindings } from './notices/wait-findings.js';
 export { plainName } from './plain-name.js';
 export { inOrder, problemAt } from './problems.js';
 export type { Place } from './problems.js';
@@ -22,7 +23,7 @@ export { placeOfParameter, plainValues, withParameters, withValues } from './rea
 export type { ParameterFlags } from './read/parameters.js';
 export { Recovery } from './read/recovery.js';
 export { placeInSchedule, placesOf } from './read/request-places.js';
-export { placeInStep } from './read/steps.js';
+export { placeInStep, placeOfStep } from './read/steps.js';
 export { parseIndexes, UnsupportedIndexes } from './values/array-indexes.js';
 export { mountText, parseImage, parseMount } from './values/containers.js';
 export { engineRunIn, engineRunText } from './values/engine-run.js';

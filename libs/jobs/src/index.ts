@@ -277,7 +277,7 @@ export { meetsConstraint, parseConstraint, WORKER_ID_LABEL } from './model/recor
 export type { InnerSpec, Step, WorkflowTask } from './model/records/job.js';
 export { resultOfWait } from './model/records/awaited-run.js';
 export type { AwaitedRun, WaitOutcome } from './model/records/awaited-run.js';
-export { addDays } from './model/records/dates.js';
+export { addDays, utcDateAt } from './model/records/dates.js';
 export { takesSignalOnly, upstreamsFirst, upstreamsOf } from './model/records/upstreams.js';
 export type { DayStatus, ScheduleDay } from './features/run-days/schedule-day.js';
 export { brokenUpstream, upstreamInUse } from './features/run-waits/check-upstreams.js';

@@ -60,4 +60,20 @@ export const SIGNAL_MUTANTS = [
     dies: [SIGNALS, UNIT],
     quiet,
   }),
+  mutant({
+    id: 'p25-replaced-dependent-listed',
+    title: 'a run is listed as having used a day although a later run has done its work again',
+    quietBecause: 'each day has one run',
+    edits: [edit('apps/coordinator/src/features/schedules/dependent-runs.ts', 'if (redone.has(work)) continue;', '')],
+    dies: [tests('apps/coordinator', 'dependent-runs.spec')],
+    quiet: [testsNamed('apps/coordinator', 'only the runs that the success', 'dependent-runs.spec')],
+  }),
+  mutant({
+    id: 'p25-wait-notice-ignores-days-before',
+    title: 'the notice about days without a run compares the same day, whatever daysBefore says',
+    quietBecause: 'every step waits for the same day',
+    edits: [edit('libs/job-file/src/notices/wait-findings.ts', 'runsOn(addDays(date, daysBefore))', 'runsOn(date)')],
+    dies: [tests('libs/job-file', 'wait-findings.spec')],
+    quiet: [testsNamed('libs/job-file', 'gets no notice', 'wait-findings.spec')],
+  }),
 ];

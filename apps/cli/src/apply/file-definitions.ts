@@ -14,6 +14,12 @@ export interface FileDefinition {
   readonly place: FilePlace;
 }
 
+interface ReadDefinitions {
+  readonly files: readonly JobFile[];
+  readonly definitions: readonly FileDefinition[];
+  readonly leftOutJobs: number;
+}
+
 export interface ReadOptions {
   readonly set?: string | undefined;
   /** If true, folders may be empty, and the files need not define anything. */
@@ -28,7 +34,7 @@ export async function readDefinitions(
   session: CliSession,
   given: readonly string[],
   { set, allowEmpty = false }: ReadOptions,
-): Promise<{ readonly definitions: readonly FileDefinition[]; readonly leftOutJobs: number }> {
+): Promise<ReadDefinitions> {
   const paths = findJobFiles(given, { allowEmpty });
   await noteIgnoredJobFiles(session, paths);
   // The validation code is loaded on demand, so that other commands start without it.
@@ -55,6 +61,7 @@ export async function readDefinitions(
     throw new CliError('fileMalformed', `${message}; nothing was changed`, EXIT.usage);
   }
   return {
+    files,
     definitions: definitions.map((it) => ({ ...it, definition: { ...it.definition, set: set ?? it.definition.set } })),
     leftOutJobs: files.reduce((sum, { jobs }) => sum + jobs.length, 0),
   };

@@ -3,6 +3,7 @@ import { bundlesOf } from '@synod/job-file';
 import { placed } from '../commands/submit-files.js';
 import { localContentOf } from '../files/local-content.js';
 import type { CliSession } from '../session/session.js';
+import { waitNoticesOfFiles } from '../validation/wait-notices.js';
 import { changedFilesOf, type ChangedFile } from './changed-files.js';
 import { differencesOf, type Difference } from './differences.js';
 import { placeOfField, readDefinitions, type FileDefinition, type ReadOptions } from './file-definitions.js';
@@ -39,7 +40,7 @@ export async function makePlan(
   options: ReadOptions & { readonly pruneSet: string | undefined },
 ): Promise<Plan> {
   const { pruneSet, allowEmpty } = options;
-  const { definitions, leftOutJobs } = await readDefinitions(session, paths, options);
+  const { files, definitions, leftOutJobs } = await readDefinitions(session, paths, options);
   const planned = await placed(
     session.client.definitions.plan(
       definitions.map(({ definition }) => definition),
@@ -55,6 +56,10 @@ export async function makePlan(
     changes.push({ ...change, source, changedFiles, problem: change.problem ?? missingFilesProblem(change, source) });
   }
   for (const change of changes) for (const warning of change.warnings) session.note(lineAbout(change, warning));
+  const updatedIds = changes.flatMap(({ kind, action, name }) =>
+    kind === 'schedule' && action === 'update' ? name : [],
+  );
+  for (const notice of await waitNoticesOfFiles(session.client, files, updatedIds)) session.note(notice);
   return { changes, leftOutJobs };
 }
 

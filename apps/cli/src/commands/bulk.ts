@@ -7,6 +7,7 @@ import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-f
 import { addSearchTimeoutFlag, type SearchTimeoutFlag } from '../job-options/search-timeout-flag.js';
 import type { CliSession } from '../session/session.js';
 import { counted } from '../text/counted.js';
+import { findUsedDaysOfRetry, noteUsedDays } from './rerun-notice.js';
 
 const priority = option.integer({ summary: '', min: -PRIORITY_MAX, max: PRIORITY_MAX, unit: 'higher is sooner' });
 const MOST_NAMED = 10;
@@ -56,7 +57,12 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
     'retry',
     'retry jobs that match a filter (default states: failed and expired)',
     'retried',
-    (selection, { timeout }) => session.client.bulk.retry(selection, { deadlineMs: timeout }),
+    async (selection, { timeout }) => {
+      const usedDays = await findUsedDaysOfRetry(session, selection);
+      const result = await session.client.bulk.retry(selection, { deadlineMs: timeout });
+      for (const used of usedDays) noteUsedDays(session, used);
+      return result;
+    },
   );
   withExamples(retry, [['synod bulk retry --worker w3 --since 12h', 'retry the jobs that failed on a bad host']]);
 

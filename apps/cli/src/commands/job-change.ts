@@ -4,6 +4,7 @@ import { anyDelay } from '@synod/job-file';
 import { checked, withExamples } from '../flags/flags.js';
 import { duplicateText } from '../output/duplicate-text.js';
 import { explanationText } from '../output/explanation-text.js';
+import { findUsedDayOf, noteUsedDays } from './rerun-notice.js';
 import { turnNotice } from './turn-notice.js';
 import { retryNotices } from '../output/retry-notices.js';
 import type { CliSession } from '../session/session.js';
@@ -43,6 +44,7 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     const { parent, spec } = before;
     // The first 0.2 release refuses `failedItemsOnly`, so set it only for a step that has items.
     const failedItemsOnly = parent !== undefined && (spec.array !== undefined || spec.broadcast === true);
+    const usedDays = await findUsedDayOf(session, before);
     const result = await session.client.retry(jobId, { ...flags, failedItemsOnly }).catch(async (error: unknown) => {
       if (!failedItemsOnly || !isClusterTooOld(error)) throw error;
       const ofAllItems = await session.client.retry(jobId, flags);
@@ -50,6 +52,7 @@ function addRetry(job: UsageCommand, session: CliSession): void {
       return ofAllItems;
     });
     for (const notice of retryNotices(jobId, result)) session.note(notice);
+    noteUsedDays(session, usedDays);
     if (spec.broadcast === true && parent === undefined && before.finishedAtMs !== undefined) {
       session.note(`a retry goes to the same workers; to reach those that match now, use: synod job resubmit ${jobId}`);
     }
@@ -73,7 +76,9 @@ function addResubmit(job: UsageCommand, session: CliSession): void {
     .option('--idempotency-key <key>', 'repeating the command with the same key returns the same job');
   withExamples(command, [['synod job resubmit ID', 'the original job and its output are unchanged']]);
   command.action(async (likeId: string, flags: { readonly idempotencyKey?: string }) => {
+    const usedDays = await findUsedDayOf(session, await session.client.get(likeId));
     const { jobId, duplicate } = await session.client.resubmit(likeId, flags);
+    noteUsedDays(session, usedDays);
     if (duplicate) session.note(duplicateText(jobId));
     await session.show({ jobId, ...(duplicate && { duplicate }) }, () => `${jobId}\n`);
   });

@@ -1,6 +1,7 @@
 import { SynodClientError, type SignalOutcome } from '@synod/client';
 import { UsageError, type UsageCommand } from '@synod/config';
 import { withExamples } from '../flags/flags.js';
+import { awaitedRunText } from '../output/awaited-run-text.js';
 import { purposeText } from '../output/parameter-text.js';
 import type { CliSession } from '../session/session.js';
 
@@ -17,7 +18,8 @@ export function addSignal(job: UsageCommand, session: CliSession): void {
     .summary('approve or reject a step that waits for a signal')
     .description(
       "Lets a workflow step with wait: succeed, or fail with --reject. A signal that comes before the step's turn " +
-        'is kept. Repeating a signal changes nothing, and a different second signal is refused.',
+        'is kept. Repeating a signal changes nothing, and a different second signal is refused. ' +
+        'A step that waits for a schedule goes on without that run.',
     )
     .argument('<id>', 'the step, such as ID.approve')
     .option('--data <json>', "JSON that becomes the step's result")
@@ -42,8 +44,10 @@ export function addSignal(job: UsageCommand, session: CliSession): void {
 /** Says what the step's run is for. The signal has been given, so a failed look-up doesn't fail the command. */
 async function runText(session: CliSession, jobId: string): Promise<string> {
   try {
-    const purpose = purposeText(await session.client.get(jobId));
-    return purpose === '' ? '' : `its run is for ${purpose}\n`;
+    const step = await session.client.get(jobId);
+    const purpose = purposeText(step);
+    const override = step.awaitedRun?.status === 'overridden' ? `it ${awaitedRunText(step.awaitedRun)}\n` : '';
+    return override + (purpose === '' ? '' : `its run is for ${purpose}\n`);
   } catch (error) {
     if (error instanceof SynodClientError) return '';
     throw error;

@@ -1,6 +1,6 @@
-import type { BackfillResult, OverlapPolicy } from '@synod/client';
+import type { BackfillResult, DependentRun, OverlapPolicy } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
-import { isDate, readPeriod } from '@synod/cron';
+import { dateAt, isDate, readPeriod } from '@synod/cron';
 import { plainValues, type ParameterFlags } from '@synod/job-file';
 import { Option } from 'commander';
 import { checked, withExamples } from '../flags/flags.js';
@@ -9,6 +9,7 @@ import { parameterFlag } from '../job-options/parameter-flag.js';
 import { timeInZone } from '../output/schedule-text.js';
 import { addOverlapFlag, zoneOf } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
+import { findUsedDays, noteUsedDays } from './rerun-notice.js';
 
 interface BackfillFlags extends ParameterFlags {
   readonly from: string;
@@ -71,6 +72,9 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
   const fromMs = zonedTimeFlag('--from', zone)(from);
   // The coordinator reads `through`, because only its own clock tells how much of today has passed.
   const end = through === undefined ? { toMs: zonedTimeFlag('--to', zone)(endText) } : { through };
+  // With --missing, no day that has succeeded runs again.
+  const days = { from: new Date(fromMs).toISOString(), through: endText };
+  const usedDays = missing ? undefined : await findUsedDays(session, id, days);
   const result = await schedules.backfill(id, {
     fromMs,
     params: plainValues(spec.params ?? [], params),
@@ -80,6 +84,11 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
     ...(missing && { missing }),
   });
   await session.show({ scheduleId: id, ...result }, () => resultText(id, result, zone));
+  if (usedDays !== undefined && result.fired > 0) {
+    const runsAgain = ({ scheduleId, date }: DependentRun) => scheduleId === id && hasFired(result, date, zone);
+    const runs = usedDays.runs.filter((run) => hasFired(result, run.usedDate, zone) && !runsAgain(run));
+    noteUsedDays(session, { ...usedDays, runs });
+  }
 
   const dayLeftOut = to !== undefined && (await isDayLeftOut(session, id, to, zone));
   const { fired, skipped, succeeded = 0, unfinished = 0 } = result;
@@ -91,6 +100,11 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
     session.note(`nothing fired: ${id} has no past time in the range from ${range}${advice}`);
   }
   if (dayLeftOut) session.note(`--to ${to} ends at 00:00 on that day; to cover the whole day, write --through ${to}`);
+}
+
+/** A range can begin after the time of its first day, or end before the time of its last. */
+function hasFired({ firstFiredMs = 0, lastFiredMs = 0 }: BackfillResult, date: string, zone: string): boolean {
+  return date >= dateAt(firstFiredMs, zone) && date <= dateAt(lastFiredMs, zone);
 }
 
 /** True if `to` is a date on which the schedule is due after the day's first instant, where `--to` ends the range. */

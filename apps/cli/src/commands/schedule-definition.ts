@@ -10,6 +10,7 @@ import type { DefinitionFlags } from '../schedule-options/schedule-edits.js';
 import { addRulesFlags, addTimingFlags } from '../schedule-options/schedule-options.js';
 import { addWebhookFlags } from '../schedule-options/webhook-options.js';
 import type { CliSession } from '../session/session.js';
+import { waitNoticesOfUpdate } from '../validation/wait-notices.js';
 
 export interface RevisionFlags {
   readonly ifRevision?: number;
@@ -48,6 +49,7 @@ export async function reportScheduleChange(
   if (before === undefined || set.change !== 'updated') return;
   const gone = removedSettings(before, spec, (await session.client.schedules.get(id)).spec);
   if (gone.length > 0) session.note(`${id} no longer has ${gone.join(', ')}${advice}`);
+  for (const notice of await waitNoticesOfUpdate(session.client, id, spec)) session.note(notice);
 }
 
 export function refuseKey({ idempotencyKey, idempotencyKeyLifetime }: DefinitionFlags): void {

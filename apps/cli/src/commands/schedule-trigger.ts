@@ -7,6 +7,7 @@ import { addOverlapFlag } from '../schedule-options/schedule-options.js';
 import type { CliSession } from '../session/session.js';
 import { reportOutcomeAndTail } from '../waiting/outcome.js';
 import { waitForJob, waitTimeout } from '../waiting/timed-wait.js';
+import { findUsedDays, noteUsedDays } from './rerun-notice.js';
 
 interface TriggerFlags extends ParameterFlags {
   readonly date?: string;
@@ -51,6 +52,8 @@ async function trigger(session: CliSession, scheduleId: string, flags: TriggerFl
   // An empty date usually comes from an unset shell variable, and the request would take it for today.
   if (date === '')
     throw new UsageError({ code: 'invalidValue', option: '--date' }, '--date needs a day, such as 2026-12-20');
+  const day = date === undefined ? new Date().toISOString() : plainDate(date);
+  const usedDays = await findUsedDays(session, scheduleId, { from: day });
   const fired = await session.client.schedules.trigger(scheduleId, {
     params: Object.keys(params).length === 0 ? {} : plainValues(await parametersOf(session, scheduleId), params),
     ...(date === undefined ? {} : { date: plainDate(date) }),
@@ -62,6 +65,7 @@ async function trigger(session: CliSession, scheduleId: string, flags: TriggerFl
   // The id is printed before the wait, so that a script has it even if the wait is interrupted.
   await session.show({ scheduleId, ...fired, jobId: jobId ?? null }, () => `${text}\n`);
   if (fired.replayed) session.note('this idempotency key was used before: no new job was started');
+  else if (jobId !== undefined) noteUsedDays(session, usedDays);
   if (jobId === undefined) {
     session.exitStatus = 1;
   } else if (wait) {

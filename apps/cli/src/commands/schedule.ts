@@ -11,6 +11,7 @@ import { changesText } from './audit.js';
 import { addBackfill } from './schedule-backfill.js';
 import { addCalendar } from './schedule-calendar.js';
 import { addCreate } from './schedule-create.js';
+import { addDependents } from './schedule-dependents.js';
 import { addEdit } from './schedule-edit.js';
 import { addScheduleLogs } from './schedule-logs.js';
 import { addPreview } from './schedule-preview.js';
@@ -45,6 +46,7 @@ export function addScheduleCommand(root: UsageCommand, session: CliSession): voi
   addPause(schedule, session);
   addTrigger(schedule, session);
   addBackfill(schedule, session);
+  addDependents(schedule, session);
   addDelete(schedule, session);
 }
 

@@ -21,6 +21,7 @@ import type { CliSession } from '../session/session.js';
 import { violationsText } from '../text/field-names.js';
 import { refuseUnknownWorkdays } from '../validation/unknown-workdays.js';
 import { readValidJobFiles } from '../validation/valid-job-files.js';
+import { waitNoticesOfFiles } from '../validation/wait-notices.js';
 import { reportOutcomeAndTail, reportOutcome } from '../waiting/outcome.js';
 import { jobStatusLine, reportWhileWaiting } from '../waiting/waiting.js';
 
@@ -50,6 +51,8 @@ export async function submitFiles(session: CliSession, names: readonly string[],
     session.note(`workdays ${name} is ${change}`);
   }
   for (const [index, file] of files.entries()) await setUp(session, file, names[index] ?? '');
+  // Schedules come after notifications, so that even a schedule's first failure is reported.
+  await setSchedules(session, files, names);
   const jobs = files.flatMap((file) => file.jobs);
   const placeOf = placesOf(files);
   const results =
@@ -83,15 +86,11 @@ function keyOf(files: readonly JobFile[], names: readonly string[], flags: Files
 }
 
 /**
- * Creates or updates the job file's queues, notifications and schedules. They are paused or resumed only if the file
- * sets `paused` explicitly.
+ * Creates or updates the job file's queues and notifications. A queue is paused or resumed only if the file sets
+ * `paused` explicitly.
  */
-async function setUp(
-  session: CliSession,
-  { queues, schedules: ofFile, notifications }: JobFile,
-  name: string,
-): Promise<void> {
-  const { queues: allQueues, schedules } = session.client;
+async function setUp(session: CliSession, { queues, notifications }: JobFile, name: string): Promise<void> {
+  const { queues: allQueues } = session.client;
   const reason = `as ${name} says`;
   for (const { place, queue, settings, paused } of queues) {
     await placed(allQueues.set(queue, settings), (field) => String(place.field(plainName(field))));
@@ -99,7 +98,6 @@ async function setUp(
     else if (paused === false) await allQueues.resume(queue);
     session.note(`queue ${queue} is set`);
   }
-  // Set notifications before schedules, so that even a schedule's first failure is reported.
   for (const { place, name: notificationName, spec } of notifications) {
     const set = session.client.notifications.set(notificationName, spec);
     const { change, signingKey, warnings } = await placed(set, (field) => String(place.field(plainName(field))));
@@ -108,15 +106,28 @@ async function setUp(
       session.note(`its webhooks are signed with this key, which is shown this once: ${signingKey}`);
     for (const warning of warnings) session.note(`notification ${notificationName}: ${warning}`);
   }
-  for (const { place, scheduleId, spec, paused, pauseReason } of ofFile) {
+}
+
+/**
+ * Creates or updates the schedules of all files, each after those that it waits for. A schedule is paused or resumed
+ * only if its file sets `paused` explicitly.
+ */
+async function setSchedules(session: CliSession, files: readonly JobFile[], names: readonly string[]): Promise<void> {
+  const { inOrderOfWaits } = await import('@synod/job-file/check');
+  const { schedules } = session.client;
+  const ofFiles = files.flatMap((file, index) => file.schedules.map((it) => ({ ...it, name: names[index] ?? '' })));
+  const updatedIds: string[] = [];
+  for (const { place, scheduleId, spec, paused, pauseReason, name } of inOrderOfWaits(ofFiles)) {
     const placeOf = (field: string) => placeInSchedule({ place, spec }, field);
     const options = { paused: paused === true, file: sourceText(name) };
     const { change, webhookKey } = await placed(schedules.set(scheduleId, spec, options), placeOf);
     if (webhookKey !== undefined) session.note(webhookKeyText(scheduleId, webhookKey));
-    if (paused === true) await schedules.pause(scheduleId, { reason: pauseReason ?? reason });
+    if (paused === true) await schedules.pause(scheduleId, { reason: pauseReason ?? `as ${name} says` });
     else if (paused === false) await schedules.resume(scheduleId);
     session.note(`schedule ${scheduleId} is ${change}`);
+    if (change === 'updated') updatedIds.push(scheduleId);
   }
+  for (const notice of await waitNoticesOfFiles(session.client, files, updatedIds)) session.note(notice);
 }
 
 /** Awaits a request, and rewrites its validation errors to point at the offending locations in the job file. */

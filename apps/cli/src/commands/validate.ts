@@ -8,6 +8,7 @@ import { counted } from '../text/counted.js';
 import { findJobFiles } from '../validation/find-job-files.js';
 import { noteIgnoredJobFiles } from '../validation/ignored-job-files.js';
 import { targetsMissingInFiles } from '../validation/unknown-targets.js';
+import { misspeltWaits } from '../validation/wait-notices.js';
 
 interface ValidateFlags {
   readonly strict?: boolean;
@@ -36,7 +37,9 @@ async function validate(session: CliSession, given: readonly string[], { strict 
   const checked = await checkLocalFiles(session.io, paths);
   const files = paths.map(nameOfFile);
   const problems = inOrder([...checked.problems, ...checked.duplicates], files);
-  const notices = [...checked.notices, ...(problems.length === 0 ? targetsMissingInFiles(checked.files) : [])];
+  const missing =
+    problems.length === 0 ? [...targetsMissingInFiles(checked.files), ...misspeltWaits(checked.files)] : [];
+  const notices = [...checked.notices, ...missing];
   const valid = problems.length === 0 && !(strict && notices.length > 0);
   const found =
     problems.length > 0

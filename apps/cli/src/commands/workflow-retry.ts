@@ -18,6 +18,7 @@ import { readJobFiles } from '../job-file/read-job-files.js';
 import { parameterFlag, refuseUnknownValues } from '../job-options/parameter-flag.js';
 import { retryNotices } from '../output/retry-notices.js';
 import type { CliSession } from '../session/session.js';
+import { findUsedDayOf, noteUsedDays } from './rerun-notice.js';
 import { turnNotice } from './turn-notice.js';
 import { placed } from './submit-files.js';
 
@@ -76,6 +77,7 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
     const target = from === undefined ? jobId : `${jobId}.${from}`;
     const unsuccessful = { ifRevision: revision, ...(hasAllowedFailures && { failedItemsOnly: true }) };
     const options = { ...(from === undefined ? unsuccessful : { alsoFrom }), keepResults, dryRun };
+    const usedDays = await findUsedDayOf(session, before);
     let result: RetryResult;
     if (file === undefined) result = await session.client.retry(target, options);
     else {
@@ -93,6 +95,7 @@ export function addWorkflowRetry(workflow: UsageCommand, session: CliSession): v
       );
     }
     for (const notice of retryNotices(jobId, result)) session.note(notice);
+    noteUsedDays(session, usedDays);
     const outcome = dryRun ? 'would run again; nothing was changed' : 'runs again';
     const waits = dryRun ? undefined : await turnNotice(session, before);
     await session.show({ jobId, retried: !dryRun, ...result }, () => waits ?? `job ${jobId} ${outcome}\n`);

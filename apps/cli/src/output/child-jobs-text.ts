@@ -1,4 +1,5 @@
 import type { Job, Parts } from '@synod/client';
+import { isAwaitingRun } from './awaited-run-text.js';
 import { resourcesText } from './resources-text.js';
 import { awaitsOnlySignals } from './signal-text.js';
 
@@ -29,10 +30,12 @@ export function progressText(parts: Parts): string {
   const { running, ready, waiting, failed, cancelled, skipped } = parts;
   // The API counts a step that waits for its signal as ready.
   const awaiting = parts.steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined).length;
+  const awaitingRuns = parts.steps.filter(isAwaitingRun).length;
   const counts = {
     running,
-    ready: ready - awaiting,
+    ready: ready - awaiting - awaitingRuns,
     'awaiting a signal': awaiting,
+    'awaiting a run': awaitingRuns,
     waiting,
     failed,
     cancelled,

@@ -10,10 +10,11 @@ export function statusText({ state, jobsBefore, summary }: Explanation): string 
 /** Formats the output of `job explain`: a status line, then each reason why the job hasn't started, with its remedy. */
 export function explanationText(explanation: Explanation): string {
   const { hindrances } = explanation;
-  const lines = hindrances.map(({ message, remedy, untilMs, childJob }) => {
+  const lines = hindrances.map(({ code, message, remedy, untilMs, childJob }) => {
     // If there is only one reason, the status line already shows its message, so don't repeat it.
     const what = hindrances.length === 1 ? [] : [childJob === undefined ? message : `${childJob}: ${message}`];
-    if (untilMs !== undefined) what.push(`until ${localTime(untilMs)}`);
+    if (untilMs !== undefined)
+      what.push(`${code.startsWith('scheduleRun') ? 'times out' : 'until'} ${localTime(untilMs)}`);
     return what.length === 0 ? `  -> ${remedy}\n` : `  ${what.join(', ')}\n    -> ${remedy}\n`;
   });
   return `${statusText(explanation)}\n${lines.join('')}${rejectionsText(explanation)}${choiceText(explanation)}`;

@@ -1,4 +1,5 @@
 import type { StepStatus } from '@synod/client';
+import { awaitedRunText, isAwaitingRun } from './awaited-run-text.js';
 import { stepSignalText } from './signal-text.js';
 
 const BOX_HEIGHT = 44;
@@ -63,12 +64,14 @@ function edge(from: Box, to: Box, boxWidth: number, end: string): string {
 }
 
 function node({ step, x, y }: Box, width: number): string {
-  const { name, state, reason, awaitedSignal } = step;
+  const { name, state, reason, awaitedSignal, awaitedRun } = step;
+  const wait = awaitedRun === undefined ? stepSignalText(step) : awaitedRunText(awaitedRun);
+  const word = isAwaitingRun(step) ? 'waiting' : state;
   const fill = step.allowedFailures === undefined ? (FILLS[state] ?? '#fff') : ALLOWED_FAILURE_FILL;
   return [
-    `<g transform="translate(${x} ${y})"><title>${escaped(reason || stepSignalText(step) || state)}</title>`,
+    `<g transform="translate(${x} ${y})"><title>${escaped(reason || wait || state)}</title>`,
     `<rect width="${width}" height="${BOX_HEIGHT}" rx="6" fill="${fill}" stroke="#555"/>`,
-    `<text x="12" y="19" font-weight="bold">${escaped(name)}</text><text x="12" y="35">${awaitedSignal === undefined ? state : 'signal?'}</text></g>`,
+    `<text x="12" y="19" font-weight="bold">${escaped(name)}</text><text x="12" y="35">${awaitedSignal === undefined ? word : 'signal?'}</text></g>`,
   ].join('');
 }
 

@@ -1,4 +1,5 @@
 import type { StepStatus } from '@synod/client';
+import { awaitedRunText, isAwaitingRun } from './awaited-run-text.js';
 import { paintState } from './colours.js';
 import type { Paint } from './colours.js';
 import { stepSignalText } from './signal-text.js';
@@ -17,7 +18,7 @@ export function graphText(given: readonly StepStatus[], paint: Paint): string {
   const drawnWidth = Math.max(...drawn.map(({ length }) => length));
   const nameWidth = Math.max(...steps.map(({ name }) => name.length));
   const lines = steps.map((step, row) => {
-    const word = step.awaitedSignal === undefined ? step.state : 'waiting';
+    const word = step.awaitedSignal === undefined && !isAwaitingRun(step) ? step.state : 'waiting';
     const state = paintState(paint, word) + ' '.repeat('succeeded'.length - word.length);
     return `${drawn[row]?.padEnd(drawnWidth)}  ${step.name.padEnd(nameWidth)}  ${state}  ${step.reason.replaceAll('\n', ' ') || rulesText(step)}`.trimEnd();
   });
@@ -25,7 +26,14 @@ export function graphText(given: readonly StepStatus[], paint: Paint): string {
 }
 
 function rulesText(step: StepStatus): string {
-  return [step.always ? 'always' : '', needsText(step), stepSignalText(step)].filter((text) => text !== '').join('; ');
+  return [
+    step.always ? 'always' : '',
+    needsText(step),
+    step.awaitedRun ? awaitedRunText(step.awaitedRun) : '',
+    stepSignalText(step),
+  ]
+    .filter((text) => text !== '')
+    .join('; ');
 }
 
 function needsText({ needs }: StepStatus): string {

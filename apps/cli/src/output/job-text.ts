@@ -2,6 +2,7 @@ import { basename } from 'node:path';
 import type { Attempt, Job, JobSpec, ProgressMark } from '@synod/client';
 import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
+import { awaitedRunLines } from './awaited-run-text.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
 import { paintState, type Paint } from './colours.js';
 import { containerLines } from './container-text.js';
@@ -18,6 +19,7 @@ import { duration, localTime } from './times.js';
 /** Formats a task in one line: the command as it would be typed, the HTTP request, or the handler's name. */
 export function taskText(spec: JobSpec): string {
   if (spec.workflow !== undefined) return `workflow ${spec.labels?.['name'] ?? ''}`.trim();
+  if (spec.wait?.schedule) return `wait for the schedule ${spec.wait.schedule}`;
   if (spec.wait !== undefined) return `wait${promptText(spec.wait)}`;
   if (spec.http !== undefined) return `${spec.http.method ?? 'GET'} ${spec.http.url}`;
   if (spec.handler !== undefined) return `handler ${spec.handler.handler}`;
@@ -72,6 +74,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     ...inputLines(job),
     ...secretLines(spec),
     ...childJobLines(job),
+    ...awaitedRunLines(job),
     ...signalLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
@@ -110,6 +113,7 @@ function shownTail(job: Job): OutputTail | undefined {
 
 function stalledText(job: Job): string {
   if (awaitsOnlySignals(job)) return ', waiting for a signal';
+  if (job.parts?.turn) return job.parts.turn === 'wanted' ? ', waiting for its turn' : ', waiting for another run';
   return job.parts?.pendingReason ? ', but no child job can start' : '';
 }
 
@@ -157,9 +161,9 @@ export function sourceLines({ principal, submitter, file }: Pick<Job, 'principal
   return lines.filter(([, value]) => value !== '');
 }
 
-/** Says what a job waits for. A wait for a signal has lines of its own. */
+/** Says what a job waits for. A wait for a signal or a run has lines of its own. */
 function waitText({ spec, waitReason, waitsUntilMs, failedAttempts }: Job): string | undefined {
-  if (waitReason === undefined || waitReason === 'signal') return undefined;
+  if (waitReason === undefined || waitReason === 'signal' || waitReason === 'scheduleRun') return undefined;
   if (waitReason === 'overlap') return 'earlier jobs of its schedule';
   if (waitReason === 'uniqueKey') return 'the started job with its unique key';
   const texts = {

@@ -220,6 +220,7 @@ export class FakeCluster {
       previewSchedule: unimplemented,
       getCalendar: unimplemented,
       listScheduleRuns: unimplemented,
+      getDependents: unimplemented,
       getRecentRuns: unimplemented,
       setWorkdays: unimplemented,
       getWorkdays: unimplemented,

@@ -78,6 +78,7 @@ export class FakeSchedules {
       }),
       getCalendar: unimplemented,
       listScheduleRuns: unimplemented,
+      getDependents: unimplemented,
       getRecentRuns: unimplemented,
       setWorkdays: unary(async (set) => {
         this.workdays.set(set.name, set);

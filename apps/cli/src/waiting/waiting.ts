@@ -57,7 +57,8 @@ export async function jobStatusLine(
     return undefined;
   // A wait for a signal never ends by itself, so say how to end it.
   const commands = found.hindrances.filter(({ code }) => code === 'signal').map(({ remedy }) => `; run: ${remedy}`);
-  return `job ${jobId}: ${statusText(found)}${commands.join('')}`;
+  const stalled = found.hindrances.find(({ code }) => code === 'scheduleRunStalled');
+  return `job ${jobId}: ${statusText(found)}${commands.join('')}${stalled ? `; ${stalled.remedy}` : ''}`;
 }
 
 /**

@@ -22,6 +22,7 @@ export type Json<Value> = Value extends null | `${string}_UNSPECIFIED`
         : Value;
 
 export type Attempt = Json<Wire.WireAttempt>;
+export type AwaitedRun = Json<Wire.WireAwaitedRun>;
 export type BulkResult = Json<Wire.WireBulkResult>;
 export type Calendar = Json<Wire.WireGetCalendarResponse>;
 export type CalendarRow = Json<Wire.WireCalendarRow>;
@@ -29,6 +30,7 @@ export type Caller = Json<Wire.WireGetCallerResponse>;
 export type Cluster = Json<Wire.WireGetClusterStatusResponse>;
 export type Decision = Json<Wire.WireFiringDecision>;
 export type DefinitionChange = Json<Wire.WireDefinitionChange>;
+export type Dependents = Json<Wire.WireGetDependentsResponse>;
 export type Explanation = Json<Wire.WireExplainJobResponse>;
 export type Job = Json<Wire.WireJob>;
 export type JobCounts = Json<Wire.WireCountJobsResponse>;

@@ -12,7 +12,7 @@ const TONE_ICONS: Readonly<Record<Tone, IconName>> = {
 
 /** The icon that distinguishes a state without its colour. */
 export function iconOf(state: string | undefined): IconName {
-  if (state === 'awaitsApproval') return 'clock';
+  if (state === 'awaitsApproval' || state === 'awaitsRun') return 'clock';
   if (state === 'skipped') return 'skip';
   return state === 'cancelled' ? 'dash' : TONE_ICONS[toneOf(state)];
 }

@@ -5,11 +5,12 @@ import { inputOf } from './job-input.js';
 import { indented } from './json-text.js';
 
 /** Shows what a job received and what one of its attempts returned, side by side. */
-export function DataCards({ job: { spec, signal }, attempt }: { job: Job; attempt: Attempt | undefined }) {
+export function DataCards({ job: { spec, signal, awaitedRun }, attempt }: { job: Job; attempt: Attempt | undefined }) {
+  const waitResult = awaitedRun?.result ?? signal?.data;
   return (
     <div class="cards job-data">
       {spec && <InputCard spec={spec} />}
-      {signal?.data && <TextCard title="Result" text={signal.data} />}
+      {waitResult && <TextCard title="Result" text={waitResult} />}
       {attempt?.result && <BytesCard title="Result" base64={attempt.result} />}
     </div>
   );

@@ -47,6 +47,7 @@ export function JobActions({ job }: { job: Job }) {
     !isRetryAwaitingTurn &&
     job.waitReason !== undefined &&
     job.waitReason !== 'signal' &&
+    job.waitReason !== 'scheduleRun' &&
     job.waitReason !== 'uniqueKey';
   const canRetry = canRunNow || (hasEnded(job) && stateOf(job) !== 'succeeded');
   return (

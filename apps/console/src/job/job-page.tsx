@@ -9,12 +9,14 @@ import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { TaskLine } from '../components/task-line.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
+import { DependentRuns } from '../runs/dependent-runs.js';
 import { parameter } from '../shell/router.js';
 import { exactly } from '../text/durations.js';
 import { jobName, jobTitle } from '../text/job-title.js';
 import { containerFacts, filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { pairs, size } from '../text/format.js';
+import { AwaitedRuns } from '../workflow/awaited-runs.js';
 import { ChildJobs } from '../workflow/child-jobs.js';
 import { AttemptProgress } from './attempt-progress.js';
 import { AttemptsNotKept } from '../components/not-kept.js';
@@ -64,6 +66,7 @@ function Details({ job }: { job: Job }) {
       )}
       {job.attemptsNotKept && <AttemptsNotKept />}
       {!job.finishedAtMs && job.cancelReason && <p class="note idle">{job.cancelReason}</p>}
+      <AwaitedRuns job={job} />
       {showsWaitFirst && isWaiting && <WhyItWaits jobId={jobId} />}
       {parts && <ChildJobs job={job} parts={parts} />}
       <div class="columns">
@@ -82,6 +85,7 @@ function Details({ job }: { job: Job }) {
         </div>
         <div class="stack">
           {shown && <Attempts job={job} shown={shown.attempt} />}
+          {job.scheduleId && job.date && !job.parent && <DependentRuns run={job} />}
           <Origin job={job} />
         </div>
       </div>
@@ -90,7 +94,12 @@ function Details({ job }: { job: Job }) {
 }
 
 /** What happens at a pending reason's time, where the wait doesn't simply end. */
-const UNTIL_TEXTS: Readonly<Record<string, string>> = { signal: 'It times out', snooze: 'It runs again' };
+const UNTIL_TEXTS: Readonly<Record<string, string>> = {
+  signal: 'It times out',
+  scheduleRun: 'It times out',
+  scheduleRunStalled: 'It times out',
+  snooze: 'It runs again',
+};
 
 function WhyItWaits({ jobId }: { jobId: string }) {
   const live = useLive<Explanation>(path`/v1/jobs/${jobId}/explain`, ['jobs', 'queues', 'workers'], { idleMs: 10_000 });
@@ -129,7 +138,7 @@ function WhyItWaits({ jobId }: { jobId: string }) {
 
 /** Whether the job's task says more than the page's title, graph or approval already does. */
 function needsTaskLine(job: Job): boolean {
-  return !job.spec?.workflow && job.waitReason !== 'signal' && taskOf(job.spec) !== jobName(job);
+  return !job.spec?.workflow && !job.awaitedRun && job.waitReason !== 'signal' && taskOf(job.spec) !== jobName(job);
 }
 
 function Origin({ job }: { job: Job }) {

@@ -83,6 +83,8 @@ function Outcome({ job, params }: { job: Job; params: string }) {
 function explanationOf(job: Job): string | undefined {
   if (job.signal) return signalOf(job.signal);
   if (job.waitReason === 'signal') return job.spec?.wait?.prompt;
+  if (job.waitReason === 'scheduleRun')
+    return `It waits for the run of ${job.awaitedRun?.schedule} for ${job.awaitedRun?.date}.`;
   if (job.state === 'succeeded') return allowedFailuresOf(job);
   if (hasEnded(job)) return outcomeOf(job);
   if (job.parts) return job.parts.pendingReason;

@@ -9,6 +9,7 @@ const STEP_STATES: Readonly<Record<string, string>> = {
   w: 'waiting',
   q: 'ready',
   a: 'awaitsApproval',
+  o: 'awaitsRun',
   r: 'running',
   s: 'succeeded',
   p: 'succeededWithFailures',

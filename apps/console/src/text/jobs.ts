@@ -6,6 +6,7 @@ const SHOWN_HASH_DIGITS = 12;
 /** A one-line description of what a job runs. Commands are quoted so that they can be pasted into a shell. */
 export function taskOf(spec: JobSpec | undefined): string {
   if (spec?.workflow) return `workflow ${spec.labels['name'] ?? ''}`.trim();
+  if (spec?.wait?.schedule) return `wait for the schedule ${spec.wait.schedule}`;
   if (spec?.wait) return spec.wait.prompt ? `wait: ${spec.wait.prompt}` : 'wait';
   if (spec?.http) return `${spec.http.method || 'GET'} ${spec.http.url}`;
   if (!spec?.exec) return spec?.handler?.handler ?? '';
@@ -56,6 +57,7 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
 /** The job's state for display, including derived states such as `awaitsApproval`, `polling` and `cancelling`. */
 export function stateOf(job: Job): string | undefined {
   if (job.waitReason === 'signal') return 'awaitsApproval';
+  if (job.waitReason === 'scheduleRun') return 'awaitsRun';
   if (job.waitReason === 'snooze' && job.spec?.poll) return 'polling';
   if (job.skipped) return 'skipped';
   return job.cancelRequested && !hasEnded(job)

@@ -107,15 +107,17 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
 }
 
 /** A box has no room for the words "succeeded with failures". */
-function stateText({ state, allowedFailures }: GraphStep): string | undefined {
+function stateText({ state, allowedFailures, awaitedRun }: GraphStep): string | undefined {
+  if (state === 'ready' && awaitedRun) return 'awaits a run';
   return state === 'succeeded' && allowedFailures ? `${number(allowedFailures)} failed` : state;
 }
 
-function labelOf({ name, needs, reason, always, awaitedSignal, signal }: GraphStep): string {
+function labelOf({ name, needs, reason, always, awaitedSignal, awaitedRun, signal }: GraphStep): string {
   return [
     name,
     reason,
     awaitedSignal?.prompt,
+    awaitedRun && `needs the run of ${awaitedRun.schedule} for ${awaitedRun.date}`,
     signal && signalOf(signal),
     always && 'always runs',
     ...Object.entries(needs).map(([need, end]) => `needs ${need} ${end}`),

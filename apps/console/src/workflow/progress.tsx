@@ -15,16 +15,19 @@ const STATES = [
   'running',
   'ready',
   'awaitsApproval',
+  'awaitsRun',
   'waiting',
 ] as const;
+const LABELS: Readonly<Record<string, string>> = { awaitsApproval: 'awaiting approval', awaitsRun: 'awaiting a run' };
 const MAX_FAILED_RANGES = 20;
 
 /** A card that counts the steps or tasks in each state, above their graph or map. */
 export function Progress({ jobId, parts, children }: { jobId: string; parts: Parts; children: Children }) {
   const { size, waiting, ready, running, steps, failedIndexes } = parts;
-  // The API counts a step that waits for its signal as ready.
+  // The API counts a step that waits for its signal or for another run as ready.
   const awaiting = steps.filter(({ awaitedSignal }) => awaitedSignal).length;
-  const counts = { ...parts, ready: ready - awaiting, awaitsApproval: awaiting };
+  const awaitsRun = steps.filter(({ state, awaitedRun }) => state === 'ready' && awaitedRun).length;
+  const counts = { ...parts, ready: ready - awaiting - awaitsRun, awaitsRun, awaitsApproval: awaiting };
   const present = STATES.filter((state) => counts[state] > 0);
   return (
     <Card title="Progress" actions={`${number(size - waiting - ready - running)} of ${number(size)} ended`}>
@@ -39,7 +42,7 @@ export function Progress({ jobId, parts, children }: { jobId: string; parts: Par
             <span aria-hidden="true">
               <OutcomeMark state={state} />
             </span>{' '}
-            {number(counts[state])} {state === 'awaitsApproval' ? 'awaiting approval' : state}
+            {number(counts[state])} {LABELS[state] ?? state}
           </span>
         ))}
       </p>

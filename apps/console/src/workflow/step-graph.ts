@@ -5,8 +5,9 @@ import { stateWithFailures } from '../text/jobs.js';
 export type GraphStep = Pick<Step, 'name' | 'needs' | 'stage'> & Partial<Step>;
 type Dependent = Pick<Step, 'name' | 'needs'>;
 
-/** A step's state as it is shown. The API reports a step that waits for approval as ready. */
-export function shownStateOf({ state, awaitedSignal, allowedFailures }: Partial<Step>): string | undefined {
+/** A step's state as it is shown. The API reports a step that waits for approval or for another run as ready. */
+export function shownStateOf({ state, awaitedSignal, awaitedRun, allowedFailures }: Partial<Step>): string | undefined {
+  if (state === 'ready' && awaitedRun) return 'awaitsRun';
   return awaitedSignal ? 'awaitsApproval' : stateWithFailures({ state, allowedFailures });
 }
 

@@ -343,6 +343,16 @@ export interface CalendarQuery {
   readonly scheduleId?: string | undefined;
 }
 
+export interface DependentsQuery {
+  /**
+   * The first day, such as 2026-12-19. A time stands for its day in the schedule's time zone. If empty, no runs
+   * are returned.
+   */
+  readonly from?: string | undefined;
+  /** The last day, which is read as `from` is. Defaults to the first day. */
+  readonly through?: string | undefined;
+}
+
 /** Resource limits for a process. */
 export interface ExecLimits {
   /** The file mode bits to clear, from 0 to 511 (octal 777). Defaults to the agent's own umask. */
@@ -1180,6 +1190,30 @@ export interface AuditRecord {
   readonly formerQueue: QueueSettings | undefined;
 }
 
+/** The run of a schedule that a `wait` step waits for, or has waited for. */
+export interface AwaitedRun {
+  readonly schedule: string;
+  /** The day that the run is for, such as 2026-12-20. */
+  readonly date: string;
+  /**
+   * While the step waits: `unfinished` or `unsuccessful` if the day has such a run, `missing` if no run with the
+   * default parameters is known, `unknown` if the cluster doesn't remember that day, or `ready` if the day has
+   * succeeded and the step's own run waits for its turn. Afterwards: `succeeded`, `first` if the step's own
+   * schedule had no run that early, `overridden` by a signal, or `unmet` if the step failed or was cancelled. New
+   * values may be added.
+   */
+  readonly status: string;
+  /** The day's unfinished or unsuccessful run. Unset if there is none, or if the caller may not read the schedule. */
+  readonly jobId: string | undefined;
+  /** The state of that run. */
+  readonly jobState: JobState | undefined;
+  /**
+   * The result of a step that has succeeded, as JSON text with `schedule`, `date` and `outcome`. In the step's
+   * own job, it also has the `data` of a signal.
+   */
+  readonly result: string | undefined;
+}
+
 /** The cluster's unfinished jobs, measured against their limits. At either limit, new jobs are refused. */
 export interface Backlog {
   /** The number of unfinished jobs, including the steps and array tasks that have been created. */
@@ -1433,6 +1467,32 @@ export interface DeleteResult {
   readonly parent?: string | undefined;
 }
 
+/** A run that went on because another run had succeeded. */
+export interface DependentRun {
+  readonly jobId: string;
+  readonly scheduleId: string;
+  /** The day that this run is for, such as 2026-12-20. */
+  readonly date: string;
+  readonly state: JobState;
+  /** The name of the step that waited. */
+  readonly step: string;
+  /** The day that the step waited for. */
+  readonly usedDate: string;
+}
+
+/** What depends on a schedule. Schedules and runs that the caller may not see are left out. */
+export interface Dependents {
+  /** The schedules that have a step which waits for this schedule, sorted by id. It may be among them itself. */
+  readonly scheduleIds: readonly string[];
+  /**
+   * The runs of those schedules that have used one of the days, sorted by that day. At most 1,000. A run that a
+   * later run has replaced is left out.
+   */
+  readonly runs: readonly DependentRun[];
+  /** True if there were too many runs to search or to return. */
+  readonly incomplete: boolean;
+}
+
 /** A summary of durations, in milliseconds. Percentiles are accurate to within 10%. */
 export interface Durations {
   readonly meanMs: number;
@@ -1525,6 +1585,8 @@ export interface Hindrance {
   readonly untilMs: number | undefined;
   /** For a workflow or an array, the child job that this reason holds back, such as `ID.load`. */
   readonly childJob?: string | undefined;
+  /** For the codes `scheduleRun` and `scheduleRunStalled`, the run that the step waits for, if that day has one. */
+  readonly awaitedJobId?: string | undefined;
 }
 
 /** How far back a coordinator's history of finished jobs reaches. */
@@ -1662,30 +1724,7 @@ export interface Job {
    */
   readonly attemptsNotKept?: boolean | undefined;
   /** Set for a step that waits for the run of a schedule, once the step's turn has come. */
-  readonly awaitedRun:
-    | {
-        readonly schedule: string;
-        /** The day that the run is for, such as 2026-12-20. */
-        readonly date: string;
-        /**
-         * While the step waits: `unfinished` or `unsuccessful` if the day has such a run, `missing` if no run with the
-         * default parameters is known, `unknown` if the cluster doesn't remember that day, or `ready` if the day has
-         * succeeded and the step's own run waits for its turn. Afterwards: `succeeded`, `first` if the step's own
-         * schedule had no run that early, `overridden` by a signal, or `unmet` if the step failed or was cancelled. New
-         * values may be added.
-         */
-        readonly status: string;
-        /** The day's unfinished or unsuccessful run. Unset if there is none, or if the caller may not read the schedule. */
-        readonly jobId: string | undefined;
-        /** The state of that run. */
-        readonly jobState: JobState | undefined;
-        /**
-         * The result of a step that has succeeded, as JSON text with `schedule`, `date` and `outcome`. In the step's
-         * own job, it also has the `data` of a signal.
-         */
-        readonly result: string | undefined;
-      }
-    | undefined;
+  readonly awaitedRun?: AwaitedRun | undefined;
   /** How many checks of a job with `poll` have answered "not yet" since its last manual retry. Unset if none has. */
   readonly pollChecks?: number | undefined;
   /** When the job's poll times out, in Unix milliseconds. Set together with `pollChecks`. */
@@ -2000,7 +2039,7 @@ export interface Parts {
    * Set while a run of a schedule lets the schedule's other runs go ahead: `givenUp` while its steps only wait
    * for runs, and `wanted` once it could go on and waits for its turn.
    */
-  readonly turn: string | undefined;
+  readonly turn?: string | undefined;
 }
 
 /** The effects of a simulated placement change. */
@@ -2305,30 +2344,7 @@ export interface StepStatus {
   /** The signal that the step was given, without its data. */
   readonly signal?: Signal | undefined;
   /** Set for a step that waits for the run of a schedule, once the step's turn has come. */
-  readonly awaitedRun:
-    | {
-        readonly schedule: string;
-        /** The day that the run is for, such as 2026-12-20. */
-        readonly date: string;
-        /**
-         * While the step waits: `unfinished` or `unsuccessful` if the day has such a run, `missing` if no run with the
-         * default parameters is known, `unknown` if the cluster doesn't remember that day, or `ready` if the day has
-         * succeeded and the step's own run waits for its turn. Afterwards: `succeeded`, `first` if the step's own
-         * schedule had no run that early, `overridden` by a signal, or `unmet` if the step failed or was cancelled. New
-         * values may be added.
-         */
-        readonly status: string;
-        /** The day's unfinished or unsuccessful run. Unset if there is none, or if the caller may not read the schedule. */
-        readonly jobId: string | undefined;
-        /** The state of that run. */
-        readonly jobState: JobState | undefined;
-        /**
-         * The result of a step that has succeeded, as JSON text with `schedule`, `date` and `outcome`. In the step's
-         * own job, it also has the `data` of a signal.
-         */
-        readonly result: string | undefined;
-      }
-    | undefined;
+  readonly awaitedRun?: AwaitedRun | undefined;
 }
 
 /**

@@ -19,6 +19,7 @@ import {
   submissionViolations,
   workdaysViolations,
 } from './violations.js';
+import { waitProblems } from './wait-problems.js';
 
 export interface CheckedJobFiles {
   /**
@@ -85,6 +86,7 @@ export async function checkJobFiles(
   const submissions = submission === undefined ? files.map((file) => [file]) : [files];
   const ofJobs = submissions.flatMap((together) => submissionProblems(together, submission));
   const parsedFiles = files.map(({ file }) => file);
+  if (problems.length === 0) problems.push(...waitProblems(parsedFiles));
   // The rules for notices rely on valid definitions, and on seeing all of them.
   if (problems.length + ofJobs.length === 0) noticeFiles(parsedFiles, Date.now());
   return {

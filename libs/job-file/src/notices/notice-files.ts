@@ -15,6 +15,7 @@ import { notificationFindings } from './notification-findings.js';
 import { endedText, scheduleFindings } from './schedule-findings.js';
 import { StepFindings } from './step-findings.js';
 import { unexpanded } from './unexpanded-text.js';
+import { WaitFindings } from './wait-findings.js';
 
 type Queues = ReadonlyMap<string, QueueSettings>;
 
@@ -27,6 +28,7 @@ export function noticeFiles(files: readonly JobFile[], nowMs: number): void {
   const queues = new Map(files.flatMap((file) => file.queues).map(({ queue, settings }) => [queue, settings]));
   const workdays = new Map(files.flatMap((file) => file.workdays).map(({ name, spec }) => [name, spec]));
   const schedules = new Map(files.flatMap((file) => file.schedules).map(({ scheduleId, spec }) => [scheduleId, spec]));
+  const waitFindings = new WaitFindings({ schedules, workdays }, nowMs);
   for (const file of files) {
     for (const { place, settings } of file.queues) record(place, queueFindings(settings));
     for (const { place, spec } of file.notifications) {
@@ -37,6 +39,9 @@ export function noticeFiles(files: readonly JobFile[], nowMs: number): void {
       const untilText = plainTime(place.at('until').text() ?? '');
       record(place, scheduleFindings(spec, { nowMs, untilText, workdays: workdays.get(spec.workdays ?? '') }));
       noticeScheduledJob(schedule, queues);
+      for (const step of spec.job.workflow?.steps ?? []) {
+        record(placeOfStep(step) ?? place.called(`step ${step.name}`), waitFindings.of(spec, step));
+      }
     }
     noticeSubmittedJobs(file, queues);
   }

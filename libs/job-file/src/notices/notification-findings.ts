@@ -35,8 +35,9 @@ function mismatches(
       text: `is on late, but ${schedule} is never late: give that schedule a key such as late: 1h`,
     });
   }
-  if (on.includes('signal') && steps.every(({ wait }) => wait === undefined)) {
-    findings.push({ key: ['on'], text: `is on signal, but ${schedule} has no step with wait: remove signal` });
+  if (on.includes('signal') && steps.every(({ wait }) => wait === undefined || wait.schedule)) {
+    const text = `is on signal, but ${schedule} has no step with wait that asks for a signal: remove signal`;
+    findings.push({ key: ['on'], text });
   }
   if (on.includes('allowedFailure') && !job.workflow?.steps.some(({ allowFailure }) => allowFailure)) {
     findings.push({

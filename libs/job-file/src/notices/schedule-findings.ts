@@ -70,7 +70,7 @@ function timeFindings(spec: ScheduleDefinition & ScheduleTiming, context: Schedu
 }
 
 /** Returns undefined for an invalid timing, which the cluster reports. */
-function timesOf(timing: ScheduleTiming, timeZone: string): ReturnType<typeof nominalTimes> | undefined {
+export function timesOf(timing: ScheduleTiming, timeZone: string): ReturnType<typeof nominalTimes> | undefined {
   try {
     return 'cron' in timing
       ? nominalTimes({ kind: 'cron', expression: timing.cron, timeZone, dst: timing.dst ?? 'cron' })
@@ -81,7 +81,7 @@ function timesOf(timing: ScheduleTiming, timeZone: string): ReturnType<typeof no
   }
 }
 
-function workingDaysOf({ weekdays = DEFAULT_WEEKDAYS, except = [], also = [] }: WorkdaysSpec): WorkingDays {
+export function workingDaysOf({ weekdays = DEFAULT_WEEKDAYS, except = [], also = [] }: WorkdaysSpec): WorkingDays {
   return new WorkingDays({ weekdays, except, also });
 }
 

@@ -40,12 +40,12 @@ const FOREIGN_KEYS: readonly ForeignKey[] = [
   { keys: /^(imagePullPolicy|pull_policy)$/, instead: 'pull: missing, always or never', of: 'command' },
 ];
 
-const NO_WAITING_SCHEDULE =
-  "a schedule can't wait for another one: make both jobs steps of one schedule, under jobs:, or let the first job run synod schedule trigger";
+const WAIT_IN_A_STEP =
+  'to wait for another schedule, write a step with wait: {schedule: NAME} under jobs:, or make both jobs steps of one schedule';
 
 /** Advice for the keys of a job that a schedule's job can't have either. */
 const INSTEAD_IN_SCHEDULE: ReadonlyMap<string, string> = new Map([
-  ['needs', NO_WAITING_SCHEDULE],
+  ['needs', WAIT_IN_A_STEP],
   ['runAt', 'write from: for the time before which nothing runs'],
   ['uniqueKey', 'write overlap: skip to run one job at a time'],
   ['onDuplicate', 'write overlap: cancelOther to replace an unfinished job'],
@@ -59,7 +59,7 @@ export function refuseMisplaced(job: Fields, place: FilePlace, role: JobRole): v
   const holder = 'jobs' in job && role !== 'step' && role !== 'onFailure' ? 'workflow' : role;
   for (const key of Object.keys(job)) {
     const waits = role === 'scheduled' && (key === 'needs' || DEPENDENCY_KEYS.test(key));
-    const advice = waits ? NO_WAITING_SCHEDULE : (foreignAdvice(key, holder) ?? orderAdvice(key, holder));
+    const advice = waits ? WAIT_IN_A_STEP : (foreignAdvice(key, holder) ?? orderAdvice(key, holder));
     if (advice !== undefined) throw malformed(place.at(key, ''), `has the key ${key}: ${advice}`);
   }
 }
@@ -76,7 +76,7 @@ export function refuseKeysOfJobs(fields: Fields, known: readonly string[], place
 
 function scheduleAdvice(key: string, holder: Container): string | undefined {
   if (holder !== 'schedule') return undefined;
-  return DEPENDENCY_KEYS.test(key) ? NO_WAITING_SCHEDULE : INSTEAD_IN_SCHEDULE.get(key);
+  return DEPENDENCY_KEYS.test(key) ? WAIT_IN_A_STEP : INSTEAD_IN_SCHEDULE.get(key);
 }
 
 function foreignAdvice(key: string, holder: Holder): string | undefined {

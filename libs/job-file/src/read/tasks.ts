@@ -212,7 +212,8 @@ export function parseHttp(http: unknown, place: FilePlace): HttpTaskSpec {
 /** Parses `wait`, which is a mapping and may be empty. @throws JobFileError */
 export function parseWait(wait: unknown, place: FilePlace): WaitTaskSpec {
   if (wait === null) return {};
-  if (!isFields(wait)) throw malformed(place, 'needs a mapping, such as {prompt: Apply?, timeout: 3d}');
+  if (!isFields(wait))
+    throw malformed(place, 'needs a mapping, such as {prompt: Apply?, timeout: 3d} or {schedule: orders}');
   refuseUnknown(wait, keysOf('WaitTask'), place);
   return messageOf('WaitTask', wait, place);
 }

@@ -6,6 +6,8 @@ const jobOf = (text: string) => parseJobFile(text, 'jobs.yaml').jobs[0] as JobSp
 
 it.each([
   ['wait: {prompt: Apply?, timeout: 60d}', { prompt: 'Apply?', timeoutMs: 60 * 86_400_000 }],
+  ['wait: {schedule: orders}', { schedule: 'orders' }],
+  ['wait: {schedule: orders, daysBefore: 1, timeout: 1m}', { schedule: 'orders', daysBefore: 1, timeoutMs: 60_000 }],
   ['wait: {}', {}],
   ['wait: ', {}],
 ])('a lone step with "%s" is a workflow, and survives an export', (text, wait) => {

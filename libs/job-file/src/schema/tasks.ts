@@ -99,7 +99,7 @@ export const TASK_PROPERTIES: Properties = {
   http: described('An HTTP request that a worker agent sends: a URL, or a mapping.', {
     anyOf: [{ type: 'string' }, HTTP],
   }),
-  wait: described('Makes the step wait for `synod job signal`, such as an approval. It holds no worker meanwhile.', {
+  wait: described('Makes the step wait for `synod job signal`, or for the run of a `schedule`. It holds no worker.', {
     ...messageSchema('WaitTask'),
     type: ['object', 'null'],
   }),

@@ -101,8 +101,12 @@ function httpForm({ url, method = 'GET', headers, body, expectedStatuses = [], .
   return Object.keys(fields).length === 0 ? url : { url, ...fields };
 }
 
-function waitForm({ prompt, timeoutMs }: WaitTaskSpec): Fields {
-  return filled({ prompt, timeout: timeoutMs ? formatDuration(timeoutMs) : undefined });
+function waitForm({ schedule, daysBefore, prompt, timeoutMs }: WaitTaskSpec): Fields {
+  return {
+    ...filled({ schedule }),
+    ...(daysBefore ? { daysBefore } : {}),
+    ...filled({ prompt, timeout: timeoutMs ? formatDuration(timeoutMs) : undefined }),
+  };
 }
 
 function statusText({ from, to }: StatusRange): string | number {

@@ -103,6 +103,7 @@ export function pendingReasonOfTurn(view: JobsView, { parent, index }: ChildPlac
   const more = open.length > MAX_NAMED ? ` and ${open.length - MAX_NAMED} more` : '';
   if (open.length > 0)
     return because('needs', `it waits for the end of ${names.join(', ')}${more}`, `${parent}.${names[0]}`);
+  if (parts.turn === 'wanted') return because('overlap', `${parent} waits for its turn`);
   const maxRunning = spec.array?.maxRunning ?? 0;
   return maxRunning > 0
     ? because('arrayFull', `${parent} runs ${maxRunning} at a time`)

@@ -229,6 +229,8 @@ const CODES: Readonly<
       | 'clusterFull'
       | 'clusterFrozen'
       | 'queueReindexing'
+      | 'scheduleRun'
+      | 'scheduleRunStalled'
       | 'signal'
       | 'snooze'
       | 'uniqueKey'

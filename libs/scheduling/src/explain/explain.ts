@@ -1,5 +1,6 @@
 import { waitProperties } from '@synod/jobs';
 import type { ChildrenRecord, JobRecord, JobsView, JobState } from '@synod/jobs';
+import { awaitedRunReason } from './awaited-run-reason.js';
 import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
@@ -56,7 +57,7 @@ function explainParent(
   nowMs: number,
 ): Explanation {
   const { pending, isWorking } = sampleChildren(view, job);
-  const own = postponedReasons(view, job);
+  const own = [...(parts.turn === 'wanted' ? [turnReason(view, job)] : []), ...postponedReasons(view, job)];
   const ofChildren = pending.map(({ name, job: child }) => ({
     name,
     reasons:
@@ -95,6 +96,7 @@ function pendingReasonsOf(
   const place = view.readyPlace(job.jobId);
   if (place === undefined) return [];
   if (view.hold !== undefined) return [CLUSTER_FROZEN];
+  if (job.part?.awaited !== undefined) return [awaitedRunReason(view, job, job.part.awaited, nowMs)];
   if (job.spec.task.kind === 'wait') return [signalReason(job, job.spec.task)];
   const hasOwnWait = job.state === 'waiting' && !waitProperties(job.waitReason).waitsOnlyForKey;
   const wait = [...(hasOwnWait ? [waiting(view, job)] : []), ...uniqueKeyReasons(view, job)];
@@ -126,6 +128,8 @@ function waiting(view: JobsView, job: JobRecord): PendingReason {
 
 /** Picks the most informative of the reasons why a job is waiting, for the one-sentence summary. */
 function headline(hindrances: readonly PendingReason[]): PendingReason | undefined {
+  const stalled = hindrances.find(({ code }) => code === 'scheduleRunStalled');
+  if (stalled !== undefined && hindrances[0]?.code !== 'overlap') return stalled;
   const [first] = hindrances;
   if (first !== undefined && WAITS.has(first.code)) return first;
   const paused = hindrances.find(({ code }) => code === 'queuePaused');
@@ -138,6 +142,7 @@ const WAITS: ReadonlySet<PendingReason['code']> = new Set([
   'snooze',
   'overlap',
   'signal',
+  'scheduleRun',
   'uniqueKey',
 ]);
 

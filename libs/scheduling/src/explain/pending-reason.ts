@@ -7,6 +7,8 @@ export interface PendingReason {
     | 'overlap'
     | 'uniqueKey'
     | 'signal'
+    | 'scheduleRun'
+    | 'scheduleRunStalled'
     | 'queuePaused'
     | 'queueReindexing'
     | 'queueFull'
@@ -35,4 +37,6 @@ export interface PendingReason {
   readonly untilMs: number | undefined;
   /** For a workflow or array, the child job that this reason holds back, such as `ID.load`. */
   readonly childJob?: string;
+  /** For a step that waits for the run of a schedule, that day's run if there is one. */
+  readonly awaitedJobId?: string;
 }

@@ -17,10 +17,11 @@ export function turnReason(view: JobsView, job: JobRecord): PendingReason {
 }
 
 function remedyOf(view: JobsView, job: JobRecord, scheduleId: string, [firstId]: readonly string[]): string {
-  // A second retry doesn't start a run that has been retried already.
-  const remedy = job.retriedAtMs
-    ? 'wait for it'
-    : `wait for it, or start this one beside it: synod job retry ${job.jobId}`;
+  // A second retry doesn't start a run that has been retried already, and no retry starts a run that is under way.
+  const remedy =
+    job.retriedAtMs || job.state === 'running'
+      ? 'wait for it'
+      : `wait for it, or start this one beside it: synod job retry ${job.jobId}`;
   const first = firstId === undefined ? undefined : view.job(firstId);
   const isBehindRegularRun = laneOf(job) === 'makeUp' && first !== undefined && laneOf(first) === 'regular';
   return isBehindRegularRun ? `${remedy}; if regular runs leave no gap: synod schedule pause ${scheduleId}` : remedy;

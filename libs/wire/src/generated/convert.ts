@@ -28,6 +28,7 @@ import type {
   WireDefinition,
   WireDefinitionChange,
   WireDegradedComponent,
+  WireDependentRun,
   WireDurations,
   WireEvent,
   WireExecLimits,
@@ -40,6 +41,7 @@ import type {
   WireGetAccessReportResponse,
   WireGetCallerResponse,
   WireGetClusterStatusResponse,
+  WireGetDependentsResponse,
   WireGetJobLinesRequestInput,
   WireGetJobLinesResponse,
   WireGetJobLogsResponse,
@@ -1318,6 +1320,7 @@ export interface ReadHindrance {
   readonly remedy: string;
   readonly untilMs: number | undefined;
   readonly childJob: string | undefined;
+  readonly awaitedJobId: string | undefined;
 }
 
 export function readHindrance(wire: WireHindrance): ReadHindrance {
@@ -1327,6 +1330,7 @@ export function readHindrance(wire: WireHindrance): ReadHindrance {
     remedy: wire.remedy,
     untilMs: wire.untilMs === undefined ? undefined : Number(wire.untilMs),
     childJob: wire.childJob,
+    awaitedJobId: wire.awaitedJobId,
   };
 }
 
@@ -2213,6 +2217,40 @@ export function readWorkerEffect(wire: WireWorkerEffect): ReadWorkerEffect {
     shareAfter: wire.shareAfter,
     jobsBefore: wire.jobsBefore,
     jobsAfter: wire.jobsAfter,
+  };
+}
+
+export interface ReadGetDependentsResponse {
+  readonly scheduleIds: readonly (string)[];
+  readonly runs: readonly (ReadDependentRun)[];
+  readonly incomplete: boolean;
+}
+
+export function readGetDependentsResponse(wire: WireGetDependentsResponse): ReadGetDependentsResponse {
+  return {
+    scheduleIds: wire.scheduleIds,
+    runs: wire.runs.map(readDependentRun),
+    incomplete: wire.incomplete,
+  };
+}
+
+export interface ReadDependentRun {
+  readonly jobId: string;
+  readonly scheduleId: string;
+  readonly date: string;
+  readonly state: Word<'JobState'> | 'unknown';
+  readonly step: string;
+  readonly usedDate: string;
+}
+
+export function readDependentRun(wire: WireDependentRun): ReadDependentRun {
+  return {
+    jobId: wire.jobId,
+    scheduleId: wire.scheduleId,
+    date: wire.date,
+    state: JOB_STATE[wire.state] ?? 'unknown',
+    step: wire.step,
+    usedDate: wire.usedDate,
   };
 }
 

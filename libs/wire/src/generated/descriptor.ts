@@ -2843,6 +2843,10 @@ const schema: unknown = {
                   "requestType": "GetRecentRunsRequest",
                   "responseType": "GetRecentRunsResponse"
                 },
+                "GetDependents": {
+                  "requestType": "GetDependentsRequest",
+                  "responseType": "GetDependentsResponse"
+                },
                 "SetWorkdays": {
                   "requestType": "SetWorkdaysRequest",
                   "responseType": "SetWorkdaysResponse"
@@ -4174,6 +4178,68 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "ScheduleRun",
                   "id": 2
+                }
+              }
+            },
+            "GetDependentsRequest": {
+              "fields": {
+                "scheduleId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "from": {
+                  "type": "string",
+                  "id": 2
+                },
+                "through": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "GetDependentsResponse": {
+              "fields": {
+                "scheduleIds": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "runs": {
+                  "rule": "repeated",
+                  "type": "DependentRun",
+                  "id": 2
+                },
+                "incomplete": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "DependentRun": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "scheduleId": {
+                  "type": "string",
+                  "id": 2
+                },
+                "date": {
+                  "type": "string",
+                  "id": 3
+                },
+                "state": {
+                  "type": "JobState",
+                  "id": 4
+                },
+                "step": {
+                  "type": "string",
+                  "id": 5
+                },
+                "usedDate": {
+                  "type": "string",
+                  "id": 6
                 }
               }
             },
@@ -6039,6 +6105,11 @@ const schema: unknown = {
                   "oneof": [
                     "childJob"
                   ]
+                },
+                "_awaitedJobId": {
+                  "oneof": [
+                    "awaitedJobId"
+                  ]
                 }
               },
               "fields": {
@@ -6064,6 +6135,13 @@ const schema: unknown = {
                 "childJob": {
                   "type": "string",
                   "id": 5,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "awaitedJobId": {
+                  "type": "string",
+                  "id": 150,
                   "options": {
                     "proto3_optional": true
                   }

@@ -133,6 +133,9 @@ export type { StepHistory as WireStepHistoryInput, StepHistory__Output as WireSt
 export type { GetRecentRunsRequest as WireGetRecentRunsRequestInput, GetRecentRunsRequest__Output as WireGetRecentRunsRequest } from './synod/v1/GetRecentRunsRequest.js';
 export type { GetRecentRunsResponse as WireGetRecentRunsResponseInput, GetRecentRunsResponse__Output as WireGetRecentRunsResponse } from './synod/v1/GetRecentRunsResponse.js';
 export type { RecentRuns as WireRecentRunsInput, RecentRuns__Output as WireRecentRuns } from './synod/v1/RecentRuns.js';
+export type { GetDependentsRequest as WireGetDependentsRequestInput, GetDependentsRequest__Output as WireGetDependentsRequest } from './synod/v1/GetDependentsRequest.js';
+export type { GetDependentsResponse as WireGetDependentsResponseInput, GetDependentsResponse__Output as WireGetDependentsResponse } from './synod/v1/GetDependentsResponse.js';
+export type { DependentRun as WireDependentRunInput, DependentRun__Output as WireDependentRun } from './synod/v1/DependentRun.js';
 export type { WorkdaysSpec as WireWorkdaysSpecInput, WorkdaysSpec__Output as WireWorkdaysSpec } from './synod/v1/WorkdaysSpec.js';
 export type { WorkdaySet as WireWorkdaySetInput, WorkdaySet__Output as WireWorkdaySet } from './synod/v1/WorkdaySet.js';
 export type { SetWorkdaysRequest as WireSetWorkdaysRequestInput, SetWorkdaysRequest__Output as WireSetWorkdaysRequest } from './synod/v1/SetWorkdaysRequest.js';

@@ -49,6 +49,7 @@ if TYPE_CHECKING:
         Stream,
         Workflow,
         group,
+        wait_for_run,
         wait_for_signal,
     )
 else:
@@ -119,5 +120,6 @@ __all__ = [
     "set_default_client",
     "submit_middleware",
     "task",
+    "wait_for_run",
     "wait_for_signal",
 ]

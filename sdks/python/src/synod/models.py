@@ -1316,6 +1316,16 @@ class PreviewOptions(TypedDict, total=False):
     """With `workdays`, moves the times on days off instead of leaving them out."""
 
 
+class DependentsOptions(TypedDict, total=False):
+    """The fields of the message GetDependentsRequest."""
+
+    from_: str
+    """The first day, such as 2026-12-19. A time stands for its day in the schedule's time zone. If empty,
+    no runs are returned."""
+    through: str
+    """The last day, which is read as `from` is. Defaults to the first day."""
+
+
 class StatsOptions(TypedDict, total=False):
     """Selects the period and queue for job statistics."""
 
@@ -1829,6 +1839,9 @@ class Hindrance:
     """When this obstacle to starting the job will go away by itself. Unset if unknown."""
     child_job: str | None = None
     """For a workflow or an array, the child job that this reason holds back, such as `ID.load`."""
+    awaited_job_id: str | None = None
+    """For the codes `scheduleRun` and `scheduleRunStalled`, the run that the step waits for, if that day
+    has one."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2279,6 +2292,35 @@ class SecretDeletion:
 
     warnings: Sequence[str] = dataclasses.field(default_factory=list)
     """What a person should know, such as which schedules still refer to the secret."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class Dependents:
+    """What depends on a schedule. Schedules and runs that the caller may not see are left out."""
+
+    schedule_ids: Sequence[str] = dataclasses.field(default_factory=list)
+    """The schedules that have a step which waits for this schedule, sorted by id. It may be among them
+    itself."""
+    runs: Sequence[DependentRun] = dataclasses.field(default_factory=list)
+    """The runs of those schedules that have used one of the days, sorted by that day. At most 1,000. A run
+    that a later run has replaced is left out."""
+    incomplete: bool = False
+    """True if there were too many runs to search or to return."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class DependentRun:
+    """A run that went on because another run had succeeded."""
+
+    job_id: str = ""
+    schedule_id: str = ""
+    date: str = ""
+    """The day that this run is for, such as 2026-12-20."""
+    state: JobState | Literal["unknown"] = "unknown"
+    step: str = ""
+    """The name of the step that waited."""
+    used_date: str = ""
+    """The day that the step waited for."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

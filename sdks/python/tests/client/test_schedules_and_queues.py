@@ -3,7 +3,7 @@ from datetime import datetime, timedelta, timezone
 import pytest
 
 from synod import errors
-from synod.client import Client
+from synod.client import Client, Workflow, wait_for_run
 from synod.models import ScheduleSpec
 
 
@@ -40,6 +40,25 @@ def test_the_life_of_a_schedule(client: Client, name: str) -> None:
     schedules.delete(name)
     with pytest.raises(errors.NotFoundError):
         schedules.get(name)
+
+
+def test_a_run_waits_for_another_schedule_and_becomes_its_dependent(client: Client, name: str) -> None:
+    schedules = client.schedules
+    report = f"{name}-report"
+    wait = wait_for_run(name, days_before=1, timeout=timedelta(hours=12))
+    schedules.set(name, job={"exec": {"command": "true"}})
+    schedules.set(report, job=Workflow().step("orders", wait).spec())
+
+    job_id = schedules.trigger(report, date="2026-03-02").job_id
+    schedules.trigger(name, date="2026-03-01")
+    assert client.wait(job_id).state == "succeeded"
+    assert client.result(f"{job_id}.orders") == {"schedule": name, "date": "2026-03-01", "outcome": "succeeded"}
+
+    dependents = schedules.dependents(name, from_="2026-03-01")
+    assert list(dependents.schedule_ids) == [report]
+    assert [(run.job_id, run.used_date) for run in dependents.runs] == [(job_id, "2026-03-01")]
+    schedules.delete(report)
+    schedules.delete(name)
 
 
 def test_the_life_of_a_queue(client: Client, name: str) -> None:

@@ -8,6 +8,7 @@ import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
 import type { ReadChildren } from '../workflows/index.js';
 import { AlertMonitor } from './alert-monitor.js';
+import { waitsOfSchedules } from './awaited-runs.js';
 import { ComponentAlerts } from './component-alerts.js';
 import { failedChildOf } from './failed-child.js';
 import { NotificationDispatcher } from './notification-dispatcher.js';
@@ -63,7 +64,7 @@ export function notificationsFeature(
   const { clusterId, nodeId: coordinatorId } = kernel.identity;
   const wallMs = () => clock.wallMs();
   const send = sender({ smtp, proxy }, wallMs);
-  const source = { clusterId, consoleUrl, findScheduleDay: scheduleDays(view) };
+  const source = { clusterId, consoleUrl, findScheduleDay: scheduleDays(view), describeWaits: waitsOfSchedules(view) };
   const dispatcher = new NotificationDispatcher({
     ...source,
     view,

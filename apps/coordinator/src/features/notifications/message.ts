@@ -1,6 +1,7 @@
 import { stripVTControlCharacters } from 'node:util';
 import type { FailedJob, IncidentRecord, OutboxMessage, Subject, Alert } from '@synod/jobs';
 import { keyWarning, warningText } from '../backlog/index.js';
+import type { DescribeWaits } from './awaited-runs.js';
 import { splitComponentId } from './component-ids.js';
 import type { FailedChild } from './failed-child.js';
 import { messageFailedRuns, messageRun, RunText } from './run-text.js';
@@ -57,6 +58,7 @@ export interface MessageSource {
   /** Returns undefined if there is no console to link to. */
   readonly consoleUrl: () => string | undefined;
   readonly findScheduleDay?: FindScheduleDay;
+  readonly describeWaits?: DescribeWaits;
 }
 
 const LINES_OF_EACH_STREAM = 10;
@@ -68,7 +70,7 @@ export function incidentKeyOf(clusterId: string, { order }: IncidentRecord): str
 
 export function messageOf(
   { order, phase, incident }: OutboxMessage,
-  { clusterId, consoleUrl, findScheduleDay }: MessageSource,
+  { clusterId, consoleUrl, findScheduleDay, describeWaits }: MessageSource,
   child?: FailedChild,
 ): Message {
   const { subject, facts, notification, sinceMs, count } = incident;
@@ -76,6 +78,7 @@ export function messageOf(
   const job = phase === 'over' || facts.job === undefined ? undefined : messageJob(facts.job, child);
   const wait = messageWait(incident);
   const runs = new RunText(incident, findScheduleDay);
+  const isLate = subject.kind === 'schedule' && subject.trouble === 'late' && phase !== 'over';
   return {
     id: `${clusterId}-m${order}`,
     incidentKey: incidentKeyOf(clusterId, incident),
@@ -90,6 +93,7 @@ export function messageOf(
       ...runs.runDetails(),
       ...(job ? jobDetails(job) : []),
       ...(wait ? waitDetails(wait) : []),
+      ...(isLate && describeWaits ? describeWaits(subject.id) : []),
       ...details(incident, phase),
       ...runs.undoneDetails(job?.jobId),
     ],

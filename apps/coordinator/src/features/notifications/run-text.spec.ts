@@ -18,12 +18,13 @@ const RUN: RunFacts = {
 const FAILED = { trouble: 'failed', kind: 'schedule', id: 'sales' } as const;
 const WAITING = { trouble: 'signal', kind: 'step', id: 'j1.approve' } as const;
 const WAIT = { prompt: 'Delete?', untilMs: 0, outcome: '' };
+const describeWaits = (scheduleId: string) => (scheduleId === 'revenue' ? ['Step j1.orders: it waits'] : []);
 
 function message(changes: Partial<IncidentRecord>, phase: OutboxMessage['phase'] = 'began', cron = DAILY) {
   const incident = { order: 1, subject: FAILED, sinceMs: 0, count: 1, ...changes } as IncidentRecord;
   const timing = formatTiming({ kind: 'cron', expression: cron, timeZone: 'Europe/Berlin', dst: 'cron' });
   const view = { schedule: () => ({ spec: { timing } }) as ScheduleRecord, workdaySet: () => undefined };
-  const source = { clusterId: 'test', consoleUrl: () => undefined, findScheduleDay: scheduleDays(view) };
+  const source = { clusterId: 'test', consoleUrl: () => undefined, findScheduleDay: scheduleDays(view), describeWaits };
   return messageOf({ order: 2, phase, incident } as OutboxMessage, source);
 }
 
@@ -53,6 +54,12 @@ describe('a message about a run', () => {
     const titleFor = (run: RunFacts) => message({ facts: { run } }, 'began', HOURLY).title;
     expect(titleFor(RUN)).toBe('Schedule sales failed for 2025-03-03 (2025-03-02 23:30 UTC)');
     expect(titleFor({ ...RUN, origin: 'trigger' })).toBe('Schedule sales failed for 2025-03-03');
+  });
+
+  it('says what the runs of a late schedule wait for, until it has recovered', () => {
+    const late = { subject: { ...FAILED, trouble: 'late', id: 'revenue' }, facts: { nominalMs: NOMINAL_MS } } as const;
+    expect(message(late).details).toContain('Step j1.orders: it waits');
+    expect(message(late, 'over').details).not.toContain('Step j1.orders: it waits');
   });
 
   it("names the late day in the schedule's time zone", () => {

@@ -4,6 +4,7 @@ import type { History } from '../../kernel/history/history.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Feature } from '../feature.js';
+import { dependentsRpcs } from './dependents-rpcs.js';
 import { runRpcs } from './run-rpcs.js';
 import { ScheduleLoop } from './schedule-loop.js';
 import { addScheduleMetrics } from './schedule-metrics.js';
@@ -63,6 +64,7 @@ export function schedulesFeature(kernel: Kernel, options: SchedulesOptions) {
         wallMs: () => clock.wallMs(),
       }),
       ...runRpcs({ view, reads, findJob, history: finishedJobs }),
+      ...dependentsRpcs({ view, reads, findJob, history: finishedJobs, wallMs: () => clock.wallMs() }),
     }),
     leaderTasks: [loop],
     metrics: (registry) => addScheduleMetrics(registry, view, clock),

@@ -1,5 +1,5 @@
 import { ChildStates, graphOf, stagesOf, stepsOf } from '@synod/jobs';
-import type { JobRecord, PartState } from '@synod/jobs';
+import type { JobRecord, PartState, WaitTask } from '@synod/jobs';
 import type { WireStepHistoryInput } from '@synod/wire';
 
 /** The most step states in one response. */
@@ -15,6 +15,7 @@ const LETTERS: Readonly<Record<PartState, string>> = {
   skipped: 'k',
 };
 const AWAITING_SIGNAL = 'a';
+const AWAITING_OTHER_RUN = 'o';
 const WITH_FAILED_ITEMS = 'p';
 const ABSENT = '-';
 
@@ -50,9 +51,13 @@ function columnOf({ spec, parts }: JobRecord): { name: string; letter: string }[
   return steps
     .map(({ name, job }, index) => {
       const state = states.get(index);
-      const letter = state === 'ready' && job.task.kind === 'wait' ? AWAITING_SIGNAL : LETTERS[state];
+      const letter = state === 'ready' && job.task.kind === 'wait' ? letterOfWait(job.task) : LETTERS[state];
       const hasFailedItems = state === 'succeeded' && allowed.has(index);
       return { name, letter: hasFailedItems ? WITH_FAILED_ITEMS : letter, stage: stages.get(index) ?? 0 };
     })
     .sort((left, right) => left.stage - right.stage);
+}
+
+function letterOfWait({ schedule }: WaitTask): string {
+  return schedule === undefined ? AWAITING_SIGNAL : AWAITING_OTHER_RUN;
 }

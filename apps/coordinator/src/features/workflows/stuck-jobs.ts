@@ -14,9 +14,16 @@ export const MAX_CAPACITY_WAIT_MS = 5 * 60_000;
 
 type Codes = ReadonlySet<PendingReason['code']>;
 /** The obstacles that stay until somebody acts. */
-const LASTING: Codes = new Set(['queuePaused', 'noWorkers', 'workersUnfit', 'workersClosed', 'clusterFull']);
+const LASTING: Codes = new Set([
+  'queuePaused',
+  'noWorkers',
+  'workersUnfit',
+  'workersClosed',
+  'clusterFull',
+  'scheduleRunStalled',
+]);
 /** The waits that the job's own definition asks for. */
-const INTENDED: Codes = new Set(['delay', 'backOff', 'snooze', 'signal']);
+const INTENDED: Codes = new Set(['delay', 'backOff', 'snooze', 'signal', 'scheduleRun']);
 
 interface Modules {
   readonly view: JobsView;

@@ -11,7 +11,7 @@ from synod.client._job_id import JobId
 from synod.client._progress import Progress
 from synod.client._sync.client import Client
 from synod.client._sync.stream import Stream
-from synod.client._workflow import Workflow, wait_for_signal
+from synod.client._workflow import Workflow, wait_for_run, wait_for_signal
 
 __all__ = [
     "AsyncClient",
@@ -23,5 +23,6 @@ __all__ = [
     "Stream",
     "Workflow",
     "group",
+    "wait_for_run",
     "wait_for_signal",
 ]

@@ -446,6 +446,10 @@ FIELDS: dict[str, dict[str, Field]] = {
         "workdays": Field("workdays", "string", has_presence=True),
         "on_day_off": Field("onDayOff", "DayOffPolicy"),
     },
+    "DependentsOptions": {
+        "from_": Field("from", "string"),
+        "through": Field("through", "string"),
+    },
     "StatsOptions": {
         "since": Field("sinceMs", "time", has_presence=True),
         "step": Field("stepMs", "duration"),
@@ -669,6 +673,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "remedy": Field("remedy", "string"),
         "until": Field("untilMs", "time", has_presence=True),
         "child_job": Field("childJob", "string", has_presence=True),
+        "awaited_job_id": Field("awaitedJobId", "string", has_presence=True),
     },
     "WorkerSearch": {
         "online": Field("online", "int32"),
@@ -869,6 +874,19 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "SecretDeletion": {
         "warnings": Field("warnings", "string", is_list=True),
+    },
+    "Dependents": {
+        "schedule_ids": Field("scheduleIds", "string", is_list=True),
+        "runs": Field("runs", "DependentRun", is_list=True),
+        "incomplete": Field("incomplete", "bool"),
+    },
+    "DependentRun": {
+        "job_id": Field("jobId", "string"),
+        "schedule_id": Field("scheduleId", "string"),
+        "date": Field("date", "string"),
+        "state": Field("state", "JobState"),
+        "step": Field("step", "string"),
+        "used_date": Field("usedDate", "string"),
     },
     "Worker": {
         "worker_id": Field("workerId", "string"),

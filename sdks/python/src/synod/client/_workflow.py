@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 from collections.abc import Iterable, Mapping, Sequence
+from datetime import timedelta
 from typing import Any, Literal, cast
 
 from typing_extensions import Unpack
@@ -111,3 +112,15 @@ def _item_text(item: object, step_name: str) -> str:
 def wait_for_signal(**options: Unpack[WaitTask]) -> JobSpec:
     """Return the job of a step that waits for `Client.signal`. The signal's data becomes the step's result."""
     return {"wait": options}
+
+
+def wait_for_run(schedule: str, *, days_before: int = 0, timeout: timedelta | None = None) -> JobSpec:
+    """Return the job of a step that waits until a schedule's run has succeeded.
+
+    That is the run for the same day as the step's own run, or for `days_before` days earlier. Only a schedule's
+    workflow can have such a step.
+    """
+    wait: WaitTask = {"schedule": schedule, "days_before": days_before}
+    if timeout is not None:
+        wait["timeout"] = timeout
+    return {"wait": wait}

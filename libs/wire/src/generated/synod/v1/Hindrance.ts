@@ -8,8 +8,10 @@ export interface Hindrance {
   'remedy'?: (string) | undefined;
   'untilMs'?: (number | string | Long) | undefined;
   'childJob'?: (string) | undefined;
+  'awaitedJobId'?: (string) | undefined;
   '_untilMs'?: "untilMs" | undefined;
   '_childJob'?: "childJob" | undefined;
+  '_awaitedJobId'?: "awaitedJobId" | undefined;
 }
 
 export interface Hindrance__Output {
@@ -18,6 +20,8 @@ export interface Hindrance__Output {
   'remedy': (string);
   'untilMs'?: (string);
   'childJob'?: (string);
+  'awaitedJobId'?: (string);
   '_untilMs'?: "untilMs";
   '_childJob'?: "childJob";
+  '_awaitedJobId'?: "awaitedJobId";
 }

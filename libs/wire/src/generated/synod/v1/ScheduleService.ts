@@ -10,6 +10,8 @@ import type { DeleteWorkdaysRequest as _synod_v1_DeleteWorkdaysRequest, DeleteWo
 import type { DeleteWorkdaysResponse as _synod_v1_DeleteWorkdaysResponse, DeleteWorkdaysResponse__Output as _synod_v1_DeleteWorkdaysResponse__Output } from '../../synod/v1/DeleteWorkdaysResponse.js';
 import type { GetCalendarRequest as _synod_v1_GetCalendarRequest, GetCalendarRequest__Output as _synod_v1_GetCalendarRequest__Output } from '../../synod/v1/GetCalendarRequest.js';
 import type { GetCalendarResponse as _synod_v1_GetCalendarResponse, GetCalendarResponse__Output as _synod_v1_GetCalendarResponse__Output } from '../../synod/v1/GetCalendarResponse.js';
+import type { GetDependentsRequest as _synod_v1_GetDependentsRequest, GetDependentsRequest__Output as _synod_v1_GetDependentsRequest__Output } from '../../synod/v1/GetDependentsRequest.js';
+import type { GetDependentsResponse as _synod_v1_GetDependentsResponse, GetDependentsResponse__Output as _synod_v1_GetDependentsResponse__Output } from '../../synod/v1/GetDependentsResponse.js';
 import type { GetRecentRunsRequest as _synod_v1_GetRecentRunsRequest, GetRecentRunsRequest__Output as _synod_v1_GetRecentRunsRequest__Output } from '../../synod/v1/GetRecentRunsRequest.js';
 import type { GetRecentRunsResponse as _synod_v1_GetRecentRunsResponse, GetRecentRunsResponse__Output as _synod_v1_GetRecentRunsResponse__Output } from '../../synod/v1/GetRecentRunsResponse.js';
 import type { GetScheduleRequest as _synod_v1_GetScheduleRequest, GetScheduleRequest__Output as _synod_v1_GetScheduleRequest__Output } from '../../synod/v1/GetScheduleRequest.js';
@@ -71,6 +73,15 @@ export interface ScheduleServiceClient extends grpc.Client {
   getCalendar(argument: _synod_v1_GetCalendarRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
   getCalendar(argument: _synod_v1_GetCalendarRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
   getCalendar(argument: _synod_v1_GetCalendarRequest, callback: grpc.requestCallback<_synod_v1_GetCalendarResponse__Output>): grpc.ClientUnaryCall;
+  
+  GetDependents(argument: _synod_v1_GetDependentsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetDependentsResponse__Output>): grpc.ClientUnaryCall;
+  GetDependents(argument: _synod_v1_GetDependentsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetDependentsResponse__Output>): grpc.ClientUnaryCall;
+  GetDependents(argument: _synod_v1_GetDependentsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetDependentsResponse__Output>): grpc.ClientUnaryCall;
+  GetDependents(argument: _synod_v1_GetDependentsRequest, callback: grpc.requestCallback<_synod_v1_GetDependentsResponse__Output>): grpc.ClientUnaryCall;
+  getDependents(argument: _synod_v1_GetDependentsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetDependentsResponse__Output>): grpc.ClientUnaryCall;
+  getDependents(argument: _synod_v1_GetDependentsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetDependentsResponse__Output>): grpc.ClientUnaryCall;
+  getDependents(argument: _synod_v1_GetDependentsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetDependentsResponse__Output>): grpc.ClientUnaryCall;
+  getDependents(argument: _synod_v1_GetDependentsRequest, callback: grpc.requestCallback<_synod_v1_GetDependentsResponse__Output>): grpc.ClientUnaryCall;
   
   GetRecentRuns(argument: _synod_v1_GetRecentRunsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
   GetRecentRuns(argument: _synod_v1_GetRecentRunsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_GetRecentRunsResponse__Output>): grpc.ClientUnaryCall;
@@ -191,6 +202,8 @@ export interface ScheduleServiceHandlers extends grpc.UntypedServiceImplementati
   
   GetCalendar: grpc.handleUnaryCall<_synod_v1_GetCalendarRequest__Output, _synod_v1_GetCalendarResponse>;
   
+  GetDependents: grpc.handleUnaryCall<_synod_v1_GetDependentsRequest__Output, _synod_v1_GetDependentsResponse>;
+  
   GetRecentRuns: grpc.handleUnaryCall<_synod_v1_GetRecentRunsRequest__Output, _synod_v1_GetRecentRunsResponse>;
   
   GetSchedule: grpc.handleUnaryCall<_synod_v1_GetScheduleRequest__Output, _synod_v1_GetScheduleResponse>;
@@ -222,6 +235,7 @@ export interface ScheduleServiceDefinition extends grpc.ServiceDefinition {
   DeleteSchedule: MethodDefinition<_synod_v1_DeleteScheduleRequest, _synod_v1_DeleteScheduleResponse, _synod_v1_DeleteScheduleRequest__Output, _synod_v1_DeleteScheduleResponse__Output>
   DeleteWorkdays: MethodDefinition<_synod_v1_DeleteWorkdaysRequest, _synod_v1_DeleteWorkdaysResponse, _synod_v1_DeleteWorkdaysRequest__Output, _synod_v1_DeleteWorkdaysResponse__Output>
   GetCalendar: MethodDefinition<_synod_v1_GetCalendarRequest, _synod_v1_GetCalendarResponse, _synod_v1_GetCalendarRequest__Output, _synod_v1_GetCalendarResponse__Output>
+  GetDependents: MethodDefinition<_synod_v1_GetDependentsRequest, _synod_v1_GetDependentsResponse, _synod_v1_GetDependentsRequest__Output, _synod_v1_GetDependentsResponse__Output>
   GetRecentRuns: MethodDefinition<_synod_v1_GetRecentRunsRequest, _synod_v1_GetRecentRunsResponse, _synod_v1_GetRecentRunsRequest__Output, _synod_v1_GetRecentRunsResponse__Output>
   GetSchedule: MethodDefinition<_synod_v1_GetScheduleRequest, _synod_v1_GetScheduleResponse, _synod_v1_GetScheduleRequest__Output, _synod_v1_GetScheduleResponse__Output>
   GetWorkdays: MethodDefinition<_synod_v1_GetWorkdaysRequest, _synod_v1_GetWorkdaysResponse, _synod_v1_GetWorkdaysRequest__Output, _synod_v1_GetWorkdaysResponse__Output>

@@ -91,6 +91,15 @@ class AsyncSchedules:
         request = Request("POST", path_of("schedules", schedule_id, ":backfill"), encode("BackfillOptions", options))
         return decode(models.BackfillResult, await self._calls.send_once(request))
 
+    async def dependents(self, schedule_id: str, **days: Unpack[models.DependentsOptions]) -> models.Dependents:
+        """Return the schedules that wait for this schedule, and those of their runs that have used the given days.
+
+        Give the days as `from_` and `through`, such as `2026-05-31`. Running a day again doesn't repeat such runs.
+        """
+        path = path_of("schedules", schedule_id, "/dependents")
+        request = Request("GET", path, query=encode("DependentsOptions", days))
+        return decode(models.Dependents, await self._calls.send(request))
+
     async def preview(self, **options: Unpack[models.PreviewOptions]) -> Sequence[datetime]:
         """Return the next times of a schedule (`schedule_id`), or of a timing such as `cron="0 9 * * MON"`."""
         request = Request("POST", "/v1/schedules:preview", encode("PreviewOptions", options))

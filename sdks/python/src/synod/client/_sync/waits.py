@@ -121,6 +121,8 @@ def _long_poll(path: str, seconds_left: float) -> Request:
 def _collect(list_jobs: ListJobs, job: Job, decoder: ResultDecoder) -> Any:
     if job.skipped or job.state != "succeeded":
         return None
+    if job.awaited_run is not None and job.awaited_run.result is not None:
+        return decoder.decode(job.awaited_run.result.encode())
     if job.signal is not None:
         return decoder.decode(job.signal.data.encode())
     if job.attempts_not_kept:

@@ -1,0 +1,17 @@
+import type { JobsView } from '@synod/jobs';
+import { explainJob } from '@synod/scheduling';
+
+/** How many of a schedule's waiting runs a message describes. */
+const MAX_RUNS = 3;
+
+/** Returns a line for each step of a schedule's latest runs that waits for another run. */
+export type DescribeWaits = (scheduleId: string) => readonly string[];
+
+export function waitsOfSchedules(view: JobsView): DescribeWaits {
+  return (scheduleId) =>
+    (view.scheduleJobs(scheduleId).withoutTurn ?? [])
+      .slice(-MAX_RUNS)
+      .flatMap((jobId) => explainJob(view, jobId)?.hindrances ?? [])
+      .filter(({ code }) => code === 'scheduleRun' || code === 'scheduleRunStalled')
+      .map(({ childJob, message }) => `Step ${childJob}: ${message}`);
+}

@@ -1,0 +1,42 @@
+import type { JobRecord, JobState } from '@synod/jobs';
+import { aStep, aWorkflow } from '../../testing/workflows.spec-support.js';
+import { dependentRuns } from './dependent-runs.js';
+
+function aRun(jobId: string, state: JobState, date: string, outcome?: string, scheduleId = 'orders'): JobRecord {
+  const notes = [{ index: 0, awaited: { scheduleId, date, outcome } }];
+  const firing = { scheduleId: 'report', date };
+  return { jobId, state, spec: aWorkflow(aStep('orders')), firing, parts: { notes } } as unknown as JobRecord;
+}
+
+/** Returns the ids of those runs that have used 2 or 3 March. The runs are given newest first. */
+async function listedOf(...runs: readonly JobRecord[]): Promise<string[]> {
+  const reader = {
+    async *since() {
+      yield await Promise.resolve(runs);
+    },
+  };
+  const query = { scheduleId: 'orders', from: '2026-03-02', through: '2026-03-03', nowMs: 0, isVisible: () => true };
+  return (await dependentRuns(reader, ['report'], query)).runs.map(({ jobId }) => jobId);
+}
+
+it('only the runs that the success of one of the days has let go on are listed, by day', async () => {
+  const listed = await listedOf(
+    aRun('tooLate', 'succeeded', '2026-03-04', 'succeeded'),
+    aRun('second', 'running', '2026-03-03', 'succeeded'),
+    aRun('first', 'succeeded', '2026-03-02', 'succeeded'),
+    aRun('tooEarly', 'succeeded', '2026-03-01', 'succeeded'),
+  );
+  expect(listed).toEqual(['first', 'second']);
+});
+
+it('a run that was signalled, or that has used another schedule, is not listed', async () => {
+  const signalled = aRun('signalled', 'succeeded', '2026-03-03', 'overridden');
+  expect(await listedOf(signalled, aRun('other', 'succeeded', '2026-03-02', 'succeeded', 'stock'))).toEqual([]);
+});
+
+it('a later run of the same day takes the place of an earlier one, unless it has failed', async () => {
+  const earlier = aRun('earlier', 'succeeded', '2026-03-02', 'succeeded');
+  expect(await listedOf(aRun('later', 'succeeded', '2026-03-02', 'succeeded'), earlier)).toEqual(['later']);
+  expect(await listedOf(aRun('waiting', 'running', '2026-03-02'), earlier)).toEqual([]);
+  expect(await listedOf(aRun('timedOut', 'failed', '2026-03-02'), earlier)).toEqual(['earlier']);
+});

@@ -1,0 +1,65 @@
+// Finds the runs that have used certain days of a schedule.
+import { jobStates } from '@synod/contracts';
+import { FINAL_JOB_STATES, stepsOf } from '@synod/jobs';
+import type { JobRecord, JobSpec } from '@synod/jobs';
+import type { WireDependentRun } from '@synod/wire';
+import type { RunReader } from './run-reader.js';
+
+const DAY_MS = 86_400_000;
+/** A date begins up to 14 hours before it does in UTC. The rest is a margin for clocks that differ. */
+const EARLY_RUN_MS = 2 * DAY_MS;
+const MAX_EXAMINED_RUNS = 5_000;
+const MAX_LISTED_RUNS = 1_000;
+
+export interface UsedDaysQuery {
+  readonly scheduleId: string;
+  /** The first and last date, such as `2026-12-20`. */
+  readonly from: string;
+  readonly through: string;
+  readonly nowMs: number;
+  readonly isVisible: (spec: JobSpec) => boolean;
+}
+
+/** Returns the runs of the schedules `dependentIds` that have used one of the query's days, sorted by that day. */
+export async function dependentRuns(
+  reader: Pick<RunReader, 'since'>,
+  dependentIds: readonly string[],
+  query: UsedDaysQuery,
+): Promise<{ readonly runs: WireDependentRun[]; readonly incomplete: boolean }> {
+  const sinceMs = Math.max(0, Math.min(Date.parse(query.from), query.nowMs) - EARLY_RUN_MS);
+  const runs: WireDependentRun[] = [];
+  let examined = 0;
+  for (const scheduleId of dependentIds) {
+    // The runs come newest first, so a run is passed over if a later one does its work again.
+    const redone = new Set<string>();
+    for await (const page of reader.since(scheduleId, sinceMs)) {
+      for (const run of page.filter(({ spec }) => query.isVisible(spec))) {
+        const work = JSON.stringify([run.firing?.date, run.spec.inputs?.params?.map(({ value }) => value)]);
+        if (redone.has(work)) continue;
+        runs.push(...usesOf(run, query));
+        if (run.state === 'succeeded' || !FINAL_JOB_STATES.has(run.state)) redone.add(work);
+      }
+      examined += page.length;
+      if (examined > MAX_EXAMINED_RUNS) return listed(runs, true);
+    }
+  }
+  return listed(runs, false);
+}
+
+function listed(runs: WireDependentRun[], isSearchCut: boolean) {
+  const keyOf = ({ usedDate, scheduleId, date, jobId }: WireDependentRun) =>
+    `${usedDate} ${scheduleId} ${date} ${jobId}`;
+  runs.sort((left, right) => (keyOf(left) < keyOf(right) ? -1 : 1));
+  return { runs: runs.slice(0, MAX_LISTED_RUNS), incomplete: isSearchCut || runs.length > MAX_LISTED_RUNS };
+}
+
+/** Returns an entry for each step of the run that one of the query's days has let go on. */
+function usesOf({ jobId, state, spec, parts, firing }: JobRecord, query: UsedDaysQuery): WireDependentRun[] {
+  const { scheduleId = '', date = '' } = firing ?? {};
+  return (parts?.notes ?? []).flatMap(({ index, awaited }) => {
+    if (awaited?.outcome !== 'succeeded' || awaited.scheduleId !== query.scheduleId) return [];
+    if (awaited.date < query.from || awaited.date > query.through) return [];
+    const step = stepsOf(spec)[index]?.name ?? '';
+    return [{ jobId, scheduleId, date, state: jobStates.toWire[state], step, usedDate: awaited.date }];
+  });
+}
