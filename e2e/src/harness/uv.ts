@@ -27,5 +27,7 @@ export function installUv(): Readonly<Record<string, string>> {
     UV_CACHE_DIR: join(CACHE, 'uv-cache'),
     UV_PYTHON: python.trim(),
     UV_PYTHON_DOWNLOADS: 'never',
+    // Without cached bytecode, each start of dbt takes several times as long.
+    PYTHONDONTWRITEBYTECODE: '',
   };
 }
