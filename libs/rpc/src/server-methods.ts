@@ -156,8 +156,18 @@ function endOnce(method: string, stream: WritableCall, settings: MethodSettings)
   const fail = (error: unknown) => {
     if (ended || stream.cancelled) return;
     ended = true;
+    const failure = Object.assign(new Error('call failed'), statusOf(error, method, context, settings));
+    // The error event also ends a loop that reads the stream, and Node then destroys the stream with an error of its
+    // own. If a write is still under way, `_final` never sends the status, and the client would wait forever.
+    if (stream.writableLength > 0) {
+      stream.once('close', () => {
+        if (stream.writableFinished || stream.cancelled) return;
+        stream.emit('error', failure);
+        stream._final(() => undefined);
+      });
+    }
     // grpc-js takes the status from the error event, and sends it after the messages already written.
-    stream.emit('error', Object.assign(new Error('call failed'), statusOf(error, method, context, settings)));
+    stream.emit('error', failure);
   };
   const finish = (_: void, later: boolean) => {
     if (!later || ended || stream.cancelled) return;

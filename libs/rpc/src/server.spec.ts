@@ -166,6 +166,24 @@ describe('failures of handlers', () => {
     expect(toRpcError(await failed).reason).toBe('NOT_LEADER');
   });
 
+  it('of a bidirectional stream reach the client even while the handler is reading and a write is under way', async () => {
+    const address = await bench.serve({
+      submitStream: bidi(async (stream, call) => {
+        const messages = messagesOf(stream);
+        await messages.next();
+        const reading = messages.next();
+        stream.write({});
+        call.fail(rpcError('FAILED_PRECONDITION', 'NOT_LEADER', 'ask another'));
+        await reading;
+      }),
+    });
+    const stream = bench.client(address).submitStream();
+    const failed = new Promise<unknown>((resolve) => stream.once('error', resolve));
+    stream.on('data', () => {});
+    stream.write({ submissions: [{ requestId: 1 }] });
+    expect(toRpcError(await failed).reason).toBe('NOT_LEADER');
+  });
+
   it('of a method left out are UNIMPLEMENTED', async () => {
     const address = await bench.serve({});
     expect((await failure(callUnary(bench.client(address), 'getJob', {}))).code).toBe('UNIMPLEMENTED');
