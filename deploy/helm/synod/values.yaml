@@ -99,6 +99,10 @@ tls:
     # For example: { kind: ClusterIssuer, name: internal-ca }. By default, the chart creates an authority of its own.
     issuerRef: {}
 
+secretsKey:
+  # Who writes the Secret NAME-secrets-key, with the key for named secrets: `synod`, you (`existing`), or nobody (`none`).
+  source: synod
+
 # Scrapes the coordinators with the Prometheus Operator.
 serviceMonitor:
   enabled: false

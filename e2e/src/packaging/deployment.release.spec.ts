@@ -157,6 +157,8 @@ if (missing !== undefined) process.stderr.write(`skipped: deployment on five hos
       const search = `grep -rlF --exclude ballast -e '${line}' /var/lib/synod-coordinator /run/shared /etc/synod || true`;
       const places = await Promise.all(COORDINATORS.map((host) => hosts.run(host, search)));
       expect(places).toEqual(['/etc/synod/coordinator/ca.key\n', '', '']);
+      const secretsKeys = ['a', 'b', 'c'].map((host) => textOf(host, '/etc/synod/coordinator/secrets.key'));
+      expect(new Set(secretsKeys).size).toBe(1);
     });
   },
 );

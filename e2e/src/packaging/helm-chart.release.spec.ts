@@ -34,7 +34,9 @@ const CUSTOMIZED = [
 interface Rendered {
   readonly kind: string;
   readonly metadata: { readonly name: string };
-  readonly spec: Readonly<Record<string, unknown>> & { readonly template?: { readonly spec: PodSpec } };
+  readonly spec: Readonly<Record<string, unknown>> & {
+    readonly template?: { readonly spec: Omit<PodSpec, 'volumes'> & Partial<Pick<PodSpec, 'volumes'>> };
+  };
 }
 
 const found = findProgram('kubernetes.mjs');
@@ -154,7 +156,7 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
 
   it('cert-manager is asked for the Secrets that the pods mount, with the pods’ identities', async () => {
     const objects = await accepted('tls.source=cert-manager');
-    const mounted = objects.flatMap(({ spec }) => spec?.template?.spec.volumes.map(({ secret }) => secret) ?? []);
+    const mounted = objects.flatMap(({ spec }) => spec?.template?.spec.volumes?.map(({ secret }) => secret) ?? []);
     for (const role of ['coordinator', 'agent']) {
       const secretName = `synod-${role}-tls`;
       expect(mounted).toContainEqual(expect.objectContaining({ secretName }));
@@ -163,8 +165,34 @@ if ('missing' in found) process.stderr.write(`skipped: the Helm chart: ${found.m
         issuerRef: { name: 'synod-ca' },
       });
     }
-    expect(objects.map(({ kind }) => kind)).not.toContain('Job');
+    const jobs = objects.filter(({ kind }) => kind === 'Job');
+    expect(jobs.map(({ metadata }) => metadata.name)).toEqual(['synod-secrets-key']);
   });
+
+  it('renders no key for named secrets, so that no rendering can replace it', async () => {
+    const { stdout } = await template('');
+    expect(stdout).not.toMatch(/^kind: Secret$/m);
+    expect((await template('')).stdout).toBe(stdout);
+  });
+
+  it.each([
+    ['', true, true],
+    ['secretsKey=null', true, true],
+    ['secretsKey.source=existing', false, true],
+    ['secretsKey.source=none', false, false],
+  ])(
+    'with "%s", a Job creates the key for named secrets: %s; coordinators mount it: %s',
+    async (settings, creates, mounts) => {
+      const objects = await accepted(settings);
+      const mounting = objects.filter(({ spec }) =>
+        spec?.template?.spec.volumes?.some(({ secret }) => secret?.secretName === 'synod-secrets-key'),
+      );
+      expect(mounting.map(({ kind }) => kind)).toEqual(mounts ? ['StatefulSet'] : []);
+      expect(objects.some(({ kind, metadata }) => kind === 'Job' && metadata.name === 'synod-secrets-key')).toBe(
+        creates,
+      );
+    },
+  );
 
   it('KEDA, and not the chart, sets the number of agents when autoscaling is on', async () => {
     const { stdout } = await template(`${MONITORED},${SCALED},agents.replicas=77`);

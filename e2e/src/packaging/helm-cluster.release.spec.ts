@@ -71,6 +71,12 @@ if (missing !== undefined) process.stderr.write(`skipped: the Helm chart's clust
     return (await plane.call<WithData>('GET', `/api/v1/namespaces/synod/secrets/${secret}`)).data['tls.crt'];
   }
 
+  async function secretsKey(): Promise<string | undefined> {
+    return (await plane.call<WithData>('GET', '/api/v1/namespaces/synod/secrets/synod-secrets-key')).data[
+      'secrets.key'
+    ];
+  }
+
   beforeAll(async () => {
     plane = await ControlPlane.start('path' in found ? found.path : '');
     plane.startControllers();
@@ -124,11 +130,14 @@ if (missing !== undefined) process.stderr.write(`skipped: the Helm chart's clust
     await shell(`synod cluster transfer --to ${lost}; synod job show ${firstJobId}; synod run -- true`);
   });
 
-  it('an upgrade to five coordinators restarts no pod, keeps the authority and renews the certificates', async () => {
+  it('an upgrade to five coordinators restarts no pod, keeps the authority and the key for secrets, and renews the certificates', async () => {
     const pods = await podUids();
     const authority = await certificateIn('synod-ca');
     const certificate = await certificateIn('synod-coordinator-tls');
+    const key = await secretsKey();
     await follow('Scale');
+    expect(key).toBeDefined();
+    expect(await secretsKey()).toBe(key);
     await untilMembers(5);
     expect(await podUids()).toEqual(expect.arrayContaining(pods));
     expect(await certificateIn('synod-ca')).toBe(authority);

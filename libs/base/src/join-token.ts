@@ -42,6 +42,8 @@ export interface CertificateDelivery {
   readonly expiresAtMs: number;
   /** The addresses of the cluster's coordinators. */
   readonly coordinators: readonly string[];
+  /** The text of the key file for named secrets. Only coordinators get it, and only if the signer has keys. */
+  readonly secretsKeys?: string | undefined;
 }
 
 const FORM = /^synod1\/([a-z]+)\/(\d{1,5})\/([\w.:[\]-]+:\d{1,5})\/([0-9a-f]{64})\/([\w-]{43})(?:\/([\w.-]+))?$/;

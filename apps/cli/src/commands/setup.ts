@@ -2,6 +2,8 @@ import { CONSUL_OPTIONS, UsageError, type UsageCommand } from '@synod/config';
 import { proxySettings } from '@synod/outbound';
 import type { Command } from 'commander';
 import { checked, withExamples, words } from '../flags/flags.js';
+import { provideKeySecret } from '../kubernetes/key-secret.js';
+import { secretsOfOwnNamespace } from '../kubernetes/secret-store.js';
 import type { CliSession } from '../session/session.js';
 import { ADMIN_CONFIG, setUpFirst, setUpJoining, type SetupFlags, type SetupOutcome } from '../setup/set-up.js';
 import { readJoinToken, JOIN_TOKEN_HELP } from '../tls/read-join-token.js';
@@ -24,7 +26,7 @@ export function addSetupCommand(root: UsageCommand, session: CliSession): void {
     .command('init')
     .summary('create a new cluster on this host')
     .description(
-      `Creates a certificate authority (CA) and starts the first coordinator, which keeps the CA key. To connect, pass ${ADMIN_CONFIG} to synod as --config.`,
+      `Creates a certificate authority (CA) and a key for named secrets, and starts the first coordinator, which keeps the CA key. To connect, pass ${ADMIN_CONFIG} to synod as --config.`,
     );
   withExamples(init, [
     ['synod setup init --host a.example.org', 'create a single-coordinator cluster that other hosts can join'],
@@ -44,6 +46,25 @@ export function addSetupCommand(root: UsageCommand, session: CliSession): void {
   withExamples(join, [['synod setup join TOKEN', 'with a join token for the agent role, this host runs jobs']]);
   withHostFlags(join).action(async (joinToken: string, flags: SetupFlags) => {
     await session.show(await setUpJoining(await readJoinToken(joinToken, session.io), flags), outcomeText);
+  });
+  addKubernetesKeyCommand(setup, session);
+}
+
+function addKubernetesKeyCommand(setup: UsageCommand, session: CliSession): void {
+  const command = setup
+    .command('kubernetes-key')
+    .summary('create the key for named secrets in a Kubernetes Secret')
+    .description(
+      'The Helm chart runs this in a pod. It creates the Secret in the pod’s namespace, and never changes an existing one.',
+    )
+    .argument('<secret>', 'name of the Kubernetes Secret');
+  withExamples(command, [['synod setup kubernetes-key synod-secrets-key', 'create the Secret unless it exists']]);
+  command.action(async (secret: string) => {
+    const created = await provideKeySecret(await secretsOfOwnNamespace(session.io.env), secret);
+    await session.show(
+      { secret, created },
+      () => `the Secret ${secret} ${created ? 'has a new key' : 'keeps its key'}\n`,
+    );
   });
 }
 

@@ -89,7 +89,7 @@ export class DevCluster {
       this.files.checkShape(this.options);
       await Promise.all([checkPorts(this.options), checkConsul(this.options)]);
       this.files.recordShape(this.options);
-      this.files.ensureKey();
+      this.files.ensureKeys();
       if (this.ending.signal.aborted) return;
       this.processes.forEach((plan, index) => this.members.push(this.spawn(plan, mains[index] ?? '')));
       this.writeList();

@@ -269,7 +269,7 @@ describe('plan', () => {
     const key = '--cluster-key-file /d/cluster.key --allow-unidentified';
     const store = '--node-store consul --consul http://127.0.0.1:8500';
     expect(c1).toBe(
-      `--id c1 --listen 127.0.0.1:7401 --http-listen 127.0.0.1:7501 --data /d/c1 --initial-members c1=127.0.0.1:7401,c2=127.0.0.1:7402 ${key} ${store}`,
+      `--id c1 --listen 127.0.0.1:7401 --http-listen 127.0.0.1:7501 --data /d/c1 --initial-members c1=127.0.0.1:7401,c2=127.0.0.1:7402 ${key} ${store} --secrets-key-file /d/secrets.key`,
     );
     expect(r1).toBe(`--id r1 --listen 127.0.0.1:7400 --coordinators 127.0.0.1:7401,127.0.0.1:7402 ${key} ${store}`);
     expect(w1).toContain('--id w1 --data /d/w1 --coordinators 127.0.0.1:7401,127.0.0.1:7402 --registry 127.0.0.1:7400');

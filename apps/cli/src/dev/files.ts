@@ -3,6 +3,7 @@ import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync }
 import { join } from 'node:path';
 import { restrictDirectory } from '@synod/config';
 import { CliError } from '../errors/failure.js';
+import { newSecretsKey, SECRETS_KEY_FILE } from '../setup/secrets-key.js';
 import { KEY_FILE, type DevOptions, type DevRole } from './plan.js';
 
 /** The entry for one process in `DIR/cluster.json`. */
@@ -24,7 +25,7 @@ const MAX_LOG_BYTES = 16 * 1024 * 1024;
 
 /**
  * Manages the files in the data directory of a development cluster: the lock file, the list of processes, the cluster's
- * secret key and the logs.
+ * keys and the logs.
  */
 export class DevFiles {
   private readonly lockFile: string;
@@ -84,9 +85,12 @@ export class DevFiles {
     }
   }
 
-  ensureKey(): void {
-    const file = join(this.directory, KEY_FILE);
-    if (!existsSync(file)) writeAtomically(file, `${randomBytes(32).toString('base64')}\n`);
+  /** Creates the cluster key and the key for named secrets, and keeps those that exist. */
+  ensureKeys(): void {
+    const clusterKey = join(this.directory, KEY_FILE);
+    if (!existsSync(clusterKey)) writeAtomically(clusterKey, `${randomBytes(32).toString('base64')}\n`);
+    const secretsKey = join(this.directory, SECRETS_KEY_FILE);
+    if (!existsSync(secretsKey)) writeAtomically(secretsKey, newSecretsKey(), { flush: true });
   }
 
   /**
@@ -125,9 +129,9 @@ export class DevFiles {
   }
 }
 
-function writeAtomically(file: string, text: string): void {
+function writeAtomically(file: string, text: string, { flush = false } = {}): void {
   const fresh = `${file}.${process.pid}.new`;
-  writeFileSync(fresh, text, { mode: 0o600 });
+  writeFileSync(fresh, text, { mode: 0o600, flush });
   renameSync(fresh, file);
 }
 

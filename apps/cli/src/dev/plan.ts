@@ -1,4 +1,5 @@
 import { join } from 'node:path';
+import { SECRETS_KEY_FILE } from '../setup/secrets-key.js';
 
 export type DevRole = 'registry' | 'coordinator' | 'worker-agent';
 
@@ -56,12 +57,21 @@ export function planCluster(options: DevOptions): readonly PlannedProcess[] {
   // Give the processes a cluster key, so that they keep working if the user later makes the cluster require access
   // tokens. Until tokens are required, `--allow-unidentified` also admits processes without the key.
   const key = ['--cluster-key-file', join(data, KEY_FILE), '--allow-unidentified'];
+  const secretsKey = ['--secrets-key-file', join(data, SECRETS_KEY_FILE)];
   const store = ['--node-store', nodeStore, ...outside];
   const capacity = options.capacity === undefined ? [] : ['--capacity', String(options.capacity)];
   return [
     ...members.map(({ id, address, httpAddress }) => {
       const where = ['--id', id, '--listen', address, '--http-listen', httpAddress, '--data', join(data, id)];
-      const args = [...where, '--initial-members', initialMembers, ...key, ...store, ...options.coordinatorArgs];
+      const args = [
+        ...where,
+        '--initial-members',
+        initialMembers,
+        ...key,
+        ...store,
+        ...secretsKey,
+        ...options.coordinatorArgs,
+      ];
       return { role: 'coordinator' as const, id, app: 'coordinator', args, address, httpAddress };
     }),
     {

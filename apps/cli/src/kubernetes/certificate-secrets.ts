@@ -3,6 +3,8 @@ import { CliError } from '../errors/failure.js';
 import { checkedSubject } from '../tls/tls-subject.js';
 import type { SecretFiles, SecretStore } from './secret-store.js';
 
+type TlsStore = Pick<SecretStore, 'read' | 'write'>;
+
 export interface SecretsRequest {
   /** The start of the names of the Secrets, and of the ids of the coordinators and agents. */
   readonly prefix: string;
@@ -15,7 +17,7 @@ export interface SecretsRequest {
  * Issues new certificates for a cluster's coordinators, agents and clients, and returns the names of their Secrets. The
  * Secrets have the same keys as those of cert-manager. The authority is created at the first call, and never replaced.
  */
-export async function renewCertificateSecrets(store: SecretStore, request: SecretsRequest): Promise<string[]> {
+export async function renewCertificateSecrets(store: TlsStore, request: SecretsRequest): Promise<string[]> {
   const { prefix, hosts, validForMs } = request;
   const subjects = [
     checkedSubject('coordinator', `${prefix}-coordinator-*`, hosts),
@@ -39,7 +41,7 @@ export async function renewCertificateSecrets(store: SecretStore, request: Secre
 }
 
 /** Refuses if one of `issued` exists, because a new authority would lock out every holder of an earlier certificate. */
-async function createAuthoritySecret(store: SecretStore, name: string, issued: string[]): Promise<SecretFiles> {
+async function createAuthoritySecret(store: TlsStore, name: string, issued: string[]): Promise<SecretFiles> {
   for (const other of issued) {
     if ((await store.read(other)) === undefined) continue;
     throw new CliError(

@@ -1,3 +1,4 @@
+import { randomUUID } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { isIPv6 } from 'node:net';
 import { join } from 'node:path';
@@ -7,12 +8,14 @@ import { CliError } from '../errors/failure.js';
 /** The files of a Secret, by key. */
 export type SecretFiles = Readonly<Record<string, string>>;
 
-/** The TLS Secrets of one Kubernetes namespace. */
+/** The Secrets of one Kubernetes namespace. */
 export interface SecretStore {
   /** Returns undefined if there is no such Secret. */
   read(name: string): Promise<SecretFiles | undefined>;
-  /** Creates the Secret, or replaces its files. */
+  /** Creates a TLS Secret, or replaces its files. */
   write(name: string, files: SecretFiles): Promise<void>;
+  /** Creates an opaque Secret. Throws if somebody else has written one of these files in the meantime. */
+  create(name: string, files: SecretFiles): Promise<void>;
 }
 
 /** Where Kubernetes mounts the credentials of a pod's service account. */
@@ -37,24 +40,28 @@ export async function secretsOfOwnNamespace(env: Readonly<Record<string, string 
       return recoded(data, 'base64', 'utf8');
     },
     async write(name, files) {
-      const metadata = { name, labels: { 'app.kubernetes.io/name': 'synod' } };
-      const data = recoded(files, 'utf8', 'base64');
-      // Server-side apply names the Secret in its path, so a Role can allow the creation of just these Secrets.
-      await call(account, 'PATCH', name, {
-        apiVersion: 'v1',
-        kind: 'Secret',
-        type: 'kubernetes.io/tls',
-        metadata,
-        data,
-      });
+      await call(account, 'PATCH', name, '?fieldManager=synod&force=true', secretOf(name, 'kubernetes.io/tls', files));
+    },
+    async create(name, files) {
+      // Without `force`, Kubernetes refuses to change a field that another manager has set.
+      await call(account, 'PATCH', name, `?fieldManager=synod-${randomUUID()}`, secretOf(name, 'Opaque', files));
     },
   };
+}
+
+/** The body of a server-side apply. That call names the Secret in its path, so a Role can allow just these Secrets. */
+function secretOf(name: string, type: string, files: SecretFiles): object {
+  const metadata = { name, labels: { 'app.kubernetes.io/name': 'synod' } };
+  return { apiVersion: 'v1', kind: 'Secret', type, metadata, data: recoded(files, 'utf8', 'base64') };
 }
 
 async function readAccount(env: Readonly<Record<string, string | undefined>>): Promise<Account> {
   const { KUBERNETES_SERVICE_HOST: host, KUBERNETES_SERVICE_PORT: port = '443' } = env;
   if (host === undefined)
-    throw new CliError('kubernetesFailed', 'this command runs in a Kubernetes pod: elsewhere, use `synod tls issue`');
+    throw new CliError(
+      'kubernetesFailed',
+      'this command runs in a Kubernetes pod: elsewhere, use `synod setup init` or `synod tls issue`',
+    );
   const read = (name: string): Promise<string> =>
     readFile(join(SERVICE_ACCOUNT, name), 'utf8').catch(({ message }: Error) => {
       throw new CliError('fileUnreadable', `give this pod a service account, and mount its token: ${message}`);
@@ -68,13 +75,12 @@ async function readAccount(env: Readonly<Record<string, string | undefined>>): P
 }
 
 /** Returns the body of the response, or undefined if a Secret that is to be read doesn't exist. */
-async function call(account: Account, method: 'GET' | 'PATCH', name: string, secret?: object) {
+async function call(account: Account, method: 'GET' | 'PATCH', name: string, query = '', secret?: object) {
   const { server, namespace, token, ca } = account;
   const failed = (why: string): CliError =>
     new CliError('kubernetesFailed', `the Secret ${name} can't be ${method === 'GET' ? 'read' : 'written'}: ${why}`);
   // Imported lazily, because loading this module would slow down the start of every other command.
   const { request } = await import('node:https');
-  const query = method === 'PATCH' ? '?fieldManager=synod&force=true' : '';
   const url = `${server}/api/v1/namespaces/${namespace}/secrets/${name}${query}`;
   const headers = { authorization: `Bearer ${token}`, 'content-type': 'application/apply-patch+yaml' };
   const { status, body } = await new Promise<{ status: number; body: string }>((resolve, reject) => {

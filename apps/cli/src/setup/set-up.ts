@@ -15,6 +15,7 @@ import {
 } from '../tls/tls-files.js';
 import { checkedSubject, subjectHere, type Subject } from '../tls/tls-subject.js';
 import { CONFIG_DIRECTORY, HostService, type ServiceRole } from './host-service.js';
+import { newSecretsKey, provideKeyFile } from './secrets-key.js';
 import { addressOf, PORTS, serviceOptions, tlsOptions } from './service-options.js';
 
 export interface SetupFlags {
@@ -62,6 +63,7 @@ export async function setUpFirst(flags: SetupFlags): Promise<SetupOutcome> {
   await service.configure({
     ...serviceOptions(subject, files, flags.consul),
     'tls-ca-key': keyFile,
+    'secrets-key-file': await provideKeyFile(service.directory, newSecretsKey()),
     'outbound-proxy': flags.outboundProxy,
   });
   return finish(service, subject, flags);
@@ -84,10 +86,17 @@ export async function setUpJoining(joinToken: JoinToken, flags: SetupFlags): Pro
   const service = new HostService(role);
   await service.prepare();
   const files = certificateFiles(service.directory, subject.name);
-  const { coordinators, ...delivery } = await orderCertificate(joinToken, subject);
+  const { coordinators, secretsKeys, ...delivery } = await orderCertificate(joinToken, subject);
   await writeCertificate(files, delivery);
   const cluster =
-    role === 'coordinator' ? { join: coordinators, 'join-token': invitation, replaces } : { coordinators };
+    role === 'coordinator'
+      ? {
+          join: coordinators,
+          'join-token': invitation,
+          replaces,
+          'secrets-key-file': await provideKeyFile(service.directory, secretsKeys),
+        }
+      : { coordinators };
   await service.configure({ ...serviceOptions(subject, files, consul), ...cluster, 'outbound-proxy': outboundProxy });
   return finish(service, subject, flags);
 }

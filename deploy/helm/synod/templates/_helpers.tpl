@@ -172,3 +172,8 @@ capabilities:
 - name: SYNOD_TLS_CA
   value: /tls/ca.crt
 {{- end }}
+
+{{/* With `helm upgrade --reuse-values`, a release from an earlier chart has no `secretsKey`. */}}
+{{- define "synod.secretsKeySource" -}}
+{{- (.Values.secretsKey).source | default "synod" -}}
+{{- end }}

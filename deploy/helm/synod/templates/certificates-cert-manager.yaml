@@ -6,13 +6,13 @@
 ---
 apiVersion: cert-manager.io/v1
 kind: Issuer
-metadata: {{- include "synod.certificateMetadata" (dict "root" . "name" (printf "%s-self-signed" $name)) | nindent 2 }}
+metadata: {{- include "synod.componentMetadata" (dict "root" . "component" "certificates" "name" (printf "%s-self-signed" $name)) | nindent 2 }}
 spec:
   selfSigned: {}
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
-metadata: {{- include "synod.certificateMetadata" (dict "root" . "name" $issuerRef.name) | nindent 2 }}
+metadata: {{- include "synod.componentMetadata" (dict "root" . "component" "certificates" "name" $issuerRef.name) | nindent 2 }}
 spec:
   isCA: true
   commonName: Synod authority {{ $name }}
@@ -24,7 +24,7 @@ spec:
 ---
 apiVersion: cert-manager.io/v1
 kind: Issuer
-metadata: {{- include "synod.certificateMetadata" (dict "root" . "name" $issuerRef.name) | nindent 2 }}
+metadata: {{- include "synod.componentMetadata" (dict "root" . "component" "certificates" "name" $issuerRef.name) | nindent 2 }}
 spec:
   ca:
     secretName: {{ $name }}-ca
@@ -33,7 +33,7 @@ spec:
 ---
 apiVersion: cert-manager.io/v1
 kind: Certificate
-metadata: {{- include "synod.certificateMetadata" (dict "root" $ "name" (printf "%s-%s" $name $role)) | nindent 2 }}
+metadata: {{- include "synod.componentMetadata" (dict "root" $ "component" "certificates" "name" (printf "%s-%s" $name $role)) | nindent 2 }}
 spec:
   commonName: {{ $name }}-{{ $role }}
   secretName: {{ $name }}-{{ $role }}-tls

@@ -1,5 +1,6 @@
 {{- $name := include "synod.name" . }}
 {{- $values := .Values.coordinators }}
+{{- $hasSecretsKey := ne (include "synod.secretsKeySource" .) "none" }}
 {{- $selector := include "synod.selector" (list . "coordinator") -}}
 apiVersion: apps/v1
 kind: StatefulSet
@@ -68,6 +69,10 @@ spec:
                   key: members
             - name: SYNOD_ADDRESS
               value: 127.0.0.1:7401
+            {{- if $hasSecretsKey }}
+            - name: SYNOD_SECRETS_KEY_FILE
+              value: /secrets-key/secrets.key
+            {{- end }}
             {{- with $values.extraEnv }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -101,6 +106,9 @@ spec:
             - { name: data, mountPath: /data }
             - { name: tls, mountPath: /tls, readOnly: true }
             - { name: tmp, mountPath: /tmp }
+            {{- if $hasSecretsKey }}
+            - { name: secrets-key, mountPath: /secrets-key, readOnly: true }
+            {{- end }}
             {{- with $values.extraVolumeMounts }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
@@ -111,6 +119,12 @@ spec:
             defaultMode: 288 # 0440
         - name: tmp
           emptyDir: {}
+        {{- if $hasSecretsKey }}
+        - name: secrets-key
+          secret:
+            secretName: {{ $name }}-secrets-key
+            defaultMode: 288 # 0440
+        {{- end }}
         {{- with $values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}

@@ -26,6 +26,7 @@ export interface PodSpec {
 
 export interface Container {
   readonly image: string;
+  readonly command?: readonly string[];
   readonly args: readonly string[];
   readonly env?: readonly Variable[];
   readonly ports?: readonly { readonly name: string; readonly containerPort: number }[];

@@ -57,7 +57,7 @@ export async function prepareSandbox(plane: ControlPlane, pod: Pod, hostsFile: s
     `echo ${pod.metadata.name} > /proc/sys/kernel/hostname`,
     `exec chroot '${root}' "$@"`,
   ].join('\n');
-  const main = ['node', `/opt/synod/${target}/main.cjs`, ...args];
+  const main = [...(container.command ?? ['node', `/opt/synod/${target}/main.cjs`]), ...args];
   return {
     start: ['unshare', '--mount', '--uts', 'sh', '-ec', script, 'sh', ...confined, ...main],
     exec: (pid) => ['nsenter', `--target=${pid}`, '--mount', '--uts', '--net', '--root', '--wd', ...confined],
