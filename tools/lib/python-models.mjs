@@ -61,6 +61,7 @@ const RESULTS = {
   SetSecretResponse: 'SecretChange',
   DeleteSecretResponse: 'SecretDeletion',
   GetDependentsResponse: 'Dependents',
+  RekeySecretsResponse: 'SecretsRekeying',
   Worker: 'Worker',
   GetClusterStatusResponse: 'ClusterStatus',
   GetStatsResponse: 'JobStats',

@@ -23,6 +23,7 @@ import { SESSION_MUTANTS } from './catalogue/sessions.mjs';
 import { RUN_WAIT_MUTANTS } from './catalogue/run-waits.mjs';
 import { SIGNAL_MUTANTS } from './catalogue/signals.mjs';
 import { POLL_MUTANTS } from './catalogue/poll.mjs';
+import { SECRETS_KEY_MUTANTS } from './catalogue/secrets-keys.mjs';
 import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
 import { SNAPSHOT_MUTANTS } from './catalogue/snapshots.mjs';
 import { STORAGE_MUTANTS } from './catalogue/storage.mjs';
@@ -54,6 +55,7 @@ export const MUTANTS = Object.freeze([
     ...BACKLOG_BUDGET_MUTANTS,
     ...SIGNAL_MUTANTS,
     ...RUN_WAIT_MUTANTS,
+    ...SECRETS_KEY_MUTANTS,
     ...SNOOZE_MUTANTS,
     ...POLL_MUTANTS,
     ...WORKFLOW_MUTANTS,

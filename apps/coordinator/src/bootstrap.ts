@@ -89,6 +89,7 @@ export async function bootstrap(
     autoJoin,
     restore: options.restore,
     backupKey: backupPassphrase(options),
+    secretsKeyFile: options.secretsKeyFile,
     recovery: recovering(options),
     print: writeToStderr,
   });

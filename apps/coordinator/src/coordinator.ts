@@ -16,6 +16,7 @@ import { eventLoopLoad, LeaderHints } from './api/leader-hints.js';
 import type { Rpcs } from './api/rpc.js';
 import { createFeatures } from './features.js';
 import type { FeatureOptions } from './features.js';
+import { KEYS_COMPONENT } from './features/secrets/index.js';
 import type { Components } from './kernel/components/components.js';
 import { guardedMetrics } from './kernel/components/guarded-metrics.js';
 import { CoordinatorKernel, logFailures } from './kernel/coordinator-kernel.js';
@@ -105,6 +106,7 @@ export class Coordinator {
       clock,
       timers,
       sampleLoad: eventLoopLoad(),
+      lacksSecretsKey: () => kernel.components.get(KEYS_COMPONENT).degradation !== undefined,
     });
     const featureHost = { propose, accessCheck, transport, leaderHints, ownUrl };
     const { features, rpcs, webhooks } = createFeatures(kernel, featureHost, options);

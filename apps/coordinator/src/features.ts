@@ -33,8 +33,7 @@ import { peersFeature } from './features/peers/index.js';
 import { placementFeature } from './features/placement/index.js';
 import { queuesFeature } from './features/queues/index.js';
 import { schedulesFeature } from './features/schedules/index.js';
-import type { Keyring } from './features/secrets/keyring.js';
-import { secretsFeature } from './features/secrets/index.js';
+import { Keyring, KEYS_COMPONENT, secretsFeature, secretsKeysFeature } from './features/secrets/index.js';
 import { statsFeature } from './features/stats/index.js';
 import { taskStoreFeature } from './features/task-store/index.js';
 import type { TaskStoreOptions } from './features/task-store/index.js';
@@ -106,12 +105,16 @@ export function createFeatures(
 ): Features {
   const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
   const { gate } = accessCheck;
+  const keyring = options.keyring ?? new Keyring();
+  const makesPlainBackups = backupPlan?.passphrase === '';
 
   const taskStore = kernel.createFeature('taskStore', taskStoreFeature, options.taskStore);
   const workflows = kernel.createFeature('workflows', workflowsFeature, { findJob: taskStore.exports.findJob });
   const { findJob, readChildren } = workflows.exports;
   const events = kernel.createFeature('events', eventsFeature, { findJob });
-  const secrets = kernel.createFeature('secrets', secretsFeature, { propose, keyring: options.keyring });
+  const secretsKeys = kernel.createFeature(KEYS_COMPONENT, secretsKeysFeature, { propose, keyring, transport });
+  const { memberKeys } = secretsKeys.exports;
+  const secrets = kernel.createFeature('secrets', secretsFeature, { propose, keyring, memberKeys, makesPlainBackups });
   const { withSecretValues } = secrets.exports;
   const workers = kernel.createFeature('workers', workersFeature, { propose, leaderHints, withSecretValues });
   const logs = kernel.createFeature('logs', logsFeature, {
@@ -165,7 +168,7 @@ export function createFeatures(
     smtp: notify?.smtp,
     proxy: notify?.proxy,
     consoleUrl: () => notify?.consoleUrl ?? ownUrl(),
-    makesPlainBackups: backupPlan?.passphrase === '',
+    makesPlainBackups,
   });
   const definitions = kernel.createFeature('definitions', definitionsFeature, {
     propose,
@@ -195,6 +198,7 @@ export function createFeatures(
   const backup = kernel.createFeature('backup', backupFeature, {
     propose,
     plan: backupPlan,
+    keyring,
     peers: peers.exports,
     transport,
     security,
@@ -204,6 +208,7 @@ export function createFeatures(
   const join = kernel.createFeature('join', joinFeature, {
     propose,
     signingPlan,
+    secretsKeys: () => keyring.fileText(),
     autoJoin: options.autoJoin ?? false,
     memberManager: cluster.exports.memberManager,
     peers: peers.exports,
@@ -216,6 +221,7 @@ export function createFeatures(
     taskStore,
     workflows,
     events,
+    secretsKeys,
     secrets,
     workers,
     logs,

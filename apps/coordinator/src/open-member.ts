@@ -32,6 +32,7 @@ export interface OpenMemberOptions
   readonly autoJoin: boolean;
   readonly restore: string | undefined;
   readonly backupKey: string | undefined;
+  readonly secretsKeyFile?: string | undefined;
   readonly recovery: ReturnType<typeof recovering>;
   readonly featureLevel: number;
   /** Prints plain text for the operator. */
@@ -100,7 +101,7 @@ async function restoreGroup(options: OpenMemberOptions, file: string): Promise<D
     const durable = await openDurable({ ...storage, identityIfNew }, options);
     const { begin, decode } = restoreModules(clock, featureLevel);
     const modules = { clock, begin, decode, logger: options.logger };
-    return backup.restoreInto(durable, modules).finally(() => closeDurable(durable));
+    return backup.restoreInto(durable, modules, options.secretsKeyFile).finally(() => closeDurable(durable));
   });
   return { ...(await openDurable(storage, options)), checkpointed };
 }

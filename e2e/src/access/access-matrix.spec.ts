@@ -36,6 +36,7 @@ const OPERATOR = [
 ];
 const WORKER = names('getCaller checkFence session heartbeat pushLogs');
 const ADMIN = [
+  'rekeySecrets',
   ...OPERATOR,
   ...WORKER,
   ...names('inviteMember removeMember makeBackup releaseCluster createToken revokeToken listTokens setAccess'),

@@ -172,7 +172,7 @@ export type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } f
 export type { Bundles, UploadedBundle } from './bundles.js';
 export type { UploadFilesOptions } from './local-files.js';
 export type { Secrets, SecretUpdate } from './secrets.js';
-export type { Secret, SecretChange, SecretDeletion } from './generated/api-types.js';
+export type { Secret, SecretChange, SecretDeletion, SecretsRekeying } from './generated/api-types.js';
 export type { Workdays, WorkdaySet, WorkdaysSpec } from './workdays.js';
 export type { ApplyOptions, Definitions, PlanDefinitionsOptions } from './definitions.js';
 export type {

@@ -1,7 +1,7 @@
 import { callUnary } from '@synod/rpc';
 import type { CallOptions, Calls } from './calls.js';
 import { checked, invalid, required } from './convert/checks.js';
-import type { Secret, SecretChange, SecretDeletion } from './generated/api-types.js';
+import type { Secret, SecretChange, SecretDeletion, SecretsRekeying } from './generated/api-types.js';
 import { isUnset } from './values/plain.js';
 
 /** What to set of a secret. A new secret needs both fields, and an existing one keeps what is left out. */
@@ -53,5 +53,14 @@ export class Secrets {
       options,
     );
     return { warnings };
+  }
+
+  /** Encrypts all secrets with the first key of the coordinators' key file. Afterwards no other key is needed. */
+  async rekey(options: CallOptions = {}): Promise<SecretsRekeying> {
+    const { keyFingerprint, rekeyed, warnings } = await this.calls.change(
+      ({ secrets }, once) => callUnary(secrets, 'rekeySecrets', {}, once),
+      options,
+    );
+    return { keyFingerprint, rekeyed, warnings };
   }
 }

@@ -66,6 +66,7 @@ export {
   RECOVERY_HOLD_LEVEL,
   MEMORY_LIMITS_LEVEL,
   HOST_LOSSES_LEVEL,
+  UNDELIVERED_ATTEMPTS_LEVEL,
   RETRY_ADVICE_LEVEL,
   SHARING_LEVEL,
   STAGING_LEVEL,
@@ -256,6 +257,7 @@ export type { EncryptedValue, NamedSecret, SetSecret, ValueFacts } from './model
 export { MAX_TASK_SECRETS_BYTES } from './model/records/named-secret.js';
 export { NAMED_SECRETS_LEVEL } from './model/records/feature-levels.js';
 export { unavailableSecretText } from './features/secrets/grants.js';
+export { isSecretsPage, secretsOfPage } from './checkpoints/secrets-pages.js';
 export type { SecretsView } from './features/secrets/secrets-view.js';
 export { isAuditPage } from './model/tables/audit-table.js';
 export { MAX_PREFETCHED, prefetchLimit } from './features/placement/prefetch.js';

@@ -20,6 +20,7 @@ export interface BackupSummary {
   readonly unfinishedJobs: number;
   readonly historyRecords: number;
   readonly lostJobRecords: number;
+  readonly namedSecrets: number;
 }
 
 /**

@@ -86,6 +86,9 @@ function summaryText(summary: BackupSummary & { readonly file: string }): string
   return [
     `${file === '-' ? 'the backup' : file} is intact: cluster ${clusterId} at ${localTime(madeAtMs)}, made by ${version}`,
     `  ${counted(unfinishedJobs, 'unfinished job', 'unfinished jobs')}, and ${historyRecords} in the history${losses}`,
+    ...(summary.namedSecrets > 0
+      ? [`  ${counted(summary.namedSecrets, 'named secret', 'named secrets')}, and the keys to decrypt them`]
+      : []),
     `  state hash ${stateHash} at slot ${slot}\n`,
   ].join('\n');
 }

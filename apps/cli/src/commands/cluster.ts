@@ -4,7 +4,7 @@ import type { UsageCommand } from '@synod/config';
 import { EXIT } from '../errors/failure.js';
 import { withExamples } from '../flags/flags.js';
 import { paintState } from '../output/colours.js';
-import { adviceFor, clockText, diskText, levelText } from '../output/member-text.js';
+import { adviceFor, differingKeysAdvice, clockText, diskText, levelText } from '../output/member-text.js';
 import { historyText } from '../output/not-kept-text.js';
 import { storesText } from '../output/store-text.js';
 import { renderTable } from '../output/table.js';
@@ -145,6 +145,7 @@ function statusText(session: CliSession, status: ClusterStatus): string {
   const advice = [
     ...(status.hold === undefined ? [] : [held]),
     ...(status.backlog?.warnings ?? []),
+    ...differingKeysAdvice(status.members),
     ...status.members.flatMap((member) => adviceFor(member).map((text) => `${member.id}: ${text}`)),
   ];
   return advice.length === 0 ? `${head}\n\n${members}` : `${head}\n\n${members}\n${advice.join('\n')}\n`;

@@ -5,6 +5,7 @@ import { readSecretValue } from '../io/secret-value.js';
 import type { Column } from '../output/table.js';
 import { localTime } from '../output/times.js';
 import type { CliSession } from '../session/session.js';
+import { addRekeyCommand } from './secret-rekey.js';
 
 interface SetFlags {
   readonly queue?: readonly string[];
@@ -43,6 +44,8 @@ export function addSecretCommand(root: UsageCommand, session: CliSession): void 
     await session.show({ name, warnings }, () => `secret ${name} is deleted\n`);
     for (const warning of warnings) session.note(`warning: ${warning}`);
   });
+
+  addRekeyCommand(secret, session);
 }
 
 function addSet(secret: UsageCommand, session: CliSession): void {

@@ -40,6 +40,16 @@ export function adviceFor(member: ClusterMember): string[] {
   return lines;
 }
 
+/** Lists each member's keys for named secrets, if the reachable members' key files differ. */
+export function differingKeysAdvice(members: readonly ClusterMember[]): string[] {
+  const files = members
+    .filter(({ role }) => role !== 'unreachable')
+    .map(({ id, secretsKeys = [] }) => ({ id, keys: secretsKeys.join(', ') || 'none' }));
+  if (new Set(files.map(({ keys }) => keys)).size <= 1) return [];
+  const list = files.map(({ id, keys }) => `${id} has ${keys}`).join('; ');
+  return [`the keys for named secrets differ (${list}): give every coordinator the same --secrets-key-file`];
+}
+
 function degradedText({ component, sinceMs, reason, needsRestart }: DegradedComponent): string {
   const outlook = needsRestart
     ? 'restart the coordinator when the cause is gone'

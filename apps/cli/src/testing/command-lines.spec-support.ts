@@ -94,6 +94,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'secret set': ['db', '--keep-value', '--queue', 'etl'],
   'secret list': [],
   'secret delete': ['db'],
+  'secret rekey': [],
   'import crontab': ['-', '--pin', 'any'],
 };
 
@@ -116,6 +117,7 @@ export const WITHOUT_CLUSTER: ReadonlySet<string> = new Set([
   'tls kubernetes',
   'setup init',
   'setup join',
+  'setup kubernetes-key',
 ]);
 
 /** Every runnable command, such as `job show`. Command groups such as `job` are excluded. */

@@ -10,6 +10,8 @@ export interface LeaderHintsModules {
   readonly timers: Timers;
   /** Returns the fraction of the time since the previous call in which the event loop was busy. */
   readonly sampleLoad: () => number;
+  /** True while this coordinator can't send every job to its workers. */
+  readonly lacksSecretsKey?: () => boolean;
 }
 
 /** Call it for each reply on one stream. It returns the hint that the reply carries, which is rarely any. */
@@ -36,6 +38,7 @@ export class LeaderHints {
 
   /** True while this coordinator leads and has capacity to spare. */
   get invitesCallers(): boolean {
+    if (this.modules.lacksSecretsKey?.()) return false;
     return this.stopSampling !== undefined && this.modules.leadership.serving && this.load < SPARE_LOAD;
   }
 

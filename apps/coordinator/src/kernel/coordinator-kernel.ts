@@ -269,6 +269,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       outdated: reports.find(({ outdated }) => outdated)?.outdated,
       memoryBytes: reports.find(({ memoryBytes }) => memoryBytes)?.memoryBytes,
       heapLimitBytes: reports.find(({ heapLimitBytes }) => heapLimitBytes)?.heapLimitBytes,
+      secretsKeys: reports.find(({ secretsKeys }) => secretsKeys)?.secretsKeys,
       stores: reports.flatMap(({ stores = [] }) => stores),
       backup: reports.find(({ backup }) => backup)?.backup ?? null,
       nowMs: this.clock.monotonicMs(),

@@ -42,6 +42,8 @@ export interface OwnStatus {
   /** The memory of this coordinator's machine or container. */
   readonly memoryBytes?: number | undefined;
   readonly heapLimitBytes?: number | undefined;
+  /** The fingerprints of the keys in this coordinator's key file for named secrets. */
+  readonly secretsKeys?: readonly string[] | undefined;
   readonly snapshot: SnapshotProgress | undefined;
   /**
    * True while this coordinator is fetching missing job history. A coordinator that catches up from a snapshot lacks
@@ -121,6 +123,7 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     diskFreeBytes: String(own.diskFreeBytes),
     memoryBytes: own.memoryBytes,
     heapLimitBytes: own.heapLimitBytes,
+    secretsKeys: [...(own.secretsKeys ?? [])],
     stores: own.stores.map(storeToWire),
     ...(clockOffsetMs === undefined ? {} : { clockOffsetMs: String(clockOffsetMs) }),
     ...(snapshot === undefined ? {} : { snapshot: wireProgress(snapshot) }),

@@ -1379,6 +1379,8 @@ export interface ClusterMember {
   readonly degraded?: readonly DegradedComponent[];
   /** About how many finished jobs are missing from the member's history for good. */
   readonly lostJobRecords?: number | undefined;
+  /** The fingerprints of the keys in the member's `--secrets-key-file`. The first key encrypts named secrets. */
+  readonly secretsKeys?: readonly string[];
 }
 
 /** The effects of letting a cluster start jobs again after it was restored from a backup. */
@@ -2215,6 +2217,16 @@ export interface SecretChange {
 /** The result of deleting a secret. */
 export interface SecretDeletion {
   /** What a person should know, such as which schedules still refer to the secret. */
+  readonly warnings: readonly string[];
+}
+
+/** The result of encrypting all secrets with the first key. */
+export interface SecretsRekeying {
+  /** Identifies the key that all secrets are now encrypted with. */
+  readonly keyFingerprint: string;
+  /** How many secrets the call has encrypted again. */
+  readonly rekeyed: number;
+  /** What a person should know, such as which coordinators could not be asked for their keys. */
   readonly warnings: readonly string[];
 }
 

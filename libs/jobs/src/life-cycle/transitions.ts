@@ -327,6 +327,16 @@ export function loseAttempt(
 }
 
 /**
+ * Ends an attempt that never reached its worker. That counts against no limit of the job, and is safe in `atMostOnce`
+ * mode. The job waits before its next attempt, because the cause may last.
+ */
+export function takeBackAttempt(state: JobsState, entry: EntryContext, job: JobEntry, end: AttemptEnd): void {
+  closeActiveAttempt(state, entry, job, { ...end, errorType: 'undelivered' }, entry.timeMs);
+  if (job.cancelRequested) return finishJob(state, entry, job, 'cancelled');
+  runAgain(state, entry, job, lossBackOffMs(job.lastAttemptNumber + 1));
+}
+
+/**
  * Marks as lost each of the worker's active attempts for which `isLost` returns true, in the order in which they were
  * assigned. Returns the number of attempts marked.
  */

@@ -9,6 +9,7 @@ import type { JobEvent } from '../model/commands/events.js';
 import type { FencingToken, JobId, JobRecord, JobSpec, JobState } from '../model/records/job.js';
 import type { GroupMembers } from '../model/records/members.js';
 import type { NotificationsView } from '../model/records/notification.js';
+import type { EncryptedValue } from '../model/records/named-secret.js';
 import type { Placement } from '../model/records/placement.js';
 import type { QueueRecord } from '../model/records/queue.js';
 import type { QueueRetention } from '../model/records/retention.js';
@@ -224,6 +225,8 @@ export interface JobsStateMachine extends JobsView {
    * `RECOVERY_HOLD_LEVEL`.
    */
   beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void;
+  /** Replaces a named secret's ciphertext outside the log. Call it only on a backup's state, before `beginNewGroup`. */
+  rekeyRestoredSecret(name: string, encrypted: EncryptedValue): void;
   /**
    * Replaces this state machine's state with the state of `later`, another state machine that was restored from a newer
    * snapshot. Don't use `later` afterwards.

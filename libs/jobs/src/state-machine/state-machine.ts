@@ -40,6 +40,7 @@ import { memoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
 import { assignOnSubmission } from '../features/jobs/assign-on-submission.js';
 import { submissionRefusal } from '../features/jobs/submit-jobs.js';
+import type { EncryptedValue } from '../model/records/named-secret.js';
 import { secretsView } from '../features/secrets/secrets-view.js';
 import type { WorkdaySet } from '../model/records/workdays.js';
 import type { AppliedEntry, Interruption, JobsStateMachine } from './state-machine-port.js';
@@ -266,6 +267,12 @@ class StateMachine implements CheckedJobsStateMachine {
     if (restoredAtMs === undefined) return;
     if (omission === undefined) holdAfterRestore(state, restoredAtMs);
     else holdAfterRecovery(state, restoredAtMs, omission);
+  }
+
+  rekeyRestoredSecret(name: string, encrypted: EncryptedValue): void {
+    const secret = this.state.secrets.get(name);
+    assert(secret !== undefined, 'a secret that is rekeyed exists', () => name);
+    this.state.secrets.set({ ...secret, encrypted });
   }
 
   stateHash(): string {

@@ -117,6 +117,10 @@ function waiting(view: JobsView, job: JobRecord): PendingReason {
   if (waitReason === 'overlap') return turnReason(view, job);
   if (waitReason === 'snooze') return snoozeReason(job);
   const code = waitReason === 'backOff' ? waitReason : 'delay';
+  const lastEnd = attempts.at(-1)?.end;
+  if (code === 'backOff' && lastEnd?.outcome === 'lost' && lastEnd.errorType === 'undelivered') {
+    return { code, message: lastEnd.message, remedy: 'synod cluster status', untilMs: waitsUntilMs };
+  }
   const message =
     code === 'delay'
       ? 'it was submitted with a delay, or for a later time'

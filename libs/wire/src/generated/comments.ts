@@ -1031,6 +1031,7 @@ export const comments: Readonly<Record<string, string>> = {
   "Member.heapLimitBytes": "The most that the member's JavaScript heap may grow to. Unset if unknown.",
   "Member.degraded": "The member's components that have failed. The member still serves requests, and may lead.",
   "Member.lostJobRecords": "About how many finished jobs are missing from the member's history for good.",
+  "Member.secretsKeys": "The fingerprints of the keys in the member's `--secrets-key-file`. The first key encrypts named secrets.",
   "DegradedComponent": "A part of a coordinator that has failed, and that the coordinator continues without.",
   "DegradedComponent.component": "The name of the part, such as `history`, `events`, `metrics` or `notifications`.",
   "DegradedComponent.sinceMs": "When the part began to fail, in Unix milliseconds.",
@@ -1322,6 +1323,7 @@ export const comments: Readonly<Record<string, string>> = {
   "SecretService.SetSecret": "Creates a secret, or replaces its value, its queues or both. Attempts that are assigned later get the new value. A token that is limited to queues must cover the secret's present queues and its new ones.",
   "SecretService.ListSecrets": "Lists secrets, sorted by name. A token that is limited to queues sees only the grants to those queues.",
   "SecretService.DeleteSecret": "Deletes a secret, even if it is in use. A job that refers to it fails instead of starting.",
+  "SecretService.RekeySecrets": "Encrypts all secrets with the first key of the coordinators' key file. After a success, no other key is needed. Fails with SECRETS_KEYS_DIFFER unless that key is the first on every coordinator that answers. Safe to repeat.",
   "Secret": "A named secret, without its value.",
   "Secret.queues": "The queues whose jobs may use the secret.",
   "Secret.updatedAtMs": "When the value or the queues were last set, in Unix milliseconds.",
@@ -1334,5 +1336,9 @@ export const comments: Readonly<Record<string, string>> = {
   "SetSecretResponse.change": "What the call did to the secret: `created` or `updated`.",
   "SetSecretResponse.warnings": "What a person should know, such as which schedules can no longer use the secret.",
   "DeleteSecretResponse": "The result of deleting a secret.",
-  "DeleteSecretResponse.warnings": "What a person should know, such as which schedules still refer to the secret."
+  "DeleteSecretResponse.warnings": "What a person should know, such as which schedules still refer to the secret.",
+  "RekeySecretsResponse": "The result of encrypting all secrets with the first key.",
+  "RekeySecretsResponse.keyFingerprint": "Identifies the key that all secrets are now encrypted with.",
+  "RekeySecretsResponse.rekeyed": "How many secrets the call has encrypted again.",
+  "RekeySecretsResponse.warnings": "What a person should know, such as which coordinators could not be asked for their keys."
 };

@@ -1876,6 +1876,7 @@ export interface ReadMember {
   readonly heapLimitBytes: number | undefined;
   readonly degraded: readonly (ReadDegradedComponent)[];
   readonly lostJobRecords: number | undefined;
+  readonly secretsKeys: readonly (string)[];
 }
 
 export function readMember(wire: WireMember): ReadMember {
@@ -1911,6 +1912,7 @@ export function readMember(wire: WireMember): ReadMember {
     heapLimitBytes: wire.heapLimitBytes === undefined ? undefined : Number(wire.heapLimitBytes),
     degraded: wire.degraded.map(readDegradedComponent),
     lostJobRecords: wire.lostJobRecords === undefined ? undefined : Number(wire.lostJobRecords),
+    secretsKeys: wire.secretsKeys,
   };
 }
 

@@ -7843,6 +7843,11 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "secretsKeys": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 33
                 }
               }
             },
@@ -10469,6 +10474,10 @@ const schema: unknown = {
                 "DeleteSecret": {
                   "requestType": "DeleteSecretRequest",
                   "responseType": "DeleteSecretResponse"
+                },
+                "RekeySecrets": {
+                  "requestType": "RekeySecretsRequest",
+                  "responseType": "RekeySecretsResponse"
                 }
               }
             },
@@ -10563,6 +10572,26 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 1
+                }
+              }
+            },
+            "RekeySecretsRequest": {
+              "fields": {}
+            },
+            "RekeySecretsResponse": {
+              "fields": {
+                "keyFingerprint": {
+                  "type": "string",
+                  "id": 1
+                },
+                "rekeyed": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "warnings": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 3
                 }
               }
             }

@@ -424,6 +424,8 @@ export type { ListSecretsRequest as WireListSecretsRequestInput, ListSecretsRequ
 export type { ListSecretsResponse as WireListSecretsResponseInput, ListSecretsResponse__Output as WireListSecretsResponse } from './synod/v1/ListSecretsResponse.js';
 export type { DeleteSecretRequest as WireDeleteSecretRequestInput, DeleteSecretRequest__Output as WireDeleteSecretRequest } from './synod/v1/DeleteSecretRequest.js';
 export type { DeleteSecretResponse as WireDeleteSecretResponseInput, DeleteSecretResponse__Output as WireDeleteSecretResponse } from './synod/v1/DeleteSecretResponse.js';
+export type { RekeySecretsRequest as WireRekeySecretsRequestInput, RekeySecretsRequest__Output as WireRekeySecretsRequest } from './synod/v1/RekeySecretsRequest.js';
+export type { RekeySecretsResponse as WireRekeySecretsResponseInput, RekeySecretsResponse__Output as WireRekeySecretsResponse } from './synod/v1/RekeySecretsResponse.js';
 export type { Code as WireCodeInput, Code__Output as WireCode } from './google/rpc/Code.js';
 export type { ErrorInfo as WireErrorInfoInput, ErrorInfo__Output as WireErrorInfo } from './google/rpc/ErrorInfo.js';
 export type { RetryInfo as WireRetryInfoInput, RetryInfo__Output as WireRetryInfo } from './google/rpc/RetryInfo.js';

@@ -2324,6 +2324,18 @@ class DependentRun:
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
+class SecretsRekeying:
+    """The result of encrypting all secrets with the first key."""
+
+    key_fingerprint: str = ""
+    """Identifies the key that all secrets are now encrypted with."""
+    rekeyed: int = 0
+    """How many secrets the call has encrypted again."""
+    warnings: Sequence[str] = dataclasses.field(default_factory=list)
+    """What a person should know, such as which coordinators could not be asked for their keys."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
 class Worker:
     """A worker that has registered with the cluster. It is either an agent, which runs commands, or a
     program that runs handler functions."""
@@ -2476,6 +2488,9 @@ class Member:
     """The member's components that have failed. The member still serves requests, and may lead."""
     lost_job_records: int | None = None
     """About how many finished jobs are missing from the member's history for good."""
+    secrets_keys: Sequence[str] = dataclasses.field(default_factory=list)
+    """The fingerprints of the keys in the member's `--secrets-key-file`. The first key encrypts named
+    secrets."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -1,6 +1,8 @@
 import { decodeSnapshotChunk } from '@synod/storage';
 import type { CheckpointRecord } from '@synod/storage';
 import { isDamage } from '../../kernel/state/load-state.js';
+import { parseKeys } from '../secrets/index.js';
+import type { SecretsKey } from '../secrets/index.js';
 import { BackupError, damaged, decodeBackup } from './backup-file.js';
 import type { BackupChunk, BackupHeader } from './backup-file.js';
 
@@ -9,6 +11,8 @@ export type HistoryChunk = Extract<BackupChunk, { kind: 'history' }>;
 /** A backup whose header has been read. A restore and a verification read the rest in the same way. */
 export interface BackupContent {
   readonly header: BackupHeader;
+  /** The keys of the named secrets. Empty until `records` has read the backup to its end. */
+  readonly secretsKeys: readonly SecretsKey[];
   /**
    * Reads the backup to its end. Yields the records of the state, and passes each block of finished jobs to
    * `onHistory`, and at last the history's removals, if it has them, to `onRemovals`. Call it only once.
@@ -26,13 +30,16 @@ export async function openBackup(source: AsyncIterable<Uint8Array>, passphrase: 
   const first = await chunks.next();
   if (first.done === true || first.value.kind !== 'header') throw damaged('it has no header');
   const { header } = first.value;
+  const secretsKeys: SecretsKey[] = [];
   return {
     header,
+    secretsKeys,
     async *records(onHistory, onRemovals) {
       let count = 0;
       for await (const chunk of chunks) {
         if (chunk.kind === 'history') await onHistory(chunk);
         if (chunk.kind === 'removals') onRemovals?.(chunk.data);
+        if (chunk.kind === 'secretsKeys') secretsKeys.push(...parseKeys(chunk.text));
         if (chunk.kind !== 'state') continue;
         const records = stateRecordsOf(chunk.data);
         count += records.length;

@@ -1,14 +1,14 @@
 import { createCipheriv, createDecipheriv, createHash, randomBytes, scrypt } from 'node:crypto';
 import type { Hash } from 'node:crypto';
 import { promisify } from 'node:util';
-import { TypedError } from '@synod/base';
+import { assert, TypedError } from '@synod/base';
 import { MAX_SNAPSHOT_CHUNK_BYTES } from '@synod/storage';
 import { compressFrame, decompressFrame } from './frame-compression.js';
 
 // A backup file consists of an 8-byte magic number, a 16-byte salt, and frames. A frame is a 4-byte length followed by
 // one separately compressed chunk. With a passphrase, each frame is also encrypted, and its index in the file is
 // authenticated. The last frame holds the number of chunks before it and their digest,
-// and what the history knows about the jobs that it has dropped.
+// what the history knows about the jobs that it has dropped, and the keys of the named secrets.
 
 /** Identifies the cluster and the state that a backup was taken from. */
 export interface BackupHeader {
@@ -40,6 +40,20 @@ export type BackupChunk =
 export interface BackupRemovals {
   readonly kind: 'removals';
   readonly data: Uint8Array;
+}
+
+/** The keys of the named secrets, as the text of a key file. They follow the last chunk if there are such secrets. */
+export interface BackupSecretsKeys {
+  readonly kind: 'secretsKeys';
+  readonly text: string;
+}
+
+/** The content of the last frame. */
+interface BackupEnd {
+  readonly parts: number;
+  readonly digest: string;
+  readonly removals?: string;
+  readonly secretsKeys?: string;
 }
 
 export const BACKUP_FORMAT_VERSION = 1;
@@ -116,9 +130,10 @@ export class BackupEncoder {
     return this.frame('history', Buffer.concat([blockKey, chunk.data]));
   }
 
-  end(removals?: Uint8Array): Promise<Buffer> {
+  end(removals?: Uint8Array, secretsKeys?: string): Promise<Buffer> {
+    assert(secretsKeys === undefined || this.key !== undefined, 'only an encrypted backup holds keys');
     const digest = this.digest.copy().digest('hex');
-    const end = { parts: this.index, digest, removals: removals && Buffer.from(removals).toString() };
+    const end = { parts: this.index, digest, removals: removals && Buffer.from(removals).toString(), secretsKeys };
     return this.frame('end', Buffer.from(JSON.stringify(end)));
   }
 
@@ -145,7 +160,7 @@ export class BackupEncoder {
 export async function* decodeBackup(
   source: AsyncIterable<Uint8Array>,
   passphrase: string,
-): AsyncGenerator<BackupChunk | BackupRemovals> {
+): AsyncGenerator<BackupChunk | BackupRemovals | BackupSecretsKeys> {
   const bytes = new ByteReader(source);
   const magic = await bytes.take(PLAIN.length);
   const salt = await bytes.take(SALT_BYTES);
@@ -161,8 +176,9 @@ export async function* decodeBackup(
     const kind = KINDS[content[0] ?? KINDS.length];
     const data = content.subarray(1);
     if (kind === 'end') {
-      const { removals } = checkEnd(data, index, digest.digest('hex'));
+      const { removals, secretsKeys } = checkEnd(data, index, digest.digest('hex'));
       if (removals !== undefined) yield { kind: 'removals', data: Buffer.from(removals) };
+      if (secretsKeys !== undefined) yield { kind: 'secretsKeys', text: secretsKeys };
       return await refuseSecondBackup(bytes);
     }
     digest.update(content);
@@ -195,8 +211,8 @@ function parseChunk(kind: 'header' | 'state' | 'history', data: Buffer): BackupC
   throw new BackupError({ code: 'backupFormatUnsupported', formatVersion }, message);
 }
 
-function checkEnd(data: Buffer, chunks: number, digest: string): { readonly removals?: string } {
-  const end = parseObject(data, 'its digest') as { parts: number; digest: string; removals?: string };
+function checkEnd(data: Buffer, chunks: number, digest: string): BackupEnd {
+  const end = parseObject(data, 'its digest') as BackupEnd;
   if (end.parts !== chunks || end.digest !== digest) throw damaged('its digest');
   return end;
 }

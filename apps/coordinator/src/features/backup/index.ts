@@ -9,6 +9,7 @@ import { GROUP_ID } from '../../kernel/storage/data-directory.js';
 import type { Transport } from '../../kernel/transport/transport.js';
 import type { Feature } from '../feature.js';
 import type { Peers } from '../peers/index.js';
+import type { Keyring } from '../secrets/index.js';
 import { BackupCommand } from './backup-command.js';
 import { BackupDirectory } from './backup-directory.js';
 import { BackupManager } from './backup-manager.js';
@@ -29,6 +30,7 @@ export interface BackupOptions {
   /** The settings for scheduled backups, or undefined if this coordinator creates backups only on request. */
   readonly plan: BackupPlan | undefined;
   readonly peers: Peers;
+  readonly keyring: Keyring;
   readonly transport: Pick<Transport, 'clusterClient'>;
   readonly security: RpcSecurity;
   readonly version: string;
@@ -44,7 +46,7 @@ const STATUS_DEADLINE_MS = 1_000;
 export function backupFeature(kernel: Kernel & KernelInternals, options: BackupOptions) {
   const { propose, plan, peers } = options;
   const { view, reads, clock } = kernel;
-  const backup = backupSource(kernel, options.version);
+  const backup = backupSource(kernel, options);
   const { store, manager } = plan === undefined ? {} : scheduledBackups(kernel, options, plan, backup);
   return {
     rpcs: backupRpcs({
@@ -67,13 +69,14 @@ export function backupFeature(kernel: Kernel & KernelInternals, options: BackupO
 
 type BackupBytes = (passphrase: string) => AsyncIterable<Buffer>;
 
-function backupSource(kernel: Kernel & KernelInternals, version: string): BackupBytes {
+function backupSource(kernel: Kernel & KernelInternals, { version, keyring }: BackupOptions): BackupBytes {
   const { clusterId, formerClusterIds, groupId } = kernel.identity;
   const source = {
     clusterId,
     formerClusterIds,
     groupId,
     version,
+    keyring,
     clock: kernel.clock,
     snapshots: kernel.snapshots,
     readPoint: async () => {

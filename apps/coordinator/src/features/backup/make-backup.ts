@@ -4,8 +4,10 @@ import { unavailable } from '@synod/rpc';
 import type { WireFetchHistoryResponseInput } from '@synod/wire';
 import type { SnapshotSource } from '../../kernel/snapshots/snapshot-source.js';
 import type { HistoryQuery } from '../../kernel/history/history-server.js';
+import type { Keyring } from '../secrets/index.js';
 import { BACKUP_FORMAT_VERSION, BackupEncoder } from './backup-file.js';
 import type { BackupChunk } from './backup-file.js';
+import { BackupKeys } from './backup-keys.js';
 import { plainChunk } from './plain-chunks.js';
 import { readBack } from './verify/read-back.js';
 
@@ -23,6 +25,7 @@ export interface BackupModules {
   readonly history: (query: HistoryQuery) => AsyncIterable<WireFetchHistoryResponseInput>;
   /** Returns how many finished jobs the history has lost, or undefined if it has lost none. */
   readonly lostJobRecords?: () => number | undefined;
+  readonly keyring?: Keyring;
 }
 
 /** The pause between two chunks of a backup. It leaves CPU time for requests, since this process may be the leader. */
@@ -71,8 +74,11 @@ async function* encodeBackup(modules: BackupModules, passphrase: string): AsyncG
       lostJobRecords: modules.lostJobRecords?.(),
     };
     yield await encode({ kind: 'header', header });
+    const keys = new BackupKeys(modules.keyring);
     for (let index = 0; index < chunks; index += 1) {
-      yield await encode({ kind: 'state', data: (await snapshot.chunk(index)).data });
+      const { data } = await snapshot.chunk(index);
+      if (passphrase !== '') keys.addFor(data);
+      yield await encode({ kind: 'state', data });
       await new Promise((resolve) => setTimeout(resolve, PAUSE_MS));
     }
     const query = { jobId: '', fromSlot: '0', fromPart: 0, throughSlot: String(info.slot), acceptsRemovals: true };
@@ -88,7 +94,7 @@ async function* encodeBackup(modules: BackupModules, passphrase: string): AsyncG
       }
       yield Buffer.concat(frames);
     }
-    yield await encoder.end(removals);
+    yield await encoder.end(removals, keys.text);
   } finally {
     await snapshot.close();
   }

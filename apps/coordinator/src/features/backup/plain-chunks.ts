@@ -20,7 +20,7 @@ export function plainChunk(chunk: BackupChunk): BackupChunk {
   if (stateRecordsOf(data).every((record) => isAuditPage(record.key) || !recordHasSecrets(record))) return chunk;
   throw failedPrecondition(
     'BACKUP_KEY_NEEDED',
-    'Jobs, schedules, webhooks or notifications have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',
+    'There are named secrets, or jobs, schedules, webhooks or notifications have secret values, which a backup holds only encrypted: set SYNOD_BACKUP_KEY, or give coordinators --backup-key-file for their own backups.',
   );
 }
 

@@ -8,6 +8,7 @@ import type { Durable } from '../../kernel/storage/data-directory.js';
 import { replaceCheckpoint } from '../../kernel/state/replace-checkpoint.js';
 import { restoreState } from '../../kernel/state/restore-state.js';
 import type { RestoreModules } from '../../kernel/state/restore-state.js';
+import { restoreKeys } from '../secrets/index.js';
 import { asBackupDamage, openBackup } from './backup-content.js';
 import type { BackupContent, HistoryChunk } from './backup-content.js';
 import { BackupError } from './backup-file.js';
@@ -67,6 +68,7 @@ export class BackupReader {
   async restoreInto(
     { checkpoint, history, log }: Pick<Durable, 'checkpoint' | 'history' | 'log'>,
     modules: RestoreModules & { readonly clock: Clock; readonly logger: Logger },
+    secretsKeyFile: string | undefined,
   ): Promise<JobsStateMachine> {
     const { header, content } = this;
     const finished = new HistoryWriter(history);
@@ -86,6 +88,7 @@ export class BackupReader {
     } catch (error) {
       throw asUsageError(this.path, asBackupDamage(error));
     }
+    await restoreKeys(machine, content.secretsKeys, secretsKeyFile);
     const { lostJobRecords } = header;
     if (lostJobRecords !== undefined) {
       modules.logger.warn(

@@ -8,12 +8,14 @@ import type { Feature } from '../feature.js';
 import type { Peers } from '../peers/index.js';
 import { joinRpcs } from './join-rpcs.js';
 import { Signer } from './signer.js';
+import type { SignerModules } from './signer.js';
 import type { SigningPlan } from './signing-options.js';
 
 export interface JoinOptions {
   readonly propose: ProposeFor;
   /** The settings for signing certificates, or undefined if this coordinator signs none. */
   readonly signingPlan: SigningPlan | undefined;
+  readonly secretsKeys: SignerModules['secretsKeys'];
   readonly autoJoin: boolean;
   readonly memberManager: MemberManager;
   readonly peers: Peers;
@@ -28,11 +30,12 @@ export interface JoinOptions {
  * joining of a group is not part of the feature, because it happens earlier in the startup.
  */
 export function joinFeature(kernel: Kernel, options: JoinOptions) {
-  const { propose, signingPlan, memberManager, peers, transport, address, directory } = options;
+  const { propose, signingPlan, secretsKeys, memberManager, peers, transport, address, directory } = options;
   const { view, members, clock, logger } = kernel;
   const memberAddresses = () => members.members.map((member) => member.address);
   const signer =
-    signingPlan && new Signer(signingPlan, { id: members.selfId, address, directory, memberAddresses, clock, logger });
+    signingPlan &&
+    new Signer(signingPlan, { id: members.selfId, address, directory, memberAddresses, secretsKeys, clock, logger });
   return {
     rpcs: joinRpcs({
       clock,

@@ -37,6 +37,7 @@ describe('a coordinator with the key of the authority', () => {
       address: '127.0.0.1:7401',
       directory,
       memberAddresses: () => ['a:7401'],
+      secretsKeys: () => 'the keys',
       clock: { wallMs: () => nowMs, monotonicMs: () => nowMs },
       logger: createLogger({ name: 'test', level: 'silent' }),
     });
@@ -78,6 +79,16 @@ describe('a coordinator with the key of the authority', () => {
     expect(cert.subjectAltName).toBe('URI:synod://agent/w1');
     expect(cert.checkPrivateKey(keys.privateKey)).toBe(true);
     expect(readFileSync(file('join-words.json'), 'utf8')).not.toContain(token.secret);
+  });
+
+  it('gives the keys for named secrets to a new coordinator, and to no other role', async () => {
+    const text = await signer.invite({ role: 'coordinator', name: '', uses: 1, expiresAtMs: 1_000 }, 'invitation');
+    expect(await order(parseJoinToken(text) as JoinToken, { hosts: ['b'] })).toMatchObject({ secretsKeys: 'the keys' });
+    for (const role of ['agent', 'client', 'registry'] as const) {
+      const delivery = await order(await invite({ role }), { hosts: role === 'registry' ? ['b'] : [] });
+      expect(delivery.status).toBe(200);
+      expect(delivery).not.toHaveProperty('secretsKeys');
+    }
   });
 
   it('signs only as often as the join token allows, across a restart and with concurrent callers', async () => {

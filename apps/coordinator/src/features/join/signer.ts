@@ -14,6 +14,8 @@ export interface SignerModules {
   readonly address: string;
   readonly directory: string;
   readonly memberAddresses: () => readonly string[];
+  /** Returns the text of this coordinator's key file for named secrets, or undefined if it has none. */
+  readonly secretsKeys: () => string | undefined;
   readonly clock: Clock;
   readonly logger: Logger;
 }
@@ -92,6 +94,7 @@ export class Signer {
     const signed = await signCertificate(authority, { ...subject, validForMs: CERTIFICATE_LIFETIME_MS }, publicKey);
     await this.tokens.use(secret, authority.fingerprint);
     this.modules.logger.info({ subject, from }, 'a certificate was signed for a join token');
-    return { ...signed, ca: authority.trusted, coordinators: this.modules.memberAddresses() };
+    const secretsKeys = grant.role === 'coordinator' ? this.modules.secretsKeys() : undefined;
+    return { ...signed, ca: authority.trusted, coordinators: this.modules.memberAddresses(), secretsKeys };
   }
 }

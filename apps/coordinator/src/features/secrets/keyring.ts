@@ -1,6 +1,7 @@
 import { failedPrecondition } from '@synod/rpc';
 import { decryptValue, encryptValue } from './keys/cipher.js';
 import type { EncryptedValue } from './keys/cipher.js';
+import { formatKeys } from './keys/key-file.js';
 import type { SecretsKey } from './keys/key-file.js';
 
 /** Returns the keys that the key file holds now. Throws if the file is unusable. */
@@ -41,6 +42,13 @@ export class Keyring {
       this.fileProblem = (error as Error).message;
     }
     for (const key of this.inFile) this.known.set(key.fingerprint, key);
+  }
+
+  /** Returns the text of a key file for a new coordinator, or undefined if there are no keys. */
+  fileText(): string | undefined {
+    this.reload();
+    const keys = new Map([...this.inFile, ...this.known.values()].map((key) => [key.fingerprint, key]));
+    return keys.size === 0 ? undefined : formatKeys([...keys.values()]);
   }
 
   /** Forgets the keys that are neither in the file nor among `inUse`. */

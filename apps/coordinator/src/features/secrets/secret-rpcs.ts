@@ -10,11 +10,18 @@ import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { Keyring } from './keyring.js';
+import type { MemberKeys } from './keys/member-keys.js';
 import { scheduleWarnings, valueWarnings, withdrawalWarnings } from './secret-warnings.js';
 
 export interface SecretRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'> {
   readonly keyring: Pick<Keyring, 'encrypt'>;
+  readonly memberKeys: Pick<MemberKeys, 'requireKnown'>;
+  /** True if this coordinator makes scheduled backups without a passphrase. */
+  readonly makesPlainBackups: boolean;
 }
+
+const PLAIN_BACKUPS_WARNING =
+  'scheduled backups fail while there are named secrets and no passphrase: give the coordinators --backup-key-file';
 
 /** The RPCs of SecretService that set, list and delete secrets. */
 export function secretRpcs(modules: SecretRpcModules) {
@@ -73,7 +80,7 @@ async function setSecret(
   { name, value, queues }: SecretUpdate,
   call: CallContext,
 ): Promise<WireSetSecretResponseInput> {
-  const { view, reads, keyring } = modules;
+  const { view, reads, keyring, memberKeys } = modules;
   for (const queue of queues ?? []) checkQueue(call, queue);
   await reads.pass(leaderWaitMs(call.remainingMs));
   const formerQueues = view.secrets.get(name)?.queues ?? [];
@@ -84,8 +91,11 @@ async function setSecret(
     ...(value !== undefined && { encrypted: keyring.encrypt(name, value), facts: factsOfValue(value) }),
     ...(queues !== undefined && { queues }),
   };
+  const keyWarnings = command.encrypted ? await memberKeys.requireKnown(command.encrypted.keyFingerprint) : [];
   const change = await proposeChange(modules, command, call);
   const warnings = [
+    ...keyWarnings,
+    ...(modules.makesPlainBackups ? [PLAIN_BACKUPS_WARNING] : []),
     ...(value === undefined ? [] : valueWarnings(value)),
     ...withdrawalWarnings(formerQueues, queues ?? formerQueues),
     ...scheduleWarnings(view, name, call),

@@ -2,6 +2,7 @@ import type { Command, CommandReply, JobId } from '@synod/jobs';
 import type { WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
 import { aComponent, codeOf, quiet, settled, TestState, watched } from '../../testing/basics.spec-support.js';
 import { AgentSession } from './agent-session.js';
+import type { AgentSessionModules } from './agent-session.js';
 import { AgentSessions } from './agent-sessions.js';
 
 /** A fake session stream that records what the worker would receive. */
@@ -65,7 +66,7 @@ export class TestCoordinator {
   /** Runs when a session waits for this replica to catch up. Tests use it to apply the missing entries. */
   catchUp: () => void = () => undefined;
 
-  session(stream: TestStream): AgentSession {
+  session(stream: TestStream, more: Partial<AgentSessionModules> = {}): AgentSession {
     return new AgentSession(stream, {
       coordinatorId: 'c1',
       clusterId: 'k1',
@@ -80,6 +81,7 @@ export class TestCoordinator {
         this.sessions.opened(session);
       },
       outputCopier: () => this.sessions.outputCopier,
+      ...more,
     });
   }
 

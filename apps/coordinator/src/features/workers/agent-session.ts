@@ -8,8 +8,17 @@ import {
   heldFromHello,
   workerDescriptionFromHello,
 } from '@synod/contracts';
+import { UNDELIVERED_ATTEMPTS_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptRef, Command, CommandReply, JobsView, WorkerDescription } from '@synod/jobs';
-import { clusterOutdated, failedPrecondition, invalidArgument, resourceExhausted, rpcError } from '@synod/rpc';
+import {
+  clusterOutdated,
+  failedPrecondition,
+  invalidArgument,
+  resourceExhausted,
+  RpcError,
+  rpcError,
+  unavailable,
+} from '@synod/rpc';
 import type { WireHello, WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
 import type { Adviser, LeaderHints } from '../../api/leader-hints.js';
 import type { Component } from '../../kernel/components/component.js';
@@ -18,6 +27,8 @@ import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { assignmentMessages, reportChunks } from './session-messages.js';
 import type { WithSecretValues } from './session-messages.js';
 import { supportedReports } from './supported-reports.js';
+import { undeliveredReport } from './undelivered-attempts.js';
+import type { WorkerMoves } from './undelivered-attempts.js';
 
 /** The stream that connects a session to its worker. */
 export interface SessionStream {
@@ -73,6 +84,8 @@ export interface AgentSessionModules {
   readonly mayWait?: (command: Command) => boolean;
   readonly leaderHints?: Pick<LeaderHints, 'adviser'> | undefined;
   readonly withSecretValues?: WithSecretValues | undefined;
+  /** Without this, a worker stays even if this coordinator can't decrypt the secrets of its jobs. */
+  readonly moves?: Pick<WorkerMoves, 'tryMove'>;
 }
 
 /**
@@ -164,12 +177,11 @@ export class AgentSession {
     throw invalidArgument([{ field: 'message', description }]);
   }
 
-  /** Sends assignments. One that can't be put into a message is left out, and is tried again in the next session. */
+  /** Sends assignments. One that can't be put into a message is taken back, and its job is assigned again later. */
   assign(attempts: readonly ActiveAttempt[]): void {
     if (attempts.length === 0) return;
-    const { view, component } = this.modules;
-    const leftOut = (jobId: string, error: unknown): void =>
-      component.fail(error, `could not send the job ${jobId} to its worker`);
+    const { view } = this.modules;
+    const leftOut = (jobId: string, error: unknown): void => this.takeBack(jobId, error);
     this.send(assignmentMessages(this.stillActive(attempts), view, leftOut, this.modules.withSecretValues));
   }
 
@@ -357,6 +369,28 @@ export class AgentSession {
       this.resume = resolve;
     });
     this.resume = undefined;
+  }
+
+  /** Takes back an attempt that can't be sent. If a key is missing here, the worker then tries another coordinator. */
+  private takeBack(jobId: string, error: unknown): void {
+    const { view, component, coordinatorId, propose, moves } = this.modules;
+    // The key check reports a missing key, and knows when it is back.
+    const lacksKey = error instanceof RpcError && error.reason === 'SECRETS_KEY_MISSING';
+    if (!lacksKey) component.fail(error, `could not send the job ${jobId} to its worker`);
+    const attempt = view.activeAttempt(jobId);
+    if (attempt === undefined || this.description === undefined) return;
+    if (view.featureLevel < UNDELIVERED_ATTEMPTS_LEVEL) return;
+    const { workerId, incarnation } = this.description;
+    const reports = [undeliveredReport(attempt, coordinatorId, error)];
+    propose({ type: 'reportAttempts', workerId, incarnation, reports }, REPORT_TIMEOUT_MS).then(
+      () => {
+        if (lacksKey && this.state === 'open' && moves?.tryMove(workerId))
+          this.end(
+            unavailable('SECRETS_KEY_MISSING', `${coordinatorId} lacks a key for secrets: try another coordinator`),
+          );
+      },
+      (failure: unknown) => this.end(failure),
+    );
   }
 
   /** Leaves out the attempts that have ended while they waited for room in the stream. */

@@ -14,6 +14,7 @@ import { HeartbeatPace } from './heartbeat-pace.js';
 import { LivenessReader } from './liveness-reader.js';
 import { LostDeclarer } from './lost-declarer.js';
 import { ReportUrgency } from './report-urgency.js';
+import { WorkerMoves } from './undelivered-attempts.js';
 import { WorkerEvictor } from './worker-evictor.js';
 import { WorkerLiveness } from './worker-liveness.js';
 import { addWorkerMetrics } from './worker-metrics.js';
@@ -154,7 +155,7 @@ function createHeartbeatHub(
 }
 
 function sessionModules(
-  { identity, view, reads, propose, logger, component }: Kernel,
+  { identity, view, reads, propose, timers, logger, component }: Kernel,
   sessions: AgentSessions,
   urgency: ReportUrgency,
 ): AgentSessionModules {
@@ -178,5 +179,6 @@ function sessionModules(
     },
     opened: (session) => sessions.opened(session),
     outputCopier: () => sessions.outputCopier,
+    moves: new WorkerMoves(timers),
   };
 }

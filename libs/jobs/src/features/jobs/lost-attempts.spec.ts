@@ -163,6 +163,27 @@ describe('a job that loses one attempt after the other', () => {
     expect(driver.job(jobId)).toMatchObject({ drainedAttempts: MAX_EXCUSED_LOSSES, lostAttempts: 3 });
   });
 
+  it('waits longer each time, but never fails, when its coordinator cannot deliver it', () => {
+    const driver = newest();
+    const jobId = driver.submitOne({ mode: 'atMostOnce', maxLostAttempts: 1 });
+    const waitsMs = [1, 2, 3].map(() => {
+      driver.report('w1', driver.assign(jobId, 'w1'), { end: anEnd('lost'), undeliveredBy: 'c1' });
+      const waitMs = (driver.job(jobId).waitsUntilMs ?? 0) - driver.nowMs;
+      driver.nowMs += waitMs;
+      driver.command({ type: 'advanceTime' });
+      return waitMs;
+    });
+    expect(waitsMs).toEqual([500, 1_000, 2_000]);
+    expect(driver.job(jobId)).toMatchObject({ state: 'ready', lostAttempts: 0, drainedAttempts: 0 });
+  });
+
+  it('keeps its attempt if a coordinator that the worker has left calls the attempt undelivered', () => {
+    const driver = newest();
+    const jobId = driver.submitOne({ mode: 'atMostOnce' });
+    driver.report('w1', driver.assign(jobId, 'w1'), { end: anEnd('lost'), undeliveredBy: 'c2' });
+    expect(driver.job(jobId).state).toBe('assigned');
+  });
+
   it('fails if it may run at most once, even if its host caused the loss', () => {
     const driver = newest();
     const jobId = driver.submitOne({ mode: 'atMostOnce' });

@@ -12,7 +12,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { notYetAnswer } from '../../life-cycle/not-yet.js';
 import { finishCheck } from '../../life-cycle/poll.js';
 import { asksToSnooze, snoozeAttempt } from '../../life-cycle/snooze.js';
-import { finishAttempt, loseAttempt, startAttempt } from '../../life-cycle/transitions.js';
+import { finishAttempt, loseAttempt, startAttempt, takeBackAttempt } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 
 /**
@@ -39,7 +39,22 @@ function applyReport(state: JobsState, entry: EntryContext, workerId: string, re
   if (job === undefined && hasLeft(state, report)) return 'duplicate';
   if (job === undefined || attempt === undefined) return 'stale';
   if (!attempt.isActive) return isRepeated(report, job, attempt) ? 'duplicate' : 'stale';
+  if (report.undeliveredBy !== undefined) return applyUndelivered(state, entry, job, workerId, report);
   return applyToActive(state, entry, job, attempt, report);
+}
+
+/** If the worker has moved to another coordinator, it may have received the assignment there, so the attempt stays. */
+function applyUndelivered(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  workerId: string,
+  { undeliveredBy, end }: AttemptReport,
+): ReportOutcome {
+  const hasMoved = state.workers.get(workerId)?.coordinatorId !== undeliveredBy;
+  if (hasMoved || job.state !== 'assigned' || end?.outcome !== 'lost') return 'duplicate';
+  takeBackAttempt(state, entry, job, end);
+  return 'applied';
 }
 
 /**

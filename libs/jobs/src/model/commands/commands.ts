@@ -268,6 +268,8 @@ const attemptReport = record({
   causedByHost: added(since(13, only(true))),
   /** Applies only if the attempt has failed or timed out. */
   retryAdvice: added(since(13, retryAdvice)),
+  /** Set if the report is not from the worker, but from this coordinator, which could not send it the assignment. */
+  undeliveredBy: added(since(13, text)),
 });
 /**
  * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single

@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, runs that move from days off, turns among the runs of a schedule, steps that wait for the run of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, named secrets, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, retries that a handler asks for or rules out, assigning a job in the entry that submits it, joined commands in the log, steps that are allowed to fail, polling, and recovery before a slot',
+      'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, runs that move from days off, turns among the runs of a schedule, steps that wait for the run of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, named secrets, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, taking back attempts that can’t be sent, retries that a handler asks for or rules out, assigning a job in the entry that submits it, joined commands in the log, steps that are allowed to fail, polling, and recovery before a slot',
   },
 ];
 
@@ -163,6 +163,9 @@ export const RUN_WAITS_LEVEL = 13;
 
 /** The feature level from which a worker can report that its host, and not the job, caused the loss of an attempt. */
 export const HOST_LOSSES_LEVEL = 13;
+
+/** The feature level from which a coordinator takes back an attempt that it can't send to its worker. */
+export const UNDELIVERED_ATTEMPTS_LEVEL = 13;
 
 /** The feature level from which a handler can ask for a retry, choose its delay, or rule it out. */
 export const RETRY_ADVICE_LEVEL = 13;

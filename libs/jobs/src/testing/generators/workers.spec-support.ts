@@ -163,6 +163,7 @@ function someReport(situation: Situation, ref: AttemptRef): AttemptReport {
     ...(uses(situation, 10, 0.1) && { imageDigest: `sha256:${'c'.repeat(64)}` }),
     ...(uses(situation, 13, 0.3) && { causedByHost: true }),
     ...(uses(situation, 13, 0.3) && { retryAdvice: someRetryAdvice(situation) }),
+    ...(uses(situation, 13, 0.05) && { undeliveredBy: dice.pick(['c1', 'c2']) }),
   };
 }
 

@@ -888,6 +888,11 @@ FIELDS: dict[str, dict[str, Field]] = {
         "step": Field("step", "string"),
         "used_date": Field("usedDate", "string"),
     },
+    "SecretsRekeying": {
+        "key_fingerprint": Field("keyFingerprint", "string"),
+        "rekeyed": Field("rekeyed", "int32"),
+        "warnings": Field("warnings", "string", is_list=True),
+    },
     "Worker": {
         "worker_id": Field("workerId", "string"),
         "incarnation": Field("incarnation", "int64"),
@@ -964,6 +969,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "heap_limit_bytes": Field("heapLimitBytes", "int64", has_presence=True),
         "degraded": Field("degraded", "DegradedComponent", is_list=True),
         "lost_job_records": Field("lostJobRecords", "int64", has_presence=True),
+        "secrets_keys": Field("secretsKeys", "string", is_list=True),
     },
     "Ballot": {
         "round": Field("round", "int64"),

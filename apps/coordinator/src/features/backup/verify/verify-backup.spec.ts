@@ -22,6 +22,7 @@ describe('verifying a backup', () => {
       unfinishedJobs: 3,
       historyRecords: 2,
       lostJobRecords: 0,
+      namedSecrets: 0,
     });
   });
 

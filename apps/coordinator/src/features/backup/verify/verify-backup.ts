@@ -2,8 +2,10 @@ import type { Clock } from '@synod/base';
 import { decodeJobRecords, decodeStateRecord } from '@synod/contracts';
 import { beginJobsRestore, MAX_FEATURE_LEVEL, StateCheck } from '@synod/jobs';
 import { restoreState } from '../../../kernel/state/restore-state.js';
+import { decryptValue } from '../../secrets/index.js';
 import { asBackupDamage } from '../backup-content.js';
 import type { BackupContent } from '../backup-content.js';
+import { damaged } from '../backup-file.js';
 
 /** What an intact backup holds. `synod cluster verify-backup` prints it. */
 export interface BackupSummary {
@@ -18,6 +20,8 @@ export interface BackupSummary {
   readonly historyRecords: number;
   /** About how many records of finished jobs the cluster had lost before the backup was made. */
   readonly lostJobRecords: number;
+  /** Each of them was decrypted with a key that the backup holds. */
+  readonly namedSecrets: number;
 }
 
 /**
@@ -37,9 +41,25 @@ export async function verifyByRestoring(backup: BackupContent, clock: Clock): Pr
   }).catch((error: unknown) => {
     throw asBackupDamage(error);
   });
+  const secrets = machine.secrets.all();
+  for (const { name, encrypted } of secrets) {
+    const key = backup.secretsKeys.find(({ fingerprint }) => fingerprint === encrypted.keyFingerprint);
+    if (key === undefined || decryptValue(key, name, encrypted.ciphertext) === undefined)
+      throw damaged(`its keys don't decrypt the secret ${name}`);
+  }
   const { waiting, ready, assigned, running } = machine.counts();
   const unfinishedJobs = waiting + ready + assigned + running;
-  return { clusterId, madeAtMs, version, slot, stateHash, unfinishedJobs, historyRecords, lostJobRecords };
+  return {
+    clusterId,
+    madeAtMs,
+    version,
+    slot,
+    stateHash,
+    unfinishedJobs,
+    historyRecords,
+    lostJobRecords,
+    namedSecrets: secrets.length,
+  };
 }
 
 /**

@@ -40,6 +40,7 @@ export interface Member {
   'heapLimitBytes'?: (number | string | Long) | undefined;
   'degraded'?: readonly (_synod_v1_DegradedComponent)[] | undefined;
   'lostJobRecords'?: (number | string | Long) | undefined;
+  'secretsKeys'?: readonly (string)[] | undefined;
   '_clockOffsetMs'?: "clockOffsetMs" | undefined;
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs" | undefined;
   '_memoryBytes'?: "memoryBytes" | undefined;
@@ -79,6 +80,7 @@ export interface Member__Output {
   'heapLimitBytes'?: (string);
   'degraded': (_synod_v1_DegradedComponent__Output)[];
   'lostJobRecords'?: (string);
+  'secretsKeys': (string)[];
   '_clockOffsetMs'?: "clockOffsetMs";
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs";
   '_memoryBytes'?: "memoryBytes";

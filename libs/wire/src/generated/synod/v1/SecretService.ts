@@ -6,6 +6,8 @@ import type { DeleteSecretRequest as _synod_v1_DeleteSecretRequest, DeleteSecret
 import type { DeleteSecretResponse as _synod_v1_DeleteSecretResponse, DeleteSecretResponse__Output as _synod_v1_DeleteSecretResponse__Output } from '../../synod/v1/DeleteSecretResponse.js';
 import type { ListSecretsRequest as _synod_v1_ListSecretsRequest, ListSecretsRequest__Output as _synod_v1_ListSecretsRequest__Output } from '../../synod/v1/ListSecretsRequest.js';
 import type { ListSecretsResponse as _synod_v1_ListSecretsResponse, ListSecretsResponse__Output as _synod_v1_ListSecretsResponse__Output } from '../../synod/v1/ListSecretsResponse.js';
+import type { RekeySecretsRequest as _synod_v1_RekeySecretsRequest, RekeySecretsRequest__Output as _synod_v1_RekeySecretsRequest__Output } from '../../synod/v1/RekeySecretsRequest.js';
+import type { RekeySecretsResponse as _synod_v1_RekeySecretsResponse, RekeySecretsResponse__Output as _synod_v1_RekeySecretsResponse__Output } from '../../synod/v1/RekeySecretsResponse.js';
 import type { SetSecretRequest as _synod_v1_SetSecretRequest, SetSecretRequest__Output as _synod_v1_SetSecretRequest__Output } from '../../synod/v1/SetSecretRequest.js';
 import type { SetSecretResponse as _synod_v1_SetSecretResponse, SetSecretResponse__Output as _synod_v1_SetSecretResponse__Output } from '../../synod/v1/SetSecretResponse.js';
 
@@ -28,6 +30,15 @@ export interface SecretServiceClient extends grpc.Client {
   listSecrets(argument: _synod_v1_ListSecretsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ListSecretsResponse__Output>): grpc.ClientUnaryCall;
   listSecrets(argument: _synod_v1_ListSecretsRequest, callback: grpc.requestCallback<_synod_v1_ListSecretsResponse__Output>): grpc.ClientUnaryCall;
   
+  RekeySecrets(argument: _synod_v1_RekeySecretsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RekeySecretsResponse__Output>): grpc.ClientUnaryCall;
+  RekeySecrets(argument: _synod_v1_RekeySecretsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_RekeySecretsResponse__Output>): grpc.ClientUnaryCall;
+  RekeySecrets(argument: _synod_v1_RekeySecretsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RekeySecretsResponse__Output>): grpc.ClientUnaryCall;
+  RekeySecrets(argument: _synod_v1_RekeySecretsRequest, callback: grpc.requestCallback<_synod_v1_RekeySecretsResponse__Output>): grpc.ClientUnaryCall;
+  rekeySecrets(argument: _synod_v1_RekeySecretsRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RekeySecretsResponse__Output>): grpc.ClientUnaryCall;
+  rekeySecrets(argument: _synod_v1_RekeySecretsRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_RekeySecretsResponse__Output>): grpc.ClientUnaryCall;
+  rekeySecrets(argument: _synod_v1_RekeySecretsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RekeySecretsResponse__Output>): grpc.ClientUnaryCall;
+  rekeySecrets(argument: _synod_v1_RekeySecretsRequest, callback: grpc.requestCallback<_synod_v1_RekeySecretsResponse__Output>): grpc.ClientUnaryCall;
+  
   SetSecret(argument: _synod_v1_SetSecretRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetSecretResponse__Output>): grpc.ClientUnaryCall;
   SetSecret(argument: _synod_v1_SetSecretRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SetSecretResponse__Output>): grpc.ClientUnaryCall;
   SetSecret(argument: _synod_v1_SetSecretRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetSecretResponse__Output>): grpc.ClientUnaryCall;
@@ -44,6 +55,8 @@ export interface SecretServiceHandlers extends grpc.UntypedServiceImplementation
   
   ListSecrets: grpc.handleUnaryCall<_synod_v1_ListSecretsRequest__Output, _synod_v1_ListSecretsResponse>;
   
+  RekeySecrets: grpc.handleUnaryCall<_synod_v1_RekeySecretsRequest__Output, _synod_v1_RekeySecretsResponse>;
+  
   SetSecret: grpc.handleUnaryCall<_synod_v1_SetSecretRequest__Output, _synod_v1_SetSecretResponse>;
   
 }
@@ -51,5 +64,6 @@ export interface SecretServiceHandlers extends grpc.UntypedServiceImplementation
 export interface SecretServiceDefinition extends grpc.ServiceDefinition {
   DeleteSecret: MethodDefinition<_synod_v1_DeleteSecretRequest, _synod_v1_DeleteSecretResponse, _synod_v1_DeleteSecretRequest__Output, _synod_v1_DeleteSecretResponse__Output>
   ListSecrets: MethodDefinition<_synod_v1_ListSecretsRequest, _synod_v1_ListSecretsResponse, _synod_v1_ListSecretsRequest__Output, _synod_v1_ListSecretsResponse__Output>
+  RekeySecrets: MethodDefinition<_synod_v1_RekeySecretsRequest, _synod_v1_RekeySecretsResponse, _synod_v1_RekeySecretsRequest__Output, _synod_v1_RekeySecretsResponse__Output>
   SetSecret: MethodDefinition<_synod_v1_SetSecretRequest, _synod_v1_SetSecretResponse, _synod_v1_SetSecretRequest__Output, _synod_v1_SetSecretResponse__Output>
 }

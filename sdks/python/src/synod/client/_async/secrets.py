@@ -40,3 +40,8 @@ class AsyncSecrets:
         """Delete a secret, even if it is in use. A job that refers to it then fails instead of starting."""
         answer = await self._calls.send_patiently(Request("DELETE", path_of("secrets", name)))
         return decode(models.SecretDeletion, answer)
+
+    async def rekey(self) -> models.SecretsRekeying:
+        """Encrypt all secrets with the first key of the coordinators' key file. Afterwards no other key is needed."""
+        answer = await self._calls.send_patiently(Request("POST", "/v1/secrets:rekey", {}))
+        return decode(models.SecretsRekeying, answer)

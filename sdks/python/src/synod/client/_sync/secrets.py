@@ -43,3 +43,8 @@ class Secrets:
         """Delete a secret, even if it is in use. A job that refers to it then fails instead of starting."""
         answer = self._calls.send_patiently(Request("DELETE", path_of("secrets", name)))
         return decode(models.SecretDeletion, answer)
+
+    def rekey(self) -> models.SecretsRekeying:
+        """Encrypt all secrets with the first key of the coordinators' key file. Afterwards no other key is needed."""
+        answer = self._calls.send_patiently(Request("POST", "/v1/secrets:rekey", {}))
+        return decode(models.SecretsRekeying, answer)
