@@ -53,7 +53,7 @@ const ROWS: Readonly<Record<string, Row>> = {
     json: { state: 'ready', jobsBefore: 5 },
   },
   'job lines': { text: /^hi\n$/, json: { lines: [{ text: 'hi' }], stdout: { sizeBytes: 3 } } },
-  'job resubmit': { text: /^j2\n$/, json: { jobId: 'j2' } },
+  'job resubmit': { before: withJob, text: /^j2\n$/, json: { jobId: 'j2' } },
   'job delete': { text: /^job j1 is deleted\n$/, json: { jobId: 'j1' } },
   'bulk delete': { text: '1 job deleted', json: { jobIds: ['j1'] } },
   'bulk cancel': {
