@@ -38,7 +38,7 @@ export const QUEUE_CAP_MUTANTS = [
   mutant({
     id: 'p22-cap-ignores-moves',
     title: 'a job can be moved into a queue that is at its cap',
-    edits: [edit(jobs('features/jobs/change-job.ts'), 'return refuseOverCap(state, queue, 1);', 'return undefined;')],
+    edits: [edit(jobs('features/jobs/change-job.ts'), 'refuseOverCap(state, queue, 1)', 'undefined')],
     ...CAP,
   }),
   mutant({

@@ -98,3 +98,14 @@ def test_a_queue_at_its_cap_says_when_to_try_again(client: Client, name: str) ->
         client.submit({"queue": name, "exec": {"command": "true"}})
     client.cancel(job_id)
     assert (refusal.value.reason, refusal.value.retry_after) == ("QUEUE_CAP_REACHED", timedelta(minutes=1))
+
+
+def test_the_life_of_a_secret(client: Client, name: str) -> None:
+    assert client.secrets.set(name, value="correct horse", queues=["etl"]).change == "created"
+    assert list(client.secrets.set(name, queues=["reports"]).warnings) == ["it is no longer granted to etl"]
+    assert [list(secret.queues) for secret in client.secrets.list() if secret.name == name] == [["reports"]]
+    with pytest.raises(errors.InvalidArgumentError):
+        client.secrets.set(name, value="battery staple", queues=[])
+    client.secrets.delete(name)
+    with pytest.raises(errors.NotFoundError):
+        client.secrets.delete(name)
