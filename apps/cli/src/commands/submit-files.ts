@@ -113,7 +113,7 @@ async function setUp(session: CliSession, { queues, notifications }: JobFile, na
  * only if its file sets `paused` explicitly.
  */
 async function setSchedules(session: CliSession, files: readonly JobFile[], names: readonly string[]): Promise<void> {
-  const { inOrderOfWaits } = await import('@synod/job-file/check');
+  const { inOrderOfWaits } = await import('../validation/check-local-files.js');
   const { schedules } = session.client;
   const ofFiles = files.flatMap((file, index) => file.schedules.map((it) => ({ ...it, name: names[index] ?? '' })));
   const updatedIds: string[] = [];
