@@ -3,10 +3,7 @@ import { Packer } from '../files/packer.js';
 import type { CliIo } from '../io/io.js';
 import { nameOfFile, readText } from '../io/text-file.js';
 
-// This function needs the validation code too, so commands load it through this file.
-export { inOrderOfWaits } from '@synod/job-file/check';
-
-export { noticeIfValid } from '@synod/job-file/check';
+export { inOrderOfWaits, noticeIfValid } from '@synod/job-file/check';
 
 /** Checks job files on this host's disk, and packs the files that they name. The path `-` means standard input. */
 export function checkLocalFiles(
