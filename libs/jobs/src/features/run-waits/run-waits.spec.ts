@@ -154,7 +154,8 @@ describe('a day that has succeeded', () => {
     expect(status()).toBe('succeeded');
     driver.work(other, 'failed');
     expect(status()).toBe('succeeded');
-    const [own, usual] = [driver.trigger('orders', day(2), { params }), driver.trigger('orders', day(3))];
+    const own = driver.trigger('orders', day(2), { params });
+    const usual = driver.trigger('orders', day(3));
     driver.define('orders', { params: [{ ...REGION[0], default: 'us' }] });
     driver.work(own);
     driver.work(usual);
