@@ -24,6 +24,7 @@ const NOT_RUN = [
   /^dev\b/,
   /^tls (init|join)/,
   /^setup\b/,
+  /^secret set (?!.*--keep-value)/,
   /--config \/etc/,
   /\$\(\(/,
   /…/,

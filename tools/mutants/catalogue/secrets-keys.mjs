@@ -8,7 +8,7 @@ const quiet = [tests('apps/coordinator', 'keyring.spec')];
 
 export const SECRETS_KEY_MUTANTS = [
   mutant({
-    id: 'keys-dropped-key-is-forgotten',
+    id: 'p31-dropped-key-is-forgotten',
     title: 'a key that leaves the file is forgotten while secrets need it',
     quietBecause: 'no key is checked against the secrets',
     edits: [edit(`${SECRETS}/keyring.ts`, '[...inUse, ...this.fingerprints]', 'this.fingerprints')],
@@ -16,7 +16,7 @@ export const SECRETS_KEY_MUTANTS = [
     quiet,
   }),
   mutant({
-    id: 'keys-rekey-ignores-members',
+    id: 'p31-rekey-ignores-members',
     title: 'rekey goes on while a member still encrypts with the old key',
     quietBecause: 'nothing is rekeyed',
     edits: [edit(`${SECRETS}/keys/member-keys.ts`, '([first]) => first === fingerprint', '() => true')],
@@ -24,7 +24,7 @@ export const SECRETS_KEY_MUTANTS = [
     quiet,
   }),
   mutant({
-    id: 'keys-taken-back-after-move',
+    id: 'p9-taken-back-after-move',
     title: 'a coordinator takes back an attempt that its worker may have received elsewhere',
     quietBecause: 'every attempt is delivered',
     edits: [edit('libs/jobs/src/features/jobs/report-attempts.ts', 'if (hasMoved || ', 'if (')],
