@@ -33,4 +33,5 @@ export const PITFALLS = Object.freeze({
   P28: 'an attempt gets other parameters or another date than its run was given',
   P29: 'a job that is assigned on submission passes another, or a report waits although somebody needs it',
   P30: 'a named secret reaches a queue that it is not granted to',
+  P31: 'a change of keys makes a named secret unreadable',
 });
