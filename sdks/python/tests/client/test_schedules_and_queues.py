@@ -47,7 +47,7 @@ def test_a_run_waits_for_another_schedule_and_becomes_its_dependent(client: Clie
     report = f"{name}-report"
     wait = wait_for_run(name, days_before=1, timeout=timedelta(hours=12))
     schedules.set(name, job={"exec": {"command": "true"}})
-    schedules.set(report, job=Workflow().step("orders", wait).spec())
+    schedules.set(report, job=Workflow().step("orders", wait))
 
     job_id = schedules.trigger(report, date="2026-03-02").job_id
     schedules.trigger(name, date="2026-03-01")
