@@ -22,6 +22,7 @@ import { SCHEDULER_RULE_MUTANTS } from './catalogue/scheduler-rules.mjs';
 import { SESSION_MUTANTS } from './catalogue/sessions.mjs';
 import { RUN_WAIT_MUTANTS } from './catalogue/run-waits.mjs';
 import { SIGNAL_MUTANTS } from './catalogue/signals.mjs';
+import { PIPELINE_MUTANTS } from './catalogue/pipelines.mjs';
 import { POLL_MUTANTS } from './catalogue/poll.mjs';
 import { SECRETS_KEY_MUTANTS } from './catalogue/secrets-keys.mjs';
 import { SNOOZE_MUTANTS } from './catalogue/snooze.mjs';
@@ -58,6 +59,7 @@ export const MUTANTS = Object.freeze([
     ...SECRETS_KEY_MUTANTS,
     ...SNOOZE_MUTANTS,
     ...POLL_MUTANTS,
+    ...PIPELINE_MUTANTS,
     ...WORKFLOW_MUTANTS,
     ...STORED_PACK_MUTANTS,
     ...UNIQUE_JOB_MUTANTS,

@@ -231,6 +231,7 @@ export class SchedulerChecker {
     this.count(workerId, 1);
     if (mode === 'oneLiveHolder') this.checkHolders(jobId, others);
     this.checkCapacity(workerId);
+    this.view.workload?.processStarted?.(process);
     if (this.view.hasAllFeatures) return;
     this.workflows.processStarted(process);
     this.parameters.processStarted(process);

@@ -12,6 +12,7 @@ import type { Logger } from '@synod/base';
 import type { SeededRandom, VirtualClock } from '@synod/testkit';
 import { reportGuardEnded } from './final-report.js';
 import type { SimulatedProcess } from './process.js';
+import { resultOf } from './process-table.js';
 import type { ProcessTable } from './process-table.js';
 import { simulatedRequester } from './requests.js';
 import type { Streams } from './streams.js';
@@ -144,7 +145,7 @@ export class GuardProcess {
                   time.after(LOCAL_MS, () => this.process.enter(() => listener(code, signal)));
                 }),
             };
-            const takeResult = () => ({ result: Buffer.from(order.args[3] ?? '').toString('base64') });
+            const takeResult = () => ({ result: Buffer.from(resultOf(order)).toString('base64') });
             resolve({ kind: 'launched', pid, child, takeResult });
           });
         }),

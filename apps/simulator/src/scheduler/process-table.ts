@@ -39,6 +39,19 @@ export function commandLine(durationMs: number, exitCode: number, ignoresTerm: b
   return [String(durationMs), String(exitCode), ignoresTerm ? 'ignore' : 'obey'];
 }
 
+/** Stands for the attempt's fencing token in the result of a simulated job, so that no two results are equal. */
+const TOKEN_IN_RESULT = '{token}';
+
+/** Returns the arguments of a simulated job whose fencing token selects one of `exitCodes`, and is part of its result. */
+export function varyingCommandLine(durationMs: number, exitCodes: readonly number[]): string[] {
+  return [String(durationMs), exitCodes.join(), 'obey', `result-${TOKEN_IN_RESULT}`];
+}
+
+/** Returns what the process of an attempt writes as its result. */
+export function resultOf({ args, fencingToken }: StartOrder): string {
+  return (args[3] ?? '').replace(TOKEN_IN_RESULT, fencingToken);
+}
+
 /**
  * The simulated job processes on one machine. They keep running if the process that supervises them (the guard) dies,
  * but not if the machine loses power.
@@ -60,7 +73,8 @@ export class ProcessTable {
   }
 
   spawn(order: StartOrder): { readonly pid: number; readonly exits: EventEmitter } {
-    const [durationMs = '0', code = '0', term = 'obey'] = order.args;
+    const [durationMs = '0', codes = '0', term = 'obey'] = order.args;
+    const exitCodes = codes.split(',').map(Number);
     const pid = this.nextPid++;
     const { jobId, attempt, fencingToken } = order;
     const startedAtMs = this.time.nowMs;
@@ -77,7 +91,7 @@ export class ProcessTable {
     const entry: Entry = {
       process,
       exits: new EventEmitter(),
-      code: Number(code),
+      code: exitCodes[Number(BigInt(fencingToken) % BigInt(exitCodes.length))] ?? 0,
       ignoresTerm: term === 'ignore',
       remainingMs: Number(durationMs),
       resumedAtMs: startedAtMs,

@@ -3,6 +3,7 @@ import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
 import type { MethodCodec } from './calls.js';
 import type { METHODS } from './methods.js';
+import type { JobProcess } from './process-table.js';
 
 /** Clients and checks that a world runs in place of the usual clients. Each run needs its own instance. */
 export interface Workload {
@@ -10,6 +11,8 @@ export interface Workload {
   run(clients: WorkloadClients): Promise<void>;
   /** Checks a log entry. Called once for each entry, in order. */
   learn(entry: LearnedEntry): void;
+  /** Checks a job's process when it starts. */
+  processStarted?(process: JobProcess): void;
   /** The number of jobs that the clients have left in paused queues. The run doesn't wait for these jobs. */
   readonly abandonedJobs?: number;
 }

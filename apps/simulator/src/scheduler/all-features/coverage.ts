@@ -1,5 +1,6 @@
 import { COMMAND_TYPES } from '@synod/jobs';
 import type { Command, CommandType } from '@synod/jobs';
+import { PIPELINES_MUST_REACH } from '../pipelines/must-reach.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 
 /** The commands that can't occur in this world, each with the reason. Every other command must be reached. */
@@ -34,6 +35,7 @@ const REQUIRED = [...COMMAND_TYPES.filter((type) => !(type in IMPOSSIBLE_COMMAND
 
 export const MUST_REACH: Readonly<Record<string, string>> = {
   ...Object.fromEntries(REQUIRED.map((name) => [`applied ${name}`, `the state machine accepted ${name}`])),
+  ...PIPELINES_MUST_REACH,
   'answered CancelJobs': 'jobs were cancelled in bulk',
   'answered RetryJobs': 'jobs were retried in bulk',
   'answered ChangeJobs': 'jobs were changed in bulk',

@@ -1,6 +1,7 @@
 import { jobSpecToWire } from '@synod/contracts';
 import type { WireJobSpecInput, WireStepInput } from '@synod/wire';
 import { commandLine } from '../process-table.js';
+import { pollingCommand } from '../pipelines/pipelines.js';
 import { throttledRequest } from '../requests.js';
 import { PLAIN, randomArray, randomWorkflow } from '../workflow-shapes.js';
 import { QUEUES } from './scene.js';
@@ -21,6 +22,11 @@ export function anyJob(scene: Scene): WireJobSpecInput {
     () => variedCommand(scene),
     () => ({ ...variedCommand(scene), array: { size: random.integer(1, 5), maxRunning: 2, maxFailed: 2 } }),
     () => release(scene, 0.3),
+    () => ({
+      ...pollingCommand(random),
+      queue: random.pick(QUEUES),
+      ...(random.chance(0.3) && { array: { size: 2 } }),
+    }),
     () => jobSpecToWire(randomWorkflow(random, random.integer(2, 6))),
     () => (random.chance(0.3) ? jobSpecToWire(randomArray(random)) : { ...command(scene), broadcast: true }),
     () => jobSpecToWire({ ...PLAIN, queue: 'team', task: throttledRequest(1) }),
@@ -41,13 +47,19 @@ export function submittedJob(scene: Scene): WireJobSpecInput {
   };
 }
 
-/** Creates a workflow with a signal, a loop, a condition and a clean-up. Its steps are the same in every call. */
+/** Creates a workflow with a signal, a loop, a condition and a clean-up. Its graph is the same in every call. */
 export function release(scene: Scene, failureRate: number): WireJobSpecInput {
   const step = () => command(scene, { failureRate });
   const steps: WireStepInput[] = [
     { name: 'build', job: step() },
     { name: 'approve', needs: { build: 'succeeded' }, job: { wait: { prompt: 'Ship it?', timeoutMs: 1_500 } } },
-    { name: 'ship', needs: { approve: 'succeeded' }, forEach: 'build.files', job: step() },
+    {
+      name: 'ship',
+      needs: { approve: 'succeeded' },
+      forEach: 'build.files',
+      allowFailure: scene.random.chance(0.3),
+      job: step(),
+    },
     { name: 'announce', needs: { ship: 'ran' }, when: 'build.rows > 1', job: step() },
     { name: 'tidy', needs: { announce: 'finished' }, always: true, job: command(scene) },
   ];

@@ -1,5 +1,6 @@
 import type { WireDefinitionInput } from '@synod/wire';
 import { BACKLOG_BUDGET_MIN_BYTES } from '@synod/wire';
+import { FREQUENT_PIPELINE } from '../pipelines/pipelines.js';
 import { archiveOf } from './archives.js';
 import { someNotification, someQueueSettings, someSchedule, someWorkdays } from './definitions.js';
 import { submit } from './job-actions.js';
@@ -108,7 +109,7 @@ export const OPERATOR_ACTIONS: readonly Action[] = [
 /** Undoes whatever creates jobs or keeps them from running. */
 export async function cleanUp({ api, workerIds }: Scene): Promise<void> {
   await Promise.all([
-    ...SCHEDULES.map((scheduleId) => api.call('DeleteSchedule', { scheduleId })),
+    ...[...SCHEDULES, FREQUENT_PIPELINE].map((scheduleId) => api.call('DeleteSchedule', { scheduleId })),
     ...QUEUES.map((queue) => api.call('ResetQueue', { queue })),
     ...workerIds.map((workerId) =>
       api.call('SetWorkerScheduling', { workerId, scheduling: 'WORKER_SCHEDULING_ACTIVE' }),

@@ -1,3 +1,5 @@
+import { PipelineChecks } from '../pipelines/pipeline-checks.js';
+import { policiesOf } from '../pipelines/pipelines.js';
 import type { SchedulerPlan } from '../plan.js';
 import type { CountEvent, Workload, WorkloadClients } from '../workload.js';
 import { ApiClient } from './api-client.js';
@@ -11,6 +13,7 @@ import {
   submitSomeJobs,
 } from './job-actions.js';
 import { cleanUp, OPERATOR_ACTIONS, setNotification, uploadBundle } from './operator-actions.js';
+import { interruptPoll, PipelineTeam } from './pipeline-actions.js';
 import { READ_ACTIONS } from './read-actions.js';
 import type { Action, Scene } from './scene.js';
 import { SCHEDULE_ACTIONS } from './schedule-actions.js';
@@ -26,6 +29,7 @@ const USERS: readonly User[] = [
   { actions: [runRelease], meanPauseMs: 200 },
   { actions: [submitLargeJob], meanPauseMs: 8_000 },
   { actions: [deleteOwnJob], meanPauseMs: 300 },
+  { actions: [interruptPoll], meanPauseMs: 1_500 },
   { actions: JOB_ACTIONS, meanPauseMs: 150 },
   { actions: SCHEDULE_ACTIONS, meanPauseMs: 200 },
   { actions: OPERATOR_ACTIONS, meanPauseMs: 300 },
@@ -43,14 +47,18 @@ const FORGOTTEN_MS = 5_000;
 /** Users and operators who use every feature at once, on the same few queues, schedules and jobs. */
 export function allFeaturesWorkload(plan: SchedulerPlan, event: CountEvent): Workload {
   const createdJobIds: string[] = [];
+  const policies = policiesOf(plan.seed);
+  const checks = new PipelineChecks(policies, event);
   let timeMs = 0;
   let numbers = 0;
   return {
     learn: (entry) => {
       timeMs = entry.timeMs;
       countCommands(entry, event);
+      checks.learn(entry);
       for (const it of entry.events) if (it.type === 'jobSubmitted') createdJobIds.push(it.jobId);
     },
+    processStarted: (process) => checks.processStarted(process),
     run: async (clients) => {
       const { random, wait, untilFinished } = clients;
       const scene: Scene = {
@@ -64,7 +72,12 @@ export function allFeaturesWorkload(plan: SchedulerPlan, event: CountEvent): Wor
         nextNumber: () => (numbers += 1),
       };
       while (timeMs === 0) await wait(100);
-      const users = USERS.map((user) => keepActing(user, scene, clients));
+      const team = new PipelineTeam(policies, checks.runs, timeMs);
+      const pipelineUsers: readonly User[] = [
+        { actions: team.startingActions, meanPauseMs: 600 },
+        { actions: team.interveningActions, meanPauseMs: 250 },
+      ];
+      const users = [...USERS, ...pipelineUsers].map((user) => keepActing(user, scene, clients));
       // A large batch doubles the real time that a run takes, so only some runs have one.
       if (plan.seed % 3 === 0)
         users.push(wait(random.between(0, plan.faultPhaseMs)).then(() => submitLargeBatch(scene)));

@@ -1,13 +1,16 @@
-import type { FiringDecision, JobEvent, OverlapPolicy } from '@synod/jobs';
+import type { FiringDecision, JobEvent, JobSpec, OverlapPolicy } from '@synod/jobs';
 import { Violation } from '../../common/violation.js';
+import { Overdue } from '../overdue.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 
 export const TURN_RULES = {
-  skipped: 'a regular run is skipped only because of other regular runs',
+  skipped: 'a regular run is skipped only because of other regular runs that have not given up their turn',
   cancelled: 'only a user cancels a backfilled, retried or copied run',
   nextTurn: 'a regular run takes the next turn',
   expired: 'no run expires because of a backfill',
   overlap: 'runs overlap only as far as a user has asked for it',
+  work: 'a run does no work while it waits for its turn',
+  givesUp: 'a run that only waits for other runs keeps no run from its turn',
 } as const;
 
 interface Run {
@@ -17,8 +20,12 @@ interface Run {
   limit: number;
   isFinished: boolean;
   waits: boolean;
-  /** True from when a worker first gets the run or one of its steps, until the run finishes. */
-  hasStarted: boolean;
+  /** True from when the run begins to work, until it finishes or gives up its turn. */
+  works: boolean;
+  /** True from when all of the run's unfinished steps wait for schedules, until it works again. */
+  hasGivenUp: boolean;
+  /** What the run's unfinished steps do, by job id. */
+  readonly steps: Map<string, 'works' | 'waitsForRun'>;
 }
 
 /** What the users have asked for in one log entry, by job id. */
@@ -27,32 +34,50 @@ interface Requests {
   readonly retried: Set<string>;
   readonly triggeredBeside: Set<string>;
   readonly triggeredForDate: Set<string>;
+  /** The limit of each backfilled time, by schedule and time. */
+  readonly backfillLimits: Map<string, number>;
 }
 
 /**
  * Checks that a schedule's regular runs, backfills, retries and copies don't harm each other. It knows only the users'
- * commands and the log's events, and reads nothing from the state. Each schedule must keep one overlap policy, and two
- * different backfills must not share a time.
+ * commands and the log's events, and reads nothing from the state. Each schedule must keep one overlap policy. A
+ * schedule for which `policyOf` returns undefined is not checked.
  */
 export class TurnChecker {
   private readonly runs = new Map<string, Run>();
-  private readonly backfillLimits = new Map<number, number>();
+  private readonly heldUp = new Overdue(TURN_RULES.givesUp);
 
   constructor(
-    private readonly policyOf: (scheduleId: string) => OverlapPolicy,
+    private readonly policyOf: (scheduleId: string) => OverlapPolicy | undefined,
     private readonly count: CountEvent,
   ) {}
 
-  learn(entry: Pick<LearnedEntry, 'envelopes' | 'isNew' | 'replies' | 'events'>): void {
+  learn(entry: LearnedEntry): void {
     const requests = this.readCommands(entry);
     const { events } = entry;
     const fired = new Set(events.flatMap((it) => (it.type === 'scheduleDecided' ? [it.decision.jobId] : [])));
     for (const event of events) {
       if (event.type === 'scheduleDecided') this.checkDecision(event.scheduleId, event.decision);
+      else if (event.part !== undefined) this.followStep(event.part.parent, event, entry.specOf);
       else if (event.type === 'jobSubmitted') this.add(event, fired.has(event.jobId), requests);
-      else if (event.type === 'attemptAssigned') this.checkStart(event.part?.parent ?? event.jobId);
+      else if (event.type === 'attemptAssigned') this.checkStart(event.jobId);
       else if ('jobId' in event) this.follow(event, requests);
     }
+    const heldUp = [...this.runs].filter(([jobId, run]) => run.waits && this.waitsOnlyForIdleRuns(jobId, run));
+    this.heldUp.check(
+      entry.timeMs,
+      heldUp.map(([jobId]) => jobId),
+    );
+  }
+
+  /** Whether another run of the schedule has its turn, so that this run may have to wait. */
+  isTurnTaken(scheduleId: string, jobId: string): boolean {
+    const own = this.runs.get(jobId);
+    return this.unfinished(scheduleId).some((run) => run !== own && !run.waits && !run.hasGivenUp);
+  }
+
+  private waitsOnlyForIdleRuns(jobId: string, { scheduleId }: Run): boolean {
+    return !this.isTurnTaken(scheduleId, jobId) && this.unfinished(scheduleId).some(({ hasGivenUp }) => hasGivenUp);
   }
 
   private readCommands({ envelopes, isNew, replies }: Pick<LearnedEntry, 'envelopes' | 'isNew' | 'replies'>): Requests {
@@ -61,6 +86,7 @@ export class TurnChecker {
       retried: new Set(),
       triggeredBeside: new Set(),
       triggeredForDate: new Set(),
+      backfillLimits: new Map(),
     };
     for (const [index, { body }] of envelopes.entries()) {
       const reply = replies[index];
@@ -69,11 +95,14 @@ export class TurnChecker {
       if (body.type === 'retryJob') requests.retried.add(body.jobId);
       if (body.type === 'triggerSchedule' && reply?.type === 'scheduleTriggered') {
         if (body.overlap === 'allowAll') requests.triggeredBeside.add(reply.jobId ?? '');
-        if (body.date !== undefined) requests.triggeredForDate.add(reply.jobId ?? '');
+        if (body.date !== undefined && body.date !== body.today) requests.triggeredForDate.add(reply.jobId ?? '');
       }
       if (body.type === 'backfillSchedule') {
         const limit = body.overlap === 'allowAll' ? Infinity : (body.maxRunning ?? 1);
-        for (const timeMs of body.nominalMs) this.backfillLimits.set(timeMs, limit);
+        for (const timeMs of body.nominalMs) {
+          const key = `${body.scheduleId} ${timeMs}`;
+          requests.backfillLimits.set(key, Math.max(limit, requests.backfillLimits.get(key) ?? 1));
+        }
       }
     }
     return requests;
@@ -84,14 +113,23 @@ export class TurnChecker {
     wasFired: boolean,
     requests: Requests,
   ): void {
-    if (firing === undefined) return;
+    if (firing === undefined || this.policyOf(firing.scheduleId) === undefined) return;
     const { scheduleId, origin, nominalMs } = firing;
-    const run: Run = { scheduleId, kind: 'regular', limit: 1, isFinished: false, waits: false, hasStarted: false };
+    const run: Run = {
+      scheduleId,
+      kind: 'regular',
+      limit: 1,
+      isFinished: false,
+      waits: false,
+      works: false,
+      hasGivenUp: false,
+      steps: new Map(),
+    };
     if (!wasFired) {
       run.kind = 'copy';
     } else if (origin === 'backfill') {
       run.kind = 'backfill';
-      run.limit = this.backfillLimits.get(nominalMs) ?? 1;
+      run.limit = requests.backfillLimits.get(`${scheduleId} ${nominalMs}`) ?? 1;
     } else if (requests.triggeredForDate.has(jobId)) {
       run.kind = 'otherDay';
     }
@@ -99,23 +137,50 @@ export class TurnChecker {
     if (run.kind === 'regular' && this.unfinished(scheduleId).some(({ kind }) => kind === 'backfill')) {
       this.count(`regularRunDuringBackfill ${this.policyOf(scheduleId)}`);
     }
+    const followsIdleRun = this.unfinished(scheduleId).some(({ kind, hasGivenUp }) => kind === 'regular' && hasGivenUp);
+    if (run.kind === 'regular' && followsIdleRun && this.policyOf(scheduleId) === 'skip') {
+      this.count('runWithoutTurnCausedNoSkip');
+    }
     this.runs.set(jobId, run);
   }
 
   private checkDecision(scheduleId: string, { origin, outcome, reason, fromMs }: FiringDecision): void {
-    if (outcome !== 'skipped' || origin === 'backfill') return;
     const policy = this.policyOf(scheduleId);
-    const regular = this.unfinished(scheduleId).filter(({ kind }) => kind === 'regular').length;
+    if (policy === undefined || outcome !== 'skipped' || origin === 'backfill') return;
+    const regular = this.unfinished(scheduleId).filter(
+      ({ kind, hasGivenUp }) => kind === 'regular' && !hasGivenUp,
+    ).length;
     const isDueToPolicy = (policy === 'skip' && regular >= 1) || (policy === 'bufferOne' && regular >= 2);
     if (!isDueToPolicy) throw new Violation(TURN_RULES.skipped, `${scheduleId} at ${fromMs}: ${reason}`);
     this.count('regularRunSkippedByPolicy');
   }
 
+  /** A workflow works from when it creates the job of a step, unless that step waits for a schedule. */
+  private followStep(runId: string, event: JobEvent, specOf: (jobId: string) => JobSpec): void {
+    const run = this.runs.get(runId);
+    if (run === undefined) return;
+    if (event.type === 'jobSubmitted') {
+      const { task } = specOf(event.jobId);
+      const waitsForRun = task.kind === 'wait' && task.schedule !== undefined;
+      run.steps.set(event.jobId, waitsForRun ? 'waitsForRun' : 'works');
+      if (!waitsForRun) this.checkStart(runId);
+    }
+    if (event.type === 'jobFinished') run.steps.delete(event.jobId);
+    if (run.steps.size > 0 && [...run.steps.values()].every((step) => step === 'waitsForRun')) {
+      run.works = false;
+      run.hasGivenUp = true;
+    }
+  }
+
   private checkStart(jobId: string): void {
     const run = this.runs.get(jobId);
-    if (run === undefined || run.hasStarted) return;
-    run.hasStarted = true;
-    const started = this.unfinished(run.scheduleId).filter(({ hasStarted, limit }) => hasStarted && limit < Infinity);
+    if (run === undefined || run.works) return;
+    if (run.waits) throw new Violation(TURN_RULES.work, `${run.kind} ${jobId}`);
+    run.works = true;
+    run.hasGivenUp = false;
+    const unfinished = this.unfinished(run.scheduleId);
+    if (unfinished.some(({ hasGivenUp }) => hasGivenUp)) this.count('runWorkedWhileAnotherWaitedForRuns');
+    const started = unfinished.filter(({ works, limit }) => works && limit < Infinity);
     // A schedule that allows overlap still leaves each backfill its own limit.
     const bound = this.allowsOverlap(run) ? started.filter(({ kind }) => kind === 'backfill') : started;
     if (bound.some(({ limit }) => limit < bound.length)) {
@@ -132,6 +197,8 @@ export class TurnChecker {
       case 'jobWaitsForOthers':
         run.waits = true;
         return this.count(`waitedForTurn ${run.kind}`);
+      // A run with a delay has its turn while it waits for its start time.
+      case 'jobWaits':
       case 'jobReady':
         // Retrying a run that waits for its first turn is how a user asks to start it beside the others.
         if (run.waits && run.kind !== 'retry' && requests.retried.has(jobId)) run.limit = Infinity;
@@ -147,7 +214,7 @@ export class TurnChecker {
         return this.count('regularRunCancelledByPolicy');
       case 'jobFinished':
         if (event.state === 'expired' && run.waits) this.checkExpiry(jobId, run);
-        Object.assign(run, { isFinished: true, waits: false, hasStarted: false });
+        Object.assign(run, { isFinished: true, waits: false, works: false, hasGivenUp: false });
         return;
       default:
         return;

@@ -1,0 +1,47 @@
+import type { JobEvent } from '@synod/jobs';
+import type { JobProcess } from '../process-table.js';
+import { TurnChecker } from '../turns/turn-checker.js';
+import type { CountEvent, LearnedEntry } from '../workload.js';
+import { FailureChecker } from './failure-checker.js';
+import { PipelineRuns } from './pipeline-runs.js';
+import type { Policies } from './pipelines.js';
+import { PollChecker } from './poll-checker.js';
+import { RunWaitChecker } from './run-wait-checker.js';
+
+/** Checks waits for runs, turns, polls and allowed failures. It sees commands, events and processes, but not the state. */
+export class PipelineChecks {
+  readonly runs: PipelineRuns;
+  private readonly turns: TurnChecker;
+  private readonly waits: RunWaitChecker;
+  private readonly failures: FailureChecker;
+  private readonly polls: PollChecker;
+
+  constructor(policies: Policies, count: CountEvent) {
+    this.runs = new PipelineRuns(policies);
+    this.turns = new TurnChecker((scheduleId) => policies.get(scheduleId), count);
+    this.waits = new RunWaitChecker(this.runs, this.turns, count);
+    this.failures = new FailureChecker(this.runs, count);
+    this.polls = new PollChecker(count);
+  }
+
+  learn(entry: LearnedEntry): void {
+    const checkers = [this.waits, this.failures, this.polls];
+    for (const checker of checkers) checker.beginEntry(entry);
+    for (const event of entry.events) {
+      this.runs.follow(event, entry.specOf);
+      for (const checker of checkers) checker.follow(event, entry);
+    }
+    this.turns.learn({ ...entry, events: entry.events.filter((event) => !isSkipForLackOfRoom(event)) });
+    this.waits.endEntry(entry);
+  }
+
+  processStarted(process: JobProcess): void {
+    this.failures.processStarted(process);
+    this.polls.processStarted(process);
+  }
+}
+
+/** The operators exhaust the backlog's budget and cap queues, and a schedule then skips runs whatever its policy is. */
+function isSkipForLackOfRoom(event: JobEvent): boolean {
+  return event.type === 'scheduleDecided' && event.decision.reason === 'tooManyJobs';
+}
