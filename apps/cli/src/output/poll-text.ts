@@ -15,7 +15,7 @@ export function pollLines(job: Job): [string, string][] {
   const statuses = notYet === undefined ? '' : `, while the status is ${notYet.join(' or ')}`;
   const rule = `every ${formatDuration(everyMs)}, for up to ${formatDuration(timeoutMs)}${statuses}`;
   if (pollChecks === undefined) return [['polls', rule]];
-  const deadline = isPolling(job) ? `; it gives up at ${localTime(pollDeadlineMs)}` : '';
+  const deadline = isPolling(job) ? `; the final one is due at ${localTime(pollDeadlineMs)}` : '';
   return [
     ['polls', rule],
     ['checks', `${pollChecks} said not yet${deadline}`],

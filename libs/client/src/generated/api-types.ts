@@ -745,8 +745,8 @@ export interface PollPolicy {
   readonly everyMs?: number;
   /**
    * How long the job polls, in milliseconds, counted from the first check that answered "not yet". The job then
-   * makes a last check, and fails without a retry if the answer is the same. A running check is not stopped. At
-   * most 366 days. Defaults to one day.
+   * makes a last check, and fails without a retry if the answer is the same. At most 366 days. Defaults to one
+   * day. Each check of a command without `startToCloseTimeoutMs` may take this long too, and at least 10 seconds.
    */
   readonly timeoutMs?: number;
   /**

@@ -685,8 +685,9 @@ class PollPolicy(TypedDict, total=False):
     that is shorter."""
     timeout: dt.timedelta
     """How long the job polls, counted from the first check that answered "not yet". The job then makes a
-    last check, and fails without a retry if the answer is the same. A running check is not stopped. At
-    most 366 days. Defaults to one day."""
+    last check, and fails without a retry if the answer is the same. At most 366 days. Defaults to one
+    day. Each check of a command without `start_to_close_timeout` may take this long too, and at least 10
+    seconds."""
     not_yet: Sequence[int]
     """The exit statuses of a command, or the response statuses of a request, that mean "not yet". At most
     256. Defaults to 1 for a command, and to 404 for a request."""

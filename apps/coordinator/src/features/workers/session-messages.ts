@@ -5,6 +5,7 @@ import { RETRY_ADVICE_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptReport, JobId, JobSpec, JobsView } from '@synod/jobs';
 import { messageBytes, REPLY_ITEM_MAX_BYTES } from '@synod/wire';
 import type { WireAssignmentInput, WireSessionResponseInput } from '@synod/wire';
+import { withCheckTimeout } from './check-timeout.js';
 
 /** The target size of a message with assignments: a quarter of the transport's limit. */
 const ASSIGNMENTS_BYTES = 2 * 1024 * 1024;
@@ -43,7 +44,9 @@ export function* assignmentMessages(
     try {
       // The tasks of an array must keep sharing one spec, so that a message holds it only once.
       const spec =
-        before !== undefined && active.spec === storedSpecBefore ? before.spec : withSecretValues(active.spec);
+        before !== undefined && active.spec === storedSpecBefore
+          ? before.spec
+          : withCheckTimeout(withSecretValues(active.spec));
       attempt = withInput(spec === active.spec ? active : { ...active, spec }, view);
       wire = assignmentToWire(attempt, before, acceptsRetryAdvice);
       bytes += sizeOf(wire);
