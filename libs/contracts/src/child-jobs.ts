@@ -1,4 +1,4 @@
-import { conditionWarnings, graphOf, ChildStates, resultWarning, stagesOf } from '@synod/jobs';
+import { conditionWarnings, graphOf, ChildStates, MAX_ITEMS, resultWarning, stagesOf } from '@synod/jobs';
 import type { ChildrenRecord, RunInputs, Step } from '@synod/jobs';
 import { ENUM_NAMES, writeWaitTask } from '@synod/wire';
 import type { WirePartsInput, WireStepStatusInput } from '@synod/wire';
@@ -29,7 +29,8 @@ function stepsToWire(
   inputs: RunInputs | undefined,
 ): WireStepStatusInput[] {
   const ofConditions = conditionWarnings(parts, steps, inputs);
-  const stages = stagesOf(graphOf(steps));
+  const graph = graphOf(steps);
+  const stages = stagesOf(graph);
   const notes = new Map(parts.notes.map((note) => [note.index, note]));
   return steps.map((step, index) => {
     const { name, needs, always } = step;
@@ -37,8 +38,9 @@ function stepsToWire(
     const state = ENUM_NAMES.PartState[states.get(index)];
     const { task } = step.job;
     const isAwaiting = task.kind === 'wait' && task.schedule === undefined && states.get(index) === 'ready';
+    const isNeeded = graph.behind[index]?.length !== 0;
     const warnings = [
-      allowedFailures === undefined ? undefined : allowedFailureWarning(reason),
+      allowedFailures === undefined ? undefined : allowedFailureWarning(step, isNeeded, reason),
       ofConditions.get(index),
       resultWarning(step, result),
     ].filter((text) => text !== undefined);
@@ -59,8 +61,10 @@ function stepsToWire(
   });
 }
 
-function allowedFailureWarning(reason = ''): string {
-  return `allowed failure: ${reason || 'it was cancelled'}`;
+function allowedFailureWarning({ job }: Step, isNeeded: boolean, reason = ''): string {
+  const warning = `allowed failure: ${reason || 'it was cancelled'}`;
+  if (!isNeeded || (job.array?.size ?? 0) <= MAX_ITEMS) return warning;
+  return `${warning}; later steps can't see which, because the array has more than ${MAX_ITEMS} tasks`;
 }
 
 function failedIndexes(states: ChildStates): string {

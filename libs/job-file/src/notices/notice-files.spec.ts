@@ -102,6 +102,8 @@ it.each([
   ['{http: {url: "http://a", requestTimeout: 5m}, timeout: 1m}', 'raise timeout'],
   ['{exec: a, placement: random, placementKey: k}', 'the placement random ignores'],
   ['{timeout: 2h, jobs: {a: {wait: {timeout: 3d}}}}', 'wait.timeout 3d'],
+  ['{timeout: 2h, jobs: {a: {exec: a, poll: {timeout: 12h}}, b: {exec: b}}}', 'poll.timeout 12h'],
+  ['jobs: {a: {exec: a, array: 10001}, b: {exec: b, forEach: a}}', 'collects none'],
   ['{queues: {q: {maxRunning: 2}}, jobs: [{exec: a, queue: q, limitKey: k}]}', 'limits nothing'],
   ['queues: {q: {maxRunning: 2, maxRunningPerKey: 5}}', 'no key reaches'],
 ])('%s gets one notice: %s', async (text, notice) => {

@@ -1,6 +1,7 @@
 import type { JobSpec, Parameter, StepSpec } from '@synod/client';
 import { formatDuration } from '@synod/config';
-import { conditionDoubts, stepsReadBy, type DeclaredParameter } from '@synod/contracts';
+import { conditionDoubts, MAX_ITEMS, stepsReadBy, type DeclaredParameter } from '@synod/contracts';
+import { POLL_TIMEOUT_DEFAULT_MS } from '@synod/wire';
 import type { Finding } from './finding.js';
 import { INSTEAD, unexpanded } from './unexpanded-text.js';
 
@@ -23,6 +24,7 @@ export class StepFindings {
       ...this.ofCondition(step),
       ...items.flatMap((item, index) => unexpanded(['forEach', index], item, INSTEAD.value)),
       ...this.ofNeeds(step),
+      ...this.ofLargeArrays(step),
       ...this.ofTimes(step),
     ];
   }
@@ -53,10 +55,21 @@ export class StepFindings {
     return [];
   }
 
+  private ofLargeArrays({ when, forEach }: StepSpec): Finding[] {
+    const name = stepsReadBy(when, forEach).find((read) => arraySizeOf(this.steps.get(read)) > MAX_ITEMS);
+    if (name === undefined) return [];
+    const key = stepsReadBy(when).includes(name) ? 'when' : 'forEach';
+    const text = `reads the results of ${name}, but an array of more than ${MAX_ITEMS} tasks collects none: use fewer tasks, or a store`;
+    return [{ key: [key], text }];
+  }
+
   /** A step with `always` outlives the workflow's timeout. */
   private ofTimes({ job, always }: StepSpec): Finding[] {
     if (this.timeoutMs === 0 || always) return [];
+    const pollMs = job.poll?.timeoutMs;
     const spans = [
+      // The default gets no notice, because `schedule show` prints it too.
+      { key: ['poll', 'timeout'], spanMs: pollMs === POLL_TIMEOUT_DEFAULT_MS ? 0 : pollMs },
       { key: ['wait', 'timeout'], spanMs: job.wait?.timeoutMs },
       { key: ['timeout'], spanMs: job.startToCloseTimeoutMs },
       { key: ['delay'], spanMs: job.delayMs },
@@ -69,6 +82,11 @@ export class StepFindings {
       ];
     });
   }
+}
+
+function arraySizeOf(step: StepSpec | undefined): number {
+  const array = step?.job.array;
+  return typeof array === 'number' ? array : (array?.size ?? 0);
 }
 
 function mustSucceed(end: string | undefined): boolean {

@@ -34,6 +34,7 @@ const FOREIGN_KEYS: readonly ForeignKey[] = [
   { keys: /^if$/, instead: 'when: extract.rows > 0', of: 'step' },
   { keys: /^(steps|tasks|workflow)$/, instead: 'jobs:', of: 'workflow' },
   { keys: /^(run|command|commands|cmd)$/, instead: 'exec: (one command) or script: (several lines)', of: 'command' },
+  { keys: /^poke_interval$/, instead: 'poll: {every: 1m, timeout: 12h}', of: 'command' },
   { keys: /^container$/, instead: 'image: python:3.13-slim', of: 'command' },
   { keys: /^entrypoint$/, instead: "exec: (it replaces the image's entrypoint)", of: 'command' },
   { keys: /^(volumes|volumeMounts)$/, instead: 'mounts: [/srv/data:/data:ro]', of: 'command' },

@@ -64,6 +64,7 @@ const SETTINGS = [
   'when: extract.rows > 0',
   'mounts: [/srv/data:/data:ro]',
   'pull: missing',
+  'poll: {every: 1m, timeout: 12h}',
 ];
 
 /** Does what a hint says, and nothing else: writes its keys, and in a step only if it says so. */

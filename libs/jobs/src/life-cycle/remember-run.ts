@@ -1,3 +1,4 @@
+import { withoutListedResults } from '../model/records/allowed-failures.js';
 import type { JobState } from '../model/records/job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { unitsOfTasks } from '../model/storage/children-entry.js';
@@ -26,7 +27,7 @@ export function rememberRun(parts: ChildrenEntry, index: number, child: JobEntry
     parts.note(index, { lastRun: { jobId: child.jobId, lastAttempt: child.lastAttemptNumber } });
   }
   if (child.parts === undefined || child.parts.states.size === 0) return;
-  const tasks = child.parts.toTasks(child.spec);
+  const tasks = withoutListedResults(child.parts.toTasks(child.spec), parts.noteOf(index));
   const hasWhollySucceeded = final === 'succeeded' && !parts.hasAllowedFailure(index);
   const maxUnits = hasWhollySucceeded ? MAX_SUCCEEDED_TASK_UNITS : MAX_RESULT_UNITS - parts.resultUnits;
   if (parts.taskUnits + unitsOfTasks(tasks) <= maxUnits) parts.note(index, { tasks });

@@ -1,4 +1,5 @@
 import type { RetryJob } from '../model/commands/commands.js';
+import { keptTasksOf } from '../model/records/allowed-failures.js';
 import type { JobSpec, Step } from '../model/records/job.js';
 import { stepSpec } from '../model/records/child-specs.js';
 import type { ChildStates, PartState } from '../model/records/child-states.js';
@@ -62,12 +63,12 @@ function resetSteps(spec: JobSpec, parts: ChildrenEntry, selection: ChildSelecti
   const { all, first } = retriedSteps(parts, selection);
   for (const index of all) {
     const step = parts.steps[index] as Step;
-    const { tasks } = parts.noteOf(index);
+    // A step downstream of another retried step may get other items or other input, so it starts afresh.
+    const tasks = first.has(index) ? keptTasksOf(parts.noteOf(index)) : undefined;
     // Items that a stop has cancelled must run, or the step would take them for allowed failures and go on.
     const resumesCancelled = step.allowFailure === true && !parts.hasAllowedFailure(index);
     parts.resetChild(index);
-    // A step downstream of another retried step may get other items or other input, so it starts afresh.
-    if (tasks === undefined || !first.has(index)) continue;
+    if (tasks === undefined) continue;
     const kept = tasksAfterReset(stepSpec(spec, step), tasks, selection, resumesCancelled);
     if (kept !== undefined) parts.note(index, { tasks: kept });
   }

@@ -1,5 +1,5 @@
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
-import type { JobSpec, RetryJob, Step } from '@synod/jobs';
+import type { JobRecord, JobSpec, RetryJob, Step } from '@synod/jobs';
 import { aSpec } from '../../testing/basics.spec-support.js';
 import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { planRetry } from './retry-plan.js';
@@ -321,4 +321,17 @@ it('a dry run is refused for a workflow that has not finished', async () => {
   const options = { alsoFrom: [], keepResults: false, dryRun: true, featureLevel: MAX_FEATURE_LEVEL };
   const retry = planRetry(job, { type: 'retryJob', jobId: job.jobId, ifRevision: undefined }, options);
   await expect(retry).rejects.toMatchObject({ facts: { reason: 'JOB_STATE_UNFIT' } });
+});
+
+it('the retry of allowed failures whose items were not kept is refused, unless it names their step', async () => {
+  const run = new Run([aStep('fetch', [], { items: ['bus', 'tram'], allowFailure: true })], TEST);
+  await run.run('fetch.0');
+  await run.run('fetch.1', FAILED);
+  const finished = await run.job();
+  const parts = finished.parts as NonNullable<JobRecord['parts']>;
+  const job = { ...finished, parts: { ...parts, notes: parts.notes.map(({ tasks: _, ...note }) => note) } };
+  const retry = { type: 'retryJob', jobId: job.jobId, ifRevision: undefined } as const;
+  const options = { alsoFrom: [], keepResults: false, dryRun: true, featureLevel: MAX_FEATURE_LEVEL };
+  await expect(planRetry(job, retry, options)).rejects.toThrow('--from fetch');
+  expect((await planRetry(job, { ...retry, part: 0 }, options)).plan?.steps).toEqual(['fetch']);
 });

@@ -69,6 +69,7 @@ export async function planRetry(
   const { corrected } = wanted;
   const parts = new ChildrenEntry(spec, job.parts);
   const asked = withExtraSteps(wanted, indexesOf(parts.steps, options.alsoFrom));
+  checkItemsKept(job, parts, asked);
   if (corrected === undefined) return { command: asked, plan: planOf(parts, asked, new Map(), []) };
 
   const extents = extentsOf(parts, asked);
@@ -98,6 +99,21 @@ function noFinishedWorkflow(job: JobRecord | undefined, { jobId }: RetryJob): Er
   return failedPrecondition(
     'JOB_STATE_UNFIT',
     `${jobId} is not a finished workflow, so its retry has no dry run and no steps to start from.`,
+  );
+}
+
+/** Throws if a retry of only the items that were allowed to fail would also repeat those that succeeded. */
+function checkItemsKept({ jobId }: JobRecord, parts: ChildrenEntry, command: RetryJob): void {
+  if (retriesAllItems(command)) return;
+  const hasLostItems = (index: number): boolean =>
+    parts.states.get(index) === 'succeeded' &&
+    parts.hasAllowedFailure(index) &&
+    parts.noteOf(index).tasks === undefined;
+  const [name] = namesOf(parts, [...retriedSteps(parts, command).first].filter(hasLostItems));
+  if (name === undefined) return;
+  throw failedPrecondition(
+    'JOB_STATE_UNFIT',
+    `This run had no room to keep the items of step ${name}, so the failed ones can't be retried alone. To retry all of them, run: synod workflow retry ${jobId} --from ${name}`,
   );
 }
 

@@ -171,6 +171,18 @@ describe('a workflow that has succeeded with failures', () => {
     expect(driver.states(driver.part(id, 0))).toBe('running: succeeded succeeded succeeded ready');
   });
 
+  it('retries only its failed item even if the results of the others take most of the room for results', () => {
+    const results = Array.from({ length: 20 }, (_, index) => `${index}, "${'x'.repeat(60_000)}]`);
+    const id = driver.submitOne(feeds({ items: [...results.keys(), 'dead'].map(String) }));
+    for (const [index, result] of results.entries()) driver.run(driver.part(id, 0), index, 'succeeded', result);
+    driver.run(driver.part(id, 0), 20, 'failed');
+    driver.run(id, 1);
+    retry(id);
+    driver.run(driver.part(id, 0), 20, 'succeeded', '7');
+    expect(driver.states(id)).toBe('running: succeeded ready');
+    expect(reportInput(id)?.['fetch']).toBe(JSON.stringify([...results, 7]));
+  });
+
   it('keeps the steps without failures in a retry', () => {
     const id = driver.submitOne(aWorkflow(aStep('fetch', {}, { items: FEEDS, ...MAY_FAIL }), aStep('mail')));
     driver.run(runItems(id, [1]), 1);

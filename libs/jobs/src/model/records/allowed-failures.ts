@@ -1,9 +1,9 @@
 import { ChildStates } from './child-states.js';
 import type { PartState } from './child-states.js';
 import type { JobRecord } from './job.js';
-import { excerpt } from './result-values.js';
+import { excerpt, membersOf } from './result-values.js';
 import { MAX_ITEMS } from './workflow.js';
-import type { ChildNote } from './workflow.js';
+import type { ChildNote, TasksRecord } from './workflow.js';
 
 // A step with `allowFailure` may fail, wholly or in some items, without failing its workflow (ADR 0077). The texts below
 // are stored in the state, so changing one needs a new feature level.
@@ -47,6 +47,32 @@ export function failedItemIndexes({ allowedFailures, outcomes }: ChildNote): Rea
   if (allowedFailures === undefined || outcomes === undefined) return new Set();
   const all = JSON.parse(outcomes) as readonly ItemOutcome[];
   return new Set(all.filter(({ state }) => state !== 'succeeded').map(({ index }) => index));
+}
+
+/**
+ * Returns a step's tasks in the form that the step's `note` keeps for a retry. After allowed failures, the note's own
+ * result already lists the results of the tasks. A second copy might not fit, and the retry would repeat all tasks.
+ */
+export function withoutListedResults(tasks: TasksRecord, note: ChildNote): TasksRecord {
+  if (!listsTaskResults(note)) return tasks;
+  const notes = tasks.notes.filter(({ lastRun }) => lastRun !== undefined).map((task) => ({ ...task, result: '' }));
+  return { ...tasks, notes };
+}
+
+/** Returns the tasks that a step's note keeps, with the results that {@link withoutListedResults} has left out. */
+export function keptTasksOf(note: ChildNote): TasksRecord | undefined {
+  const { tasks } = note;
+  if (tasks === undefined || !listsTaskResults(note)) return tasks;
+  const kept = new Map(tasks.notes.map((task) => [task.index, task]));
+  const notes = membersOf(note.result).flatMap((result, index) => {
+    const task = kept.get(index);
+    return result === 'null' ? (task ?? []) : { index, jobId: '', reason: '', ...task, result };
+  });
+  return { ...tasks, notes };
+}
+
+function listsTaskResults({ allowedFailures, outcomes }: ChildNote): boolean {
+  return allowedFailures !== undefined && outcomes !== undefined;
 }
 
 /** Names the first items that didn't succeed, as in `1 of 10 items failed: "bus" (index 3)`. */

@@ -83,7 +83,7 @@ function opened(json: string): string {
 }
 
 /** Splits JSON text into the elements of an array, or into the alternating keys and values of an object. */
-function membersOf(json: string): readonly string[] {
+export function membersOf(json: string): readonly string[] {
   const members: string[] = [];
   let depth = 0;
   let from = 1;
