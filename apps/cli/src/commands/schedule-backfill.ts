@@ -72,7 +72,7 @@ async function backfill(session: CliSession, id: string, flags: BackfillFlags): 
   const fromMs = zonedTimeFlag('--from', zone)(from);
   // The coordinator reads `through`, because only its own clock tells how much of today has passed.
   const end = through === undefined ? { toMs: zonedTimeFlag('--to', zone)(endText) } : { through };
-  // With --missing, no day that has succeeded runs again.
+  // With --missing, a day that was used runs only after a failed rerun, whose command has listed the runs that used it.
   const days = { from: new Date(fromMs).toISOString(), through: endText };
   const usedDays = missing ? undefined : await findUsedDays(session, id, days);
   const result = await schedules.backfill(id, {

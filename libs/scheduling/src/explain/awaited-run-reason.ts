@@ -55,11 +55,14 @@ export function awaitedRunReason(
     }
     case 'missing':
     case 'scheduleDeleted': {
+      const upstream = view.schedule(scheduleId);
+      const caveat = upstream?.spec.params?.length ? ' (only a run with the default parameters counts)' : '';
       if (date < utcDateAt(Math.max(0, nowMs - LATEST_ZONE_MS))) {
-        return because('scheduleRunStalled', ', but that day has passed without a run', `start it: ${trigger}`);
+        const detail = `, but that day has passed without a successful run${caveat}`;
+        return because('scheduleRunStalled', detail, `start it: ${trigger}`);
       }
-      const detail = view.schedule(scheduleId)?.paused ? `, but ${scheduleId} is paused` : ", which hasn't started";
-      return because('scheduleRun', detail, `wait for it, or start it: ${trigger}`);
+      const detail = upstream?.paused ? `, but ${scheduleId} is paused` : ", which hasn't started";
+      return because('scheduleRun', detail + caveat, `wait for it, or start it: ${trigger}`);
     }
   }
 }

@@ -10,7 +10,7 @@ import { checkMayChange } from './definition-access.js';
 import { generatedKeyOf, prepareDefinition } from './definition-command.js';
 import { planDefinitions } from './plan-definitions.js';
 import type { PlanModules } from './plan-definitions.js';
-import { checkUpstreams } from '../schedules/index.js';
+import { proposeUnlessWaitsBreak } from '../schedules/index.js';
 
 export type DefinitionRpcModules = PlanModules & Pick<RpcContext, 'view' | 'reads' | 'propose'>;
 
@@ -60,12 +60,14 @@ export function definitionRpcs(modules: DefinitionRpcModules) {
       },
       handler: unary(async (request, call) => {
         const { definition, terms } = applyDefinitionFromWire(request);
-        await reads.pass(leaderWaitMs(call.remainingMs));
+        const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
+        await readPoint();
         const prepared = await prepareDefinition(view, definition, request.submitter, call);
         const { command } = prepared;
-        if (command.type === 'setSchedule')
-          await checkUpstreams({ view, readPoint: () => Promise.resolve() }, command, call);
-        const changed = await change({ ...command, apply: terms }, call);
+        const apply = () => change({ ...command, apply: terms }, call);
+        const changed = await (command.type === 'setSchedule'
+          ? proposeUnlessWaitsBreak({ view, readPoint }, command, call, apply)
+          : apply());
         return { change: changed, generatedKey: generatedKeyOf(view, prepared) };
       }),
     },

@@ -33,10 +33,10 @@ function apply(command: Command): CommandReply {
   return replies[0] as CommandReply;
 }
 
-async function define(changes: WireScheduleSpecInput = {}): Promise<void> {
+async function define(changes: WireScheduleSpecInput = {}, scheduleId = 's'): Promise<void> {
   const params = [{ name: 'target', type: 'PARAMETER_TYPE_STRING', default: 'live' } as const];
   const spec = { cron: '0 3 * * *', params, job: { exec: { command: 'true' } }, ...changes };
-  const request = SetSchedule.requestDeserialize(SetSchedule.requestSerialize({ scheduleId: 's', spec }));
+  const request = SetSchedule.requestDeserialize(SetSchedule.requestSerialize({ scheduleId, spec }));
   apply((await setScheduleCommand({ view: state.machine, readPoint: () => Promise.resolve() }, request)).command);
 }
 
@@ -179,6 +179,28 @@ describe('a backfill with missing', () => {
     horizon = { completeFromMs: dayMs(10), setting: 'keepRuns' };
     await fill(1, 2);
     end('succeeded', 'failed');
+    expect(await missingDays(1, 2)).toEqual([2]);
+  });
+});
+
+describe('a backfill with missing, if steps wait for the schedule', () => {
+  beforeEach(() =>
+    define({ job: { workflow: { steps: [{ name: 'ready', job: { wait: { schedule: 's' } } }] } } }, 'report'),
+  );
+
+  it('fires a day whose rerun has failed, although an earlier run succeeded', async () => {
+    await fill(1, 2);
+    await fill(1, 1);
+    end('succeeded', 'succeeded', 'failed');
+    expect(await missingDays(1, 3)).toEqual([1, 3]);
+    expect(await missingDays(1, 3)).toEqual([]);
+    expect(await missingDays(1, 2, { params: { target: 'test' } })).toEqual([1, 2]);
+  });
+
+  it('knows the days whose runs may have been dropped', async () => {
+    await fill(1, 1);
+    end('succeeded');
+    horizon = { completeFromMs: dayMs(10), setting: 'keepRuns' };
     expect(await missingDays(1, 2)).toEqual([2]);
   });
 });

@@ -12,7 +12,7 @@ import type { ScheduleTimes } from './schedule-times.js';
 import { timingOfRecord, zoneOf } from './schedule-timing.js';
 
 export interface BackfillModules {
-  readonly view: Pick<JobsView, 'featureLevel'>;
+  readonly view: Pick<JobsView, 'featureLevel' | 'dependentsOf' | 'scheduleDay'>;
   readonly times: ScheduleTimes;
   readonly archive: RunArchive;
   readonly nowMs: number;
@@ -44,7 +44,14 @@ export async function backfill(
   const { firstMs, lastMs } = period;
   const covered =
     missing &&
-    (await coveredTimes(archive, { schedule: record, times: times.of(record), period, params: params ?? {}, nowMs }));
+    (await coveredTimes(archive, {
+      view,
+      schedule: record,
+      times: times.of(record),
+      period,
+      params: params ?? {},
+      nowMs,
+    }));
   const result: BackfillResult = { fired: 0, skipped: 0, ...(covered && countCoverage(covered.values())) };
   const perCommand = Math.ceil(MAX_FIRINGS_PER_COMMAND / firingWeight(spec.job));
   let next = dueTimes.next(firstMs - 1);

@@ -19,9 +19,9 @@ export { ScheduleTimes } from './schedule-times.js';
 export type { OwedSuccess } from './schedule-times.js';
 export {
   checkMayReadUpstreams,
-  checkUpstreams,
   checkUpstreamsOfRun,
   problemOfSchedule,
+  proposeUnlessWaitsBreak,
   unfitnessOf,
 } from './upstream-checks.js';
 export type { ScheduleGraph } from './upstream-checks.js';

@@ -3,9 +3,10 @@ import type { NominalTimes } from '@synod/base';
 import { readPeriod } from '@synod/cron';
 import type { Period } from '@synod/cron';
 import { FINAL_JOB_STATES, ON_TIME_MS } from '@synod/jobs';
-import type { Firing, JobRecord, ScheduleRecord } from '@synod/jobs';
+import type { DayStatus, Firing, JobRecord, JobsView, ScheduleRecord } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { NotKept } from '../../api/not-kept.js';
+import { datesOf } from './run-dates.js';
 import { timingOfRecord, zoneOf } from './schedule-timing.js';
 
 /** Why a time needs no run. */
@@ -20,6 +21,7 @@ export interface RunArchive {
 }
 
 export interface MissingQuery {
+  readonly view: Pick<JobsView, 'dependentsOf' | 'scheduleDay'>;
   readonly schedule: ScheduleRecord;
   /** The times at which the schedule fires, without its days off. */
   readonly times: NominalTimes;
@@ -39,7 +41,6 @@ const EARLY_RUN_MS = 2 * 86_400_000;
 export async function coveredTimes(archive: RunArchive, query: MissingQuery): Promise<ReadonlyMap<number, Coverage>> {
   const { firstMs, lastMs } = query.period;
   const covered = new Map<number, Coverage>();
-  for (const timeMs of timesLeftToTimer(query)) covered.set(timeMs, 'unfinished');
   /** For each time with an unsuccessful run, when the last such run was submitted. */
   const failedAtMs = new Map<number, number>();
   for await (const runs of archive.since(Math.max(0, firstMs - EARLY_RUN_MS))) {
@@ -51,11 +52,18 @@ export async function coveredTimes(archive: RunArchive, query: MissingQuery): Pr
       else if (covered.get(timeMs) !== 'succeeded') covered.set(timeMs, coverage);
     }
   }
+  const awaited = awaitedDays(query);
+  for (const [timeMs, status] of awaited) {
+    if (status === 'succeeded' || status === 'unfinished') covered.set(timeMs, status);
+    else covered.delete(timeMs);
+  }
+  for (const timeMs of timesLeftToTimer(query)) if (!covered.has(timeMs)) covered.set(timeMs, 'unfinished');
   // Ask only now, because the history may have been pruned during the search.
   const notKept = archive.notKept();
   if (notKept === undefined) return covered;
   // If a time has failed since the record is complete, no later run can have been dropped.
-  const isKnown = (timeMs: number) => covered.has(timeMs) || (failedAtMs.get(timeMs) ?? 0) >= notKept.beforeMs;
+  const isKnown = (timeMs: number) =>
+    covered.has(timeMs) || awaited.has(timeMs) || (failedAtMs.get(timeMs) ?? 0) >= notKept.beforeMs;
   let timeMs = query.times.next(firstMs - 1);
   while (timeMs !== undefined && timeMs <= lastMs && timeMs < notKept.beforeMs) {
     if (!isKnown(timeMs)) throw runsNotKept(query.schedule, timeMs, notKept);
@@ -64,13 +72,33 @@ export async function coveredTimes(archive: RunArchive, query: MissingQuery): Pr
   return covered;
 }
 
+/**
+ * If steps wait for the schedule, returns how the day of each time stands for them, unless that is unknown. That overrides
+ * the records of runs, so that the backfill fires the days for which a step would wait, such as one whose rerun has failed.
+ */
+function awaitedDays(query: MissingQuery): ReadonlyMap<number, DayStatus> {
+  const { view, schedule, times, period } = query;
+  const statuses = new Map<number, DayStatus>();
+  if (view.dependentsOf(schedule.scheduleId).length === 0 || !usesDefaults(query)) return statuses;
+  let timeMs = times.next(period.firstMs - 1);
+  while (timeMs !== undefined && timeMs <= period.lastMs) {
+    const [date = ''] = datesOf(schedule, [timeMs]);
+    const { status } = view.scheduleDay(schedule.scheduleId, date);
+    if (status !== 'unknown') statuses.set(timeMs, status);
+    timeMs = times.next(timeMs);
+  }
+  return statuses;
+}
+
+function usesDefaults({ schedule, params }: MissingQuery): boolean {
+  return (schedule.spec.params ?? []).every((it) => !Object.hasOwn(params, it.name) || params[it.name] === it.default);
+}
+
 /** Yields the past times in the period that the timer is still going to fire, for example after their jitter. */
-function* timesLeftToTimer({ schedule, times, period, params, nowMs }: MissingQuery): Iterable<number> {
+function* timesLeftToTimer(query: MissingQuery): Iterable<number> {
+  const { schedule, times, period, nowMs } = query;
   const { paused, decidedThroughMs, spec } = schedule;
-  const usesDefaults = (spec.params ?? []).every(
-    (it) => !Object.hasOwn(params, it.name) || params[it.name] === it.default,
-  );
-  if (paused || !usesDefaults) return;
+  if (paused || !usesDefaults(query)) return;
   let timeMs = times.next(Math.max(period.firstMs - 1, decidedThroughMs, nowMs - spec.jitterMs - ON_TIME_MS));
   while (timeMs !== undefined && timeMs <= period.lastMs) {
     yield timeMs;

@@ -38,7 +38,7 @@ import { setScheduleCommand } from './set-schedule.js';
 import { trigger } from './trigger.js';
 import type { TriggerModules } from './trigger.js';
 import { requireWorkdays, workdaysRpcs } from './workdays-rpcs.js';
-import { checkUpstreams } from './upstream-checks.js';
+import { proposeUnlessWaitsBreak } from './upstream-checks.js';
 
 interface Modules extends ScheduleRpcModules {
   readonly times: ScheduleTimes;
@@ -91,8 +91,8 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
         await refuseDroppedFields({ view, readPoint }, request, call);
         const { command, webhookKey } = await setScheduleCommand({ view, readPoint }, request);
-        await checkUpstreams({ view, readPoint }, command, call);
-        const { revision, change: what } = await change(command, call);
+        const set = () => change(command, call);
+        const { revision, change: what } = await proposeUnlessWaitsBreak({ view, readPoint }, command, call, set);
         return { revision, change: what, webhookKey };
       }),
     },

@@ -45,6 +45,15 @@ it('an upstream can be neither made hourly nor deleted', async () => {
   expect((await bench.call('DELETE', '/v1/schedules/orders')).json).toMatchObject({ code: 'UPSTREAM_IN_USE' });
 });
 
+it('of two simultaneous requests, one to make a schedule hourly and one to wait for it, only one succeeds', async () => {
+  await set('contested', GATED);
+  const answers = await Promise.all([
+    set('contested', GATED, { cron: '@hourly' }),
+    set('follower', waitingFor({ schedule: 'contested' })),
+  ]);
+  expect(answers.filter(({ status }) => status === 409)).toMatchObject([{ json: { code: 'UPSTREAM_UNFIT' } }]);
+});
+
 it('a submitted workflow cannot wait for a schedule, because it has no date', async () => {
   const answer = await bench.call('POST', '/v1/jobs', waitingFor({ schedule: 'orders' }));
   expect(answer.status).toBe(400);

@@ -7,6 +7,7 @@ import type { JobSpec, JobsView, ScheduleSpec, SetSchedule } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { checkSpec } from '../../api/access/caller.js';
+import { KeyedLock } from './keyed-lock.js';
 import { timingOfRecord } from './schedule-timing.js';
 
 /** The schedules of a cluster, as they are or as a plan would leave them. */
@@ -21,18 +22,35 @@ interface Modules {
   readonly readPoint: () => Promise<unknown>;
 }
 
-/** Rejects if the caller may not read an upstream of the schedule, or if setting it would break a wait. */
-export async function checkUpstreams(
+/** Each coordinator has one lock, which all calls that set schedules share. */
+const locks = new WeakMap<JobsView, KeyedLock>();
+
+/**
+ * Calls `propose`, unless the caller may not read an upstream of the schedule, or setting it would break a wait. A request
+ * that makes a schedule unfit and one that adds a wait for it take turns, so that the second sees the first.
+ */
+export function proposeUnlessWaitsBreak<Reply>(
   { view, readPoint }: Modules,
   command: SetSchedule,
   call: CallContext,
-): Promise<void> {
+  propose: () => Promise<Reply>,
+): Promise<Reply> {
   const { scheduleId, spec } = command;
-  if (upstreamsOf(spec.job).length === 0 && unfitnessOf(spec) === undefined) return;
-  await readPoint();
+  const affectedIds = [...upstreamsOf(spec.job), ...(unfitnessOf(spec) === undefined ? [] : [scheduleId])];
+  if (affectedIds.length === 0) return propose();
+  const lock = locks.get(view) ?? new KeyedLock();
+  locks.set(view, lock);
+  return lock.runWithAll(affectedIds, async () => {
+    await readPoint();
+    checkUpstreams(view, command, call);
+    return propose();
+  });
+}
+
+function checkUpstreams(view: JobsView, command: SetSchedule, call: CallContext): void {
   // The errors below describe schedules, so the caller must be allowed to see them.
-  checkMayReadUpstreams(view, spec.job, call);
-  const stored = view.schedule(scheduleId);
+  checkMayReadUpstreams(view, command.spec.job, call);
+  const stored = view.schedule(command.scheduleId);
   if (stored !== undefined) checkSpec(call, stored.spec.job);
   const problem = problemOfSchedule(storedGraph(view), command);
   if (problem !== undefined) throw problem;

@@ -45,7 +45,7 @@ export function recordFinishedRun(state: JobsState, run: JobEntry, firing: Firin
   wakeSteps(state, runWaitKey(scheduleId, date));
 }
 
-/** Stops naming a deleted run. A success stays, because deleting a run's record doesn't undo its work. */
+/** Stops naming a run that was deleted or no longer counts. A success stays, because the run's work is not undone. */
 export function forgetFailedRun(state: JobsState, { scheduleId, runId }: RunRef): void {
   const schedule = state.schedules.get(scheduleId);
   if (schedule?.days === undefined) return;

@@ -53,6 +53,18 @@ describe('a step that waits for a run', () => {
     expect(driver.states(report)).toBe(GONE_ON);
   });
 
+  it('no longer names a failed run that was retried with other parameters', () => {
+    const driver = pipelines();
+    driver.define('orders', { params: REGION, job: afterWaits() });
+    const jobId = driver.fire('orders', day(1));
+    driver.work(jobId, 'failed');
+    const ended = driver.job(jobId);
+    const inputs = { params: [{ name: 'region', type: 'string', value: 'us' }] } as const;
+    driver.command({ type: 'retryJob', jobId, ifRevision: undefined, ended, corrected: { ...ended.spec, inputs } });
+    driver.work(jobId);
+    expect(driver.machine.scheduleDay('orders', day(1))).toEqual({ status: 'missing' });
+  });
+
   it('is not an approval, but a signal overrides it', () => {
     const driver = pipelines();
     const report = driver.fire('report', day(1));

@@ -6,7 +6,7 @@ import { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { arraySpec } from '../../model/records/workflow.js';
 import { stepsOf } from '../../model/records/step-graph.js';
-import { markOtherValues } from '../run-days/record-days.js';
+import { forgetFailedRun, markOtherValues } from '../run-days/record-days.js';
 
 /**
  * Whether `corrected` may replace the spec of a workflow that has run. The states and results of steps are stored by
@@ -58,5 +58,7 @@ export function correctWorkflow(
   const firing = hasSameValues
     ? workflow.firing
     : workflow.firing && markOtherValues(state, workflow.firing, corrected.inputs);
+  // With other values, the run no longer stands for its day, so a waiting step must not advise retrying it.
+  if (firing?.otherValues) forgetFailedRun(state, { scheduleId: firing.scheduleId, runId: workflow.jobId });
   state.jobs.redefine(workflow, shared, state.jobs.origins.of(principal, source, firing), parts);
 }
