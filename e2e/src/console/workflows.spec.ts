@@ -1,7 +1,12 @@
+import { randomBytes } from 'node:crypto';
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import type { Browser, Page } from 'playwright-core';
 import { confirm, fill, follow, launchChromium, press, see, Visitor } from '../harness/browser.js';
 import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
+import { pageFlaws } from '../harness/page-flaws.js';
 import { tokenCluster } from '../harness/token-cluster.js';
+import { createWorkDirectory } from '../harness/work-directory.js';
 import type { LocalCluster } from '../index.js';
 
 const MARKUP = '<img src=x onerror=alert(1)><b>bold</b>';
@@ -18,6 +23,29 @@ function chain(lines: readonly string[]) {
   return { workflow: { steps } };
 }
 
+/** The first check says "not yet", and the second item fails until it is retried. 1 March 2025 is a Saturday. */
+const PIPELINES = `
+workdays:
+  office: { except: [] }
+schedules:
+  feeds:
+    cron: 0 2 1 * *
+    workdays: office
+    onDayOff: next
+    paused: true
+    jobs:
+      arrived: { exec: test $SYNOD_ATTEMPT = 2, poll: { every: 1h } }
+      load:
+        needs: [arrived]
+        forEach: [bus, tram]
+        allowFailure: true
+        exec: test $SYNOD_ITEM = bus || test $SYNOD_ATTEMPT = 2
+        secrets: { TOKEN: 'cluster:feeds' }
+  report:
+    jobs:
+      data: { wait: { schedule: feeds } }
+`;
+
 describeWithChromium('workflows and arrays in the console (1 coordinator, tokens)', () => {
   let cluster: LocalCluster;
   let browser: Browser;
@@ -26,7 +54,9 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
   let base: string;
 
   beforeAll(async () => {
-    cluster = await tokenCluster(1, 1);
+    const keyFile = join(createWorkDirectory('synod-key-'), 'secrets.key');
+    writeFileSync(keyFile, randomBytes(32).toString('base64'), { mode: 0o600 });
+    cluster = await tokenCluster(1, 1, ['--secrets-key-file', keyFile]);
     await cluster.startAll();
     base = cluster.httpOf('c1');
     browser = await launchChromium();
@@ -131,5 +161,40 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     for (const key of ['Tab', 'ArrowRight', 'ArrowRight', 'ArrowRight', 'Enter']) await page.keyboard.press(key);
     await page.waitForURL(`${base}/jobs/${jobId}.3`);
     await see(card('Output'), 'row 3');
+  });
+
+  it('a waiting run leads to the run that polls, whose allowed failure can be retried', async () => {
+    const { client } = cluster;
+    await cluster.cli(['secret', 'set', 'feeds', '--queue', 'default'], { stdin: 'a long password' });
+    expect(await cluster.cli(['submit', '-f', '-'], { stdin: PIPELINES })).toMatchObject({ status: 0 });
+    const { jobId: reportId = '' } = await client.schedules.trigger('report', { date: '2025-03-03' });
+    await client.schedules.backfill('feeds', { from: '2025-03-01', through: '2025-03-03' });
+    await page.goto(`${base}/schedules/report`);
+    await see(page.getByRole('table', { name: 'Ledger' }), 'awaits run');
+    await page.goto(`${base}/jobs/${reportId}`);
+    await see(card('Runs that it needs'), 'waits for the run of feeds', 'given up its turn');
+
+    await follow(card('Runs that it needs'), '2025-03-03');
+    await see(card('Why it waits'), 'its last check said not yet');
+    await follow(graph(), /^arrived polling/);
+    await see(card('Attempts'), 'not yet');
+    await press(page, 'Run now');
+    expect(await client.wait(reportId)).toMatchObject({ state: 'succeeded' });
+
+    // The calendar shows the days around the browser's today.
+    const then = await Visitor.of(browser);
+    await then.context.clock.setFixedTime('2025-03-03T12:00Z');
+    const tab = await then.open(`${base}/schedules/feeds`, cluster.token);
+    await see(card('Calendar', tab), '02:00 succeeded with failures, moved from 2025-03-01');
+    await see(tab.getByRole('table', { name: 'Ledger' }), 'moved from the day off 2025-03-01');
+    await then.context.close();
+
+    await page.goBack();
+    await see(card('Progress'), '1 succeeded with failures', '"tram"');
+    await see(card('Details'), 'TOKEN from cluster:feeds');
+    await see(card('Runs that used this day'), 'report for 2025-03-03');
+    expect(await pageFlaws(page)).toEqual([]);
+    await press(page, 'Retry failures');
+    await see(card('Progress'), '2 succeeded');
   });
 });

@@ -56,6 +56,7 @@ export function runToWire(job: JobRecord): WireScheduleRunInput {
     durationMs: durationMs(job),
     failedStep: failedStepOf(job),
     allowedFailures: countAllowedFailures(job) || undefined,
+    turn: job.parts?.turn === 'regained' ? undefined : job.parts?.turn,
   };
 }
 

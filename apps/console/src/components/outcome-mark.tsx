@@ -10,9 +10,11 @@ const TONE_ICONS: Readonly<Record<Tone, IconName>> = {
   idle: 'dots',
 };
 
+const CLOCK_STATES = new Set(['awaitsApproval', 'awaitsRun', 'awaitsTurn', 'polling']);
+
 /** The icon that distinguishes a state without its colour. */
 export function iconOf(state: string | undefined): IconName {
-  if (state === 'awaitsApproval' || state === 'awaitsRun') return 'clock';
+  if (CLOCK_STATES.has(state ?? '')) return 'clock';
   if (state === 'skipped') return 'skip';
   return state === 'cancelled' ? 'dash' : TONE_ICONS[toneOf(state)];
 }

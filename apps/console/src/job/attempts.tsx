@@ -13,6 +13,7 @@ const SHOWN_DIGEST_CHARACTERS = 19;
 
 /** Lists a job's attempts, with where each ran and how it ended. */
 export function Attempts({ job, shown }: { job: Job; shown: number }) {
+  const polls = Boolean(job.spec?.poll);
   return (
     <Card title="Attempts">
       <ol class="list">
@@ -26,7 +27,7 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
                   Attempt {it.attempt}
                 </a>
               )}
-              <Badge word={it.state} />
+              <Badge word={polls && it.state === 'snoozed' ? 'notYet' : it.state} />
             </div>
             <p class="muted">
               {timeOf(it.assignedAtMs)} on{' '}
@@ -38,7 +39,7 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
                 Image <code>{it.imageDigest.slice(0, SHOWN_DIGEST_CHARACTERS)}</code>
               </p>
             )}
-            <Ending attempt={it} polls={Boolean(job.spec?.poll)} />
+            <Ending attempt={it} polls={polls} />
           </li>
         ))}
       </ol>

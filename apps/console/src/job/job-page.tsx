@@ -13,7 +13,7 @@ import { DependentRuns } from '../runs/dependent-runs.js';
 import { parameter } from '../shell/router.js';
 import { exactly } from '../text/durations.js';
 import { jobName, jobTitle } from '../text/job-title.js';
-import { containerFacts, filesOf, outcomeOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
+import { containerFacts, filesOf, outcomeOf, secretsOf, signalOf, stateOf, taskOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { pairs, size } from '../text/format.js';
 import { AwaitedRuns } from '../workflow/awaited-runs.js';
@@ -52,6 +52,8 @@ function Details({ job }: { job: Job }) {
   const isWaiting = state === 'waiting' || state === 'ready' || isHeldBack;
   // A throttled array stalls many times a minute, and a card above its map would move the cells each time.
   const showsWaitFirst = job.spec?.workflow && !parts?.steps.some(({ awaitedSignal }) => awaitedSignal);
+  // A poll's many checks look alike, and would push its deadline out of sight.
+  const polls = Boolean(job.spec?.poll);
   return (
     <>
       {needsTaskLine(job) && <TaskLine spec={job.spec} />}
@@ -84,9 +86,10 @@ function Details({ job }: { job: Job }) {
           )}
         </div>
         <div class="stack">
-          {shown && <Attempts job={job} shown={shown.attempt} />}
+          {shown && !polls && <Attempts job={job} shown={shown.attempt} />}
           {job.scheduleId && job.date && !job.parent && <DependentRuns run={job} />}
           <Origin job={job} />
+          {shown && polls && <Attempts job={job} shown={shown.attempt} />}
         </div>
       </div>
     </>
@@ -98,7 +101,7 @@ const UNTIL_TEXTS: Readonly<Record<string, string>> = {
   signal: 'It times out',
   scheduleRun: 'It times out',
   scheduleRunStalled: 'It times out',
-  snooze: 'It runs again',
+  snooze: 'Its next attempt is due',
 };
 
 function WhyItWaits({ jobId }: { jobId: string }) {
@@ -108,7 +111,7 @@ function WhyItWaits({ jobId }: { jobId: string }) {
       <Loaded from={live}>
         {({ summary, hindrances }) => (
           <>
-            {summary !== hindrances[0]?.message && !hindrances[0]?.childJob && <p>{summary}</p>}
+            {summary !== hindrances[0]?.message && !hindrances.some(({ childJob }) => childJob) && <p>{summary}</p>}
             {hindrances.map(({ code, message, remedy, untilMs, childJob }) => (
               <div key={`${childJob} ${message}`} class="note warn">
                 <strong>{message}</strong>
@@ -164,6 +167,7 @@ function Origin({ job }: { job: Job }) {
           File: job.file,
           ...containerFacts(spec),
           'Files sent': filesOf(spec),
+          Secrets: secretsOf(spec),
           Fetches: spec?.exec?.fetch.map(({ url, to }) => `${to} from ${url}`).join(', '),
           'Retried by hand': job.retriedAtMs && timeOf(job.retriedAtMs),
           Queue: <LinkTo section="queues" id={spec?.queue || 'default'} />,

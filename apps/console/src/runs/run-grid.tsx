@@ -6,7 +6,7 @@ import { toneOf } from '../components/tones.js';
 import { here, parameter } from '../shell/router.js';
 import { roughly } from '../text/durations.js';
 import { spaced } from '../text/format.js';
-import { stateWithFailures } from '../text/jobs.js';
+import { detailedState } from '../text/jobs.js';
 import { moveFocus } from './arrow-keys.js';
 import { axisLabels, elapsedMs, inTimeOrder, runName, runSummary, stepStateOf } from './run-text.js';
 
@@ -53,7 +53,7 @@ export function RunGrid({ runs, steps }: Pick<RunList, 'runs' | 'steps'>) {
                   data-row=""
                   data-column={column}
                 >
-                  <OutcomeMark state={stateWithFailures(run)} label={runSummary(run)} />
+                  <OutcomeMark state={detailedState(run)} label={runSummary(run)} />
                 </a>
               </div>
             ))}
@@ -113,7 +113,7 @@ function Durations({ runs, selectedRun }: { runs: readonly Run[]; selectedRun: s
               {ms !== undefined && (
                 <>
                   <small>{roughly(ms)}</small>
-                  <i class={toneOf(stateWithFailures(run))} style={{ height: `${(75 * ms) / (longestMs || 1)}%` }} />
+                  <i class={toneOf(detailedState(run))} style={{ height: `${(75 * ms) / (longestMs || 1)}%` }} />
                 </>
               )}
             </span>

@@ -9,7 +9,7 @@ import type { Live } from '../live/use-live.js';
 import { here, parameter } from '../shell/router.js';
 import { roughly } from '../text/durations.js';
 import { counted, number, spaced } from '../text/format.js';
-import { stateWithFailures } from '../text/jobs.js';
+import { detailedState } from '../text/jobs.js';
 import { RunDetails } from './run-details.js';
 import { RunGrid } from './run-grid.js';
 import { hasFailed, stepStateOf } from './run-text.js';
@@ -90,7 +90,7 @@ function summaryOf(runs: readonly Run[]): string {
 
 function StateLegend({ runs, steps }: Pick<RunList, 'runs' | 'steps'>) {
   const letters = new Set(steps.map((step) => step.states).join(''));
-  const states = new Set([...runs.map(stateWithFailures), ...Array.from(letters, stepStateOf)]);
+  const states = new Set([...runs.map(detailedState), ...Array.from(letters, stepStateOf)]);
   return (
     <p class="row legend run-legend" aria-hidden="true">
       {[...states]

@@ -2,7 +2,7 @@ import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Run } from '../api/types.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
-import { stateWithFailures } from '../text/jobs.js';
+import { detailedState } from '../text/jobs.js';
 import { moveFocus } from './arrow-keys.js';
 import { inTimeOrder, runSummary } from './run-text.js';
 
@@ -19,7 +19,7 @@ export function RunStrip({ scheduleId, runs }: { scheduleId: string; runs: reado
           data-row={0}
           data-column={index}
         >
-          <OutcomeMark state={stateWithFailures(run)} label={runSummary(run)} />
+          <OutcomeMark state={detailedState(run)} label={runSummary(run)} />
         </a>
       ))}
     </div>

@@ -1,7 +1,7 @@
 import type { Run } from '../api/types.js';
 import { roughly } from '../text/durations.js';
 import { pairs, spaced } from '../text/format.js';
-import { hasEnded, stateWithFailures } from '../text/jobs.js';
+import { hasEnded, detailedState } from '../text/jobs.js';
 import { dayOf, shortClockOf } from '../text/times.js';
 
 /** The states that the letters of a step's history stand for. */
@@ -52,8 +52,7 @@ export function runName(run: Run): string {
 
 /** Describes a run in one line, such as `2026-12-20 02:00: failed at load, 3 min, region=eu`. */
 export function runSummary(run: Run): string {
-  const outcome =
-    hasFailed(run) && run.failedStep ? `failed at ${run.failedStep}` : spaced(stateWithFailures(run) ?? '');
+  const outcome = hasFailed(run) && run.failedStep ? `failed at ${run.failedStep}` : spaced(detailedState(run) ?? '');
   const details = [outcome, run.durationMs && roughly(run.durationMs), pairs(run.params)];
   return `${runName(run)}: ${details.filter(Boolean).join(', ')}`;
 }

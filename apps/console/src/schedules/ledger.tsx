@@ -8,7 +8,7 @@ import { Table, type Column } from '../components/table.js';
 import { hasFailed } from '../runs/run-text.js';
 import { roughly } from '../text/durations.js';
 import { number, pairs } from '../text/format.js';
-import { stateWithFailures } from '../text/jobs.js';
+import { detailedState } from '../text/jobs.js';
 import { dayOf, timeOf } from '../text/times.js';
 import { reasonOf } from './schedule-text.js';
 
@@ -41,7 +41,7 @@ const COLUMNS: readonly Column<Row>[] = [
     variant: 'bare',
     cell: ({ outcome, count, jobId, run }) => (
       <>
-        <Badge word={jobId === '' ? outcome : (stateWithFailures(run ?? {}) ?? 'submitted')} />
+        <Badge word={jobId === '' ? outcome : (detailedState(run ?? {}) ?? 'submitted')} />
         {run && (hasFailed(run) || run.state === 'succeeded') && run.failedStep && ` at ${run.failedStep}`}
         {Number(count) > 1 && ` × ${number(count)}`}
       </>

@@ -9,7 +9,7 @@ import { TaskLine } from '../components/task-line.js';
 import { RunHistory } from '../runs/run-history.js';
 import { useRuns } from '../runs/use-runs.js';
 import { durationField } from '../text/durations.js';
-import { containerFacts, filesOf } from '../text/jobs.js';
+import { containerFacts, filesOf, secretsOf } from '../text/jobs.js';
 import { timeOf } from '../text/times.js';
 import { counted, number } from '../text/format.js';
 import { Graph } from '../workflow/graph.js';
@@ -75,6 +75,7 @@ function Details({ schedule }: { schedule: Schedule }) {
 }
 
 function Definition({ spec, ...it }: Schedule) {
+  const upstreams = [...new Set(spec?.job?.workflow?.steps.flatMap(({ job }) => job?.wait?.schedule || []))];
   return (
     <Card title="Definition">
       <Facts
@@ -82,11 +83,19 @@ function Definition({ spec, ...it }: Schedule) {
           When: <code>{timingOf(spec)}</code>,
           'Working days': spec?.workdays,
           'On a day off': spec?.workdays && DAY_OFF_POLICIES[spec.onDayOff ?? 'skip'],
+          'Waits for': upstreams.length > 0 && (
+            <span class="row">
+              {upstreams.map((id) => (
+                <LinkTo key={id} section="schedules" id={id} />
+              ))}
+            </span>
+          ),
           Parameters: spec?.params
             .map((it) => (it.default === undefined ? it.name : `${it.name}=${it.default}`))
             .join(', '),
           ...containerFacts(spec?.job),
           'Files sent': filesOf(spec?.job),
+          Secrets: secretsOf(spec?.job),
           Webhook: spec?.webhook && (
             <>
               <code>POST {withBase(`/v1/hooks/${it.scheduleId}`)}</code>, verify {spec.webhook.verify}

@@ -7,7 +7,7 @@ import { Table, type Column } from '../components/table.js';
 import { RunStrip } from '../runs/run-strip.js';
 import { useRecentRuns } from '../runs/use-runs.js';
 import { counted, number } from '../text/format.js';
-import { stateWithFailures, taskOf } from '../text/jobs.js';
+import { detailedState, taskOf } from '../text/jobs.js';
 import { hasRun, statusOf, timingOf } from './schedule-text.js';
 
 /** One request returns the last runs of this many schedules. */
@@ -28,7 +28,7 @@ export function ScheduleTable({ schedules }: { schedules: readonly Schedule[] })
     const row = recent.data?.schedules.find((it) => it.scheduleId === scheduleId);
     if (row?.runs.length === 0 && hasRun(schedule)) return <span class="muted">No longer kept</span>;
     if (row !== undefined) return <RunStrip {...row} />;
-    return recent.error && lastResult && <Badge word={stateWithFailures(lastResult)} />;
+    return recent.error && lastResult && <Badge word={detailedState(lastResult)} />;
   };
   const columns: readonly Column<Schedule>[] = [
     { title: 'Schedule', variant: 'lead', cell: ({ scheduleId }) => <LinkTo section="schedules" id={scheduleId} /> },

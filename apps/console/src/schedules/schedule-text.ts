@@ -1,6 +1,7 @@
 import type { CalendarRow, Schedule, ScheduleSpec } from '../api/types.js';
 import { exactly } from '../text/durations.js';
 import { spaced } from '../text/format.js';
+import { detailedState } from '../text/jobs.js';
 
 export const OVERLAPS = {
   skip: 'Skip the new one',
@@ -72,15 +73,16 @@ export interface CalendarTime {
   readonly word: string;
   readonly count: number;
   readonly jobId: string;
+  /** The day off from which a past run was moved. */
+  readonly movedFrom?: string | undefined;
 }
 
 export function timesOf({ past, comingMs }: CalendarRow): CalendarTime[] {
-  const decided = past.flatMap(({ decision, jobState }) => {
+  const decided = past.flatMap(({ decision, jobState, allowedFailures, turn }) => {
     if (decision === undefined || decision.outcome === 'notTaken') return [];
-    const { fromMs, throughMs, outcome = '', count, jobId } = decision;
-    return [
-      { fromMs: Number(fromMs), throughMs: Number(throughMs), word: jobState ?? outcome, count: Number(count), jobId },
-    ];
+    const { fromMs, throughMs, outcome = '', count, jobId, movedFrom } = decision;
+    const word = detailedState({ state: jobState, allowedFailures, turn }) ?? outcome;
+    return [{ fromMs: Number(fromMs), throughMs: Number(throughMs), word, count: Number(count), jobId, movedFrom }];
   });
   const coming = comingMs
     .map(Number)

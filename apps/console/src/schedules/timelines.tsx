@@ -56,7 +56,7 @@ export function Timelines() {
               of={{
                 good: 'succeeded',
                 bad: 'failed or missed',
-                warn: 'skipped',
+                warn: 'skipped, or with failures',
                 busy: 'running',
                 idle: 'upcoming or other',
                 unlisted: 'too many to list',

@@ -76,8 +76,10 @@ function Day({ row, startMs, endMs }: { row: CalendarRow; startMs: number; endMs
   );
 }
 
-function chip({ fromMs, word, count, jobId }: CalendarTime) {
-  const text = `${shortClockOf(fromMs)} ${spaced(word)}${count > 1 ? ` × ${number(count)}` : ''}`;
+function chip({ fromMs, word, count, jobId, movedFrom }: CalendarTime) {
+  const times = count > 1 ? ` × ${number(count)}` : '';
+  const moved = movedFrom ? `, moved from ${movedFrom}` : '';
+  const text = `${shortClockOf(fromMs)} ${spaced(word)}${times}${moved}`;
   const className = `chip ${toneOf(word)}`;
   return jobId === '' ? (
     <span class={className}>{text}</span>

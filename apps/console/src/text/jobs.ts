@@ -26,6 +26,13 @@ export function filesOf(spec: JobSpec | undefined): string {
   return [...new Set(texts)].join(', ');
 }
 
+/** Lists the secrets that a job or its steps refer to, such as `PGPASSWORD from cluster:db`. Empty if there are none. */
+export function secretsOf(spec: JobSpec | undefined): string {
+  const jobs = [spec, ...(spec?.workflow?.steps.map(({ job }) => job) ?? [])];
+  const references = jobs.flatMap((job) => Object.entries((job?.exec ?? job?.http)?.secrets ?? {}));
+  return [...new Set(references.map(([target, secret]) => `${target} from ${secret}`))].join(', ');
+}
+
 /** The facts about a command's container, or the distinct images of a workflow's steps. Unset facts are empty. */
 export function containerFacts(spec: JobSpec | undefined): Readonly<Record<string, string | undefined>> {
   const exec = spec?.exec;
@@ -57,21 +64,26 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
 /** The job's state for display, including derived states such as `awaitsApproval`, `polling` and `cancelling`. */
 export function stateOf(job: Job): string | undefined {
   if (job.waitReason === 'signal') return 'awaitsApproval';
-  if (job.waitReason === 'scheduleRun') return 'awaitsRun';
+  if (job.waitReason === 'scheduleRun') return job.awaitedRun?.status === 'ready' ? 'awaitsTurn' : 'awaitsRun';
   if (job.waitReason === 'snooze' && job.spec?.poll) return 'polling';
   if (job.skipped) return 'skipped';
   return job.cancelRequested && !hasEnded(job)
     ? 'cancelling'
-    : stateWithFailures({ state: job.state, allowedFailures: job.parts?.allowedFailures });
+    : detailedState({ state: job.state, allowedFailures: job.parts?.allowedFailures, turn: job.parts?.turn });
 }
 
 interface Outcome {
   readonly state?: string | undefined;
   readonly allowedFailures?: number | undefined;
+  readonly turn?: string | undefined;
 }
 
-/** The state of a run or a step for display, which tells a success with allowed failures from a plain one. */
-export function stateWithFailures({ state, allowedFailures }: Outcome): string | undefined {
+/**
+ * The state of a run or a step for display. It tells a success with allowed failures from a plain one, and a run that
+ * has given up its turn from one that works.
+ */
+export function detailedState({ state, allowedFailures, turn }: Outcome): string | undefined {
+  if (state === 'running' && turn) return turn === 'wanted' ? 'awaitsTurn' : 'awaitsRun';
   return state === 'succeeded' && allowedFailures ? 'succeededWithFailures' : state;
 }
 

@@ -46,11 +46,14 @@ export function AwaitedRuns({ job }: { job: Job }) {
       {waits.slice(0, MAX_SHOWN_STEPS).map((wait) => (
         <div key={wait.step} class="row spread">
           <WaitText {...wait} />
-          {!isOver(wait.run) && may('signalJob', job.spec?.queue) && <OverrideButton {...wait} />}
+          {lacksItsDay(wait.run) && may('signalJob', job.spec?.queue) && <OverrideButton {...wait} />}
         </div>
       ))}
       {waits.length > MAX_SHOWN_STEPS && (
         <p class="muted">And {counted(waits.length - MAX_SHOWN_STEPS, 'more step')}.</p>
+      )}
+      {job.parts?.turn === 'givenUp' && (
+        <p class="muted">It has given up its turn, so the other runs of {job.scheduleId} can go ahead meanwhile.</p>
       )}
     </Card>
   );
@@ -60,14 +63,21 @@ function isOver({ status }: AwaitedRun): boolean {
   return status in ENDINGS;
 }
 
+function lacksItsDay(run: AwaitedRun): boolean {
+  return !isOver(run) && run.status !== 'ready';
+}
+
 function WaitText({ step, run: { schedule, date, status, jobId, jobState } }: Wait) {
   // Without a run to name, the link leads to the list of that day's runs.
   const target = jobId ? path`/jobs/${jobId}` : path`/jobs?schedule=${schedule}&date=${date}`;
   return (
     <p>
-      Step <strong>{step}</strong> {ENDINGS[status] ?? 'waits for'} {status !== 'first' && 'the '}run of{' '}
-      <LinkTo section="schedules" id={schedule} /> for <a href={withBase(target)}>{date}</a>.{' '}
-      {jobState ? <Badge word={jobState} /> : STANDINGS[status]}
+      Step <strong>{step}</strong> {ENDINGS[status] ?? (status === 'ready' ? 'needs' : 'waits for')}{' '}
+      {status !== 'first' && 'the '}run of <LinkTo section="schedules" id={schedule} /> for{' '}
+      <a class="whole" href={withBase(target)}>
+        {date}
+      </a>
+      . {jobState ? <Badge word={jobState} /> : STANDINGS[status]}
     </p>
   );
 }

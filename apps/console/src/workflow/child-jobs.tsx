@@ -1,3 +1,4 @@
+import { useMemo } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
 import type { Job, JobList, Parts } from '../api/types.js';
 import { Took } from '../components/marks.js';
@@ -5,6 +6,7 @@ import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { Graph } from './graph.js';
 import { Progress } from './progress.js';
+import { withPolls } from './step-graph.js';
 import { TaskMap } from './task-map.js';
 import { Timeline } from './timeline.js';
 import { useStepTimes } from './use-step-times.js';
@@ -29,6 +31,7 @@ export function ChildJobs({ job, parts }: Props) {
 
 function Steps({ job, parts }: Props) {
   const times = useStepTimes(job);
+  const steps = useMemo(() => withPolls(parts.steps, job.spec), [parts.steps, job.spec]);
   const durationOf = (name: string) => {
     const { state, readyAtMs, attempts } = times.data?.get(name) ?? {};
     // Until a retried step runs again, its last attempt says nothing about its current state.
@@ -37,11 +40,11 @@ function Steps({ job, parts }: Props) {
   };
   return (
     <>
-      <Progress jobId={job.jobId} parts={parts}>
-        <Graph jobId={job.jobId} steps={parts.steps} durationOf={durationOf} />
+      <Progress jobId={job.jobId} parts={{ ...parts, steps }}>
+        <Graph jobId={job.jobId} steps={steps} durationOf={durationOf} />
       </Progress>
       <FailureOutput job={job} parts={parts} />
-      <Timeline job={job} steps={parts.steps} times={times} />
+      <Timeline job={job} steps={steps} times={times} />
     </>
   );
 }

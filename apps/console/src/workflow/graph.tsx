@@ -5,7 +5,7 @@ import { withBase } from '../api/public-url.js';
 import { Field } from '../components/fields.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
-import { number } from '../text/format.js';
+import { number, spaced } from '../text/format.js';
 import { signalOf } from '../text/jobs.js';
 import { BOX, layOut } from './graph-layout.js';
 import { focusOf, neighbourhoodOf, shownStateOf, type GraphStep } from './step-graph.js';
@@ -96,7 +96,7 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
                 <span aria-hidden="true">
                   <OutcomeMark state={shownStateOf(step)} />
                 </span>
-                {step.awaitedSignal ? 'awaits approval' : stateText(step)} {durationOf?.(step.name)}
+                {stateText(step)} {durationOf?.(step.name)}
               </small>
             )}
           </a>
@@ -107,9 +107,9 @@ function Drawing({ steps, jobId, durationOf, focus }: Props & { focus: GraphStep
 }
 
 /** A box has no room for the words "succeeded with failures". */
-function stateText({ state, allowedFailures, awaitedRun }: GraphStep): string | undefined {
-  if (state === 'ready' && awaitedRun) return 'awaits a run';
-  return state === 'succeeded' && allowedFailures ? `${number(allowedFailures)} failed` : state;
+function stateText(step: GraphStep): string {
+  const state = shownStateOf(step) ?? '';
+  return state === 'succeededWithFailures' ? `${number(step.allowedFailures ?? 0)} failed` : spaced(state);
 }
 
 function labelOf({ name, needs, reason, always, awaitedSignal, awaitedRun, signal }: GraphStep): string {

@@ -5,10 +5,12 @@ import type { Parts } from '../api/types.js';
 import { Card } from '../components/layout.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
-import { number } from '../text/format.js';
+import { number, spaced } from '../text/format.js';
+import { shownStateOf } from './step-graph.js';
 
 const STATES = [
   'succeeded',
+  'succeededWithFailures',
   'failed',
   'skipped',
   'cancelled',
@@ -16,19 +18,22 @@ const STATES = [
   'ready',
   'awaitsApproval',
   'awaitsRun',
+  'awaitsTurn',
+  'polling',
   'waiting',
 ] as const;
-const LABELS: Readonly<Record<string, string>> = { awaitsApproval: 'awaiting approval', awaitsRun: 'awaiting a run' };
+const LABELS: Readonly<Record<string, string>> = {
+  awaitsApproval: 'awaiting approval',
+  awaitsRun: 'awaiting a run',
+  awaitsTurn: 'awaiting the run’s turn',
+};
 const MAX_FAILED_RANGES = 20;
 
 /** A card that counts the steps or tasks in each state, above their graph or map. */
 export function Progress({ jobId, parts, children }: { jobId: string; parts: Parts; children: Children }) {
   const { size, waiting, ready, running, steps, failedIndexes } = parts;
-  // The API counts a step that waits for its signal or for another run as ready.
-  const awaiting = steps.filter(({ awaitedSignal }) => awaitedSignal).length;
-  const awaitsRun = steps.filter(({ state, awaitedRun }) => state === 'ready' && awaitedRun).length;
-  const counts = { ...parts, ready: ready - awaiting - awaitsRun, awaitsRun, awaitsApproval: awaiting };
-  const present = STATES.filter((state) => counts[state] > 0);
+  const counts = countsOf(parts);
+  const present = STATES.filter((state) => counts[state]);
   return (
     <Card title="Progress" actions={`${number(size - waiting - ready - running)} of ${number(size)} ended`}>
       <div class="track progress">
@@ -42,7 +47,7 @@ export function Progress({ jobId, parts, children }: { jobId: string; parts: Par
             <span aria-hidden="true">
               <OutcomeMark state={state} />
             </span>{' '}
-            {number(counts[state])} {LABELS[state] ?? state}
+            {number(counts[state] ?? 0)} {LABELS[state] ?? spaced(state)}
           </span>
         ))}
       </p>
@@ -57,6 +62,13 @@ export function Progress({ jobId, parts, children }: { jobId: string; parts: Par
       {children}
     </Card>
   );
+}
+
+/** Counts the steps by the state that they are shown in, which the API's counts don't know, or else the tasks. */
+function countsOf(parts: Parts): Partial<Record<(typeof STATES)[number], number>> {
+  if (parts.steps.length === 0) return parts;
+  const shown = parts.steps.map(shownStateOf);
+  return Object.fromEntries(STATES.map((state) => [state, shown.filter((it) => it === state).length]));
 }
 
 /** Links each range of failed indexes, such as `17-19`, to its first task. */

@@ -1,14 +1,29 @@
 import type { JobSpec, Step } from '../api/types.js';
-import { stateWithFailures } from '../text/jobs.js';
+import { detailedState } from '../text/jobs.js';
 
+/** A step of a run, with what its definition adds to the API's status. */
+export type RunStep = Step & { readonly polls?: boolean };
 /** A step in a graph. A step of a definition has no state. */
-export type GraphStep = Pick<Step, 'name' | 'needs' | 'stage'> & Partial<Step>;
+export type GraphStep = Pick<Step, 'name' | 'needs' | 'stage'> & Partial<RunStep>;
 type Dependent = Pick<Step, 'name' | 'needs'>;
 
-/** A step's state as it is shown. The API reports a step that waits for approval or for another run as ready. */
-export function shownStateOf({ state, awaitedSignal, awaitedRun, allowedFailures }: Partial<Step>): string | undefined {
-  if (state === 'ready' && awaitedRun) return 'awaitsRun';
-  return awaitedSignal ? 'awaitsApproval' : stateWithFailures({ state, allowedFailures });
+/** A step's state as it is shown. The API reports a step that polls, or waits for approval or a run, as ready. */
+export function shownStateOf({
+  state,
+  awaitedSignal,
+  awaitedRun,
+  allowedFailures,
+  polls,
+}: Partial<RunStep>): string | undefined {
+  if (state === 'ready' && awaitedRun) return awaitedRun.status === 'ready' ? 'awaitsTurn' : 'awaitsRun';
+  if (state === 'ready' && polls) return 'polling';
+  return awaitedSignal ? 'awaitsApproval' : detailedState({ state, allowedFailures });
+}
+
+/** Marks the steps that poll. */
+export function withPolls(steps: readonly Step[], spec: JobSpec | undefined): RunStep[] {
+  const polling = new Set(spec?.workflow?.steps.filter(({ job }) => job?.poll).map(({ name }) => name));
+  return steps.map((step) => ({ ...step, polls: polling.has(step.name) }));
 }
 
 /** Maps each step's name to the names of the steps that need it. */
@@ -41,11 +56,11 @@ export function stepsOfDefinition(spec: JobSpec | undefined): GraphStep[] {
   return withStages((spec?.workflow?.steps ?? []).map(({ name, needs }) => ({ name, needs })));
 }
 
-/** The step to show first: the earliest that failed, or else the earliest that runs or is ready. */
+/** The step to show first: the earliest that failed, or else that runs, is ready or has allowed failures. */
 export function focusOf<Item extends GraphStep>(steps: readonly Item[]): Item | undefined {
   const inOrder = steps.toSorted((left, right) => left.stage - right.stage);
   const first = (wanted: Step['state']) => inOrder.find(({ state }) => state === wanted);
-  return first('failed') ?? first('running') ?? first('ready');
+  return first('failed') ?? first('running') ?? first('ready') ?? inOrder.find((step) => step.allowedFailures);
 }
 
 /** The names of the steps that depend on the step `name`, directly or not, nearest first. */

@@ -1,18 +1,18 @@
 import { path, withQuery } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Job, Step } from '../api/types.js';
+import type { Job } from '../api/types.js';
 import { OutcomeMark } from '../components/outcome-mark.js';
 import { toneOf } from '../components/tones.js';
 import { roughly } from '../text/durations.js';
 import { spaced } from '../text/format.js';
 import { timeOf } from '../text/times.js';
 import { RetryFromStep } from './retry-from-step.js';
-import { shownStateOf } from './step-graph.js';
+import { shownStateOf, type RunStep } from './step-graph.js';
 import { totalMs, type Interval, type Span } from './step-spans.js';
 import { lengthMs, type TimeScale } from './time-scale.js';
 
 export interface Row {
-  readonly step: Step;
+  readonly step: RunStep;
   readonly spans: readonly Span[];
   readonly isCritical: boolean;
 }
@@ -33,7 +33,11 @@ export function TimelineRow({ job, row, scale }: { job: Job; row: Row; scale: Ti
         {isCritical && (
           <span class="gantt-critical" role="img" aria-label="on the critical path" title="On the critical path" />
         )}
-        {attempts > 1 && <small class="whole">{attempts} attempts</small>}
+        {attempts > 1 && (
+          <small class="whole">
+            {attempts} {step.polls ? 'checks' : 'attempts'}
+          </small>
+        )}
       </div>
       {scale && spans.length > 0 ? (
         <Bars href={href} spans={spans} scale={scale} />
@@ -56,7 +60,7 @@ function Bars({ href, spans, scale }: { href: string; spans: readonly Span[]; sc
   return (
     <div class="gantt-bars" aria-hidden="true">
       {scale.pauses.map((pause) => (
-        <i class="gantt-pause" style={place(pause)} title={`Nothing ran for ${roughly(lengthMs(pause))}`} />
+        <i class="gantt-pause" style={place(pause)} title={`Not to scale: ${roughly(lengthMs(pause))}`} />
       ))}
       {spans.map((span) => {
         const period = `${roughly(lengthMs(span))} from ${timeOf(span.fromMs)}`;

@@ -57,7 +57,7 @@ export function Timeline({ job, steps, times }: { job: Job; steps: readonly Step
           <Pager first={first} total={matches.length} set={(to) => setView({ ...view, first: to })} />
         </div>
       )}
-      {scale && <TimelineLegend scale={scale} />}
+      {scale && <TimelineLegend scale={scale} isComplete={rows.every(hasAllAttempts)} />}
       <div class="gantt" aria-busy={times.data || times.error ? undefined : true}>
         {scale && <Axis scale={scale} isOpen={!hasEnded(job)} />}
         <ol>
@@ -74,6 +74,11 @@ export function Timeline({ job, steps, times }: { job: Job; steps: readonly Step
 function isMatch({ step, isCritical }: Row, filter: string, search: string): boolean {
   if (!step.name.toLowerCase().includes(search.trim().toLowerCase())) return false;
   return filter === 'critical' ? isCritical : filter === '' || step.state === filter;
+}
+
+/** Whether the step's first attempt is still kept. A step that polls soon has more attempts than are kept. */
+function hasAllAttempts({ spans }: Row): boolean {
+  return (spans.find(({ attempt }) => attempt)?.attempt?.attempt ?? 1) <= 1;
 }
 
 function Pager({ first, total, set }: { first: number; total: number; set: (first: number) => void }) {
@@ -110,7 +115,7 @@ function Axis({ scale, isOpen }: { scale: TimeScale; isOpen: boolean }) {
   );
 }
 
-function TimelineLegend({ scale: { pauses } }: { scale: TimeScale }) {
+function TimelineLegend({ scale: { pauses }, isComplete }: { scale: TimeScale; isComplete: boolean }) {
   const inOrder = pauses.toSorted((left, right) => left.fromMs - right.fromMs);
   return (
     <p class="row legend gantt-legend">
@@ -128,9 +133,11 @@ function TimelineLegend({ scale: { pauses } }: { scale: TimeScale }) {
       </span>
       {pauses.length > 0 && (
         <span>
-          <i class="gantt-pause" /> not to scale: nothing ran for {inOrder.map(lengthMs).map(roughly).join(', ')}
+          <i class="gantt-pause" /> not to scale: {isComplete && 'nothing ran for '}
+          {inOrder.map(lengthMs).map(roughly).join(', ')}
         </span>
       )}
+      {!isComplete && <span>Only the latest attempts are drawn.</span>}
     </p>
   );
 }

@@ -402,12 +402,16 @@ export function readCalendarRow(wire: WireCalendarRow): ReadCalendarRow {
 export interface ReadPastTime {
   readonly decision: ReadFiringDecision | undefined;
   readonly jobState: Word<'JobState'> | 'unknown' | undefined;
+  readonly allowedFailures: number | undefined;
+  readonly turn: string | undefined;
 }
 
 export function readPastTime(wire: WirePastTime): ReadPastTime {
   return {
     decision: wire.decision ? readFiringDecision(wire.decision) : undefined,
     jobState: wire.jobState === 'JOB_STATE_UNSPECIFIED' ? undefined : (JOB_STATE[wire.jobState] ?? 'unknown'),
+    allowedFailures: wire.allowedFailures,
+    turn: wire.turn,
   };
 }
 

@@ -4014,6 +4014,18 @@ const schema: unknown = {
               }
             },
             "PastTime": {
+              "oneofs": {
+                "_allowedFailures": {
+                  "oneof": [
+                    "allowedFailures"
+                  ]
+                },
+                "_turn": {
+                  "oneof": [
+                    "turn"
+                  ]
+                }
+              },
               "fields": {
                 "decision": {
                   "type": "FiringDecision",
@@ -4022,6 +4034,20 @@ const schema: unknown = {
                 "jobState": {
                   "type": "JobState",
                   "id": 2
+                },
+                "allowedFailures": {
+                  "type": "uint32",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "turn": {
+                  "type": "string",
+                  "id": 4,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -4045,6 +4071,11 @@ const schema: unknown = {
                 "_allowedFailures": {
                   "oneof": [
                     "allowedFailures"
+                  ]
+                },
+                "_turn": {
+                  "oneof": [
+                    "turn"
                   ]
                 }
               },
@@ -4094,6 +4125,13 @@ const schema: unknown = {
                 "allowedFailures": {
                   "type": "uint32",
                   "id": 9,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "turn": {
+                  "type": "string",
+                  "id": 10,
                   "options": {
                     "proto3_optional": true
                   }

@@ -1,10 +1,10 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { CommandRefusedError } from '@synod/contracts';
+import { CommandRefusedError, runToWire } from '@synod/contracts';
 import type { CalendarQuery } from '@synod/contracts';
 import { MAX_KEPT_DECISIONS } from '@synod/jobs';
 import type { ScheduleRecord } from '@synod/jobs';
 import type { CallContext } from '@synod/rpc';
-import { ENUM_NAMES, writeFiringDecision } from '@synod/wire';
+import { writeFiringDecision } from '@synod/wire';
 import type { WireCalendarRowInput, WireGetCalendarResponseInput, WirePastTimeInput } from '@synod/wire';
 import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
 import { pacedFindJob } from '../../kernel/history/read-sizes.js';
@@ -52,7 +52,13 @@ async function rowOf(
   const within = ledger.filter((decision) => decision.throughMs >= fromMs && decision.fromMs < toMs);
   for (const decision of within.sort((left, right) => left.fromMs - right.fromMs)) {
     const job = decision.jobId === undefined ? undefined : await findJob(decision.jobId);
-    past.push({ decision: writeFiringDecision(decision), jobState: job && ENUM_NAMES.JobState[job.state] });
+    const run = job && runToWire(job);
+    past.push({
+      decision: writeFiringDecision(decision),
+      jobState: run?.state,
+      allowedFailures: run?.allowedFailures,
+      turn: run?.turn,
+    });
   }
   const nominal = modules.times.of(record);
   const comingMs: number[] = [];

@@ -13,10 +13,12 @@ export interface ScheduleRun {
   'failedStep'?: (string) | undefined;
   'params'?: ({[key: string]: string}) | undefined;
   'allowedFailures'?: (number) | undefined;
+  'turn'?: (string) | undefined;
   '_date'?: "date" | undefined;
   '_startedAtMs'?: "startedAtMs" | undefined;
   '_durationMs'?: "durationMs" | undefined;
   '_allowedFailures'?: "allowedFailures" | undefined;
+  '_turn'?: "turn" | undefined;
 }
 
 export interface ScheduleRun__Output {
@@ -29,8 +31,10 @@ export interface ScheduleRun__Output {
   'failedStep': (string);
   'params': ({[key: string]: string});
   'allowedFailures'?: (number);
+  'turn'?: (string);
   '_date'?: "date";
   '_startedAtMs'?: "startedAtMs";
   '_durationMs'?: "durationMs";
   '_allowedFailures'?: "allowedFailures";
+  '_turn'?: "turn";
 }
