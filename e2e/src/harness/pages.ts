@@ -31,6 +31,7 @@ export const FOLLOWED = {
   'manual/workflow-files.spec.ts': ['docs/using/workflows.md', 'docs/using/waiting-for-runs.md'],
   'containers/jobs.spec.ts': ['docs/using/containers.md'],
   'manual/airflow.spec.ts': ['docs/using/from-airflow.md'],
+  'manual/pipelines-example.spec.ts': ['examples/pipelines/README.md'],
   'manual/pipeline.spec.ts': ['docs/using/pipeline.md'],
   'manual/troubleshooting.spec.ts': ['docs/operating/troubleshooting.md'],
   'packaging/deployment.release.spec.ts': ['docs/operating/deployment.md'],
@@ -44,7 +45,8 @@ export function pages(): readonly string[] {
       .filter((name) => name.endsWith('.md'))
       .map((name) => join(folder, name));
   const apps = readdirSync(join(ROOT, 'apps')).map((app) => `apps/${app}/README.md`);
-  const all = ['README.md', 'CONTRIBUTING.md', 'examples/README.md', 'libs/client/README.md', ...apps];
+  const examples = ['examples/README.md', 'examples/pipelines/README.md'];
+  const all = ['README.md', 'CONTRIBUTING.md', ...examples, 'libs/client/README.md', ...apps];
   const manual = ['docs/using', 'docs/operating', 'docs/reference', 'docs/internals'].flatMap(markdownIn);
   return [...all, ...manual].filter((page) => existsSync(join(ROOT, page)));
 }
