@@ -1,9 +1,9 @@
 /**
- * Returns the text as shells and JSON encoders quote it. The forms lack the enclosing quotes, because a secret is often
+ * Returns the text as shells, JSON and URLs quote it. The forms lack the enclosing quotes, because a secret is often
  * only a part of the quoted word, as in `--password=SECRET`.
  */
 export function quotedForms(text: string): Buffer[] {
-  const forms = [...singleQuoted(text), ...backslashed(text), ...ansiQuoted(text), ...jsonQuoted(text)];
+  const forms = [singleQuoted, backslashed, ansiQuoted, jsonQuoted, percentEncoded].flatMap((quote) => quote(text));
   return [...forms.map((form) => Buffer.from(form)), ...tracedPatterns(text)];
 }
 
@@ -87,4 +87,12 @@ function jsonQuoted(text: string): string[] {
 
 function unicodeEscape(unit: string): string {
   return `\\u${unit.charCodeAt(0).toString(16).padStart(4, '0')}`;
+}
+
+/** How a password appears in a connection URL or a query. */
+function percentEncoded(text: string): string[] {
+  const loose = encodeURIComponent(text);
+  const strict = loose.replaceAll(/[!'()*]/g, (mark) => `%${mark.charCodeAt(0).toString(16).toUpperCase()}`);
+  // Python's `quote` keeps slashes by default, and its `quote_plus` writes a space as a plus.
+  return [loose, strict, strict.replaceAll('%2F', '/'), strict.replaceAll('%20', '+')];
 }

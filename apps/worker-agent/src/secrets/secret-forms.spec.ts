@@ -64,6 +64,13 @@ describe('a secret is masked', () => {
     expect(maskedText(output, 'päss/<1>')).toBe(`"${SECRET_MASK}" "${SECRET_MASK}" "${SECRET_MASK}"`);
   });
 
+  test.each(['p%40ss!%20%2F%C3%A4', 'p%40ss%21%20%2F%C3%A4', 'p%40ss%21%20/%C3%A4', 'p%40ss%21+%2F%C3%A4'])(
+    'in a URL, as %s',
+    (encoded) => {
+      expect(maskedText(`postgres://ann:${encoded}@db`, 'p@ss! /ä')).toBe(`postgres://ann:${SECRET_MASK}@db`);
+    },
+  );
+
   test('line by line when it is indented, prefixed or printed in part', () => {
     const value = 'first line\n  second line\r\nthird line';
     expect(maskedText('key: |\n    first line\n      second line\n12:00 third line\n', value)).toBe(

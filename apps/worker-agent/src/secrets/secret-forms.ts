@@ -12,8 +12,8 @@ const MIN_LINE_BYTES = 6;
 const MAX_DERIVED_BYTES = 1024 * 1024;
 
 /**
- * Returns the byte sequences to mask for these secrets: each value, each of its lines, and what shells and JSON make of
- * them. Whitespace around a value or a line is not part of it, so an indented value is found too.
+ * Returns the byte sequences to mask for these secrets: each value, each of its lines, and what shells, JSON and URLs
+ * make of them. Whitespace around a value or a line is not part of it, so an indented value is found too.
  */
 export function secretForms(secrets: readonly Buffer[]): Buffer[] {
   const values = secrets.map(trimmed).filter(({ length }) => length >= MASKED_VALUE_MIN_BYTES);
