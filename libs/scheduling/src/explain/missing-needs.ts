@@ -63,7 +63,7 @@ export function missingNeeds(
     return {
       message:
         'the job names secrets, and no online agent has any: each is without --secrets, or too old to know of them',
-      remedy: `start a worker agent${flagsOf(workerLabels)}`,
+      remedy: `start a worker agent${flagsOf(workerLabels)}; or write cluster:NAME, if you meant a secret from synod secret set`,
     };
   }
   const wanted = (missing.length > 0 ? missing : Object.entries(workerLabels)).map(
