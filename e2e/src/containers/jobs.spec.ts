@@ -1,3 +1,4 @@
+import { createHash, randomBytes } from 'node:crypto';
 import { chmodSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { container, script, workflow, type Job } from '@synod/client';
@@ -22,12 +23,14 @@ describeWithEngine('jobs in containers (1 coordinator, 1 agent with an engine)',
     // The manual and the example name this image.
     await engine.run('tag', BUSYBOX_IMAGE, 'docker.io/library/busybox');
     const flags = () => ['--containers', ENGINE, '--secrets', folder('secrets'), '--allow-mounts', folder('shared')];
+    const keyFile = () => join(cluster.directory, 'secrets.key');
     cluster = await LocalCluster.create({
       coordinators: 1,
       agents: 1,
       agentWrapper: engine.wrapper,
-      argsOf: (id) => (id === 'w1' ? flags() : []),
+      argsOf: (id) => (id === 'w1' ? flags() : ['--secrets-key-file', keyFile()]),
     });
+    writeFileSync(keyFile(), randomBytes(32).toString('base64'), { mode: 0o600 });
     writeFileSync(join(folder('secrets'), 'db-password'), 'from-the-file', { mode: 0o600 });
     // The jobs of an agent that has secrets don't run as root.
     chmodSync(folder('shared'), 0o777);
@@ -79,6 +82,18 @@ describeWithEngine('jobs in containers (1 coordinator, 1 agent with an engine)',
     expect(seen).toBe('from-a-file north from-the-file marked-value an argument\n');
     const logs = await cluster.cli(['job', 'logs', submitted.stdout.trim()]);
     expect(logs.stdout).toBe('from-a-file north [synod:secret] [synod:secret] an argument\n');
+  });
+
+  it('get named secrets unchanged, and mask them', async () => {
+    const values = { line: ` a$b "c" #d' `, lines: 'first line\r\nsecond line\n', large: 'xyz-'.repeat(16 * 1024) };
+    for (const [name, value] of Object.entries(values)) {
+      await cluster.client.secrets.set(name, { value, queues: ['default'] });
+    }
+    const secrets = { A: 'cluster:line', B: 'cluster:lines', C: 'cluster:large' };
+    const args = ['-c', 'echo "$C"; printf %s "$A$B$C" | sha256sum'];
+    const job = await ended(cluster.client.submit({ exec: { image: BUSYBOX_IMAGE, command: 'sh', args, secrets } }));
+    const hash = createHash('sha256').update(Object.values(values).join('')).digest('hex');
+    expect(stdoutOf(job)).toBe(`[synod:secret]\n${hash}  -\n`);
   });
 
   it('run as nobody, because their agent is root and has secrets', async () => {

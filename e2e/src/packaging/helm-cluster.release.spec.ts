@@ -135,6 +135,7 @@ if (missing !== undefined) process.stderr.write(`skipped: the Helm chart's clust
     const authority = await certificateIn('synod-ca');
     const certificate = await certificateIn('synod-coordinator-tls');
     const key = await secretsKey();
+    await shell('echo correct-horse | synod secret set db --queue default');
     await follow('Scale');
     expect(key).toBeDefined();
     expect(await secretsKey()).toBe(key);
@@ -142,6 +143,9 @@ if (missing !== undefined) process.stderr.write(`skipped: the Helm chart's clust
     expect(await podUids()).toEqual(expect.arrayContaining(pods));
     expect(await certificateIn('synod-ca')).toBe(authority);
     expect(await certificateIn('synod-coordinator-tls')).not.toBe(certificate);
+    expect(await shell(`synod run --secret PW=cluster:db -- sh -c 'echo $PW | tr a-z A-Z'`)).toBe('CORRECT-HORSE\n');
+    // The backups of a later test have no passphrase.
+    await shell('synod secret delete db');
   });
 
   it('the CronJob renews the certificates', async () => {
