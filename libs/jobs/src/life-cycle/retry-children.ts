@@ -31,12 +31,17 @@ export function retriedSteps(parts: ChildrenEntry, selection: ChildSelection): R
   return { all, first: new Set(named.filter((index) => !afresh.has(index))) };
 }
 
-/** A step that has succeeded with failed items counts as unsuccessful. */
+/**
+ * A step that has succeeded with failed items counts as unsuccessful. If it has lost its items, the retry of another
+ * step's failure leaves it alone, because it would repeat the items that succeeded.
+ */
 function unsuccessfulOrAllSteps(parts: ChildrenEntry): readonly number[] {
   const all = [...parts.steps.keys()];
   const unsuccessful = all.filter(
     (index) => ['failed', 'cancelled'].includes(parts.states.get(index)) || parts.hasAllowedFailure(index),
   );
+  const hasFatalFailure = unsuccessful.some((index) => !parts.hasAllowedFailure(index));
+  if (hasFatalFailure) return unsuccessful.filter((index) => !parts.hasLostItems(index));
   return unsuccessful.length > 0 ? unsuccessful : all;
 }
 

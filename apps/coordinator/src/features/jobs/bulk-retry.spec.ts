@@ -1,8 +1,17 @@
 import type { Command, CommandReply, JobRecord } from '@synod/jobs';
+import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { BulkRetry } from './bulk-retry.js';
 
 function aJob(jobId: string, state: string, parent?: string): JobRecord {
   return { jobId, state, revision: 1, ...(parent && { part: { parent, index: 0 } }) } as JobRecord;
+}
+
+/** Returns a workflow that has succeeded although one item has failed. */
+async function withFailedItem(): Promise<JobRecord> {
+  const run = new TestParent(aWorkflow(aStep('fetch', [], { items: ['bus', 'tram'], allowFailure: true })));
+  await run.run('fetch.0');
+  await run.run('fetch.1', { outcome: 'failed' });
+  return { ...(await run.job()), jobId: 'flow' };
 }
 
 /** Retries the selected jobs in one bulk action. Returns the reasons for skipping, and the jobs that commands named. */
@@ -28,9 +37,18 @@ describe('a bulk retry', () => {
   });
 
   it('retries a workflow that has succeeded with failures for its failed item', async () => {
-    const flow = { ...aJob('flow', 'succeeded'), parts: { notes: [{ allowedFailures: 1 }] } } as unknown as JobRecord;
+    const flow = await withFailedItem();
     const outcome = await retry([aJob('item', 'failed', 'loop')], flow, aJob('loop', 'succeeded', 'flow'));
     expect(outcome).toEqual({ reasons: [undefined], retried: ['flow'] });
+  });
+
+  it('skips a workflow that had no room to keep its items, whether it or its failed item is selected', async () => {
+    const kept = await withFailedItem();
+    const parts = kept.parts as NonNullable<JobRecord['parts']>;
+    const flow = { ...kept, parts: { ...parts, notes: parts.notes.map(({ tasks: _, ...note }) => note) } };
+    const outcome = await retry([flow, aJob('item', 'failed', 'loop')], flow, aJob('loop', 'succeeded', 'flow'));
+    const reason: unknown = expect.stringContaining('flow --from fetch');
+    expect(outcome).toEqual({ reasons: [reason, reason], retried: [] });
   });
 
   it('skips a child job whose parent the caller may not see', async () => {

@@ -1,5 +1,6 @@
 import { countAllowedFailures, FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
+import { problemOfLostItems } from '../workflows/index.js';
 import { retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 
@@ -19,14 +20,13 @@ export class BulkRetry {
   constructor(private readonly findParent: EndedJobModules['findJob']) {}
 
   async retry(modules: EndedJobModules, job: JobRecord): Outcome {
-    const { jobId, part, state, revision } = job;
+    const { part, state } = job;
     if (part !== undefined && FINAL_JOB_STATES.has(state)) {
       if (state === 'succeeded') return 'it is a child job that succeeded: use synod job retry';
       return this.retryParent(modules, part.parent, state === 'cancelled');
     }
     if (part !== undefined && job.waitReason === undefined) return 'it is still waiting for its turn';
-    await retryJob(modules, { type: 'retryJob', jobId, ifRevision: revision });
-    return undefined;
+    return retryUnlessItemsLost(modules, job);
   }
 
   private retryParent(modules: EndedJobModules, jobId: JobId, evenIfCancelled: boolean): Outcome {
@@ -34,16 +34,22 @@ export class BulkRetry {
       const parent = await this.findParent(jobId);
       if (parent === undefined)
         return `its parent ${jobId} is no longer known, or has steps in queues that you may not use`;
-      const { part, state, revision } = parent;
+      const { part, state } = parent;
       if (part !== undefined) return this.retryParent(modules, part.parent, evenIfCancelled);
       const hasFailures = state === 'failed' || (state === 'succeeded' && countAllowedFailures(parent) > 0);
       if (!hasFailures && !(state === 'cancelled' && evenIfCancelled))
         return `the state of its parent ${jobId} is ${state}`;
-      await retryJob(modules, { type: 'retryJob', jobId, ifRevision: revision });
-      return undefined;
+      return retryUnlessItemsLost(modules, parent);
     };
     const outcome = this.parents.get(jobId) ?? retryOnce();
     this.parents.set(jobId, outcome);
     return outcome;
   }
+}
+
+async function retryUnlessItemsLost(modules: EndedJobModules, job: JobRecord): Outcome {
+  const command = { type: 'retryJob', jobId: job.jobId, ifRevision: job.revision } as const;
+  const problem = problemOfLostItems(job, command);
+  if (problem === undefined) await retryJob(modules, command);
+  return problem;
 }

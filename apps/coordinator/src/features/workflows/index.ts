@@ -10,7 +10,7 @@ export { checkStepsInSlices } from './check-steps.js';
 export type { ReadChildren } from './child-reader.js';
 export { correctedRetry, describeCorrection, hasScheduleChanged, withRunValues } from './corrected-retry.js';
 export { retryOfChild } from './retry-child.js';
-export { planRetry } from './retry-plan.js';
+export { planRetry, problemOfLostItems } from './retry-plan.js';
 export { signalStep } from './signal-step.js';
 export { listChildren } from './list-children.js';
 

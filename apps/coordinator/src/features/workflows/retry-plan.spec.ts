@@ -335,3 +335,20 @@ it('the retry of allowed failures whose items were not kept is refused, unless i
   await expect(planRetry(job, retry, options)).rejects.toThrow('--from fetch');
   expect((await planRetry(job, { ...retry, part: 0 }, options)).plan?.steps).toEqual(['fetch']);
 });
+
+it('the retry of a failed run leaves a step with allowed failures alone if its items were not kept', async () => {
+  const run = new Run(
+    [aStep('fetch', [], { items: ['bus', 'tram'], allowFailure: true }), aStep('mail', ['fetch'])],
+    TEST,
+  );
+  await run.run('fetch.0');
+  await run.run('fetch.1', FAILED);
+  await run.run('mail', FAILED);
+  const finished = await run.job();
+  const parts = finished.parts as NonNullable<JobRecord['parts']>;
+  const job = { ...finished, parts: { ...parts, notes: parts.notes.map(({ tasks: _, ...note }) => note) } };
+  const retry = { type: 'retryJob', jobId: job.jobId, ifRevision: undefined } as const;
+  const options = { alsoFrom: [], keepResults: false, dryRun: true, featureLevel: MAX_FEATURE_LEVEL };
+  expect((await planRetry(finished, retry, options)).plan?.steps).toEqual(['fetch', 'mail']);
+  expect((await planRetry(job, retry, options)).plan?.steps).toEqual(['mail']);
+});

@@ -6,6 +6,7 @@ import {
   ChildrenEntry,
   ChildStates,
   CLEAN_RETRIES_LEVEL,
+  countAllowedFailures,
   graphOf,
   reachable,
   retriedSteps,
@@ -69,7 +70,8 @@ export async function planRetry(
   const { corrected } = wanted;
   const parts = new ChildrenEntry(spec, job.parts);
   const asked = withExtraSteps(wanted, indexesOf(parts.steps, options.alsoFrom));
-  checkItemsKept(job, parts, asked);
+  const lostItems = problemOfLostItems(job, asked);
+  if (lostItems !== undefined) throw failedPrecondition('JOB_STATE_UNFIT', lostItems);
   if (corrected === undefined) return { command: asked, plan: planOf(parts, asked, new Map(), []) };
 
   const extents = extentsOf(parts, asked);
@@ -102,19 +104,14 @@ function noFinishedWorkflow(job: JobRecord | undefined, { jobId }: RetryJob): Er
   );
 }
 
-/** Throws if a retry of only the items that were allowed to fail would also repeat those that succeeded. */
-function checkItemsKept({ jobId }: JobRecord, parts: ChildrenEntry, command: RetryJob): void {
-  if (retriesAllItems(command)) return;
-  const hasLostItems = (index: number): boolean =>
-    parts.states.get(index) === 'succeeded' &&
-    parts.hasAllowedFailure(index) &&
-    parts.noteOf(index).tasks === undefined;
-  const [name] = namesOf(parts, [...retriedSteps(parts, command).first].filter(hasLostItems));
-  if (name === undefined) return;
-  throw failedPrecondition(
-    'JOB_STATE_UNFIT',
-    `This run had no room to keep the items of step ${name}, so the failed ones can't be retried alone. To retry all of them, run: synod workflow retry ${jobId} --from ${name}`,
-  );
+/** Returns why a retry is refused, if it is for the items that were allowed to fail and would repeat the others too. */
+export function problemOfLostItems(job: JobRecord, command: RetryJob): string | undefined {
+  if (countAllowedFailures(job) === 0 || retriesAllItems(command) || !isFinal(job)) return undefined;
+  const parts = new ChildrenEntry(job.spec, job.parts);
+  const lost = [...retriedSteps(parts, command).first].filter((index) => parts.hasLostItems(index));
+  const [name] = namesOf(parts, lost);
+  if (name === undefined) return undefined;
+  return `This run had no room to keep the items of step ${name}, so the failed ones can't be retried alone. To retry all of them, run: synod workflow retry ${job.jobId} --from ${name}`;
 }
 
 function indexesOf(steps: readonly Step[], names: readonly string[]): readonly number[] {

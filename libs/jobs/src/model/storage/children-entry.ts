@@ -158,6 +158,13 @@ export class ChildrenEntry {
     return this.notes.get(index)?.allowedFailures !== undefined;
   }
 
+  /** Whether a step has succeeded with failed items, and had no room to keep them, so that a retry repeats all. */
+  hasLostItems(index: number): boolean {
+    return (
+      this.states.get(index) === 'succeeded' && this.hasAllowedFailure(index) && this.noteOf(index).tasks === undefined
+    );
+  }
+
   /** Returns the indexes of the steps for which {@link hasAllowedFailure} holds, in ascending order. */
   stepsWithAllowedFailures(): readonly number[] {
     return [...this.steps.keys()].filter((index) => this.hasAllowedFailure(index));
