@@ -52,7 +52,7 @@ import { fitsReply, withoutSteps } from './reply-sizes.js';
 import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 import { readWebhook } from './webhook.js';
-import { readWorkdays } from './workdays.js';
+import { readWorkdays, requireMovableTimes } from './workdays.js';
 import { refuseUniqueKey } from './unique-jobs.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
@@ -129,6 +129,8 @@ function readSpec(
     violations.add('spec.job', 'run_at_ms', 'would be in the past at each firing but one: leave it out');
   }
   const catchUp = readCatchUp(wire.catchUp, violations, 'spec', 'catch_up');
+  const days = readWorkdays(wire, 'spec', violations);
+  requireMovableTimes(when, days, 'spec', violations);
   const rest = {
     job,
     overlap: readOverlap(wire.overlap, violations, 'spec', 'overlap') ?? (when === undefined ? 'allowAll' : 'skip'),
@@ -137,7 +139,7 @@ function readSpec(
     jitterMs: readUpTo(violations, 'jitter_ms', wire.jitterMs, JITTER_MAX_MS),
     ...readBounds(wire, violations),
     ...readLate(wire, violations),
-    ...readWorkdays(wire, 'spec', violations),
+    ...days,
     ...(params.length === 0 ? {} : { params }),
     ...readWebhook(wire.webhook, violations),
     ...readKeepRuns(wire, violations),
@@ -302,6 +304,7 @@ export function previewScheduleFromWire(request: WirePreviewScheduleRequest): Pr
   const of = hasId
     ? { scheduleId: readId(violations, request.scheduleId) }
     : { when: readWhen(request, '', violations), ...days };
+  if ('when' in of) requireMovableTimes(of.when, days, '', violations);
   violations.throwIfAny();
   return { of, count, afterMs };
 }

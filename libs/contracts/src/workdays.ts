@@ -4,7 +4,10 @@ import type { WireSetWorkdaysRequest } from '@synod/wire';
 import { enumCodec } from './enums.js';
 import { enumValue } from './reader.js';
 import { SCHEDULE_ID_RULE } from './rules.js';
+import type { TimingQuery } from './schedule-timing.js';
 import { shown, Violations } from './violations.js';
+
+const DAY_MS = 86_400_000;
 
 const WEEKDAYS = ['mon', 'tue', 'wed', 'thu', 'fri', 'sat', 'sun'];
 const DEFAULT_WEEKDAYS = WEEKDAYS.slice(0, 5);
@@ -57,6 +60,23 @@ export function readWorkdays(
   }
   const workdays = violations.text(path, 'workdays', wire.workdays, SCHEDULE_ID_RULE);
   return onDayOff === 'skip' ? { workdays } : { workdays, onDayOff };
+}
+
+/** Refuses to move an interval whose times of day vary. A change of the working days could repeat them (ADR 0078). */
+export function requireMovableTimes(
+  when: TimingQuery | undefined,
+  { onDayOff }: Pick<ScheduleSpec, 'onDayOff'>,
+  path: string,
+  violations: Violations,
+): void {
+  if (onDayOff === undefined || when?.timing.kind !== 'every') return;
+  const { everyMs } = when.timing;
+  if (DAY_MS % everyMs === 0 || everyMs % DAY_MS === 0) return;
+  violations.add(
+    path,
+    'on_day_off',
+    'needs the same times on each day: use cron, or an interval that divides a day or is whole days',
+  );
 }
 
 function readWeekdays(value: unknown, violations: Violations): readonly string[] {

@@ -190,6 +190,18 @@ describe('a schedule that moves its runs from days off', () => {
     expect(ledger()).toEqual(lines);
   });
 
+  it.each([
+    [6, true],
+    [48, true],
+    [7, false],
+    [36, false],
+  ])('takes an interval of %i hours only if its times of day are fixed', async (hours, isTaken) => {
+    const rules = { everyMs: hours * HOUR_MS, workdays: 'de', onDayOff: FIRST.onDayOff };
+    for (const call of [() => setSchedule(rules), () => callPatiently(client(), 'previewSchedule', rules)]) {
+      expect(await call().then(() => 'taken', codeOf)).toBe(isTaken ? 'taken' : 'INVALID_REQUEST');
+    }
+  });
+
   it('needs a set of working days', async () => {
     expect(await setSchedule({ ...FIRST, workdays: undefined }).catch(codeOf)).toBe('INVALID_REQUEST');
   });
