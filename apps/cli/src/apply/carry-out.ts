@@ -36,13 +36,20 @@ export async function carryOut(session: CliSession, plan: Plan, set = ''): Promi
       session.note(`stopped at ${titleOf(change)}, after ${done}; repeat the command to go on`);
       throw explained(error, change);
     });
-    if (change.action !== 'adopt') session.note(`${titleOf(change)} is ${change.action}d`);
+    if (change.action !== 'adopt') session.note(doneText(change));
     if (generatedKey === undefined) continue;
     generatedKeys.set(titleOf(change), generatedKey);
     // The key is noted even with --output json, because a later failure would leave no other output.
     session.note(keyText(change, generatedKey));
   }
   return generatedKeys;
+}
+
+function doneText(change: PlannedChange): string {
+  const { kind, name, action, source } = change;
+  const done = `${titleOf(change)} is ${action}d`;
+  const startsPaused = action === 'create' && source?.definition.paused === true;
+  return startsPaused ? `${done}, and is paused: synod ${kind} resume ${name}` : done;
 }
 
 function keyText({ kind, name }: PlannedChange, key: string): string {

@@ -10,6 +10,7 @@ const STEP_STATES: Readonly<Record<string, string>> = {
   q: 'ready',
   a: 'awaitsApproval',
   o: 'awaitsRun',
+  l: 'polling',
   r: 'running',
   s: 'succeeded',
   p: 'succeededWithFailures',

@@ -573,7 +573,7 @@ export const comments: Readonly<Record<string, string>> = {
   "ListScheduleRunsResponse.nextPageToken": "The token for the next page. Empty on the last page.",
   "ListScheduleRunsResponse.notKept": "Set if this page reaches back to a time from which runs may no longer be kept.",
   "StepHistory": "The states of one workflow step in several runs.",
-  "StepHistory.states": "One letter for each run of the page: `w` waiting, `q` ready, `a` awaiting a signal, `r` running, `s` succeeded, `p` succeeded with failed items, `f` failed, `c` cancelled, `k` skipped, or `-` if the run has no such step. A step that waits for the run of a schedule has `o`.",
+  "StepHistory.states": "One letter for each run of the page: `w` waiting, `q` ready, `a` awaiting a signal, `r` running, `s` succeeded, `p` succeeded with failed items, `f` failed, `c` cancelled, `k` skipped, or `-` if the run has no such step. A step that waits for the run of a schedule has `o`, and one that polls has `l` unless a check is running.",
   "GetRecentRunsRequest.scheduleIds": "At most 100 schedules. Those that don't exist, or that the caller may not see, are left out of the response.",
   "RecentRuns.runs": "Those of the last 20 runs whose jobs are still kept, most recently submitted first.",
   "GetDependentsRequest.from": "The first day, such as 2026-12-19. A time stands for its day in the schedule's time zone. If empty, no runs are returned.",

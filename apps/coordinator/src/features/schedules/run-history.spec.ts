@@ -101,6 +101,15 @@ describe('the grid of steps', () => {
     ]);
   });
 
+  it('tells a step that polls from one that is ready', async () => {
+    const step = aStep('arrived');
+    const poll = { everyMs: 1_000, timeoutMs: 60_000, notYet: [] };
+    const grid = new StepGrid();
+    grid.add(await runOf({ ...step, job: { ...step.job, poll } }));
+    grid.add(await runOf(step));
+    expect(grid.toWire()).toEqual([{ name: 'arrived', states: 'lq' }]);
+  });
+
   it('refuses the run that would exceed its size', async () => {
     const run = await runOf(...Array.from({ length: 1_000 }, (_, index) => aStep(`s${index}`)));
     const grid = new StepGrid();

@@ -1,5 +1,5 @@
 import { ChildStates, graphOf, stagesOf, stepsOf } from '@synod/jobs';
-import type { JobRecord, PartState, WaitTask } from '@synod/jobs';
+import type { JobRecord, PartState, Step } from '@synod/jobs';
 import type { WireStepHistoryInput } from '@synod/wire';
 
 /** The most step states in one response. */
@@ -16,6 +16,7 @@ const LETTERS: Readonly<Record<PartState, string>> = {
 };
 const AWAITING_SIGNAL = 'a';
 const AWAITING_OTHER_RUN = 'o';
+const POLLING = 'l';
 const WITH_FAILED_ITEMS = 'p';
 const ABSENT = '-';
 
@@ -51,13 +52,14 @@ function columnOf({ spec, parts }: JobRecord): { name: string; letter: string }[
   return steps
     .map(({ name, job }, index) => {
       const state = states.get(index);
-      const letter = state === 'ready' && job.task.kind === 'wait' ? letterOfWait(job.task) : LETTERS[state];
+      const letter = state === 'ready' ? letterOfReady(job) : LETTERS[state];
       const hasFailedItems = state === 'succeeded' && allowed.has(index);
       return { name, letter: hasFailedItems ? WITH_FAILED_ITEMS : letter, stage: stages.get(index) ?? 0 };
     })
     .sort((left, right) => left.stage - right.stage);
 }
 
-function letterOfWait({ schedule }: WaitTask): string {
-  return schedule === undefined ? AWAITING_SIGNAL : AWAITING_OTHER_RUN;
+function letterOfReady({ task, poll }: Step['job']): string {
+  if (task.kind !== 'wait') return poll === undefined ? LETTERS.ready : POLLING;
+  return task.schedule === undefined ? AWAITING_SIGNAL : AWAITING_OTHER_RUN;
 }
