@@ -96,6 +96,7 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
     case 'upstreamUnknown':
     case 'upstreamCycle':
     case 'upstreamInUse':
+    case 'waitsChanged':
       return describeUpstreamRefusal(refusal);
     case 'bundleNotUploaded':
     case 'bundleExpired':

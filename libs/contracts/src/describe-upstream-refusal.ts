@@ -3,7 +3,7 @@ import type { StatusDescription, StatusName } from '@synod/wire';
 
 type UpstreamRefusal = Extract<
   CommandRefusal,
-  { readonly code: 'upstreamUnknown' | 'upstreamCycle' | 'upstreamInUse' }
+  { readonly code: 'upstreamUnknown' | 'upstreamCycle' | 'upstreamInUse' | 'waitsChanged' }
 >;
 
 /** Describes why a schedule was not set or deleted, because of the schedules that it waits for or that wait for it. */
@@ -13,10 +13,15 @@ export function describeUpstreamRefusal(refusal: UpstreamRefusal): StatusDescrip
     const message = `Schedule ${scheduleId} waits for ${upstreamId}, and there is no such schedule: correct the name, or create ${upstreamId} first.`;
     return described('NOT_FOUND', 'UPSTREAM_UNKNOWN', message);
   }
+  if (refusal.code === 'waitsChanged') {
+    const message = `The schedules that ${refusal.scheduleId} waits for, or that wait for it, were changed meanwhile: try again.`;
+    return described('ABORTED', 'WAITS_CHANGED', message);
+  }
   if (refusal.code === 'upstreamInUse') {
     const { scheduleId, dependentIds, count } = refusal;
     const more = count > dependentIds.length ? ` and ${count - dependentIds.length} more` : '';
-    const message = `These schedules wait for the runs of ${scheduleId}: ${dependentIds.join(', ')}${more}. Change or delete them first.`;
+    const names = dependentIds.length > 0 ? `${dependentIds.join(', ')}${more}` : `${count} that your token can't read`;
+    const message = `These schedules wait for the runs of ${scheduleId}: ${names}. Change or delete them first.`;
     return described('FAILED_PRECONDITION', 'UPSTREAM_IN_USE', message);
   }
   const { scheduleIds, count } = refusal;

@@ -254,6 +254,27 @@ describe('schedules that wait for each other', () => {
     expect(problems.join('')).toContain(expected);
   });
 
+  it('a refusal does not name a dependent that the token may not read', async () => {
+    const orders = (more: object = {}) => schedule('orders', { job: { ...JOB, queue: 'mail' }, ...more });
+    const job = { workflow: { steps: [{ name: 'ready', job: { wait: { schedule: 'orders' } } }] } };
+    await applyOne(orders());
+    await applyOne({ ...schedule('payroll', { job }), set: 'blue' });
+    const messageOf = (error: unknown) => (error as Error).message;
+    const refusals = async () => [
+      (await plan([], { pruneSet: 'red', allowEmpty: true }))[0]?.problem,
+      await callPatiently(pool.get(address), 'pruneDefinition', { kind: 'schedule', name: 'orders', set: 'red' }).catch(
+        messageOf,
+      ),
+      await applyOne(orders({ cron: '@hourly' })).catch(messageOf),
+    ];
+    for (const message of await refusals()) expect(message).toContain('payroll');
+    token = { role: 'admin', queues: ['mail'] };
+    for (const message of await refusals()) {
+      expect(message).toContain('your token');
+      expect(message).not.toContain('payroll');
+    }
+  });
+
   it('a token cannot plan or apply a wait for a schedule that it may not read', async () => {
     await apply(schedule('b', { job: { ...JOB, queue: 'sales' } }));
     token = { role: 'admin', queues: ['default'] };

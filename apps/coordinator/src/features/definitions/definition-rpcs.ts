@@ -10,7 +10,7 @@ import { checkMayChange } from './definition-access.js';
 import { generatedKeyOf, prepareDefinition } from './definition-command.js';
 import { planDefinitions } from './plan-definitions.js';
 import type { PlanModules } from './plan-definitions.js';
-import { proposeUnlessWaitsBreak } from '../schedules/index.js';
+import { proposeUnlessWaitsBreak, replyForCaller } from '../schedules/index.js';
 
 export type DefinitionRpcModules = PlanModules & Pick<RpcContext, 'view' | 'reads' | 'propose'>;
 
@@ -26,7 +26,7 @@ export function definitionRpcs(modules: DefinitionRpcModules) {
   const change = async (command: DefinitionCommand, call: CallContext) => {
     checkMayChange(call, command);
     const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
-    return expectReply(reply, 'definitionApplied').change;
+    return expectReply(replyForCaller(view, call, reply), 'definitionApplied').change;
   };
   return defineRpcs({
     planDefinitions: {
@@ -64,10 +64,10 @@ export function definitionRpcs(modules: DefinitionRpcModules) {
         await readPoint();
         const prepared = await prepareDefinition(view, definition, request.submitter, call);
         const { command } = prepared;
-        const apply = () => change({ ...command, apply: terms }, call);
+        const apply = (checked: DefinitionCommand) => change({ ...checked, apply: terms }, call);
         const changed = await (command.type === 'setSchedule'
           ? proposeUnlessWaitsBreak({ view, readPoint }, command, call, apply)
-          : apply());
+          : apply(command));
         return { change: changed, generatedKey: generatedKeyOf(view, prepared) };
       }),
     },

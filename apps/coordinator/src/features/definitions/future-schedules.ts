@@ -1,7 +1,8 @@
 import { CommandRefusedError, describeError } from '@synod/contracts';
 import { upstreamInUse, upstreamsFirst, upstreamsOf } from '@synod/jobs';
 import type { DefinitionCommand, JobsView, ScheduleSpec } from '@synod/jobs';
-import { problemOfSchedule, unfitnessOf } from '../schedules/index.js';
+import type { CallContext } from '@synod/rpc';
+import { mayReadSchedule, problemOfSchedule, unfitnessOf, withoutHiddenSchedules } from '../schedules/index.js';
 import type { ScheduleGraph } from '../schedules/index.js';
 
 /** Knows which schedules wait for which once a plan is carried out. */
@@ -12,11 +13,13 @@ export class FutureSchedules {
     specOf: (id) => (this.planned.has(id) ? this.planned.get(id) : this.view.schedule(id)?.spec),
     // A dependent that the plan creates, or makes wait, reports a problem of that wait itself.
     dependentsOf: (id) => this.view.dependentsOf(id).filter((dependent) => this.upstreamsOf(dependent).includes(id)),
+    mayName: (id) => this.planned.has(id) || mayReadSchedule(this.view, this.call, id),
   };
 
   constructor(
     private readonly view: JobsView,
     commands: readonly DefinitionCommand[],
+    private readonly call: CallContext,
   ) {
     for (const command of commands) {
       if (command.type === 'setSchedule') this.planned.set(command.scheduleId, command.spec);
@@ -32,7 +35,9 @@ export class FutureSchedules {
     }
     if (command.type !== 'deleteSchedule') return undefined;
     const refusal = upstreamInUse(command.scheduleId, this.graph.dependentsOf(command.scheduleId));
-    return refusal && describeError(new CommandRefusedError(refusal))?.message;
+    return (
+      refusal && describeError(new CommandRefusedError(withoutHiddenSchedules(refusal, this.graph.mayName)))?.message
+    );
   }
 
   /**

@@ -8,6 +8,8 @@ import type {
   DefinitionKind,
   JobsView,
 } from '@synod/jobs';
+import type { CallContext } from '@synod/rpc';
+import { queuesOf } from '../../api/access/caller.js';
 import type { NotificationWarnings } from '../notifications/index.js';
 import { FutureTargets } from './future-targets.js';
 import { FutureSchedules } from './future-schedules.js';
@@ -32,16 +34,18 @@ export class PlanChecks {
   private readonly commands: ReadonlyMap<string, DefinitionCommand>;
   readonly schedules: FutureSchedules;
   private readonly targets: FutureTargets;
+  private readonly maySeeNotifications: boolean;
   private readonly created: Record<DefinitionKind, number> = { workdays: 0, queue: 0, notification: 0, schedule: 0 };
 
   constructor(
     private readonly view: JobsView,
     planned: readonly PlannedCommand[],
     private readonly notificationWarnings: NotificationWarnings,
-    private readonly maySeeNotifications: boolean,
+    call: CallContext,
   ) {
+    this.maySeeNotifications = queuesOf(call).length === 0;
     this.commands = new Map(planned.map(({ command }) => [definitionKey(definitionIdOf(command)), command]));
-    this.schedules = new FutureSchedules(view, [...this.commands.values()]);
+    this.schedules = new FutureSchedules(view, [...this.commands.values()], call);
     this.targets = new FutureTargets(view, [...this.commands.values()]);
   }
 

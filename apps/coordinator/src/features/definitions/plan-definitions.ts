@@ -12,7 +12,7 @@ import type { DefinitionCommand, DefinitionId, JobsView, Judgement, SetDefinitio
 import { invalidArgument } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import type { WireDefinitionChangeInput, WireDefinitionInput } from '@synod/wire';
-import { callerOf, queuesOf } from '../../api/access/caller.js';
+import { callerOf } from '../../api/access/caller.js';
 import { MAX_DECODED_BYTES, tooLargeToDecode } from '../../api/large-messages/decoded-size.js';
 import type { NotificationWarnings } from '../notifications/index.js';
 import { checkMaySee, denialOf } from './definition-access.js';
@@ -65,7 +65,7 @@ export async function planDefinitions(
     planned.push({ command: deletionOf(id), set: pruneSet, paused: false });
   }
 
-  const checks = new PlanChecks(view, planned, notificationWarnings, queuesOf(call).length === 0);
+  const checks = new PlanChecks(view, planned, notificationWarnings, call);
   const show = shownWithin(MAX_SHOWN_BYTES);
   const replacedFiles = new ReplacedFiles(view);
   const changes: WireDefinitionChangeInput[] = [];

@@ -12,6 +12,7 @@ import { scheduleRpcs } from './schedule-rpcs.js';
 import type { GatherWebhookRefusals } from './schedule-rpcs.js';
 
 export { datesOf } from './run-dates.js';
+export { mayReadSchedule, replyForCaller, withoutHiddenSchedules } from './hidden-schedules.js';
 export { refuseDroppedFields } from './older-edits.js';
 export type { GatherWebhookRefusals } from './schedule-rpcs.js';
 export { setScheduleCommand } from './set-schedule.js';

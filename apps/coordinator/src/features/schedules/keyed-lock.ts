@@ -11,14 +11,4 @@ export class KeyedLock {
       if (this.lastTasks.get(key) === result) this.lastTasks.delete(key);
     }
   }
-
-  /** Runs a task while it holds all of these keys. They are taken in one order, so that tasks can't deadlock. */
-  runWithAll<Result>(keys: Iterable<string>, task: () => Promise<Result>): Promise<Result> {
-    const sorted = [...new Set(keys)].sort();
-    const runFrom = (index: number): Promise<Result> => {
-      const key = sorted[index];
-      return key === undefined ? task() : this.run(key, () => runFrom(index + 1));
-    };
-    return runFrom(0);
-  }
 }

@@ -28,6 +28,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import { backfill } from './backfill.js';
 import { calendar } from './calendar.js';
+import { replyForCaller } from './hidden-schedules.js';
 import { KeyedLock } from './keyed-lock.js';
 import { refuseDroppedFields } from './older-edits.js';
 import { runArchive } from './run-archive.js';
@@ -66,7 +67,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
   const propose = (command: Command, call: CallContext): Promise<CommandReply> =>
     modules.propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
   const change = async (command: Command, call: CallContext) =>
-    expectReply(await propose(command, call), 'scheduleChanged');
+    expectReply(replyForCaller(view, call, await propose(command, call)), 'scheduleChanged');
   const missingLock = new KeyedLock();
   return defineRpcs({
     setSchedule: {
@@ -91,7 +92,7 @@ export function scheduleRpcs(given: ScheduleRpcModules) {
         const readPoint = () => reads.pass(leaderWaitMs(call.remainingMs));
         await refuseDroppedFields({ view, readPoint }, request, call);
         const { command, webhookKey } = await setScheduleCommand({ view, readPoint }, request);
-        const set = () => change(command, call);
+        const set = (checked: Command) => change(checked, call);
         const { revision, change: what } = await proposeUnlessWaitsBreak({ view, readPoint }, command, call, set);
         return { revision, change: what, webhookKey };
       }),

@@ -2,18 +2,20 @@
 // and deletions again. It can't read a timing, so only the coordinator knows which schedules run more than daily.
 import { CommandRefusedError } from '@synod/contracts';
 import { isMoreThanDaily } from '@synod/cron';
-import { brokenUpstream, upstreamsOf } from '@synod/jobs';
+import { brokenUpstream, RUN_WAITS_LEVEL, upstreamsOf } from '@synod/jobs';
 import type { JobSpec, JobsView, ScheduleSpec, SetSchedule } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { checkSpec } from '../../api/access/caller.js';
-import { KeyedLock } from './keyed-lock.js';
+import { HIDDEN_SCHEDULE, mayReadSchedule, withoutHiddenSchedules } from './hidden-schedules.js';
 import { timingOfRecord } from './schedule-timing.js';
 
 /** The schedules of a cluster, as they are or as a plan would leave them. */
 export interface ScheduleGraph {
   readonly specOf: (scheduleId: string) => ScheduleSpec | undefined;
   readonly dependentsOf: (scheduleId: string) => readonly string[];
+  /** Whether an error may name the schedule to the caller. */
+  readonly mayName: (scheduleId: string) => boolean;
 }
 
 interface Modules {
@@ -22,29 +24,37 @@ interface Modules {
   readonly readPoint: () => Promise<unknown>;
 }
 
-/** Each coordinator has one lock, which all calls that set schedules share. */
-const locks = new WeakMap<JobsView, KeyedLock>();
+/** How often a command is checked and proposed, if other edits keep overtaking its check. */
+const MAX_TRIES = 3;
 
 /**
- * Calls `propose`, unless the caller may not read an upstream of the schedule, or setting it would break a wait. A request
- * that makes a schedule unfit and one that adds a wait for it take turns, so that the second sees the first.
+ * Proposes the command, unless the caller may not read an upstream of the schedule, or setting it would break a wait. The
+ * command says what the check relied on, so of two edits that break a wait together, the second is checked again.
  */
-export function proposeUnlessWaitsBreak<Reply>(
+export async function proposeUnlessWaitsBreak<Reply>(
   { view, readPoint }: Modules,
   command: SetSchedule,
   call: CallContext,
-  propose: () => Promise<Reply>,
+  propose: (checked: SetSchedule) => Promise<Reply>,
 ): Promise<Reply> {
-  const { scheduleId, spec } = command;
-  const affectedIds = [...upstreamsOf(spec.job), ...(unfitnessOf(spec) === undefined ? [] : [scheduleId])];
-  if (affectedIds.length === 0) return propose();
-  const lock = locks.get(view) ?? new KeyedLock();
-  locks.set(view, lock);
-  return lock.runWithAll(affectedIds, async () => {
+  const isUnfit = unfitnessOf(command.spec) !== undefined;
+  if (!isUnfit && upstreamsOf(command.spec.job).length === 0) return propose(command);
+  for (let tries = 1; ; tries += 1) {
     await readPoint();
     checkUpstreams(view, command, call);
-    return propose();
-  });
+    if (view.featureLevel < RUN_WAITS_LEVEL) return propose(command);
+    try {
+      return await propose({ ...command, judged: { upstreams: revisionsOfUpstreams(view, command), isUnfit } });
+    } catch (error) {
+      const isOvertaken = error instanceof CommandRefusedError && error.facts.code === 'waitsChanged';
+      if (!isOvertaken || tries === MAX_TRIES) throw error;
+    }
+  }
+}
+
+function revisionsOfUpstreams(view: JobsView, { scheduleId, spec }: SetSchedule) {
+  const others = upstreamsOf(spec.job).filter((id) => id !== scheduleId);
+  return others.map((id) => ({ scheduleId: id, revision: view.schedule(id)?.revision ?? 0 }));
 }
 
 function checkUpstreams(view: JobsView, command: SetSchedule, call: CallContext): void {
@@ -52,14 +62,14 @@ function checkUpstreams(view: JobsView, command: SetSchedule, call: CallContext)
   checkMayReadUpstreams(view, command.spec.job, call);
   const stored = view.schedule(command.scheduleId);
   if (stored !== undefined) checkSpec(call, stored.spec.job);
-  const problem = problemOfSchedule(storedGraph(view), command);
+  const problem = problemOfSchedule(storedGraph(view, call), command);
   if (problem !== undefined) throw problem;
 }
 
 /** Throws if the corrected job of a run of `scheduleId` waits for a schedule that it may not or can't wait for. */
 export function checkUpstreamsOfRun(view: JobsView, scheduleId: string, job: JobSpec, call: CallContext): void {
   checkMayReadUpstreams(view, job, call);
-  const problem = problemOfJob(storedGraph(view), scheduleId, job);
+  const problem = problemOfJob(storedGraph(view, call), scheduleId, job);
   if (problem !== undefined) throw problem;
 }
 
@@ -77,7 +87,8 @@ export function problemOfSchedule(graph: ScheduleGraph, { scheduleId, spec }: Se
   const problem = problemOfJob({ ...graph, specOf }, scheduleId, spec.job);
   if (problem !== undefined) return problem;
   const dependentId = graph.dependentsOf(scheduleId).find((id) => id !== scheduleId);
-  return dependentId === undefined ? undefined : problemOfWait(dependentId, scheduleId, spec);
+  if (dependentId === undefined) return undefined;
+  return problemOfWait(graph.mayName(dependentId) ? dependentId : HIDDEN_SCHEDULE, scheduleId, spec);
 }
 
 /** Says why no step can wait for a schedule with this definition. Returns undefined if steps can. */
@@ -90,9 +101,9 @@ export function unfitnessOf({ timing: text, params }: ScheduleSpec): string | un
   return required && `has no default for ${required.name}, and only a run with the defaults counts: add a default`;
 }
 
-function problemOfJob({ specOf }: ScheduleGraph, scheduleId: string, job: JobSpec): Error | undefined {
+function problemOfJob({ specOf, mayName }: ScheduleGraph, scheduleId: string, job: JobSpec): Error | undefined {
   const refusal = brokenUpstream(scheduleId, job, (id) => specOf(id)?.job);
-  if (refusal !== undefined) return new CommandRefusedError(refusal);
+  if (refusal !== undefined) return new CommandRefusedError(withoutHiddenSchedules(refusal, mayName));
   for (const upstreamId of upstreamsOf(job)) {
     const upstream = specOf(upstreamId);
     const problem = upstream && problemOfWait(scheduleId, upstreamId, upstream);
@@ -108,6 +119,10 @@ function problemOfWait(dependentId: string, upstreamId: string, upstream: Schedu
   return failedPrecondition('UPSTREAM_UNFIT', message);
 }
 
-function storedGraph(view: JobsView): ScheduleGraph {
-  return { specOf: (id) => view.schedule(id)?.spec, dependentsOf: (id) => view.dependentsOf(id) };
+function storedGraph(view: JobsView, call: CallContext): ScheduleGraph {
+  return {
+    specOf: (id) => view.schedule(id)?.spec,
+    dependentsOf: (id) => view.dependentsOf(id),
+    mayName: (id) => mayReadSchedule(view, call, id),
+  };
 }

@@ -7,6 +7,9 @@ import { hasSucceeded, mayBeForgotten } from '../../model/records/run-days.js';
 import type { RunDays } from '../../model/records/run-days.js';
 import type { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 
+/** No time zone is further ahead of UTC. */
+const MAX_ZONE_OFFSET_MS = 14 * 3_600_000;
+
 export type DayStatus =
   /** The day's last run has succeeded, and no other run for the day is unfinished. */
   | 'succeeded'
@@ -64,8 +67,10 @@ function statusOfDay({ schedules }: JobsState, scheduleId: string, date: string)
   if (hasSucceeded(days, date)) return 'succeeded';
   if (days.failures.some((failure) => failure.date === date)) return 'unsuccessful';
   if (isBeforeFirstRun(days, date)) return 'missing';
-  // The state machine knows no time zones, so the last untracked day may be off by one. A step waits in either case.
-  const isUntracked = days.untrackedThroughMs !== undefined && date <= utcDateAt(days.untrackedThroughMs);
+  // The state machine knows no time zones, so it takes the latest date that the last untracked run can have had.
+  // Calling a day missing by mistake would make a backfill of the missing days repeat it.
+  const { untrackedThroughMs } = days;
+  const isUntracked = untrackedThroughMs !== undefined && date <= utcDateAt(untrackedThroughMs + MAX_ZONE_OFFSET_MS);
   return isUntracked || mayBeForgotten(days, date) ? 'unknown' : 'missing';
 }
 

@@ -1,4 +1,6 @@
+import type { SetSchedule } from '../../model/commands/commands.js';
 import type { CommandRefusal } from '../../model/commands/replies.js';
+import type { JobsState } from '../../model/jobs-state.js';
 import type { JobSpec } from '../../model/records/job.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import { upstreamsOf } from '../../model/records/upstreams.js';
@@ -27,6 +29,18 @@ export function upstreamInUse(scheduleId: string, dependentIds: readonly string[
   const others = dependentIds.filter((id) => id !== scheduleId);
   if (others.length === 0) return undefined;
   return { code: 'upstreamInUse', scheduleId, dependentIds: others.slice(0, MAX_NAMED), count: others.length };
+}
+
+/** Returns a refusal if another edit has overtaken the coordinator's check that awaited schedules run at most daily. */
+export function changedWaits(
+  { schedules }: JobsState,
+  { scheduleId, judged }: SetSchedule,
+): CommandRefusal | undefined {
+  if (judged === undefined) return undefined;
+  const hasChanged =
+    judged.upstreams.some((upstream) => schedules.get(upstream.scheduleId)?.revision !== upstream.revision) ||
+    (judged.isUnfit && schedules.dependentsOf(scheduleId).some((id) => id !== scheduleId));
+  return hasChanged ? { code: 'waitsChanged', scheduleId } : undefined;
 }
 
 function waitsForOwnDay(scheduleId: string, job: JobSpec): boolean {

@@ -1,4 +1,5 @@
 import { neededFeatureLevel } from '../../model/commands/commands.js';
+import type { SetSchedule } from '../../model/commands/commands.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import type { ScheduleSpec } from '../../model/records/schedule.js';
 import type { WaitTask } from '../../model/records/signal.js';
@@ -175,6 +176,15 @@ describe('a day that has succeeded', () => {
   });
 });
 
+it('the last day before feature level 13 is unknown even if it had not yet begun in UTC', () => {
+  const driver = new Pipelines({}, 12);
+  driver.define('orders');
+  // The clock shows the evening of the 14th in UTC, which is the morning of the 15th in Tokyo.
+  driver.work(driver.fire('orders', day(15)));
+  driver.raiseLevel();
+  expect([15, 16].map((at) => driver.machine.scheduleDay('orders', day(at)).status)).toEqual(['unknown', 'missing']);
+});
+
 describe('a run that needs its own yesterday', () => {
   it('goes on if it is the first, but not after a gap', () => {
     const driver = pipelines({ job: YESTERDAY });
@@ -324,6 +334,24 @@ describe('the upstreams of a schedule', () => {
     expect(waitFor('orders')).toMatchObject({ refusal: { code: 'upstreamCycle', scheduleIds: ['orders'] } });
     expect(waitFor('mail', 1)).toMatchObject({ refusal: { scheduleIds: ['orders', 'mail', 'report'] } });
     expect(waitFor('orders', 1)).toMatchObject({ change: 'updated' });
+  });
+
+  it('must be as the coordinator has judged them', () => {
+    const driver = pipelines();
+    const set = (scheduleId: string, job: ScheduleSpec['job'], judged: NonNullable<SetSchedule['judged']>) =>
+      driver.command({ type: 'setSchedule', scheduleId, spec: aScheduleSpec({ job }), paused: false, judged });
+    const judge = () => ({
+      upstreams: [{ scheduleId: 'orders', revision: driver.record('orders').revision }],
+      isUnfit: false,
+    });
+    const outdated = judge();
+    driver.define('orders');
+    const waiting = afterWaits(aRunWait('orders'));
+    expect(set('mail', waiting, outdated)).toMatchObject({ refusal: { code: 'waitsChanged' } });
+    expect(set('mail', waiting, judge())).toMatchObject({ change: 'created' });
+    const unfit = { upstreams: [], isUnfit: true };
+    expect(set('orders', afterWaits(), unfit)).toMatchObject({ refusal: { code: 'waitsChanged' } });
+    expect(set('mail', afterWaits(), unfit)).toMatchObject({ change: 'updated' });
   });
 
   it('cannot be deleted until the schedule no longer waits for them', () => {

@@ -29,7 +29,7 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import { ScheduleEntry } from '../../model/tables/schedules/schedule-entry.js';
 import { runWaitKey } from '../../model/tables/jobs/run-waits.js';
 import { wakeSteps } from '../run-days/record-days.js';
-import { brokenUpstream, upstreamInUse } from '../run-waits/check-upstreams.js';
+import { brokenUpstream, changedWaits, upstreamInUse } from '../run-waits/check-upstreams.js';
 
 /** Creates or updates a schedule. Setting the same definition again changes nothing, not even the revision. */
 export function setSchedule(
@@ -45,7 +45,7 @@ export function setSchedule(
   if (spec.workdays !== undefined && state.workdays.get(spec.workdays) === undefined) {
     return { type: 'refused', refusal: workdaysUnknown(spec.workdays, state.workdays.all()) };
   }
-  const broken = brokenUpstream(scheduleId, spec.job, (id) => schedules.get(id)?.job);
+  const broken = brokenUpstream(scheduleId, spec.job, (id) => schedules.get(id)?.job) ?? changedWaits(state, command);
   if (broken !== undefined) return { type: 'refused', refusal: broken };
   const growth = scheduleGrowth(state, command);
   const refused =

@@ -344,6 +344,13 @@ const advanceTime = record({ type: only('advanceTime') });
  */
 export type AdvanceTime = ValueOf<typeof advanceTime>;
 
+const judgedWaits = record({
+  /** The other schedules that this one waits for, with the revisions that the coordinator found fit for that. */
+  upstreams: list(record({ scheduleId: text, revision: count })),
+  /** If true, no step can wait for the new definition, for example because it runs more than once a day. */
+  isUnfit: flag,
+});
+
 const setSchedule = record({
   type: only('setSchedule'),
   scheduleId: text,
@@ -355,6 +362,8 @@ const setSchedule = record({
   /** Who defined the schedule, and from which file. Also recorded on each job that the schedule submits. */
   source: optional(since(7, jobSource)),
   apply: optional(applyTerms),
+  /** What the coordinator's check of waits relied on. The command is refused if that no longer holds. */
+  judged: optional(since(13, judgedWaits)),
 });
 /** Creates a schedule, or replaces its definition. */
 export type SetSchedule = ValueOf<typeof setSchedule>;

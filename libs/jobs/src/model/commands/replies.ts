@@ -93,6 +93,8 @@ const commandRefusal = choice('code', {
   upstreamCycle: record({ code: only('upstreamCycle'), scheduleIds: texts, count }),
   /** A schedule can't be deleted, because `count` schedules wait for it. `dependentIds` names the first few. */
   upstreamInUse: record({ code: only('upstreamInUse'), scheduleId: text, dependentIds: texts, count }),
+  /** Since the coordinator checked the schedule, one of its upstreams has changed, or it has got a dependent. */
+  waitsChanged: record({ code: only('waitsChanged'), scheduleId: text }),
   tooManySchedules: record({ code: only('tooManySchedules'), limit: count }),
   tooManyJobs: record({ code: only('tooManyJobs'), limit: count }),
   /** The cluster has `unfinished` jobs, and `adding` more would exceed its `limit`. Available since feature level 12. */

@@ -33,6 +33,7 @@ export const SCHEDULE_GENERATORS: Generators<
       ...(dice.chance(0.2) && { ifRevision: seenRevision(situation, known?.revision) }),
       ...someSource(situation),
       ...someApplyTerms(situation),
+      ...(view.featureLevel >= 13 && known?.paused === true && { judged: { upstreams: [], isUnfit: true } }),
     };
   },
 
