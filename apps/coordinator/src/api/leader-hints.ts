@@ -14,17 +14,20 @@ export interface LeaderHintsModules {
   readonly lacksSecretsKey?: () => boolean;
 }
 
-/** Call it for each reply on one stream. It returns the hint that the reply carries, which is rarely any. */
+/** Returns the hint to add to a reply, or undefined, which is the usual case. Call it for each reply on one stream. */
 export type Adviser = () => WireLeaderHint | undefined;
 
 const SAMPLE_MS = 1_000;
-/** The leader invites callers below the first load, and sends them away above the second. The gap prevents flapping. */
+/** The leader invites callers below `SPARE_LOAD`, and sends them away above `FULL_LOAD`. The gap prevents flapping. */
 const SPARE_LOAD = 0.7;
 const FULL_LOAD = 0.9;
 /** A move costs about as much as it saves on this many replies, so a caller with less to do stays where it is. */
 const REPLIES_PER_HINT = 100;
 const CALLER_PAUSE_MS = 2_000;
-/** The pause between the hints to all callers. After an election they move a few at a time, while the load follows. */
+/**
+ * The shortest time between two hints, over all callers. After an election, callers then move a few at a time, so the
+ * leader's measured load can rise before too many have moved.
+ */
 const HINT_PAUSE_MS = 100;
 
 /** Sends busy clients and workers to the leader, which saves them two hops, while it has capacity to spare (ADR 0070). */

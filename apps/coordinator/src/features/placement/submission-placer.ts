@@ -14,8 +14,8 @@ export interface SubmissionPlacerModules {
 }
 
 /**
- * A batch with a larger command is left as it is. The leader decodes a submission one more time to place its job, and
- * a large one usually has many jobs.
+ * The largest command in a batch whose submission gets a worker. Placing a job means decoding its submission again,
+ * and a larger submission usually has many jobs.
  */
 export const MAX_COMMAND_BYTES = 16 * 1024;
 

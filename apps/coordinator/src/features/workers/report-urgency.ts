@@ -9,7 +9,10 @@ export interface ReportUrgencyModules {
   readonly sendWaiting: () => void;
 }
 
-/** How many lone jobs are remembered. Short jobs, for which a log entry matters, end before so many others follow. */
+/**
+ * How many recent lone jobs are remembered. The end of an older job is reported at once, which costs a log entry of its
+ * own. That matters only for short jobs, and those finish while they are still remembered.
+ */
 export const MAX_LONE_JOBS = 256;
 
 /**
