@@ -56,6 +56,7 @@ const ALWAYS_PRESENT = {
  */
 const UNSET = {
   'AwaitedRun.jobState': undefined,
+  'CalledJob.state': undefined,
   'Event.jobState': undefined,
   'Event.attemptState': undefined,
   'ExecLimits.policy': 'require',

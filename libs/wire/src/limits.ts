@@ -311,3 +311,17 @@ export const BACKLOG_BUDGET_MAX_BYTES = 2 ** 40;
  * states for a while.
  */
 export const BACKLOG_MEMORY_SHARE = 0.5;
+
+/** The limits of durable steps. Sizes count UTF-8 bytes. */
+export const JOURNAL_NAME_MAX_CHARACTERS = 128;
+export const JOURNAL_VALUE_MAX_BYTES = 64 * KIB;
+export const JOURNAL_ERROR_DETAILS_MAX_BYTES = 4 * KIB;
+export const JOURNAL_MAX_ENTRIES = 1_000;
+/** The most that the names, values, results and errors in one job's journal may take together. */
+export const JOURNAL_MAX_BYTES = 256 * KIB;
+/** The most writes in one message from a worker. */
+export const JOURNAL_WRITES_MAX = 1_000;
+/** The most jobs that one job's handler may call, in all of its calls together. */
+export const CALLED_JOBS_MAX = 1_000;
+/** How many levels of called jobs there may be below a submitted job. */
+export const CALL_DEPTH_MAX = 8;

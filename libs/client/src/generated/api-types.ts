@@ -1663,7 +1663,17 @@ export interface Job {
    */
   readonly failedAttempts: number;
   /** Why the job is waiting. Unset if it is not waiting. */
-  readonly waitReason: 'delay' | 'backOff' | 'overlap' | 'signal' | 'snooze' | 'uniqueKey' | 'scheduleRun' | undefined;
+  readonly waitReason:
+    | 'delay'
+    | 'backOff'
+    | 'overlap'
+    | 'signal'
+    | 'snooze'
+    | 'uniqueKey'
+    | 'scheduleRun'
+    | 'sleep'
+    | 'call'
+    | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule
    * (`waitReason` `overlap`), since that wait has no known end. For a `wait` step, it is when the step times out,
@@ -1731,6 +1741,90 @@ export interface Job {
   readonly pollChecks?: number | undefined;
   /** When the job's poll times out, in Unix milliseconds. Set together with `pollChecks`. */
   readonly pollDeadlineMs?: number | undefined;
+  /**
+   * The durable steps and waits of the job's handler. Unset if there are none. With JOB_VIEW_SUMMARY, it has only
+   * the entry that the job waits for, without its children.
+   */
+  readonly journal:
+    | {
+        /** The entries, in the order in which they were recorded. */
+        readonly entries: readonly {
+          /** The name that the handler gave. */
+          readonly name: string;
+          readonly kind: 'step' | 'sleep' | 'signal' | 'call' | 'callAll' | 'unknown';
+          readonly state: 'waiting' | 'succeeded' | 'failed' | 'interrupted' | 'kept' | 'unknown';
+          /** The attempt that recorded the entry. It is 0 for a signal that is kept. */
+          readonly attempt: number;
+          /** When the step or the wait started, in Unix milliseconds. */
+          readonly startedAtMs: number;
+          /** When the step or the wait ended, in Unix milliseconds. Unset until then. */
+          readonly finishedAtMs: number | undefined;
+          /** A step's result or a signal's data, as JSON text. Empty if there is none. */
+          readonly value: string;
+          /**
+           * Set in the states `failed` and `interrupted`. A wait has the type `SignalRejected`, `SignalTimedOut` or
+           * `CallFailed`.
+           */
+          readonly error:
+            | {
+                /** The name of the error or of its class. At most 128 characters. */
+                readonly type: string;
+                /** At most 2,000 characters. */
+                readonly message: string;
+                /**
+                 * What the worker needs to throw a similar error again, such as the error's code, as JSON text of at most 4
+                 * KiB. May be empty.
+                 */
+                readonly details: string;
+              }
+            | undefined;
+          /** When a sleep ends or a wait for a signal times out, in Unix milliseconds. Unset if there is no such time. */
+          readonly untilMs: number | undefined;
+          /** The question to show to the person who gives the signal. May be empty. */
+          readonly prompt: string;
+          /** The signal that was given, without its data. */
+          readonly signal: Signal | undefined;
+          /** The jobs of a call, in the order in which the handler listed them. */
+          readonly children: readonly {
+            /** Empty if a retry of the caller has to create the job again. */
+            readonly jobId: string;
+            /** The job's final state. Unset until the job has finished. */
+            readonly state: JobState | undefined;
+            /** What the job's handler returned. */
+            readonly result: Uint8Array;
+            /** Set if the job didn't succeed, or if its result doesn't fit into the caller's journal. */
+            readonly error:
+              | {
+                  /** The name of the error or of its class. At most 128 characters. */
+                  readonly type: string;
+                  /** At most 2,000 characters. */
+                  readonly message: string;
+                  /**
+                   * What the worker needs to throw a similar error again, such as the error's code, as JSON text of at most 4
+                   * KiB. May be empty.
+                   */
+                  readonly details: string;
+                }
+              | undefined;
+          }[];
+        }[];
+        /** The name of the entry that the job waits for. Unset if the job is not suspended. */
+        readonly waitsFor: string | undefined;
+        /** True if values, results and error messages are left out, because the job's payload is secret. */
+        readonly hidden: boolean;
+      }
+    | undefined;
+  /** Set if the handler of another job has created this job with `call` or `callAll`. */
+  readonly calledBy:
+    | {
+        /** The job whose handler made the call. */
+        readonly jobId: string;
+        /** The name of the call in that job's journal. */
+        readonly name: string;
+        /** The job's position in the call, from 0. */
+        readonly index: number;
+      }
+    | undefined;
 }
 
 /** The number of jobs that match a filter. */
@@ -2286,6 +2380,17 @@ export interface RetryResult {
   readonly correction?: WorkflowCorrection | undefined;
   /** Set if the job is a finished workflow, or one of its steps or items. */
   readonly plan?: RetryPlan | undefined;
+  /** Set if the retry concerns a journal. */
+  readonly journal:
+    | {
+        /** The entries whose outcomes the next attempt gets. */
+        readonly kept: readonly string[];
+        /** The entries whose outcomes are removed, so that they run or wait again. */
+        readonly removed: readonly string[];
+        /** For a workflow or an array, how many child jobs resume from their journals. */
+        readonly resumedChildren: number;
+      }
+    | undefined;
 }
 
 /** What the retry of a workflow runs again and what it keeps. Steps are given by name. */

@@ -13,6 +13,8 @@ import type { BootstrapTokenRequest as _synod_v1_BootstrapTokenRequest, Bootstra
 import type { BootstrapTokenResponse as _synod_v1_BootstrapTokenResponse, BootstrapTokenResponse__Output as _synod_v1_BootstrapTokenResponse__Output } from './synod/v1/BootstrapTokenResponse.js';
 import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from './synod/v1/Bundle.js';
 import type { CalendarRow as _synod_v1_CalendarRow, CalendarRow__Output as _synod_v1_CalendarRow__Output } from './synod/v1/CalendarRow.js';
+import type { CalledBy as _synod_v1_CalledBy, CalledBy__Output as _synod_v1_CalledBy__Output } from './synod/v1/CalledBy.js';
+import type { CalledJob as _synod_v1_CalledJob, CalledJob__Output as _synod_v1_CalledJob__Output } from './synod/v1/CalledJob.js';
 import type { CreateTokenRequest as _synod_v1_CreateTokenRequest, CreateTokenRequest__Output as _synod_v1_CreateTokenRequest__Output } from './synod/v1/CreateTokenRequest.js';
 import type { CreateTokenResponse as _synod_v1_CreateTokenResponse, CreateTokenResponse__Output as _synod_v1_CreateTokenResponse__Output } from './synod/v1/CreateTokenResponse.js';
 import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
@@ -48,6 +50,9 @@ import type { HttpTask as _synod_v1_HttpTask, HttpTask__Output as _synod_v1_Http
 import type { IntervalTiming as _synod_v1_IntervalTiming, IntervalTiming__Output as _synod_v1_IntervalTiming__Output } from './synod/v1/IntervalTiming.js';
 import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from './synod/v1/Job.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from './synod/v1/Journal.js';
+import type { JournalEntry as _synod_v1_JournalEntry, JournalEntry__Output as _synod_v1_JournalEntry__Output } from './synod/v1/JournalEntry.js';
+import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from './synod/v1/JournalError.js';
 import type { KeyLoad as _synod_v1_KeyLoad, KeyLoad__Output as _synod_v1_KeyLoad__Output } from './synod/v1/KeyLoad.js';
 import type { ListAuditRequest as _synod_v1_ListAuditRequest, ListAuditRequest__Output as _synod_v1_ListAuditRequest__Output } from './synod/v1/ListAuditRequest.js';
 import type { ListAuditResponse as _synod_v1_ListAuditResponse, ListAuditResponse__Output as _synod_v1_ListAuditResponse__Output } from './synod/v1/ListAuditResponse.js';
@@ -147,6 +152,8 @@ export interface ProtoGrpcType {
       BootstrapTokenResponse: MessageTypeDefinition<_synod_v1_BootstrapTokenResponse, _synod_v1_BootstrapTokenResponse__Output>
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
       CalendarRow: MessageTypeDefinition<_synod_v1_CalendarRow, _synod_v1_CalendarRow__Output>
+      CalledBy: MessageTypeDefinition<_synod_v1_CalledBy, _synod_v1_CalledBy__Output>
+      CalledJob: MessageTypeDefinition<_synod_v1_CalledJob, _synod_v1_CalledJob__Output>
       CatchUpPolicy: EnumTypeDefinition
       ContainerNetwork: EnumTypeDefinition
       CreateTokenRequest: MessageTypeDefinition<_synod_v1_CreateTokenRequest, _synod_v1_CreateTokenRequest__Output>
@@ -191,6 +198,11 @@ export interface ProtoGrpcType {
       Job: MessageTypeDefinition<_synod_v1_Job, _synod_v1_Job__Output>
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
+      Journal: MessageTypeDefinition<_synod_v1_Journal, _synod_v1_Journal__Output>
+      JournalEntry: MessageTypeDefinition<_synod_v1_JournalEntry, _synod_v1_JournalEntry__Output>
+      JournalEntryKind: EnumTypeDefinition
+      JournalEntryState: EnumTypeDefinition
+      JournalError: MessageTypeDefinition<_synod_v1_JournalError, _synod_v1_JournalError__Output>
       KeyLoad: MessageTypeDefinition<_synod_v1_KeyLoad, _synod_v1_KeyLoad__Output>
       LimitsPolicy: EnumTypeDefinition
       ListAuditRequest: MessageTypeDefinition<_synod_v1_ListAuditRequest, _synod_v1_ListAuditRequest__Output>

@@ -16,6 +16,9 @@ import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v
 import type { Ballot as _synod_v1_Ballot, Ballot__Output as _synod_v1_Ballot__Output } from './synod/v1/Ballot.js';
 import type { BulkResult as _synod_v1_BulkResult, BulkResult__Output as _synod_v1_BulkResult__Output } from './synod/v1/BulkResult.js';
 import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from './synod/v1/Bundle.js';
+import type { Call as _synod_v1_Call, Call__Output as _synod_v1_Call__Output } from './synod/v1/Call.js';
+import type { CalledBy as _synod_v1_CalledBy, CalledBy__Output as _synod_v1_CalledBy__Output } from './synod/v1/CalledBy.js';
+import type { CalledJob as _synod_v1_CalledJob, CalledJob__Output as _synod_v1_CalledJob__Output } from './synod/v1/CalledJob.js';
 import type { CancelJobRequest as _synod_v1_CancelJobRequest, CancelJobRequest__Output as _synod_v1_CancelJobRequest__Output } from './synod/v1/CancelJobRequest.js';
 import type { CancelJobResponse as _synod_v1_CancelJobResponse, CancelJobResponse__Output as _synod_v1_CancelJobResponse__Output } from './synod/v1/CancelJobResponse.js';
 import type { CancelJobsRequest as _synod_v1_CancelJobsRequest, CancelJobsRequest__Output as _synod_v1_CancelJobsRequest__Output } from './synod/v1/CancelJobsRequest.js';
@@ -69,6 +72,14 @@ import type { JobEnd as _synod_v1_JobEnd, JobEnd__Output as _synod_v1_JobEnd__Ou
 import type { JobFilter as _synod_v1_JobFilter, JobFilter__Output as _synod_v1_JobFilter__Output } from './synod/v1/JobFilter.js';
 import type { JobServiceClient as _synod_v1_JobServiceClient, JobServiceDefinition as _synod_v1_JobServiceDefinition } from './synod/v1/JobService.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from './synod/v1/Journal.js';
+import type { JournalAnswer as _synod_v1_JournalAnswer, JournalAnswer__Output as _synod_v1_JournalAnswer__Output } from './synod/v1/JournalAnswer.js';
+import type { JournalAnswers as _synod_v1_JournalAnswers, JournalAnswers__Output as _synod_v1_JournalAnswers__Output } from './synod/v1/JournalAnswers.js';
+import type { JournalEntry as _synod_v1_JournalEntry, JournalEntry__Output as _synod_v1_JournalEntry__Output } from './synod/v1/JournalEntry.js';
+import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from './synod/v1/JournalError.js';
+import type { JournalRetry as _synod_v1_JournalRetry, JournalRetry__Output as _synod_v1_JournalRetry__Output } from './synod/v1/JournalRetry.js';
+import type { JournalWrite as _synod_v1_JournalWrite, JournalWrite__Output as _synod_v1_JournalWrite__Output } from './synod/v1/JournalWrite.js';
+import type { JournalWrites as _synod_v1_JournalWrites, JournalWrites__Output as _synod_v1_JournalWrites__Output } from './synod/v1/JournalWrites.js';
 import type { ListJobsRequest as _synod_v1_ListJobsRequest, ListJobsRequest__Output as _synod_v1_ListJobsRequest__Output } from './synod/v1/ListJobsRequest.js';
 import type { ListJobsResponse as _synod_v1_ListJobsResponse, ListJobsResponse__Output as _synod_v1_ListJobsResponse__Output } from './synod/v1/ListJobsResponse.js';
 import type { ListStuckJobsRequest as _synod_v1_ListStuckJobsRequest, ListStuckJobsRequest__Output as _synod_v1_ListStuckJobsRequest__Output } from './synod/v1/ListStuckJobsRequest.js';
@@ -117,10 +128,12 @@ import type { SetWorkerSchedulingResponse as _synod_v1_SetWorkerSchedulingRespon
 import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from './synod/v1/Signal.js';
 import type { SignalJobRequest as _synod_v1_SignalJobRequest, SignalJobRequest__Output as _synod_v1_SignalJobRequest__Output } from './synod/v1/SignalJobRequest.js';
 import type { SignalJobResponse as _synod_v1_SignalJobResponse, SignalJobResponse__Output as _synod_v1_SignalJobResponse__Output } from './synod/v1/SignalJobResponse.js';
+import type { SignalWait as _synod_v1_SignalWait, SignalWait__Output as _synod_v1_SignalWait__Output } from './synod/v1/SignalWait.js';
 import type { SkippedJob as _synod_v1_SkippedJob, SkippedJob__Output as _synod_v1_SkippedJob__Output } from './synod/v1/SkippedJob.js';
 import type { StatsPoint as _synod_v1_StatsPoint, StatsPoint__Output as _synod_v1_StatsPoint__Output } from './synod/v1/StatsPoint.js';
 import type { StatusRange as _synod_v1_StatusRange, StatusRange__Output as _synod_v1_StatusRange__Output } from './synod/v1/StatusRange.js';
 import type { Step as _synod_v1_Step, Step__Output as _synod_v1_Step__Output } from './synod/v1/Step.js';
+import type { StepOutcome as _synod_v1_StepOutcome, StepOutcome__Output as _synod_v1_StepOutcome__Output } from './synod/v1/StepOutcome.js';
 import type { StepStatus as _synod_v1_StepStatus, StepStatus__Output as _synod_v1_StepStatus__Output } from './synod/v1/StepStatus.js';
 import type { StepTimes as _synod_v1_StepTimes, StepTimes__Output as _synod_v1_StepTimes__Output } from './synod/v1/StepTimes.js';
 import type { StuckJob as _synod_v1_StuckJob, StuckJob__Output as _synod_v1_StuckJob__Output } from './synod/v1/StuckJob.js';
@@ -179,6 +192,9 @@ export interface ProtoGrpcType {
       Ballot: MessageTypeDefinition<_synod_v1_Ballot, _synod_v1_Ballot__Output>
       BulkResult: MessageTypeDefinition<_synod_v1_BulkResult, _synod_v1_BulkResult__Output>
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
+      Call: MessageTypeDefinition<_synod_v1_Call, _synod_v1_Call__Output>
+      CalledBy: MessageTypeDefinition<_synod_v1_CalledBy, _synod_v1_CalledBy__Output>
+      CalledJob: MessageTypeDefinition<_synod_v1_CalledJob, _synod_v1_CalledJob__Output>
       CancelJobRequest: MessageTypeDefinition<_synod_v1_CancelJobRequest, _synod_v1_CancelJobRequest__Output>
       CancelJobResponse: MessageTypeDefinition<_synod_v1_CancelJobResponse, _synod_v1_CancelJobResponse__Output>
       CancelJobsRequest: MessageTypeDefinition<_synod_v1_CancelJobsRequest, _synod_v1_CancelJobsRequest__Output>
@@ -238,6 +254,17 @@ export interface ProtoGrpcType {
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
       JobView: EnumTypeDefinition
+      Journal: MessageTypeDefinition<_synod_v1_Journal, _synod_v1_Journal__Output>
+      JournalAnswer: MessageTypeDefinition<_synod_v1_JournalAnswer, _synod_v1_JournalAnswer__Output>
+      JournalAnswers: MessageTypeDefinition<_synod_v1_JournalAnswers, _synod_v1_JournalAnswers__Output>
+      JournalEntry: MessageTypeDefinition<_synod_v1_JournalEntry, _synod_v1_JournalEntry__Output>
+      JournalEntryKind: EnumTypeDefinition
+      JournalEntryState: EnumTypeDefinition
+      JournalError: MessageTypeDefinition<_synod_v1_JournalError, _synod_v1_JournalError__Output>
+      JournalOutcome: EnumTypeDefinition
+      JournalRetry: MessageTypeDefinition<_synod_v1_JournalRetry, _synod_v1_JournalRetry__Output>
+      JournalWrite: MessageTypeDefinition<_synod_v1_JournalWrite, _synod_v1_JournalWrite__Output>
+      JournalWrites: MessageTypeDefinition<_synod_v1_JournalWrites, _synod_v1_JournalWrites__Output>
       LeaderHint: EnumTypeDefinition
       LimitsPolicy: EnumTypeDefinition
       ListJobsRequest: MessageTypeDefinition<_synod_v1_ListJobsRequest, _synod_v1_ListJobsRequest__Output>
@@ -294,10 +321,12 @@ export interface ProtoGrpcType {
       SignalJobRequest: MessageTypeDefinition<_synod_v1_SignalJobRequest, _synod_v1_SignalJobRequest__Output>
       SignalJobResponse: MessageTypeDefinition<_synod_v1_SignalJobResponse, _synod_v1_SignalJobResponse__Output>
       SignalOutcome: EnumTypeDefinition
+      SignalWait: MessageTypeDefinition<_synod_v1_SignalWait, _synod_v1_SignalWait__Output>
       SkippedJob: MessageTypeDefinition<_synod_v1_SkippedJob, _synod_v1_SkippedJob__Output>
       StatsPoint: MessageTypeDefinition<_synod_v1_StatsPoint, _synod_v1_StatsPoint__Output>
       StatusRange: MessageTypeDefinition<_synod_v1_StatusRange, _synod_v1_StatusRange__Output>
       Step: MessageTypeDefinition<_synod_v1_Step, _synod_v1_Step__Output>
+      StepOutcome: MessageTypeDefinition<_synod_v1_StepOutcome, _synod_v1_StepOutcome__Output>
       StepStatus: MessageTypeDefinition<_synod_v1_StepStatus, _synod_v1_StepStatus__Output>
       StepTimes: MessageTypeDefinition<_synod_v1_StepTimes, _synod_v1_StepTimes__Output>
       StuckJob: MessageTypeDefinition<_synod_v1_StuckJob, _synod_v1_StuckJob__Output>

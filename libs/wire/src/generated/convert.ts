@@ -19,6 +19,10 @@ import type {
   WireBundle,
   WireBundleInput,
   WireCalendarRow,
+  WireCalledBy,
+  WireCalledByInput,
+  WireCalledJob,
+  WireCalledJobInput,
   WireCheckFenceResponse,
   WireCountJobsRequestInput,
   WireCountJobsResponse,
@@ -64,6 +68,13 @@ import type {
   WireJobInput,
   WireJobSpec,
   WireJobSpecInput,
+  WireJournal,
+  WireJournalEntry,
+  WireJournalEntryInput,
+  WireJournalError,
+  WireJournalErrorInput,
+  WireJournalInput,
+  WireJournalRetry,
   WireKeyMove,
   WireListAuditRequestInput,
   WireListJobsRequestInput,
@@ -190,6 +201,8 @@ const BACKOFF = /* @__PURE__ */ wordsByName(ENUM_NAMES.Backoff);
 const PARAMETER_TYPE = /* @__PURE__ */ wordsByName(ENUM_NAMES.ParameterType);
 const ATTEMPT_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.AttemptState);
 const PART_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.PartState);
+const JOURNAL_ENTRY_KIND = /* @__PURE__ */ wordsByName(ENUM_NAMES.JournalEntryKind);
+const JOURNAL_ENTRY_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.JournalEntryState);
 const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.OverlapPolicy);
 const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.CatchUpPolicy);
 const DST_RULE = /* @__PURE__ */ wordsByName(ENUM_NAMES.DstRule);
@@ -588,6 +601,7 @@ export interface ReadRetryJobResponse {
   readonly scheduleChanged: boolean;
   readonly correction: ReadWorkflowCorrection | undefined;
   readonly plan: ReadRetryPlan | undefined;
+  readonly journal: ReadJournalRetry | undefined;
 }
 
 export function readRetryJobResponse(wire: WireRetryJobResponse): ReadRetryJobResponse {
@@ -596,6 +610,7 @@ export function readRetryJobResponse(wire: WireRetryJobResponse): ReadRetryJobRe
     scheduleChanged: wire.scheduleChanged,
     correction: wire.correction ? readWorkflowCorrection(wire.correction) : undefined,
     plan: wire.plan ? readRetryPlan(wire.plan) : undefined,
+    journal: wire.journal ? readJournalRetry(wire.journal) : undefined,
   };
 }
 
@@ -645,6 +660,20 @@ export function readOutdatedStep(wire: WireOutdatedStep): ReadOutdatedStep {
   };
 }
 
+export interface ReadJournalRetry {
+  readonly kept: readonly (string)[];
+  readonly removed: readonly (string)[];
+  readonly resumedChildren: number;
+}
+
+export function readJournalRetry(wire: WireJournalRetry): ReadJournalRetry {
+  return {
+    kept: wire.kept,
+    removed: wire.removed,
+    resumedChildren: wire.resumedChildren,
+  };
+}
+
 export interface ReadJob {
   readonly jobId: string;
   readonly spec: ReadJobSpec | undefined;
@@ -679,6 +708,8 @@ export interface ReadJob {
   readonly awaitedRun: ReadAwaitedRun | undefined;
   readonly pollChecks: number | undefined;
   readonly pollDeadlineMs: number | undefined;
+  readonly journal: ReadJournal | undefined;
+  readonly calledBy: ReadCalledBy | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -716,6 +747,8 @@ export function readJob(wire: WireJob): ReadJob {
     awaitedRun: wire.awaitedRun ? readAwaitedRun(wire.awaitedRun) : undefined,
     pollChecks: wire.pollChecks === undefined ? undefined : Number(wire.pollChecks),
     pollDeadlineMs: wire.pollDeadlineMs === undefined ? undefined : Number(wire.pollDeadlineMs),
+    journal: wire.journal ? readJournal(wire.journal) : undefined,
+    calledBy: wire.calledBy ? readCalledBy(wire.calledBy) : undefined,
   };
 }
 
@@ -1253,6 +1286,96 @@ export function readAwaitedRun(wire: WireAwaitedRun): ReadAwaitedRun {
     jobId: wire.jobId,
     jobState: wire.jobState === 'JOB_STATE_UNSPECIFIED' ? undefined : (JOB_STATE[wire.jobState] ?? 'unknown'),
     result: wire.result,
+  };
+}
+
+export interface ReadJournal {
+  readonly entries: readonly (ReadJournalEntry)[];
+  readonly waitsFor: string | undefined;
+  readonly hidden: boolean;
+}
+
+export function readJournal(wire: WireJournal): ReadJournal {
+  return {
+    entries: wire.entries.map(readJournalEntry),
+    waitsFor: wire.waitsFor,
+    hidden: wire.hidden,
+  };
+}
+
+export interface ReadJournalEntry {
+  readonly name: string;
+  readonly kind: Word<'JournalEntryKind'> | 'unknown';
+  readonly state: Word<'JournalEntryState'> | 'unknown';
+  readonly attempt: number;
+  readonly startedAtMs: number;
+  readonly finishedAtMs: number | undefined;
+  readonly value: string;
+  readonly error: ReadJournalError | undefined;
+  readonly untilMs: number | undefined;
+  readonly prompt: string;
+  readonly signal: ReadSignal | undefined;
+  readonly children: readonly (ReadCalledJob)[];
+}
+
+export function readJournalEntry(wire: WireJournalEntry): ReadJournalEntry {
+  return {
+    name: wire.name,
+    kind: JOURNAL_ENTRY_KIND[wire.kind] ?? 'unknown',
+    state: JOURNAL_ENTRY_STATE[wire.state] ?? 'unknown',
+    attempt: wire.attempt,
+    startedAtMs: Number(wire.startedAtMs),
+    finishedAtMs: wire.finishedAtMs === undefined ? undefined : Number(wire.finishedAtMs),
+    value: wire.value,
+    error: wire.error ? readJournalError(wire.error) : undefined,
+    untilMs: wire.untilMs === undefined ? undefined : Number(wire.untilMs),
+    prompt: wire.prompt,
+    signal: wire.signal ? readSignal(wire.signal) : undefined,
+    children: wire.children.map(readCalledJob),
+  };
+}
+
+export interface ReadJournalError {
+  readonly type: string;
+  readonly message: string;
+  readonly details: string;
+}
+
+export function readJournalError(wire: WireJournalError): ReadJournalError {
+  return {
+    type: wire.type,
+    message: wire.message,
+    details: wire.details,
+  };
+}
+
+export interface ReadCalledJob {
+  readonly jobId: string;
+  readonly state: Word<'JobState'> | 'unknown' | undefined;
+  readonly result: Uint8Array;
+  readonly error: ReadJournalError | undefined;
+}
+
+export function readCalledJob(wire: WireCalledJob): ReadCalledJob {
+  return {
+    jobId: wire.jobId,
+    state: wire.state === 'JOB_STATE_UNSPECIFIED' ? undefined : (JOB_STATE[wire.state] ?? 'unknown'),
+    result: wire.result,
+    error: wire.error ? readJournalError(wire.error) : undefined,
+  };
+}
+
+export interface ReadCalledBy {
+  readonly jobId: string;
+  readonly name: string;
+  readonly index: number;
+}
+
+export function readCalledBy(wire: WireCalledBy): ReadCalledBy {
+  return {
+    jobId: wire.jobId,
+    name: wire.name,
+    index: wire.index,
   };
 }
 
@@ -3364,6 +3487,8 @@ export interface GivenJob {
   readonly awaitedRun?: GivenAwaitedRun | null | undefined;
   readonly pollChecks?: number | string | undefined;
   readonly pollDeadlineMs?: number | string | undefined;
+  readonly journal?: GivenJournal | null | undefined;
+  readonly calledBy?: GivenCalledBy | null | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -3401,6 +3526,8 @@ export function writeJob(given: GivenJob): WireJobInput {
     awaitedRun: given.awaitedRun && writeAwaitedRun(given.awaitedRun),
     pollChecks: given.pollChecks,
     pollDeadlineMs: given.pollDeadlineMs,
+    journal: given.journal && writeJournal(given.journal),
+    calledBy: given.calledBy && writeCalledBy(given.calledBy),
   };
 }
 
@@ -3560,6 +3687,101 @@ export function writeAwaitedRun(given: GivenAwaitedRun): WireAwaitedRunInput {
 }
 
 /** The input from which this message is written. */
+export interface GivenJournal {
+  readonly entries?: readonly (GivenJournalEntry)[] | undefined;
+  readonly waitsFor?: string | undefined;
+  readonly hidden?: boolean | undefined;
+}
+
+export function writeJournal(given: GivenJournal): WireJournalInput {
+  return {
+    entries: given.entries?.map(writeJournalEntry),
+    waitsFor: given.waitsFor,
+    hidden: given.hidden,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenJournalEntry {
+  readonly name?: string | undefined;
+  readonly kind?: Word<'JournalEntryKind'> | undefined;
+  readonly state?: Word<'JournalEntryState'> | undefined;
+  readonly attempt?: number | undefined;
+  readonly startedAtMs?: number | string | undefined;
+  readonly finishedAtMs?: number | string | undefined;
+  readonly value?: string | undefined;
+  readonly error?: GivenJournalError | null | undefined;
+  readonly untilMs?: number | string | undefined;
+  readonly prompt?: string | undefined;
+  readonly signal?: GivenSignal | null | undefined;
+  readonly children?: readonly (GivenCalledJob)[] | undefined;
+}
+
+export function writeJournalEntry(given: GivenJournalEntry): WireJournalEntryInput {
+  return {
+    name: given.name,
+    kind: given.kind && ENUM_NAMES.JournalEntryKind[given.kind],
+    state: given.state && ENUM_NAMES.JournalEntryState[given.state],
+    attempt: given.attempt,
+    startedAtMs: given.startedAtMs,
+    finishedAtMs: given.finishedAtMs,
+    value: given.value,
+    error: given.error && writeJournalError(given.error),
+    untilMs: given.untilMs,
+    prompt: given.prompt,
+    signal: given.signal && writeSignal(given.signal),
+    children: given.children?.map(writeCalledJob),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenJournalError {
+  readonly type?: string | undefined;
+  readonly message?: string | undefined;
+  readonly details?: string | undefined;
+}
+
+export function writeJournalError(given: GivenJournalError): WireJournalErrorInput {
+  return {
+    type: given.type,
+    message: given.message,
+    details: given.details,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenCalledJob {
+  readonly jobId?: string | undefined;
+  readonly state?: Word<'JobState'> | undefined;
+  readonly result?: Uint8Array | string | undefined;
+  readonly error?: GivenJournalError | null | undefined;
+}
+
+export function writeCalledJob(given: GivenCalledJob): WireCalledJobInput {
+  return {
+    jobId: given.jobId,
+    state: given.state && ENUM_NAMES.JobState[given.state],
+    result: bytes(given.result),
+    error: given.error && writeJournalError(given.error),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenCalledBy {
+  readonly jobId?: string | undefined;
+  readonly name?: string | undefined;
+  readonly index?: number | undefined;
+}
+
+export function writeCalledBy(given: GivenCalledBy): WireCalledByInput {
+  return {
+    jobId: given.jobId,
+    name: given.name,
+    index: given.index,
+  };
+}
+
+/** The input from which this message is written. */
 export interface GivenAttemptReport {
   readonly jobId?: string | undefined;
   readonly attempt?: number | undefined;
@@ -3596,6 +3818,7 @@ export interface GivenAttemptEnd {
   readonly errorType?: string | undefined;
   readonly snoozeMs?: number | string | undefined;
   readonly retryAdvice?: GivenRetryAdvice | null | undefined;
+  readonly suspendedOn?: string | undefined;
 }
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
@@ -3610,6 +3833,7 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
     errorType: given.errorType,
     snoozeMs: given.snoozeMs,
     retryAdvice: given.retryAdvice && writeRetryAdvice(given.retryAdvice),
+    suspendedOn: given.suspendedOn,
   };
 }
 

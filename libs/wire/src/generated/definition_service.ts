@@ -10,6 +10,8 @@ import type { BackfillScheduleRequest as _synod_v1_BackfillScheduleRequest, Back
 import type { BackfillScheduleResponse as _synod_v1_BackfillScheduleResponse, BackfillScheduleResponse__Output as _synod_v1_BackfillScheduleResponse__Output } from './synod/v1/BackfillScheduleResponse.js';
 import type { Bundle as _synod_v1_Bundle, Bundle__Output as _synod_v1_Bundle__Output } from './synod/v1/Bundle.js';
 import type { CalendarRow as _synod_v1_CalendarRow, CalendarRow__Output as _synod_v1_CalendarRow__Output } from './synod/v1/CalendarRow.js';
+import type { CalledBy as _synod_v1_CalledBy, CalledBy__Output as _synod_v1_CalledBy__Output } from './synod/v1/CalledBy.js';
+import type { CalledJob as _synod_v1_CalledJob, CalledJob__Output as _synod_v1_CalledJob__Output } from './synod/v1/CalledJob.js';
 import type { CheckJobFileRequest as _synod_v1_CheckJobFileRequest, CheckJobFileRequest__Output as _synod_v1_CheckJobFileRequest__Output } from './synod/v1/CheckJobFileRequest.js';
 import type { CheckJobFileResponse as _synod_v1_CheckJobFileResponse, CheckJobFileResponse__Output as _synod_v1_CheckJobFileResponse__Output } from './synod/v1/CheckJobFileResponse.js';
 import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
@@ -49,6 +51,9 @@ import type { Job as _synod_v1_Job, Job__Output as _synod_v1_Job__Output } from 
 import type { JobFileDefinition as _synod_v1_JobFileDefinition, JobFileDefinition__Output as _synod_v1_JobFileDefinition__Output } from './synod/v1/JobFileDefinition.js';
 import type { JobFileProblem as _synod_v1_JobFileProblem, JobFileProblem__Output as _synod_v1_JobFileProblem__Output } from './synod/v1/JobFileProblem.js';
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from './synod/v1/JobSpec.js';
+import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from './synod/v1/Journal.js';
+import type { JournalEntry as _synod_v1_JournalEntry, JournalEntry__Output as _synod_v1_JournalEntry__Output } from './synod/v1/JournalEntry.js';
+import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from './synod/v1/JournalError.js';
 import type { KeyLoad as _synod_v1_KeyLoad, KeyLoad__Output as _synod_v1_KeyLoad__Output } from './synod/v1/KeyLoad.js';
 import type { ListNotificationsRequest as _synod_v1_ListNotificationsRequest, ListNotificationsRequest__Output as _synod_v1_ListNotificationsRequest__Output } from './synod/v1/ListNotificationsRequest.js';
 import type { ListNotificationsResponse as _synod_v1_ListNotificationsResponse, ListNotificationsResponse__Output as _synod_v1_ListNotificationsResponse__Output } from './synod/v1/ListNotificationsResponse.js';
@@ -151,6 +156,8 @@ export interface ProtoGrpcType {
       Backoff: EnumTypeDefinition
       Bundle: MessageTypeDefinition<_synod_v1_Bundle, _synod_v1_Bundle__Output>
       CalendarRow: MessageTypeDefinition<_synod_v1_CalendarRow, _synod_v1_CalendarRow__Output>
+      CalledBy: MessageTypeDefinition<_synod_v1_CalledBy, _synod_v1_CalledBy__Output>
+      CalledJob: MessageTypeDefinition<_synod_v1_CalledJob, _synod_v1_CalledJob__Output>
       CatchUpPolicy: EnumTypeDefinition
       CheckJobFileRequest: MessageTypeDefinition<_synod_v1_CheckJobFileRequest, _synod_v1_CheckJobFileRequest__Output>
       CheckJobFileResponse: MessageTypeDefinition<_synod_v1_CheckJobFileResponse, _synod_v1_CheckJobFileResponse__Output>
@@ -199,6 +206,11 @@ export interface ProtoGrpcType {
       JobFileProblem: MessageTypeDefinition<_synod_v1_JobFileProblem, _synod_v1_JobFileProblem__Output>
       JobSpec: MessageTypeDefinition<_synod_v1_JobSpec, _synod_v1_JobSpec__Output>
       JobState: EnumTypeDefinition
+      Journal: MessageTypeDefinition<_synod_v1_Journal, _synod_v1_Journal__Output>
+      JournalEntry: MessageTypeDefinition<_synod_v1_JournalEntry, _synod_v1_JournalEntry__Output>
+      JournalEntryKind: EnumTypeDefinition
+      JournalEntryState: EnumTypeDefinition
+      JournalError: MessageTypeDefinition<_synod_v1_JournalError, _synod_v1_JournalError__Output>
       KeyLoad: MessageTypeDefinition<_synod_v1_KeyLoad, _synod_v1_KeyLoad__Output>
       LimitsPolicy: EnumTypeDefinition
       ListNotificationsRequest: MessageTypeDefinition<_synod_v1_ListNotificationsRequest, _synod_v1_ListNotificationsRequest__Output>

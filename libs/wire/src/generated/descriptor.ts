@@ -2114,7 +2114,9 @@ const schema: unknown = {
                 "WAIT_REASON_SIGNAL": 4,
                 "WAIT_REASON_SNOOZE": 110,
                 "WAIT_REASON_UNIQUE_KEY": 100,
-                "WAIT_REASON_SCHEDULE_RUN": 150
+                "WAIT_REASON_SCHEDULE_RUN": 150,
+                "WAIT_REASON_SLEEP": 160,
+                "WAIT_REASON_CALL": 161
               }
             },
             "JobState": {
@@ -2498,6 +2500,184 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                },
+                "journal": {
+                  "type": "Journal",
+                  "id": 160
+                },
+                "calledBy": {
+                  "type": "CalledBy",
+                  "id": 161
+                }
+              }
+            },
+            "Journal": {
+              "oneofs": {
+                "_waitsFor": {
+                  "oneof": [
+                    "waitsFor"
+                  ]
+                }
+              },
+              "fields": {
+                "entries": {
+                  "rule": "repeated",
+                  "type": "JournalEntry",
+                  "id": 1
+                },
+                "waitsFor": {
+                  "type": "string",
+                  "id": 2,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "hidden": {
+                  "type": "bool",
+                  "id": 3
+                }
+              }
+            },
+            "JournalEntryKind": {
+              "values": {
+                "JOURNAL_ENTRY_KIND_UNSPECIFIED": 0,
+                "JOURNAL_ENTRY_KIND_STEP": 1,
+                "JOURNAL_ENTRY_KIND_SLEEP": 2,
+                "JOURNAL_ENTRY_KIND_SIGNAL": 3,
+                "JOURNAL_ENTRY_KIND_CALL": 4,
+                "JOURNAL_ENTRY_KIND_CALL_ALL": 5
+              }
+            },
+            "JournalEntryState": {
+              "values": {
+                "JOURNAL_ENTRY_STATE_UNSPECIFIED": 0,
+                "JOURNAL_ENTRY_STATE_WAITING": 1,
+                "JOURNAL_ENTRY_STATE_SUCCEEDED": 2,
+                "JOURNAL_ENTRY_STATE_FAILED": 3,
+                "JOURNAL_ENTRY_STATE_INTERRUPTED": 4,
+                "JOURNAL_ENTRY_STATE_KEPT": 5
+              }
+            },
+            "JournalEntry": {
+              "oneofs": {
+                "_finishedAtMs": {
+                  "oneof": [
+                    "finishedAtMs"
+                  ]
+                },
+                "_untilMs": {
+                  "oneof": [
+                    "untilMs"
+                  ]
+                }
+              },
+              "fields": {
+                "name": {
+                  "type": "string",
+                  "id": 1
+                },
+                "kind": {
+                  "type": "JournalEntryKind",
+                  "id": 2
+                },
+                "state": {
+                  "type": "JournalEntryState",
+                  "id": 3
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "startedAtMs": {
+                  "type": "int64",
+                  "id": 5
+                },
+                "finishedAtMs": {
+                  "type": "int64",
+                  "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "value": {
+                  "type": "string",
+                  "id": 7
+                },
+                "error": {
+                  "type": "JournalError",
+                  "id": 8
+                },
+                "untilMs": {
+                  "type": "int64",
+                  "id": 9,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "prompt": {
+                  "type": "string",
+                  "id": 10
+                },
+                "signal": {
+                  "type": "Signal",
+                  "id": 11
+                },
+                "children": {
+                  "rule": "repeated",
+                  "type": "CalledJob",
+                  "id": 12
+                }
+              }
+            },
+            "JournalError": {
+              "fields": {
+                "type": {
+                  "type": "string",
+                  "id": 1
+                },
+                "message": {
+                  "type": "string",
+                  "id": 2
+                },
+                "details": {
+                  "type": "string",
+                  "id": 3
+                }
+              }
+            },
+            "CalledJob": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "state": {
+                  "type": "JobState",
+                  "id": 2
+                },
+                "result": {
+                  "type": "bytes",
+                  "id": 3
+                },
+                "error": {
+                  "type": "JournalError",
+                  "id": 4
+                }
+              }
+            },
+            "CalledBy": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "name": {
+                  "type": "string",
+                  "id": 2
+                },
+                "index": {
+                  "type": "uint32",
+                  "id": 3
                 }
               }
             },
@@ -4451,7 +4631,8 @@ const schema: unknown = {
                     "goodbye",
                     "draining",
                     "ready",
-                    "outputWritten"
+                    "outputWritten",
+                    "journalWrites"
                   ]
                 }
               },
@@ -4479,6 +4660,10 @@ const schema: unknown = {
                 "outputWritten": {
                   "type": "OutputWritten",
                   "id": 6
+                },
+                "journalWrites": {
+                  "type": "JournalWrites",
+                  "id": 7
                 }
               }
             },
@@ -4685,6 +4870,152 @@ const schema: unknown = {
                 "retryAdvice": {
                   "type": "RetryAdvice",
                   "id": 130
+                },
+                "suspendedOn": {
+                  "type": "string",
+                  "id": 160
+                }
+              }
+            },
+            "JournalWrites": {
+              "fields": {
+                "writes": {
+                  "rule": "repeated",
+                  "type": "JournalWrite",
+                  "id": 1
+                }
+              }
+            },
+            "JournalWrite": {
+              "oneofs": {
+                "entry": {
+                  "oneof": [
+                    "step",
+                    "sleepMs",
+                    "signal",
+                    "call"
+                  ]
+                }
+              },
+              "fields": {
+                "sequence": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "attempt": {
+                  "type": "AttemptRef",
+                  "id": 2
+                },
+                "name": {
+                  "type": "string",
+                  "id": 3
+                },
+                "step": {
+                  "type": "StepOutcome",
+                  "id": 4
+                },
+                "sleepMs": {
+                  "type": "uint64",
+                  "id": 5
+                },
+                "signal": {
+                  "type": "SignalWait",
+                  "id": 6
+                },
+                "call": {
+                  "type": "Call",
+                  "id": 7
+                }
+              }
+            },
+            "StepOutcome": {
+              "fields": {
+                "durationMs": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "value": {
+                  "type": "string",
+                  "id": 2
+                },
+                "error": {
+                  "type": "JournalError",
+                  "id": 3
+                },
+                "isCaught": {
+                  "type": "bool",
+                  "id": 4
+                }
+              }
+            },
+            "SignalWait": {
+              "fields": {
+                "timeoutMs": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "prompt": {
+                  "type": "string",
+                  "id": 2
+                }
+              }
+            },
+            "Call": {
+              "fields": {
+                "specs": {
+                  "rule": "repeated",
+                  "type": "JobSpec",
+                  "id": 1
+                },
+                "isList": {
+                  "type": "bool",
+                  "id": 2
+                }
+              }
+            },
+            "JournalAnswers": {
+              "fields": {
+                "answers": {
+                  "rule": "repeated",
+                  "type": "JournalAnswer",
+                  "id": 1
+                }
+              }
+            },
+            "JournalOutcome": {
+              "values": {
+                "JOURNAL_OUTCOME_UNSPECIFIED": 0,
+                "JOURNAL_OUTCOME_ACCEPTED": 1,
+                "JOURNAL_OUTCOME_STALE": 2,
+                "JOURNAL_OUTCOME_REFUSED": 3,
+                "JOURNAL_OUTCOME_NO_ROOM": 4
+              }
+            },
+            "JournalAnswer": {
+              "fields": {
+                "sequence": {
+                  "type": "uint64",
+                  "id": 1
+                },
+                "outcome": {
+                  "type": "JournalOutcome",
+                  "id": 2
+                },
+                "message": {
+                  "type": "string",
+                  "id": 3
+                },
+                "entry": {
+                  "type": "JournalEntry",
+                  "id": 4
+                },
+                "failedAttempts": {
+                  "type": "uint32",
+                  "id": 5
+                },
+                "triesLeft": {
+                  "type": "uint32",
+                  "id": 6
                 }
               }
             },
@@ -4750,7 +5081,8 @@ const schema: unknown = {
                     "cancellations",
                     "reportsAcknowledged",
                     "tailLogs",
-                    "evictions"
+                    "evictions",
+                    "journalAnswers"
                   ]
                 }
               },
@@ -4778,6 +5110,10 @@ const schema: unknown = {
                 "evictions": {
                   "type": "Evictions",
                   "id": 6
+                },
+                "journalAnswers": {
+                  "type": "JournalAnswers",
+                  "id": 7
                 }
               }
             },
@@ -4878,6 +5214,15 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 134
+                },
+                "journalScope": {
+                  "type": "string",
+                  "id": 160
+                },
+                "journal": {
+                  "rule": "repeated",
+                  "type": "JournalEntry",
+                  "id": 161
                 }
               }
             },
@@ -5699,6 +6044,14 @@ const schema: unknown = {
                 "dryRun": {
                   "type": "bool",
                   "id": 9
+                },
+                "fromEntry": {
+                  "type": "string",
+                  "id": 160
+                },
+                "fresh": {
+                  "type": "bool",
+                  "id": 161
                 }
               }
             },
@@ -5719,6 +6072,28 @@ const schema: unknown = {
                 "plan": {
                   "type": "RetryPlan",
                   "id": 4
+                },
+                "journal": {
+                  "type": "JournalRetry",
+                  "id": 160
+                }
+              }
+            },
+            "JournalRetry": {
+              "fields": {
+                "kept": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "removed": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 2
+                },
+                "resumedChildren": {
+                  "type": "uint32",
+                  "id": 3
                 }
               }
             },

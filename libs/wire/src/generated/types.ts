@@ -79,6 +79,13 @@ export type { JobState as WireJobStateInput, JobState__Output as WireJobState } 
 export type { AttemptState as WireAttemptStateInput, AttemptState__Output as WireAttemptState } from './synod/v1/AttemptState.js';
 export type { Attempt as WireAttemptInput, Attempt__Output as WireAttempt } from './synod/v1/Attempt.js';
 export type { Job as WireJobInput, Job__Output as WireJob } from './synod/v1/Job.js';
+export type { Journal as WireJournalInput, Journal__Output as WireJournal } from './synod/v1/Journal.js';
+export type { JournalEntryKind as WireJournalEntryKindInput, JournalEntryKind__Output as WireJournalEntryKind } from './synod/v1/JournalEntryKind.js';
+export type { JournalEntryState as WireJournalEntryStateInput, JournalEntryState__Output as WireJournalEntryState } from './synod/v1/JournalEntryState.js';
+export type { JournalEntry as WireJournalEntryInput, JournalEntry__Output as WireJournalEntry } from './synod/v1/JournalEntry.js';
+export type { JournalError as WireJournalErrorInput, JournalError__Output as WireJournalError } from './synod/v1/JournalError.js';
+export type { CalledJob as WireCalledJobInput, CalledJob__Output as WireCalledJob } from './synod/v1/CalledJob.js';
+export type { CalledBy as WireCalledByInput, CalledBy__Output as WireCalledBy } from './synod/v1/CalledBy.js';
 export type { NotKept as WireNotKeptInput, NotKept__Output as WireNotKept } from './synod/v1/NotKept.js';
 export type { Parts as WirePartsInput, Parts__Output as WireParts } from './synod/v1/Parts.js';
 export type { PartState as WirePartStateInput, PartState__Output as WirePartState } from './synod/v1/PartState.js';
@@ -154,6 +161,14 @@ export type { Hello as WireHelloInput, Hello__Output as WireHello } from './syno
 export type { Reports as WireReportsInput, Reports__Output as WireReports } from './synod/v1/Reports.js';
 export type { AttemptReport as WireAttemptReportInput, AttemptReport__Output as WireAttemptReport } from './synod/v1/AttemptReport.js';
 export type { AttemptEnd as WireAttemptEndInput, AttemptEnd__Output as WireAttemptEnd } from './synod/v1/AttemptEnd.js';
+export type { JournalWrites as WireJournalWritesInput, JournalWrites__Output as WireJournalWrites } from './synod/v1/JournalWrites.js';
+export type { JournalWrite as WireJournalWriteInput, JournalWrite__Output as WireJournalWrite } from './synod/v1/JournalWrite.js';
+export type { StepOutcome as WireStepOutcomeInput, StepOutcome__Output as WireStepOutcome } from './synod/v1/StepOutcome.js';
+export type { SignalWait as WireSignalWaitInput, SignalWait__Output as WireSignalWait } from './synod/v1/SignalWait.js';
+export type { Call as WireCallInput, Call__Output as WireCall } from './synod/v1/Call.js';
+export type { JournalAnswers as WireJournalAnswersInput, JournalAnswers__Output as WireJournalAnswers } from './synod/v1/JournalAnswers.js';
+export type { JournalOutcome as WireJournalOutcomeInput, JournalOutcome__Output as WireJournalOutcome } from './synod/v1/JournalOutcome.js';
+export type { JournalAnswer as WireJournalAnswerInput, JournalAnswer__Output as WireJournalAnswer } from './synod/v1/JournalAnswer.js';
 export type { RetryAdvice as WireRetryAdviceInput, RetryAdvice__Output as WireRetryAdvice } from './synod/v1/RetryAdvice.js';
 export type { Goodbye as WireGoodbyeInput, Goodbye__Output as WireGoodbye } from './synod/v1/Goodbye.js';
 export type { Draining as WireDrainingInput, Draining__Output as WireDraining } from './synod/v1/Draining.js';
@@ -198,6 +213,7 @@ export type { CancelJobRequest as WireCancelJobRequestInput, CancelJobRequest__O
 export type { CancelJobResponse as WireCancelJobResponseInput, CancelJobResponse__Output as WireCancelJobResponse } from './synod/v1/CancelJobResponse.js';
 export type { RetryJobRequest as WireRetryJobRequestInput, RetryJobRequest__Output as WireRetryJobRequest } from './synod/v1/RetryJobRequest.js';
 export type { RetryJobResponse as WireRetryJobResponseInput, RetryJobResponse__Output as WireRetryJobResponse } from './synod/v1/RetryJobResponse.js';
+export type { JournalRetry as WireJournalRetryInput, JournalRetry__Output as WireJournalRetry } from './synod/v1/JournalRetry.js';
 export type { RetryPlan as WireRetryPlanInput, RetryPlan__Output as WireRetryPlan } from './synod/v1/RetryPlan.js';
 export type { OutdatedStep as WireOutdatedStepInput, OutdatedStep__Output as WireOutdatedStep } from './synod/v1/OutdatedStep.js';
 export type { WorkflowCorrection as WireWorkflowCorrectionInput, WorkflowCorrection__Output as WireWorkflowCorrection } from './synod/v1/WorkflowCorrection.js';

@@ -83,6 +83,8 @@ export const ENUM_NAMES = {
     snooze: 'WAIT_REASON_SNOOZE',
     uniqueKey: 'WAIT_REASON_UNIQUE_KEY',
     scheduleRun: 'WAIT_REASON_SCHEDULE_RUN',
+    sleep: 'WAIT_REASON_SLEEP',
+    call: 'WAIT_REASON_CALL',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',
@@ -104,6 +106,20 @@ export const ENUM_NAMES = {
     cancelled: 'ATTEMPT_STATE_CANCELLED',
     lost: 'ATTEMPT_STATE_LOST',
     snoozed: 'ATTEMPT_STATE_SNOOZED',
+  },
+  JournalEntryKind: {
+    step: 'JOURNAL_ENTRY_KIND_STEP',
+    sleep: 'JOURNAL_ENTRY_KIND_SLEEP',
+    signal: 'JOURNAL_ENTRY_KIND_SIGNAL',
+    call: 'JOURNAL_ENTRY_KIND_CALL',
+    callAll: 'JOURNAL_ENTRY_KIND_CALL_ALL',
+  },
+  JournalEntryState: {
+    waiting: 'JOURNAL_ENTRY_STATE_WAITING',
+    succeeded: 'JOURNAL_ENTRY_STATE_SUCCEEDED',
+    failed: 'JOURNAL_ENTRY_STATE_FAILED',
+    interrupted: 'JOURNAL_ENTRY_STATE_INTERRUPTED',
+    kept: 'JOURNAL_ENTRY_STATE_KEPT',
   },
   PartState: {
     waiting: 'PART_STATE_WAITING',
@@ -161,6 +177,12 @@ export const ENUM_NAMES = {
     skipped: 'FIRING_OUTCOME_SKIPPED',
     missed: 'FIRING_OUTCOME_MISSED',
     notTaken: 'FIRING_OUTCOME_NOT_TAKEN',
+  },
+  JournalOutcome: {
+    accepted: 'JOURNAL_OUTCOME_ACCEPTED',
+    stale: 'JOURNAL_OUTCOME_STALE',
+    refused: 'JOURNAL_OUTCOME_REFUSED',
+    noRoom: 'JOURNAL_OUTCOME_NO_ROOM',
   },
   LeaderHint: {
     find: 'LEADER_HINT_FIND',

@@ -186,15 +186,17 @@ AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded"
 loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
-- `signal`: The job is a `wait` step that waits for its signal.
+- `signal`: The job is a `wait` step that waits for its signal, or its handler waits for a signal.
 - `snooze`: The job's last attempt asked to run again later, or was a check that answered "not yet".
 - `uniqueKey`: The job waits for the started job with the same unique key to finish. Such a wait has
 no known end time.
-- `scheduleRun`: The job is a `wait` step that waits for the run of a schedule."""
+- `scheduleRun`: The job is a `wait` step that waits for the run of a schedule.
+- `sleep`: The job's handler sleeps.
+- `call`: The job's handler waits for the jobs that it has called. Such a wait has no known end time."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]
@@ -203,6 +205,21 @@ PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "fail
 not finished.
 - `ready`: The workflow step or array task is waiting for a free worker, for the end of its start
 delay, for its next retry, or for a signal."""
+
+
+JournalEntryKind: TypeAlias = Literal["step", "sleep", "signal", "call", "callAll"]
+"""The method with which a handler has created a journal entry."""
+
+
+JournalEntryState: TypeAlias = Literal["waiting", "succeeded", "failed", "interrupted", "kept"]
+"""The state of a journal entry.
+- `waiting`: The sleep, the wait for a signal or the call is not over.
+- `succeeded`: A later attempt gets the entry's value.
+- `failed`: A later attempt gets the entry's error. The handler has caught a step's error and gone
+on, a signal was rejected or didn't come in time, or a called job didn't succeed.
+- `interrupted`: The step threw an error, and its attempt ended. The next attempt runs the step
+again.
+- `kept`: The signal came early, and is kept until the handler waits for it."""
 
 
 SignalOutcome: TypeAlias = Literal["delivered", "kept", "repeated"]
@@ -992,7 +1009,14 @@ class RetryOptions(TypedDict, total=False):
     """If true, steps and items that succeeded are kept even if they used a parameter that the corrected
     definition changes. Approvals, conditions and lists are still decided again."""
     dry_run: bool
-    """If true, the call only returns the plan for a finished workflow, and changes nothing."""
+    """If true, the call only returns the plan for a finished workflow or a job with a journal, and changes
+    nothing."""
+    from_entry: str
+    """Removes the entry with this name, and all later ones, from the finished job's journal. Those steps
+    run again, with new keys. Needs feature level 13."""
+    fresh: bool
+    """If true, the finished job runs again with an empty journal and new keys. For a workflow or an array,
+    that applies to the child jobs that run again. Needs feature level 13."""
 
 
 class ChangeOptions(TypedDict, total=False):
@@ -1478,6 +1502,11 @@ class Job:
     none has."""
     poll_deadline: dt.datetime | None = None
     """When the job's poll times out. Set together with poll_checks."""
+    journal: Journal | None = None
+    """The durable steps and waits of the job's handler. Unset if there are none. With JOB_VIEW_SUMMARY, it
+    has only the entry that the job waits for, without its children."""
+    called_by: CalledBy | None = None
+    """Set if the handler of another job has created this job with `call` or `callAll`."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1629,6 +1658,87 @@ class AwaitedRun:
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
+class Journal:
+    """What a job's handler has done so far. A later attempt gets these outcomes instead of doing the same
+    again."""
+
+    entries: Sequence[JournalEntry] = dataclasses.field(default_factory=list)
+    """The entries, in the order in which they were recorded."""
+    waits_for: str | None = None
+    """The name of the entry that the job waits for. Unset if the job is not suspended."""
+    hidden: bool = False
+    """True if values, results and error messages are left out, because the job's payload is secret."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class JournalEntry:
+    """One durable step or wait of a handler."""
+
+    name: str = ""
+    """The name that the handler gave."""
+    kind: JournalEntryKind | None = None
+    state: JournalEntryState | Literal["unknown"] = "unknown"
+    attempt: int = 0
+    """The attempt that recorded the entry. It is 0 for a signal that is kept."""
+    started_at: dt.datetime = EPOCH
+    """When the step or the wait started."""
+    finished_at: dt.datetime | None = None
+    """When the step or the wait ended. Unset until then."""
+    value: str = ""
+    """A step's result or a signal's data, as JSON text. Empty if there is none."""
+    error: JournalError | None = None
+    """Set in the states FAILED and INTERRUPTED. A wait has the type `SignalRejected`, `SignalTimedOut` or
+    `CallFailed`."""
+    until: dt.datetime | None = None
+    """When a sleep ends or a wait for a signal times out. Unset if there is no such time."""
+    prompt: str = ""
+    """The question to show to the person who gives the signal. May be empty."""
+    signal: Signal | None = None
+    """The signal that was given, without its data."""
+    children: Sequence[CalledJob] = dataclasses.field(default_factory=list)
+    """The jobs of a call, in the order in which the handler listed them."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class JournalError:
+    """An error in a journal."""
+
+    type: str = ""
+    """The name of the error or of its class. At most 128 characters."""
+    message: str = ""
+    """At most 2,000 characters."""
+    details: str = ""
+    """What the worker needs to throw a similar error again, such as the error's code, as JSON text of at
+    most 4 KiB. May be empty."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class CalledJob:
+    """A job that a handler has called."""
+
+    job_id: str = ""
+    """Empty if a retry of the caller has to create the job again."""
+    state: JobState | Literal["unknown"] = "unknown"
+    """The job's final state. Unset until the job has finished."""
+    result: bytes = b""
+    """What the job's handler returned."""
+    error: JournalError | None = None
+    """Set if the job didn't succeed, or if its result doesn't fit into the caller's journal."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class CalledBy:
+    """Names the call that has created a job."""
+
+    job_id: str = ""
+    """The job whose handler made the call."""
+    name: str = ""
+    """The name of the call in that job's journal."""
+    index: int = 0
+    """The job's position in the call, from 0."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
 class JobEvent:
     """A change to a job, a worker, a queue or a schedule."""
 
@@ -1723,6 +1833,8 @@ class RetryResult:
     """Set if the request had a corrected definition."""
     plan: RetryPlan | None = None
     """Set if the job is a finished workflow, or one of its steps or items."""
+    journal: JournalRetry | None = None
+    """Set if the retry concerns a journal."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1764,6 +1876,18 @@ class OutdatedStep:
     step: str = ""
     reason: str = ""
     """A human-readable reason, such as `was answered for other parameters`."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class JournalRetry:
+    """What a retry keeps of a job's journal. Entries are given by name."""
+
+    kept: Sequence[str] = dataclasses.field(default_factory=list)
+    """The entries whose outcomes the next attempt gets."""
+    removed: Sequence[str] = dataclasses.field(default_factory=list)
+    """The entries whose outcomes are removed, so that they run or wait again."""
+    resumed_children: int = 0
+    """For a workflow or an array, how many child jobs resume from their journals."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

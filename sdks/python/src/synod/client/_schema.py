@@ -25,8 +25,10 @@ ENUMS: dict[str, list[str]] = {
     "WebhookSkipAnswer": ["acknowledge", "refuse"],
     "DayOffPolicy": ["skip", "next", "previous"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
-    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun"],
+    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
+    "JournalEntryKind": ["step", "sleep", "signal", "call", "callAll"],
+    "JournalEntryState": ["waiting", "succeeded", "failed", "interrupted", "kept"],
     "SignalOutcome": ["delivered", "kept", "repeated"],
     "FiringOrigin": ["timer", "trigger", "backfill", "webhook"],
     "FiringOutcome": ["fired", "caughtUp", "skipped", "missed", "notTaken"],
@@ -313,6 +315,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "also_from": Field("alsoFrom", "string", is_list=True),
         "keep_results": Field("keepResults", "bool"),
         "dry_run": Field("dryRun", "bool"),
+        "from_entry": Field("fromEntry", "string"),
+        "fresh": Field("fresh", "bool"),
     },
     "ChangeOptions": {
         "if_revision": Field("ifRevision", "int64"),
@@ -517,6 +521,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "awaited_run": Field("awaitedRun", "AwaitedRun", has_presence=True),
         "poll_checks": Field("pollChecks", "int64", has_presence=True),
         "poll_deadline": Field("pollDeadlineMs", "time", has_presence=True),
+        "journal": Field("journal", "Journal", has_presence=True),
+        "called_by": Field("calledBy", "CalledBy", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),
@@ -583,6 +589,41 @@ FIELDS: dict[str, dict[str, Field]] = {
         "job_state": Field("jobState", "JobState"),
         "result": Field("result", "string", has_presence=True),
     },
+    "Journal": {
+        "entries": Field("entries", "JournalEntry", is_list=True),
+        "waits_for": Field("waitsFor", "string", has_presence=True),
+        "hidden": Field("hidden", "bool"),
+    },
+    "JournalEntry": {
+        "name": Field("name", "string"),
+        "kind": Field("kind", "JournalEntryKind"),
+        "state": Field("state", "JournalEntryState"),
+        "attempt": Field("attempt", "int32"),
+        "started_at": Field("startedAtMs", "time"),
+        "finished_at": Field("finishedAtMs", "time", has_presence=True),
+        "value": Field("value", "string"),
+        "error": Field("error", "JournalError", has_presence=True),
+        "until": Field("untilMs", "time", has_presence=True),
+        "prompt": Field("prompt", "string"),
+        "signal": Field("signal", "Signal", has_presence=True),
+        "children": Field("children", "CalledJob", is_list=True),
+    },
+    "JournalError": {
+        "type": Field("type", "string"),
+        "message": Field("message", "string"),
+        "details": Field("details", "string"),
+    },
+    "CalledJob": {
+        "job_id": Field("jobId", "string"),
+        "state": Field("state", "JobState"),
+        "result": Field("result", "bytes"),
+        "error": Field("error", "JournalError", has_presence=True),
+    },
+    "CalledBy": {
+        "job_id": Field("jobId", "string"),
+        "name": Field("name", "string"),
+        "index": Field("index", "int32"),
+    },
     "JobEvent": {
         "cursor": Field("cursor", "string"),
         "time": Field("timeMs", "time"),
@@ -625,6 +666,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "schedule_changed": Field("scheduleChanged", "bool"),
         "correction": Field("correction", "WorkflowCorrection", has_presence=True),
         "plan": Field("plan", "RetryPlan", has_presence=True),
+        "journal": Field("journal", "JournalRetry", has_presence=True),
     },
     "WorkflowCorrection": {
         "retried_steps": Field("retriedSteps", "string", is_list=True),
@@ -642,6 +684,11 @@ FIELDS: dict[str, dict[str, Field]] = {
     "OutdatedStep": {
         "step": Field("step", "string"),
         "reason": Field("reason", "string"),
+    },
+    "JournalRetry": {
+        "kept": Field("kept", "string", is_list=True),
+        "removed": Field("removed", "string", is_list=True),
+        "resumed_children": Field("resumedChildren", "int32"),
     },
     "DeleteResult": {
         "parent": Field("parent", "string", has_presence=True),

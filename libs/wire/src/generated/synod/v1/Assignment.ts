@@ -3,6 +3,7 @@
 import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec__Output } from '../../synod/v1/JobSpec.js';
 import type { PartInput as _synod_v1_PartInput, PartInput__Output as _synod_v1_PartInput__Output } from '../../synod/v1/PartInput.js';
 import type { RunInputs as _synod_v1_RunInputs, RunInputs__Output as _synod_v1_RunInputs__Output } from '../../synod/v1/RunInputs.js';
+import type { JournalEntry as _synod_v1_JournalEntry, JournalEntry__Output as _synod_v1_JournalEntry__Output } from '../../synod/v1/JournalEntry.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Assignment {
@@ -19,6 +20,8 @@ export interface Assignment {
   'acceptsRetryAdvice'?: (boolean) | undefined;
   'hasRetryPolicy'?: (boolean) | undefined;
   'notRetriedErrors'?: readonly (string)[] | undefined;
+  'journalScope'?: (string) | undefined;
+  'journal'?: readonly (_synod_v1_JournalEntry)[] | undefined;
 }
 
 export interface Assignment__Output {
@@ -35,4 +38,6 @@ export interface Assignment__Output {
   'acceptsRetryAdvice': (boolean);
   'hasRetryPolicy': (boolean);
   'notRetriedErrors': (string)[];
+  'journalScope': (string);
+  'journal': (_synod_v1_JournalEntry__Output)[];
 }

@@ -15,6 +15,7 @@ export interface AttemptEnd {
   'errorType'?: (string) | undefined;
   'snoozeMs'?: (number | string | Long) | undefined;
   'retryAdvice'?: (_synod_v1_RetryAdvice | null) | undefined;
+  'suspendedOn'?: (string) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
 }
@@ -30,6 +31,7 @@ export interface AttemptEnd__Output {
   'errorType': (string);
   'snoozeMs'?: (string);
   'retryAdvice': (_synod_v1_RetryAdvice__Output | null);
+  'suspendedOn': (string);
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
 }

@@ -7,6 +7,8 @@ import type { WaitReason as _synod_v1_WaitReason, WaitReason__Output as _synod_v
 import type { Parts as _synod_v1_Parts, Parts__Output as _synod_v1_Parts__Output } from '../../synod/v1/Parts.js';
 import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from '../../synod/v1/Signal.js';
 import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v1_AwaitedRun__Output } from '../../synod/v1/AwaitedRun.js';
+import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from '../../synod/v1/Journal.js';
+import type { CalledBy as _synod_v1_CalledBy, CalledBy__Output as _synod_v1_CalledBy__Output } from '../../synod/v1/CalledBy.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -43,6 +45,8 @@ export interface Job {
   'pollChecks'?: (number | string | Long) | undefined;
   'pollDeadlineMs'?: (number | string | Long) | undefined;
   'awaitedRun'?: (_synod_v1_AwaitedRun | null) | undefined;
+  'journal'?: (_synod_v1_Journal | null) | undefined;
+  'calledBy'?: (_synod_v1_CalledBy | null) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -93,6 +97,8 @@ export interface Job__Output {
   'pollChecks'?: (string);
   'pollDeadlineMs'?: (string);
   'awaitedRun': (_synod_v1_AwaitedRun__Output | null);
+  'journal': (_synod_v1_Journal__Output | null);
+  'calledBy': (_synod_v1_CalledBy__Output | null);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";

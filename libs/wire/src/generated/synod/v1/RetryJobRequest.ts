@@ -13,6 +13,8 @@ export interface RetryJobRequest {
   'alsoFrom'?: readonly (string)[] | undefined;
   'keepResults'?: (boolean) | undefined;
   'dryRun'?: (boolean) | undefined;
+  'fromEntry'?: (string) | undefined;
+  'fresh'?: (boolean) | undefined;
 }
 
 export interface RetryJobRequest__Output {
@@ -25,4 +27,6 @@ export interface RetryJobRequest__Output {
   'alsoFrom': (string)[];
   'keepResults': (boolean);
   'dryRun': (boolean);
+  'fromEntry': (string);
+  'fresh': (boolean);
 }

@@ -6,6 +6,7 @@ import type { Goodbye as _synod_v1_Goodbye, Goodbye__Output as _synod_v1_Goodbye
 import type { Draining as _synod_v1_Draining, Draining__Output as _synod_v1_Draining__Output } from '../../synod/v1/Draining.js';
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from '../../synod/v1/Ready.js';
 import type { OutputWritten as _synod_v1_OutputWritten, OutputWritten__Output as _synod_v1_OutputWritten__Output } from '../../synod/v1/OutputWritten.js';
+import type { JournalWrites as _synod_v1_JournalWrites, JournalWrites__Output as _synod_v1_JournalWrites__Output } from '../../synod/v1/JournalWrites.js';
 
 export interface SessionRequest {
   'hello'?: (_synod_v1_Hello | null) | undefined;
@@ -14,7 +15,8 @@ export interface SessionRequest {
   'draining'?: (_synod_v1_Draining | null) | undefined;
   'ready'?: (_synod_v1_Ready | null) | undefined;
   'outputWritten'?: (_synod_v1_OutputWritten | null) | undefined;
-  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten" | undefined;
+  'journalWrites'?: (_synod_v1_JournalWrites | null) | undefined;
+  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten"|"journalWrites" | undefined;
 }
 
 export interface SessionRequest__Output {
@@ -24,5 +26,6 @@ export interface SessionRequest__Output {
   'draining'?: (_synod_v1_Draining__Output | null);
   'ready'?: (_synod_v1_Ready__Output | null);
   'outputWritten'?: (_synod_v1_OutputWritten__Output | null);
-  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten";
+  'journalWrites'?: (_synod_v1_JournalWrites__Output | null);
+  'message'?: "hello"|"reports"|"goodbye"|"draining"|"ready"|"outputWritten"|"journalWrites";
 }

@@ -6,6 +6,7 @@ import type { Cancellations as _synod_v1_Cancellations, Cancellations__Output as
 import type { ReportsAcknowledged as _synod_v1_ReportsAcknowledged, ReportsAcknowledged__Output as _synod_v1_ReportsAcknowledged__Output } from '../../synod/v1/ReportsAcknowledged.js';
 import type { TailLogs as _synod_v1_TailLogs, TailLogs__Output as _synod_v1_TailLogs__Output } from '../../synod/v1/TailLogs.js';
 import type { Evictions as _synod_v1_Evictions, Evictions__Output as _synod_v1_Evictions__Output } from '../../synod/v1/Evictions.js';
+import type { JournalAnswers as _synod_v1_JournalAnswers, JournalAnswers__Output as _synod_v1_JournalAnswers__Output } from '../../synod/v1/JournalAnswers.js';
 
 export interface SessionResponse {
   'welcome'?: (_synod_v1_Welcome | null) | undefined;
@@ -14,7 +15,8 @@ export interface SessionResponse {
   'reportsAcknowledged'?: (_synod_v1_ReportsAcknowledged | null) | undefined;
   'tailLogs'?: (_synod_v1_TailLogs | null) | undefined;
   'evictions'?: (_synod_v1_Evictions | null) | undefined;
-  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions" | undefined;
+  'journalAnswers'?: (_synod_v1_JournalAnswers | null) | undefined;
+  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers" | undefined;
 }
 
 export interface SessionResponse__Output {
@@ -24,5 +26,6 @@ export interface SessionResponse__Output {
   'reportsAcknowledged'?: (_synod_v1_ReportsAcknowledged__Output | null);
   'tailLogs'?: (_synod_v1_TailLogs__Output | null);
   'evictions'?: (_synod_v1_Evictions__Output | null);
-  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions";
+  'journalAnswers'?: (_synod_v1_JournalAnswers__Output | null);
+  'message'?: "welcome"|"assignments"|"cancellations"|"reportsAcknowledged"|"tailLogs"|"evictions"|"journalAnswers";
 }

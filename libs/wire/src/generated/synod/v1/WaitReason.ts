@@ -9,6 +9,8 @@ export const WaitReason = {
   WAIT_REASON_SNOOZE: 'WAIT_REASON_SNOOZE',
   WAIT_REASON_UNIQUE_KEY: 'WAIT_REASON_UNIQUE_KEY',
   WAIT_REASON_SCHEDULE_RUN: 'WAIT_REASON_SCHEDULE_RUN',
+  WAIT_REASON_SLEEP: 'WAIT_REASON_SLEEP',
+  WAIT_REASON_CALL: 'WAIT_REASON_CALL',
 } as const;
 
 export type WaitReason =
@@ -28,5 +30,9 @@ export type WaitReason =
   | 100
   | 'WAIT_REASON_SCHEDULE_RUN'
   | 150
+  | 'WAIT_REASON_SLEEP'
+  | 160
+  | 'WAIT_REASON_CALL'
+  | 161
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]

@@ -30,7 +30,9 @@ class Assignment(Message):
     accepts_retry_advice: bool
     has_retry_policy: bool
     not_retried_errors: Sequence[str]
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ...) -> None: ...
+    journal_scope: str
+    journal: Sequence[JournalEntry]
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]
@@ -47,7 +49,8 @@ class AttemptEnd(Message):
     error_type: str
     snooze_ms: int
     retry_advice: RetryAdvice
-    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ...) -> None: ...
+    suspended_on: str
+    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ...) -> None: ...
 
 class AttemptRef(Message):
     job_id: str
@@ -76,6 +79,18 @@ class Bundle(Message):
     sha256: str
     paths: Sequence[str]
     def __init__(self, *, sha256: str | None = ..., paths: Sequence[str] | None = ...) -> None: ...
+
+class Call(Message):
+    specs: Sequence[JobSpec]
+    is_list: bool
+    def __init__(self, *, specs: Sequence[JobSpec] | None = ..., is_list: bool | None = ...) -> None: ...
+
+class CalledJob(Message):
+    job_id: str
+    state: int
+    result: bytes
+    error: JournalError
+    def __init__(self, *, job_id: str | None = ..., state: int | None = ..., result: bytes | None = ..., error: JournalError | None = ...) -> None: ...
 
 class Cancellations(Message):
     attempts: Sequence[AttemptRef]
@@ -231,6 +246,54 @@ class JobSpec(Message):
     poll: PollPolicy
     def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ..., unique_key: str | None = ..., on_duplicate: int | None = ..., max_delay_ms: int | None = ..., poll: PollPolicy | None = ...) -> None: ...
 
+class JournalAnswer(Message):
+    sequence: int
+    outcome: int
+    message: str
+    entry: JournalEntry
+    failed_attempts: int
+    tries_left: int
+    def __init__(self, *, sequence: int | None = ..., outcome: int | None = ..., message: str | None = ..., entry: JournalEntry | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ...) -> None: ...
+
+class JournalAnswers(Message):
+    answers: Sequence[JournalAnswer]
+    def __init__(self, *, answers: Sequence[JournalAnswer] | None = ...) -> None: ...
+
+class JournalEntry(Message):
+    name: str
+    kind: int
+    state: int
+    attempt: int
+    started_at_ms: int
+    finished_at_ms: int
+    value: str
+    error: JournalError
+    until_ms: int
+    prompt: str
+    signal: Signal
+    children: Sequence[CalledJob]
+    def __init__(self, *, name: str | None = ..., kind: int | None = ..., state: int | None = ..., attempt: int | None = ..., started_at_ms: int | None = ..., finished_at_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., until_ms: int | None = ..., prompt: str | None = ..., signal: Signal | None = ..., children: Sequence[CalledJob] | None = ...) -> None: ...
+
+class JournalError(Message):
+    type: str
+    message: str
+    details: str
+    def __init__(self, *, type: str | None = ..., message: str | None = ..., details: str | None = ...) -> None: ...
+
+class JournalWrite(Message):
+    sequence: int
+    attempt: AttemptRef
+    name: str
+    step: StepOutcome
+    sleep_ms: int
+    signal: SignalWait
+    call: Call
+    def __init__(self, *, sequence: int | None = ..., attempt: AttemptRef | None = ..., name: str | None = ..., step: StepOutcome | None = ..., sleep_ms: int | None = ..., signal: SignalWait | None = ..., call: Call | None = ...) -> None: ...
+
+class JournalWrites(Message):
+    writes: Sequence[JournalWrite]
+    def __init__(self, *, writes: Sequence[JournalWrite] | None = ...) -> None: ...
+
 class LogTime(Message):
     position: int
     time_ms: int
@@ -348,7 +411,8 @@ class SessionRequest(Message):
     draining: Draining
     ready: Ready
     output_written: OutputWritten
-    def __init__(self, *, hello: Hello | None = ..., reports: Reports | None = ..., goodbye: Goodbye | None = ..., draining: Draining | None = ..., ready: Ready | None = ..., output_written: OutputWritten | None = ...) -> None: ...
+    journal_writes: JournalWrites
+    def __init__(self, *, hello: Hello | None = ..., reports: Reports | None = ..., goodbye: Goodbye | None = ..., draining: Draining | None = ..., ready: Ready | None = ..., output_written: OutputWritten | None = ..., journal_writes: JournalWrites | None = ...) -> None: ...
 
 class SessionResponse(Message):
     welcome: Welcome
@@ -357,7 +421,22 @@ class SessionResponse(Message):
     reports_acknowledged: ReportsAcknowledged
     tail_logs: TailLogs
     evictions: Evictions
-    def __init__(self, *, welcome: Welcome | None = ..., assignments: Assignments | None = ..., cancellations: Cancellations | None = ..., reports_acknowledged: ReportsAcknowledged | None = ..., tail_logs: TailLogs | None = ..., evictions: Evictions | None = ...) -> None: ...
+    journal_answers: JournalAnswers
+    def __init__(self, *, welcome: Welcome | None = ..., assignments: Assignments | None = ..., cancellations: Cancellations | None = ..., reports_acknowledged: ReportsAcknowledged | None = ..., tail_logs: TailLogs | None = ..., evictions: Evictions | None = ..., journal_answers: JournalAnswers | None = ...) -> None: ...
+
+class Signal(Message):
+    rejected: bool
+    data: str
+    reason: str
+    principal: str
+    sender: str
+    at_ms: int
+    def __init__(self, *, rejected: bool | None = ..., data: str | None = ..., reason: str | None = ..., principal: str | None = ..., sender: str | None = ..., at_ms: int | None = ...) -> None: ...
+
+class SignalWait(Message):
+    timeout_ms: int
+    prompt: str
+    def __init__(self, *, timeout_ms: int | None = ..., prompt: str | None = ...) -> None: ...
 
 class Status(Message):
     code: int
@@ -379,6 +458,13 @@ class Step(Message):
     always: bool
     allow_failure: bool
     def __init__(self, *, name: str | None = ..., job: JobSpec | None = ..., needs: Mapping[str, str] | None = ..., when: str | None = ..., for_each: str | None = ..., items: Sequence[str] | None = ..., always: bool | None = ..., allow_failure: bool | None = ...) -> None: ...
+
+class StepOutcome(Message):
+    duration_ms: int
+    value: str
+    error: JournalError
+    is_caught: bool
+    def __init__(self, *, duration_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., is_caught: bool | None = ...) -> None: ...
 
 class TailLogs(Message):
     tail_id: str
@@ -463,6 +549,32 @@ EXECUTION_MODE_UNSPECIFIED: int
 EXECUTION_MODE_ONE_LIVE_HOLDER: int
 EXECUTION_MODE_AT_LEAST_ONCE: int
 EXECUTION_MODE_AT_MOST_ONCE: int
+JOB_STATE_UNSPECIFIED: int
+JOB_STATE_WAITING: int
+JOB_STATE_READY: int
+JOB_STATE_ASSIGNED: int
+JOB_STATE_RUNNING: int
+JOB_STATE_SUCCEEDED: int
+JOB_STATE_FAILED: int
+JOB_STATE_CANCELLED: int
+JOB_STATE_EXPIRED: int
+JOURNAL_ENTRY_KIND_UNSPECIFIED: int
+JOURNAL_ENTRY_KIND_STEP: int
+JOURNAL_ENTRY_KIND_SLEEP: int
+JOURNAL_ENTRY_KIND_SIGNAL: int
+JOURNAL_ENTRY_KIND_CALL: int
+JOURNAL_ENTRY_KIND_CALL_ALL: int
+JOURNAL_ENTRY_STATE_UNSPECIFIED: int
+JOURNAL_ENTRY_STATE_WAITING: int
+JOURNAL_ENTRY_STATE_SUCCEEDED: int
+JOURNAL_ENTRY_STATE_FAILED: int
+JOURNAL_ENTRY_STATE_INTERRUPTED: int
+JOURNAL_ENTRY_STATE_KEPT: int
+JOURNAL_OUTCOME_UNSPECIFIED: int
+JOURNAL_OUTCOME_ACCEPTED: int
+JOURNAL_OUTCOME_STALE: int
+JOURNAL_OUTCOME_REFUSED: int
+JOURNAL_OUTCOME_NO_ROOM: int
 LEADER_HINT_UNSPECIFIED: int
 LEADER_HINT_FIND: int
 LEADER_HINT_LEAVE: int

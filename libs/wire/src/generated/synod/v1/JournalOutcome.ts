@@ -1,0 +1,23 @@
+// Original file: synod/v1/agent_service.proto
+
+export const JournalOutcome = {
+  JOURNAL_OUTCOME_UNSPECIFIED: 'JOURNAL_OUTCOME_UNSPECIFIED',
+  JOURNAL_OUTCOME_ACCEPTED: 'JOURNAL_OUTCOME_ACCEPTED',
+  JOURNAL_OUTCOME_STALE: 'JOURNAL_OUTCOME_STALE',
+  JOURNAL_OUTCOME_REFUSED: 'JOURNAL_OUTCOME_REFUSED',
+  JOURNAL_OUTCOME_NO_ROOM: 'JOURNAL_OUTCOME_NO_ROOM',
+} as const;
+
+export type JournalOutcome =
+  | 'JOURNAL_OUTCOME_UNSPECIFIED'
+  | 0
+  | 'JOURNAL_OUTCOME_ACCEPTED'
+  | 1
+  | 'JOURNAL_OUTCOME_STALE'
+  | 2
+  | 'JOURNAL_OUTCOME_REFUSED'
+  | 3
+  | 'JOURNAL_OUTCOME_NO_ROOM'
+  | 4
+
+export type JournalOutcome__Output = typeof JournalOutcome[keyof typeof JournalOutcome]

@@ -1,0 +1,14 @@
+// Original file: synod/v1/job_service.proto
+
+
+export interface JournalRetry {
+  'kept'?: readonly (string)[] | undefined;
+  'removed'?: readonly (string)[] | undefined;
+  'resumedChildren'?: (number) | undefined;
+}
+
+export interface JournalRetry__Output {
+  'kept': (string)[];
+  'removed': (string)[];
+  'resumedChildren': (number);
+}

@@ -1,0 +1,29 @@
+// Original file: synod/v1/agent_service.proto
+
+import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v1_AttemptRef__Output } from '../../synod/v1/AttemptRef.js';
+import type { StepOutcome as _synod_v1_StepOutcome, StepOutcome__Output as _synod_v1_StepOutcome__Output } from '../../synod/v1/StepOutcome.js';
+import type { SignalWait as _synod_v1_SignalWait, SignalWait__Output as _synod_v1_SignalWait__Output } from '../../synod/v1/SignalWait.js';
+import type { Call as _synod_v1_Call, Call__Output as _synod_v1_Call__Output } from '../../synod/v1/Call.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface JournalWrite {
+  'sequence'?: (number | string | Long) | undefined;
+  'attempt'?: (_synod_v1_AttemptRef | null) | undefined;
+  'name'?: (string) | undefined;
+  'step'?: (_synod_v1_StepOutcome | null) | undefined;
+  'sleepMs'?: (number | string | Long) | undefined;
+  'signal'?: (_synod_v1_SignalWait | null) | undefined;
+  'call'?: (_synod_v1_Call | null) | undefined;
+  'entry'?: "step"|"sleepMs"|"signal"|"call" | undefined;
+}
+
+export interface JournalWrite__Output {
+  'sequence': (string);
+  'attempt': (_synod_v1_AttemptRef__Output | null);
+  'name': (string);
+  'step'?: (_synod_v1_StepOutcome__Output | null);
+  'sleepMs'?: (string);
+  'signal'?: (_synod_v1_SignalWait__Output | null);
+  'call'?: (_synod_v1_Call__Output | null);
+  'entry'?: "step"|"sleepMs"|"signal"|"call";
+}

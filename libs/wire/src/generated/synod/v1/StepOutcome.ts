@@ -1,0 +1,18 @@
+// Original file: synod/v1/agent_service.proto
+
+import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from '../../synod/v1/JournalError.js';
+import type { Long } from '@grpc/proto-loader';
+
+export interface StepOutcome {
+  'durationMs'?: (number | string | Long) | undefined;
+  'value'?: (string) | undefined;
+  'error'?: (_synod_v1_JournalError | null) | undefined;
+  'isCaught'?: (boolean) | undefined;
+}
+
+export interface StepOutcome__Output {
+  'durationMs': (string);
+  'value': (string);
+  'error': (_synod_v1_JournalError__Output | null);
+  'isCaught': (boolean);
+}
