@@ -54,6 +54,7 @@ export { CoordinatorAddresses } from './worker/coordinators.js';
 export { clusterOutdated, FollowedCluster } from './worker/followed-cluster.js';
 export type { Followed } from './worker/followed-cluster.js';
 export { heartbeatPaceMs, Heartbeats } from './worker/heartbeats.js';
+export { JournalOutbox } from './worker/journal-writes.js';
 export { WorkerLease, workerLeaseMs } from './worker/lease.js';
 export { LogPusher } from './worker/log-pusher.js';
 export type { LogReading, PushStream } from './worker/log-pusher.js';

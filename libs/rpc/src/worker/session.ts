@@ -5,6 +5,7 @@ import type {
   WireAssignment,
   WireAttemptRefInput,
   WireHelloInput,
+  WireJournalAnswers,
   WireLeaderHint,
   WireReportsAcknowledged,
   WireSessionRequestInput,
@@ -16,6 +17,7 @@ import type { LeaderSeeker } from '../leader-seeker.js';
 import { unavailable } from '../rpc-error.js';
 import { toRpcError } from '../status-details.js';
 import type { CoordinatorAddresses } from './coordinators.js';
+import type { JournalOutbox } from './journal-writes.js';
 import type { ReportOutbox } from './reports.js';
 
 /**
@@ -41,6 +43,8 @@ export interface SessionModules {
   readonly random: Random;
   readonly coordinators: CoordinatorAddresses;
   readonly outbox: ReportOutbox;
+  /** Only a worker with the feature `journals` has one. */
+  readonly journalOutbox?: JournalOutbox;
   readonly followed: FollowedCluster;
   /** Without a seeker, the session ignores hints about the leader. */
   readonly leaderSeeker?: Pick<LeaderSeeker, 'follow'>;
@@ -79,8 +83,8 @@ export interface SessionOwner {
 const WELCOME_TIMEOUT_MS = 5_000;
 
 /**
- * If a coordinator acknowledges none of the worker's reports for this long, the worker assumes that this coordinator is
- * cut off from the other coordinators.
+ * If a coordinator acknowledges none of the worker's reports, or answers none of its journal writes, for this long, the
+ * worker assumes that this coordinator is cut off from the other coordinators.
  */
 const ACKNOWLEDGE_TIMEOUT_MS = 10_000;
 
@@ -130,6 +134,7 @@ export class WorkerSession {
   #announcing: CancelTimer | undefined;
   #retry: CancelTimer | undefined;
   #silence: CancelTimer | undefined;
+  #journalSilence: CancelTimer | undefined;
 
   constructor(
     readonly workerId: string,
@@ -149,12 +154,16 @@ export class WorkerSession {
     this.#connectAfter(0);
   }
 
-  /** Sends the pending reports. The send is deferred, so that reports added in this event loop turn share a batch. */
+  /**
+   * Sends the pending journal writes, and then the pending reports. The send is deferred, so that all that is added in
+   * this event loop turn shares a batch.
+   */
   flush(): void {
     if (this.#flushing) return;
     this.#flushing = true;
     setImmediate(() => {
       this.#flushing = false;
+      this.#sendJournalWrites();
       this.#sendReports();
     });
   }
@@ -234,6 +243,7 @@ export class WorkerSession {
     this.#isLeaving = false;
     this.#retry?.();
     this.#silence?.();
+    this.#journalSilence?.();
     this.#announcing?.();
     this.#stream?.cancel();
     this.#channel?.close();
@@ -285,6 +295,7 @@ export class WorkerSession {
     try {
       if (message.welcome) this.#welcomed(message.welcome, address);
       else if (message.reportsAcknowledged) this.#acknowledged(message.reportsAcknowledged, address);
+      else if (message.journalAnswers) this.#journalAnswered(message.journalAnswers);
       else {
         let before: WireAssignment | undefined;
         for (const it of message.assignments?.assignments ?? []) {
@@ -371,6 +382,28 @@ export class WorkerSession {
     this.renew();
   }
 
+  #sendJournalWrites(): void {
+    const { journalOutbox } = this.modules;
+    if (!this.#open || journalOutbox === undefined || journalOutbox.isEmpty) return;
+    for (const writes of journalOutbox.takeBatches()) this.#stream?.write({ journalWrites: { writes } });
+    this.#journalSilence ??= this.modules.timers.after(ACKNOWLEDGE_TIMEOUT_MS, () => {
+      this.#journalSilence = undefined;
+      if (!journalOutbox.isEmpty)
+        this.#giveUp(unavailable('NOT_ACKNOWLEDGED', 'the coordinator answers no journal writes'));
+    });
+  }
+
+  #journalAnswered({ answers }: WireJournalAnswers): void {
+    this.#endJournalSilence();
+    this.modules.journalOutbox?.answered(answers);
+    this.flush();
+  }
+
+  #endJournalSilence(): void {
+    this.#journalSilence?.();
+    this.#journalSilence = undefined;
+  }
+
   #sendReports(): void {
     if (!this.#open) return;
     for (let batch = this.modules.outbox.next(); batch !== undefined; batch = this.modules.outbox.next()) {
@@ -395,9 +428,11 @@ export class WorkerSession {
     this.#open = false;
     this.#stream = undefined;
     this.#endSilence();
+    this.#endJournalSilence();
     this.#announcing?.();
     this.#channel?.close();
     this.modules.outbox.sessionLost();
+    this.modules.journalOutbox?.sessionLost();
     if (this.#stopped) return;
     // Stop for good if a newer process has registered with this worker's id.
     this.#stopped = cause !== undefined && toRpcError(cause).reason === 'INCARNATION_OUTDATED';
