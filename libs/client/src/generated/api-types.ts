@@ -238,9 +238,9 @@ export type PullPolicy = 'missing' | 'always' | 'never';
 
 /**
  * What became of a signal.
- * - `delivered`: The step was waiting, and has now ended.
- * - `kept`: The signal is kept until the step's turn comes.
- * - `repeated`: The step had been given the same signal before, so nothing changed.
+ * - `delivered`: The step or handler was waiting, and that wait has now ended.
+ * - `kept`: The signal is kept until the step's turn comes, or until the handler waits for it.
+ * - `repeated`: The step or handler had been given the same signal before, so nothing changed.
  * - `unknown`: A value that only a newer cluster knows.
  */
 export type SignalOutcome = 'delivered' | 'kept' | 'repeated' | 'unknown';
@@ -1575,8 +1575,8 @@ export interface FiringDecision {
 export interface Hindrance {
   /**
    * A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`, `rateLimited`,
-   * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal` or `ahead`. `message`
-   * explains the code. New codes may be added.
+   * `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`, `sleep`, `call` or `ahead`.
+   * `message` explains the code. New codes may be added.
    */
   readonly code: string;
   /** A human-readable description of the reason. */
@@ -2342,6 +2342,13 @@ export interface Signal {
 
 export interface SignalResult {
   readonly outcome: SignalOutcome;
+  /** The signal's name, if it went to a handler. Unset for a `wait` step. */
+  readonly name: string | undefined;
+  /**
+   * Set if the signal is kept while the handler waits for a signal with another name, which is given here. The
+   * job goes on waiting, so check whether the name was misspelt.
+   */
+  readonly waitsFor: string | undefined;
 }
 
 /**

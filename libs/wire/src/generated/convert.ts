@@ -2463,11 +2463,15 @@ export function readRefusedCaller(wire: WireRefusedCaller): ReadRefusedCaller {
 
 export interface ReadSignalJobResponse {
   readonly outcome: Word<'SignalOutcome'> | 'unknown';
+  readonly name: string | undefined;
+  readonly waitsFor: string | undefined;
 }
 
 export function readSignalJobResponse(wire: WireSignalJobResponse): ReadSignalJobResponse {
   return {
     outcome: SIGNAL_OUTCOME[wire.outcome] ?? 'unknown',
+    name: wire.name,
+    waitsFor: wire.waitsFor,
   };
 }
 

@@ -6330,10 +6330,36 @@ const schema: unknown = {
               }
             },
             "SignalJobResponse": {
+              "oneofs": {
+                "_name": {
+                  "oneof": [
+                    "name"
+                  ]
+                },
+                "_waitsFor": {
+                  "oneof": [
+                    "waitsFor"
+                  ]
+                }
+              },
               "fields": {
                 "outcome": {
                   "type": "SignalOutcome",
                   "id": 1
+                },
+                "name": {
+                  "type": "string",
+                  "id": 160,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "waitsFor": {
+                  "type": "string",
+                  "id": 161,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },

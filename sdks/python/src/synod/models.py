@@ -224,9 +224,9 @@ again.
 
 SignalOutcome: TypeAlias = Literal["delivered", "kept", "repeated"]
 """What became of a signal.
-- `delivered`: The step was waiting, and has now ended.
-- `kept`: The signal is kept until the step's turn comes.
-- `repeated`: The step had been given the same signal before, so nothing changed."""
+- `delivered`: The step or handler was waiting, and that wait has now ended.
+- `kept`: The signal is kept until the step's turn comes, or until the handler waits for it.
+- `repeated`: The step or handler had been given the same signal before, so nothing changed."""
 
 
 FiringOrigin: TypeAlias = Literal["timer", "trigger", "backfill", "webhook"]
@@ -1042,14 +1042,14 @@ class SignalOptions(TypedDict, total=False):
     """The fields of the message SignalJobRequest."""
 
     reject: bool
-    """If true, the step fails."""
+    """If true, the step fails, or `waitForSignal` throws `SignalRejected`."""
     reason: str
     """A comment, which is stored with the signal and in the audit log."""
     sender: str
     """Who gives the signal, such as `anna@web1`. Stored for information only. At most 256 characters."""
     idempotency_key: str
-    """With a key, repeating this request has no effect even if the workflow was retried in between. At most
-    256 characters."""
+    """With a key, repeating this request has no effect even if the workflow or job was retried in between.
+    At most 256 characters."""
 
 
 class EventOptions(TypedDict, total=False):
@@ -1927,6 +1927,11 @@ class SignalResult:
     """The fields of the message SignalJobResponse."""
 
     outcome: SignalOutcome | None = None
+    name: str | None = None
+    """The signal's name, if it went to a handler. Unset for a `wait` step."""
+    waits_for: str | None = None
+    """Set if the signal is kept while the handler waits for a signal with another name, which is given
+    here. The job goes on waiting, so check whether the name was misspelt."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1954,8 +1959,8 @@ class Hindrance:
 
     code: str = ""
     """A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`,
-    `rateLimited`, `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal` or
-    `ahead`. `message` explains the code. New codes may be added."""
+    `rateLimited`, `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`,
+    `sleep`, `call` or `ahead`. `message` explains the code. New codes may be added."""
     message: str = ""
     """A human-readable description of the reason."""
     remedy: str = ""

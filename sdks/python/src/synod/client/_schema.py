@@ -705,6 +705,8 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "SignalResult": {
         "outcome": Field("outcome", "SignalOutcome"),
+        "name": Field("name", "string", has_presence=True),
+        "waits_for": Field("waitsFor", "string", has_presence=True),
     },
     "Explanation": {
         "state": Field("state", "JobState"),

@@ -4,8 +4,16 @@ import type { SignalOutcome as _synod_v1_SignalOutcome, SignalOutcome__Output as
 
 export interface SignalJobResponse {
   'outcome'?: (_synod_v1_SignalOutcome) | undefined;
+  'name'?: (string) | undefined;
+  'waitsFor'?: (string) | undefined;
+  '_name'?: "name" | undefined;
+  '_waitsFor'?: "waitsFor" | undefined;
 }
 
 export interface SignalJobResponse__Output {
   'outcome': (_synod_v1_SignalOutcome__Output);
+  'name'?: (string);
+  'waitsFor'?: (string);
+  '_name'?: "name";
+  '_waitsFor'?: "waitsFor";
 }
