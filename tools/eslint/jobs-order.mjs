@@ -41,6 +41,8 @@ const ORDER = [
   'features/unique-jobs',
   'features/queues',
   'features/signals',
+  'features/calls',
+  'features/journals',
   'features/run-waits',
   'features/workflows',
   'features/workers',

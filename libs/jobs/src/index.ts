@@ -55,6 +55,7 @@ export {
   ASSIGN_ON_SUBMISSION_LEVEL,
   JOINED_COMMANDS_LEVEL,
   CLEAN_RETRIES_LEVEL,
+  DURABLE_STEPS_LEVEL,
   RUN_WAITS_LEVEL,
   COMPONENT_ALERTS_LEVEL,
   FIRST_FEATURE_LEVEL,
@@ -86,7 +87,7 @@ export { FINAL_JOB_STATES, jobRecord } from './model/records/job.js';
 export { laneOf, maxRunningOf } from './model/records/run-lanes.js';
 export { firingWeight } from './features/schedules/firing-weight.js';
 export { estimateSpecsBytes } from './model/records/specs-bytes.js';
-export { specCharge } from './model/storage/charges.js';
+export { journalCharge, specCharge } from './model/storage/charges.js';
 export { estimateBytes } from './record-declarations/estimate-bytes.js';
 export { readAll, readOne, writeOne } from './record-declarations/shape.js';
 export type { Shape, ValueOf } from './record-declarations/shape.js';
@@ -124,6 +125,28 @@ export type {
   UlimitName,
 } from './model/records/job.js';
 export { notYetStatuses } from './model/records/poll.js';
+export { awaitedEntry, EMPTY_JOURNAL, findEntry, hasEntries, journalScopeOf } from './model/records/journal.js';
+export type {
+  CalledBy,
+  CalledJob,
+  Journal,
+  JournalEntry,
+  JournalEntryKind,
+  JournalEntryState,
+  JournalError,
+  KeptSignal,
+} from './model/records/journal.js';
+export { specToPlace } from './model/records/journal-needs.js';
+export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
+export type {
+  CallWrite,
+  JournalWrite,
+  JournalWriteResult,
+  SignalWrite,
+  SleepWrite,
+  StepWrite,
+  WriteJournal,
+} from './model/commands/journal-commands.js';
 export type { PollPolicy } from './model/records/poll.js';
 export { waitProperties } from './model/records/wait-reasons.js';
 export type { WaitReason } from './model/records/wait-reasons.js';

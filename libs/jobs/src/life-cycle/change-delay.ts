@@ -1,16 +1,18 @@
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
+import { moveSleep } from './journal-waits.js';
 import { respecifyJob } from './respecify-job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { endWait, waitUntil } from './transitions.js';
 import { waitProperties } from '../model/records/wait-reasons.js';
 
 /**
- * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay or the wait for its next retry.
+ * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay, its sleep or the wait for its next retry.
  * A job that waits for earlier jobs of its schedule or unique key keeps waiting for them too.
  */
 export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry, delayMs: number): void {
+  if (job.waitReason === 'sleep') return moveSleep(state, entry, job, delayMs);
   // A spec's `delayMs` counts from the submission, so the new start is stored as a point in time.
   const { delayMs: _, ...spec } = job.spec;
   const runAtMs = entry.timeMs + delayMs;

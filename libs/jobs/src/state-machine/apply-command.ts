@@ -25,6 +25,7 @@ import { applyNotificationCommand } from '../features/notifications/handlers.js'
 import { openAgentSession } from '../features/workers/open-agent-session.js';
 import { registerNode } from '../features/workers/register-node.js';
 import { isRefusedWhileHeld, release } from '../features/backup/release.js';
+import { writeJournal } from '../features/journals/write-journal.js';
 import { reportAttempts } from '../features/jobs/report-attempts.js';
 import {
   backfillSchedule,
@@ -89,6 +90,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return assignJobs(state, entry, body);
     case 'reportAttempts':
       return reportAttempts(state, entry, body);
+    case 'writeJournal':
+      return writeJournal(state, entry, body);
     case 'registerNode':
       return registerNode(state, entry, body);
     case 'deregisterNode':

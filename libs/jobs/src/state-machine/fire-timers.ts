@@ -1,6 +1,7 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { Timed } from '../collections/timer-index.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
+import { fireWaitTimer } from '../life-cycle/journal-waits.js';
 import { fireJobTimer } from '../life-cycle/transitions.js';
 import type { KeyBucket } from '../model/tables/queues/key-rates.js';
 import type { QueueSetup } from '../model/tables/queues/queue-setup.js';
@@ -64,7 +65,8 @@ function fireNeighbours(
 function fireJob(state: JobsState, entry: EntryContext, job: JobEntry, budget: WorkBudget): void {
   entry.subject = job;
   budget.spendOn(job);
-  fireJobTimer(state, entry, job);
+  if (job.journal?.waitsFor === undefined) fireJobTimer(state, entry, job);
+  else fireWaitTimer(state, entry, job);
   assert(job.dueMs === undefined || job.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
 }
 

@@ -94,6 +94,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'assignJobs':
     case 'setWorkerHolds':
     case 'reportAttempts':
+    case 'writeJournal':
     case 'loseAttempts':
     case 'registerNode':
     case 'deregisterNode':

@@ -3,6 +3,7 @@ import type { AssignmentRefusal, StoredReply } from '../../model/commands/replie
 import type { EntryContext } from '../../model/entry-context.js';
 import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import { mayPrefetch, prefetchLimit } from '../placement/prefetch.js';
+import { specToPlace } from '../../model/records/journal-needs.js';
 import { hasResources } from '../../model/records/resources.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { assignJob, failJob } from '../../life-cycle/transitions.js';
@@ -37,7 +38,7 @@ export function assign(
     return 'workerGone';
   }
   if (worker.scheduled.scheduling !== 'active') return 'workerNotActive';
-  if (!workerFits(worker.description, job.spec)) return 'workerUnfit';
+  if (!workerFits(worker.description, specToPlace(job))) return 'workerUnfit';
   const { capacity } = worker.description;
   const isFull = worker.activeJobs.size >= capacity;
   if (isFull && !(proposed.prefetch && mayPrefetch(state, job))) return 'workerFull';

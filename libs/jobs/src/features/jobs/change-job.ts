@@ -5,6 +5,7 @@ import { refuseReopening } from '../backlog/limits.js';
 import { refuseExpiredBundles, refuseForeignBundles } from '../bundles/check-bundles.js';
 import { refuseOverCap, refuseOverCaps } from '../queues/unfinished-cap.js';
 import { changeDelay } from '../../life-cycle/change-delay.js';
+import { moveSleep } from '../../life-cycle/journal-waits.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { JobId, JobRecord, JobSpec } from '../../model/records/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -39,7 +40,9 @@ export function retryJob(
   if (isWaitingWaitStep(job)) return awaitsSignal(job);
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
   if (isRetryAwaitingTurn(job)) return changed(job);
-  if (job.state === 'waiting') {
+  if (job.waitReason === 'sleep') {
+    moveSleep(state, entry, job, 0);
+  } else if (job.state === 'waiting') {
     const refused = waitProperties(job.waitReason).waitsOnlyForKey ? refuseTakenKey(state, job.terms) : undefined;
     if (refused !== undefined) return refused;
     endWait(state, entry, job);
@@ -214,7 +217,7 @@ function unfit({ jobId, state }: Pick<JobRecord, 'jobId' | 'state'>): StoredRepl
 }
 
 function isWaitingWaitStep({ waitReason }: JobEntry): boolean {
-  return waitReason === 'signal' || waitReason === 'scheduleRun';
+  return waitReason === 'signal' || waitReason === 'scheduleRun' || waitReason === 'call';
 }
 
 function awaitsSignal({ jobId, part }: JobEntry): StoredReply {

@@ -12,6 +12,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { notYetAnswer } from '../../life-cycle/not-yet.js';
 import { finishCheck } from '../../life-cycle/poll.js';
 import { asksToSnooze, snoozeAttempt } from '../../life-cycle/snooze.js';
+import { asksToSuspend, suspendAttempt } from '../../life-cycle/suspend.js';
 import { finishAttempt, loseAttempt, startAttempt, takeBackAttempt } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 
@@ -93,6 +94,8 @@ function applyToActive(
     const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
     const isExcused = report.causedByHost === true && job.drainedAttempts < MAX_EXCUSED_LOSSES;
     loseAttempt(state, entry, job, end, finishedAtMs, drained || isExcused);
+  } else if (asksToSuspend(end)) {
+    suspendAttempt(state, entry, job, end, finishedAtMs);
   } else if (asksToSnooze(end)) {
     snoozeAttempt(state, entry, job, end, finishedAtMs);
   } else {
@@ -110,10 +113,11 @@ function applyToActive(
 function isRepeated({ end }: AttemptReport, job: JobEntry, attempt: AttemptEntry): boolean {
   const known = attempt.end as AttemptEnd;
   if (end === undefined) return known.outcome !== 'lost';
-  // The outcome and message of a check's "not yet", and of a request to snooze, are replaced before they are stored.
+  // The outcome and message of a check's "not yet", and of a request to snooze or suspend, are replaced before they are stored.
   if (known.outcome !== 'lost' && notYetAnswer(job.spec, end) !== undefined) {
     return end.exitCode === known.exitCode && end.result === known.result;
   }
+  if (asksToSuspend(known)) return end.suspendedOn === known.suspendedOn;
   if (asksToSnooze(known)) return end.snoozeMs === known.snoozeMs;
   return (
     end.outcome === known.outcome &&

@@ -1,5 +1,6 @@
 import { LONGEST_TIMER_MS } from '@synod/base';
 import type { Task } from '../../model/records/job.js';
+import { FEATURE_LABEL_PREFIX } from '../../model/records/journal-needs.js';
 
 // A worker lists the features that it supports when it connects, and a job that needs a feature runs only on such a
 // worker. Both sides are stored as internal labels, which users can neither set nor see. Labels exist at every feature
@@ -12,7 +13,8 @@ type Labels = Readonly<Record<string, string>>;
  * The features that older workers lack, by the name that workers send in `Hello.features`. To add one, list it here,
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity, or `moreHandlers`,
- * which says that the worker lists only some of its handlers for now.
+ * which says that the worker lists only some of its handlers for now. A job needs `journals` once it has a journal
+ * (see `specToPlace`).
  */
 export type WorkerFeature =
   | 'scripts'
@@ -24,12 +26,11 @@ export type WorkerFeature =
   | 'containers'
   | 'snoozing'
   | 'longTimeouts'
+  | 'journals'
   | 'moreHandlers';
 
 /** An agent whose container engine has a problem withdraws `containers` or its GPUs, and says why in this label. */
 export const ENGINE_PROBLEM_LABEL = 'synod.containers.problem';
-
-const FEATURE_PREFIX = '!supports.';
 
 /** Returns the features that a worker must support to run this task with this timeout. */
 export function neededFeatures(task: Task, timeoutMs = 0): readonly WorkerFeature[] {
@@ -49,15 +50,15 @@ export function neededFeatures(task: Task, timeoutMs = 0): readonly WorkerFeatur
 
 /** Returns the labels of a worker that supports these features, which are also the labels that a job requires. */
 export function featureLabels(features: readonly string[]): Labels {
-  return Object.fromEntries(features.map((feature) => [FEATURE_PREFIX + feature, '']));
+  return Object.fromEntries(features.map((feature) => [FEATURE_LABEL_PREFIX + feature, '']));
 }
 
 /** Whether the worker with these labels has announced the feature. */
 export function supportsFeature(labels: Labels, feature: WorkerFeature): boolean {
-  return Object.hasOwn(labels, FEATURE_PREFIX + feature);
+  return Object.hasOwn(labels, FEATURE_LABEL_PREFIX + feature);
 }
 
 /** Returns the feature that a label stands for, or undefined for any other label. */
 export function featureOfLabel(label: string): string | undefined {
-  return label.startsWith(FEATURE_PREFIX) ? label.slice(FEATURE_PREFIX.length) : undefined;
+  return label.startsWith(FEATURE_LABEL_PREFIX) ? label.slice(FEATURE_LABEL_PREFIX.length) : undefined;
 }

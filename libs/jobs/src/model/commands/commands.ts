@@ -3,6 +3,7 @@ import { commitBundleCommand, stageBundleCommand } from '../records/bundle.js';
 import { confirmPurgeCommand, deleteJobCommand, forgetDeletionsCommand } from '../records/deletion.js';
 import { applyTerms } from '../records/definition.js';
 import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec, retryAdvice } from '../records/job.js';
+import { writeJournalCommand } from './journal-commands.js';
 import { deleteSecretCommand, rekeySecretCommand, setSecretCommand } from '../records/named-secret.js';
 import { NOTIFICATION_COMMANDS } from './notification-commands.js';
 import { workerChoice } from '../records/placement.js';
@@ -545,6 +546,7 @@ export const COMMANDS = {
   setSecret: since(13, setSecretCommand),
   deleteSecret: since(13, deleteSecretCommand),
   rekeySecret: since(13, rekeySecretCommand),
+  writeJournal: since(13, writeJournalCommand),
 };
 
 export const command = choice('type', COMMANDS);

@@ -8,6 +8,7 @@ import type { ValueOf } from '../../record-declarations/shape.js';
 import { firingOutcome, firingReason } from '../records/schedule.js';
 import { duplicateJobs, handlerConflict } from '../records/unique-job.js';
 import type { HandlerConflict } from '../records/unique-job.js';
+import { journalWriteResult } from './journal-commands.js';
 
 const assignmentRefusal = word(
   'jobChanged',
@@ -207,6 +208,8 @@ export const storedReply = choice('type', {
    */
   jobsAssigned: record({ type: only('jobsAssigned'), refusals: list(orUndefined(assignmentRefusal)) }),
   attemptsReported: record({ type: only('attemptsReported'), outcomes: list(reportOutcome) }),
+  /** `results` has one element per write, in the command's order. The entries themselves are read from the state. */
+  journalWritten: record({ type: only('journalWritten'), results: list(journalWriteResult) }),
   nodeRegistered: record({ type: only('nodeRegistered') }),
   nodeDeregistered: record({ type: only('nodeDeregistered') }),
   /** The reply to a command that sets the cluster's feature level. `level` is the feature level after the command. */

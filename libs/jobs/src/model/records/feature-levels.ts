@@ -49,7 +49,7 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   {
     level: 13,
     starts:
-      'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, runs that move from days off, turns among the runs of a schedule, steps that wait for the run of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, named secrets, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, taking back attempts that can’t be sent, retries that a handler asks for or rules out, assigning a job in the entry that submits it, joined commands in the log, steps that are allowed to fail, polling, and recovery before a slot',
+      'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, runs that move from days off, turns among the runs of a schedule, steps that wait for the run of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, named secrets, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, taking back attempts that can’t be sent, retries that a handler asks for or rules out, assigning a job in the entry that submits it, joined commands in the log, steps that are allowed to fail, polling, recovery before a slot, and durable steps',
   },
 ];
 
@@ -178,6 +178,9 @@ export const JOINED_COMMANDS_LEVEL = 13;
 
 /** The feature level from which a checkpoint stores waiting jobs as packs, which older coordinators can't read. */
 export const STORED_PACKS_LEVEL = 13;
+
+/** From this level on, a handler can record steps and waits in its job's journal. */
+export const DURABLE_STEPS_LEVEL = 13;
 
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 13;

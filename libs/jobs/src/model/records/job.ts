@@ -21,6 +21,7 @@ import { choice, encodedOnce, hashedOnce, list, record } from '../../record-decl
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { since, sinceIf } from '../../record-declarations/since.js';
 import { isSimpleCondition } from './conditions.js';
+import { calledBy, journal } from './journal.js';
 import { pollPolicy, pollProgress } from './poll.js';
 import { secretNamesIn } from './secret-references.js';
 import { duplicatePolicy } from './unique-job.js';
@@ -423,6 +424,8 @@ export const attemptEnd = record({
    * decides whether the attempt becomes `snoozed`.
    */
   snoozeMs: added(since(11, count)),
+  /** The name of the wait in the job's journal that the attempt has come to. Workers report this like `snoozeMs`. */
+  suspendedOn: added(since(13, text), 'suspendedOn'),
 });
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;
@@ -523,7 +526,8 @@ export const jobRecord = record({
   waitReason: optional(waitReason),
   /**
    * The time until which the job stays in the state `waiting`. The value is 0 if the job is instead waiting for earlier
-   * jobs of its schedule to finish (`waitReason` is `overlap`), for its unique key, or for a signal without a timeout.
+   * jobs of its schedule to finish (`waitReason` is `overlap`), for its unique key, for the jobs that it has called, or
+   * for a signal without a timeout.
    */
   waitsUntilMs: optional(count),
   /**
@@ -550,6 +554,10 @@ export const jobRecord = record({
   snoozedAttempts: added(count),
   /** Set once a check has answered "not yet". A manual retry removes it. Available since feature level 13. */
   polling: added(pollProgress, 'polling'),
+  /** The durable steps and waits of the job's handler. Available since feature level 13. */
+  journal: added(journal, 'journal'),
+  /** Set if the handler of another job has created this job. Available since feature level 13. */
+  calledBy: added(calledBy, 'calledBy'),
 });
 /** A job as queries return it. The record is immutable: each change to the job produces a new record. */
 export type JobRecord = ValueOf<typeof jobRecord>;

@@ -1,7 +1,17 @@
 import { word } from '../../record-declarations/cells.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 
-export const waitReason = word('delay', 'backOff', 'overlap', 'signal', 'uniqueKey', 'snooze', 'scheduleRun');
+export const waitReason = word(
+  'delay',
+  'backOff',
+  'overlap',
+  'signal',
+  'uniqueKey',
+  'snooze',
+  'scheduleRun',
+  'sleep',
+  'call',
+);
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
 
@@ -27,6 +37,8 @@ const WAITS: Readonly<Record<WaitReason, WaitProperties>> = {
   overlap: { endTime: 'never', canExpire: true, outlastsNewDelay: true, waitsOnlyForKey: false },
   uniqueKey: { endTime: 'never', canExpire: true, outlastsNewDelay: false, waitsOnlyForKey: true },
   scheduleRun: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
+  sleep: { endTime: 'always', canExpire: false, outlastsNewDelay: false, waitsOnlyForKey: false },
+  call: { endTime: 'never', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   signal: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
 };
 

@@ -4,6 +4,9 @@
 // A job's queue, priority and times are not part of its own charge. Changing them therefore needs no room.
 import { unreachable } from '@synod/base';
 import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../records/job.js';
+import { entryBytes, utf8Length } from '../records/journal-sizes.js';
+import type { Journal } from '../records/journal.js';
+import type { Signal } from '../records/signal.js';
 import type { JobEntry } from './job-entry.js';
 import { isParent } from './children-entry.js';
 
@@ -17,6 +20,8 @@ export const HEAP_WEIGHT = 3;
 const JOB_BYTES = 160;
 /** A finished attempt without its texts. */
 const ATTEMPT_BYTES = 96;
+/** An entry of a journal, a called job in an entry, or a signal, without its texts. */
+const JOURNAL_ITEM_BYTES = 96;
 /** What an element of a list or a field of a record takes beside its text. */
 const ELEMENT_BYTES = 8;
 
@@ -66,15 +71,35 @@ export function specsCharge(specs: readonly JobSpec[]): number {
   return specs.reduce((sum, spec) => sum + specCharge(spec), 0);
 }
 
-/** Returns the charge of the finished attempts that a job keeps. */
+/** Returns the charge of the finished attempts that a job keeps, and of the journal that its attempts have written. */
 export function attemptsCharge({
   attempts,
+  journal,
 }: {
   readonly attempts: readonly { readonly end: AttemptEnd | undefined }[];
+  readonly journal?: Journal | undefined;
 }): number {
-  let bytes = 0;
+  let bytes = journalCharge(journal);
   for (const { end } of attempts) if (end !== undefined) bytes += attemptCharge(end);
   return bytes;
+}
+
+export function journalCharge(journal: Journal | undefined): number {
+  if (journal === undefined) return 0;
+  let bytes = 0;
+  for (const entry of journal.entries) {
+    const items = 1 + (entry.children?.length ?? 0);
+    bytes +=
+      items * JOURNAL_ITEM_BYTES + entryBytes(entry) + utf8Length(entry.prompt ?? '') + signalCharge(entry.signal);
+  }
+  for (const { name, signal } of journal.keptSignals) bytes += name.length + signalCharge(signal);
+  return bytes;
+}
+
+function signalCharge(signal: Signal | undefined): number {
+  if (signal === undefined) return 0;
+  const { data, reason, sender, principal } = signal;
+  return JOURNAL_ITEM_BYTES + utf8Length(data) + utf8Length(reason) + utf8Length(sender) + utf8Length(principal);
 }
 
 export function attemptCharge({ message, result, stdoutTail, stderrTail }: AttemptEnd): number {

@@ -5,6 +5,8 @@ import { mintJobId } from '../records/job-id.js';
 import { expiryMs } from '../records/job-times.js';
 import { ChildrenEntry } from './children-entry.js';
 import type { ChildPlace } from '../records/workflow.js';
+import { hasEntries } from '../records/journal.js';
+import type { CalledBy, Journal } from '../records/journal.js';
 import type { PollProgress } from '../records/poll.js';
 import type { Signal } from '../records/signal.js';
 import { HashLanes } from '../../record-declarations/hash-lanes.js';
@@ -23,7 +25,8 @@ import type { ClassifiedSpec } from './shared-specs.js';
 import { waitProperties } from '../records/wait-reasons.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
 
-const { source, part, parts, signal, snoozedAttempts, polling, ...releasedFields } = jobRecord.fields;
+const { source, part, parts, signal, snoozedAttempts, polling, journal, calledBy, ...releasedFields } =
+  jobRecord.fields;
 // The order of these fields is the order on disk.
 const jobRow = record({
   ...releasedFields,
@@ -34,6 +37,8 @@ const jobRow = record({
   signal,
   snoozedAttempts,
   polling,
+  journal,
+  calledBy,
 });
 /** A job as it is stored in a checkpoint. A finished job also stores its rank in the order in which jobs finished. */
 export type JobRow = ValueOf<typeof jobRow>;
@@ -76,8 +81,8 @@ export class JobEntry implements Summed {
   parts: ChildrenEntry | undefined = undefined;
   /** The signal that ended a `wait` step. */
   signal: Signal | undefined = undefined;
-  /** Encodes the job's queue and what it requires of a worker. The planner groups jobs by this key. */
-  classKey: string;
+  /** The durable steps and waits of the job's handler. Change it with `replaceJournal`. */
+  journal: Journal | undefined = undefined;
 
   handle = NO_HANDLE;
   /** When the job's timer is due, or undefined if none is set. See `JobTimers`. */
@@ -90,6 +95,7 @@ export class JobEntry implements Summed {
   isPacked = false;
   /** The job's spec. It lacks its payload while `packedPayload` is set. */
   private decodedSpec: JobSpec;
+  private specClassKey: string;
   private packedPayload: ByteRange | undefined = undefined;
 
   constructor(
@@ -101,7 +107,7 @@ export class JobEntry implements Summed {
     private origin: JobOrigin,
   ) {
     this.decodedSpec = spec;
-    this.classKey = classKey;
+    this.specClassKey = classKey;
   }
 
   /**
@@ -124,6 +130,7 @@ export class JobEntry implements Summed {
       row.submittedAtMs,
       row.part === undefined ? origin : { ...origin, part: row.part },
     );
+    if (row.calledBy !== undefined) job.origin = { ...job.origin, calledBy: row.calledBy };
     if (row.parts !== undefined) job.parts = new ChildrenEntry(shared.spec, row.parts);
     job.state = row.state;
     job.revision = row.revision;
@@ -141,6 +148,7 @@ export class JobEntry implements Summed {
     job.signal = row.signal;
     job.snoozedAttempts = row.snoozedAttempts ?? 0;
     job.polling = row.polling;
+    job.journal = row.journal;
     if (row.attempts.length > 0) job.attempts = row.attempts.map((attempt) => AttemptEntry.of(attempt));
     return job;
   }
@@ -170,10 +178,20 @@ export class JobEntry implements Summed {
     this.packedPayload = undefined;
   }
 
-  /** Replaces the job's definition, and the record of who submitted it. */
-  redefine({ spec, classKey }: ClassifiedSpec, origin: JobOrigin): void {
+  /** Encodes the job's queue and what it requires of a worker. The planner groups jobs by this key. */
+  get classKey(): string {
+    return hasEntries(this.journal) ? `${this.specClassKey} with journal` : this.specClassKey;
+  }
+
+  /** Replaces the job's spec, which may change the job's class. */
+  respecify({ spec, classKey }: ClassifiedSpec): void {
     this.spec = spec;
-    this.classKey = classKey;
+    this.specClassKey = classKey;
+  }
+
+  /** Replaces the job's definition, and the record of who submitted it. */
+  redefine(shared: ClassifiedSpec, origin: JobOrigin): void {
+    this.respecify(shared);
     this.origin = origin;
   }
 
@@ -221,12 +239,17 @@ export class JobEntry implements Summed {
     return this.origin.part;
   }
 
+  get calledBy(): CalledBy | undefined {
+    return this.origin.calledBy;
+  }
+
   /**
    * True if this finished job doesn't need to be stored in the job history. That is the case for a task of a very large
-   * array that succeeded on its first attempt with no output and no result. The array's own record already shows that
+   * array that succeeded on its first attempt with no output, result or journal. The array's own record already shows that
    * the task succeeded.
    */
   get leavesNoRecord(): boolean {
+    if (this.journal !== undefined) return false;
     const end = this.part?.quiet && this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
     return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
   }
@@ -261,6 +284,8 @@ export class JobEntry implements Summed {
     if (terms.expiresAtMs === undefined && terms.scheduleToStartTimeoutMs === undefined) return undefined;
     if (this.retriedAtMs > 0) return undefined;
     for (const attempt of this.attempts) if (attempt.startedAtMs !== undefined) return undefined;
+    // The attempt that wrote the journal may no longer be among the kept ones.
+    if (this.attempts.length > 0 && hasEntries(this.journal)) return undefined;
     const deadlineFromMs = this.firing?.deadlineFromMs;
     if (deadlineFromMs !== undefined && this.waitReason === 'overlap') return terms.expiresAtMs;
     return expiryMs(terms, this.submittedAtMs, deadlineFromMs);
@@ -315,6 +340,8 @@ export class JobEntry implements Summed {
     if (this.signal !== undefined) record.signal = this.signal;
     if (this.snoozedAttempts > 0) record.snoozedAttempts = this.snoozedAttempts;
     if (this.polling !== undefined) record.polling = this.polling;
+    if (this.journal !== undefined) record.journal = this.journal;
+    if (this.calledBy !== undefined) record.calledBy = this.calledBy;
     return record;
   }
 

@@ -1,4 +1,5 @@
 import type { Firing, JobSource } from '../records/job.js';
+import type { CalledBy } from '../records/journal.js';
 import type { ChildPlace } from '../records/workflow.js';
 
 /** Says who or what submitted a job. To save memory, jobs with identical values share one such object. */
@@ -11,6 +12,8 @@ export interface JobOrigin {
   readonly firing: Firing | undefined;
   /** For a child job: its place in the workflow or array that created it. */
   readonly part?: ChildPlace;
+  /** For a job that a handler has called: that call. */
+  readonly calledBy?: CalledBy;
 }
 
 const UNKNOWN: JobOrigin = Object.freeze({ principal: '', source: undefined, firing: undefined });

@@ -30,7 +30,7 @@ export class MemoryAccount {
   }
 
   countAttempts(job: JobEntry, sign: 1 | -1): void {
-    if (job.attempts.length === 0) return;
+    if (job.attempts.length === 0 && job.journal === undefined) return;
     const bytes = sign * reportsCharge(job);
     this.place(job, bytes);
     this.reportBytes += bytes;

@@ -7,7 +7,14 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import { payloadOf } from '../../storage/payloads.js';
 import type { ScheduleRules } from '../../records/schedule.js';
 import { isParent } from '../../storage/children-entry.js';
-import { attemptCharge, attemptsCharge, HEAP_WEIGHT, specCharge, valueBytes } from '../../storage/charges.js';
+import {
+  attemptCharge,
+  attemptsCharge,
+  HEAP_WEIGHT,
+  journalCharge,
+  specCharge,
+  valueBytes,
+} from '../../storage/charges.js';
 
 /** A schedule and its ledger on the heap, without the schedule's job. */
 const SCHEDULE_BYTES = 2_000;
@@ -45,9 +52,9 @@ export function textSurcharge(spec: JobSpec): number {
   return (isParent(spec) ? HEAP_WEIGHT * own : own) + (onFailure === undefined ? 0 : textSurcharge(onFailure));
 }
 
-/** Returns the charge of a job's finished attempts. A character of a message may take three bytes. */
+/** Returns the charge of a job's finished attempts and journal. A character of a message may take three bytes. */
 export function reportsCharge(job: JobEntry): number {
-  let bytes = 0;
+  let bytes = journalCharge(job.journal);
   for (const { end } of job.attempts) if (end !== undefined) bytes += attemptCharge(end) + 2 * end.message.length;
   return (staysOnHeap(job) ? HEAP_WEIGHT : REWRITE_WEIGHT) * bytes;
 }

@@ -3,6 +3,8 @@ import { parseJobId } from '../../records/job-id.js';
 import type { JobId, JobRecord, JobState } from '../../records/job.js';
 import type { WaitReason } from '../../records/wait-reasons.js';
 import { FINAL_JOB_STATES } from '../../records/job.js';
+import { EMPTY_JOURNAL, hasEntries, withoutWaitsFor } from '../../records/journal.js';
+import type { Journal } from '../../records/journal.js';
 import { MAX_KEPT_ATTEMPTS } from '../../records/options.js';
 import type { AttemptEntry } from '../../storage/attempt-entry.js';
 import { FinishedJobs } from './finished-jobs.js';
@@ -170,6 +172,7 @@ export class JobTable {
     if (state !== 'waiting') {
       job.waitReason = undefined;
       job.waitsUntilMs = 0;
+      if (job.journal?.waitsFor !== undefined) job.journal = withoutWaitsFor(job.journal);
     }
     this.queues.of(job).moved(job, from, state);
     this.index.moved(job, from);
@@ -201,17 +204,25 @@ export class JobTable {
    * Replaces the job's spec, which may change its queue, its worker requirements and its priority. Not allowed while an
    * attempt is active.
    */
-  respecify(job: JobEntry, { spec, classKey }: SharedSpec): void {
+  respecify(job: JobEntry, shared: SharedSpec): void {
     assert(job.activeAttempt === undefined, 'limits held by an attempt stay', () => job.jobId);
     const before = this.queues.of(job);
     before.moved(job, job.state, undefined);
     this.index.queues.remove(job.terms.queue, job);
     this.unique.remove(job);
-    job.spec = spec;
-    job.classKey = classKey;
-    if (isIndexed(job)) this.index.queues.add(spec.queue, job);
+    job.respecify(shared);
+    if (isIndexed(job)) this.index.queues.add(shared.spec.queue, job);
     this.queues.of(job).moved(job, undefined, job.state);
     this.queues.dropIfEmpty(before);
+    this.touch(job);
+  }
+
+  /** Replaces the journal of an unfinished job. A ready job moves to another class if that changes what it needs. */
+  setJournal(job: JobEntry, journal: Journal | undefined): void {
+    const isRefiled = job.state === 'ready' && hasEntries(journal) !== hasEntries(job.journal);
+    if (isRefiled) this.queues.of(job).moved(job, 'ready', undefined);
+    job.journal = journal;
+    if (isRefiled) this.queues.of(job).moved(job, undefined, 'ready');
     this.touch(job);
   }
 
@@ -256,6 +267,14 @@ export class JobTable {
   /** Makes the job wait until `untilMs`. */
   wait(job: JobEntry, reason: WaitReason, untilMs: number): void {
     assert(untilMs > 0, 'a wait has an end', () => job.jobId);
+    job.waitReason = reason;
+    job.waitsUntilMs = untilMs;
+    this.move(job, 'waiting');
+  }
+
+  /** Makes the job wait for the entry `name` of its journal. The wait ends at `untilMs` at the latest, unless that is 0. */
+  suspend(job: JobEntry, name: string, reason: WaitReason, untilMs: number): void {
+    job.journal = { ...(job.journal ?? EMPTY_JOURNAL), waitsFor: name };
     job.waitReason = reason;
     job.waitsUntilMs = untilMs;
     this.move(job, 'waiting');

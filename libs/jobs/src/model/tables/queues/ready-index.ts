@@ -1,5 +1,6 @@
 import { assert } from '@synod/base';
 import type { JobSpec } from '../../records/job.js';
+import { specToPlace } from '../../records/journal-needs.js';
 import type { ReadyClass, ReadyJob } from './ready-view.js';
 import { compareText } from '../../../collections/compare.js';
 import type { JobEntry } from '../../storage/job-entry.js';
@@ -95,7 +96,7 @@ export class ReadyIndex {
     const { classKey } = job;
     let readyClass = this.byKey.get(classKey);
     if (readyClass === undefined) {
-      readyClass = new ReadyClassEntry(classKey, job.spec, this.lists);
+      readyClass = new ReadyClassEntry(classKey, specToPlace(job), this.lists);
       this.byKey.set(classKey, readyClass);
     }
     const isNew = readyClass.ready.size === 0;

@@ -1,0 +1,51 @@
+import { assert } from '@synod/base';
+import type { EntryContext } from '../model/entry-context.js';
+import type { JobsState } from '../model/jobs-state.js';
+import { awaitedEntry, withEntry } from '../model/records/journal.js';
+import type { JournalEntry } from '../model/records/journal.js';
+import { timeoutText } from '../model/records/timeout-text.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { replaceJournal } from './replace-journal.js';
+import { endWait, waitUntil } from './transitions.js';
+
+/** A wait of a journal with its outcome. */
+export type FinishedWait = JournalEntry & { readonly state: 'succeeded' | 'failed' };
+
+/**
+ * Stores the outcome of a wait in an unfinished job's journal, and makes the job ready if it is suspended on that wait.
+ * It sets the entry's `finishedAtMs`, and checks no limit.
+ */
+export function finishWait(state: JobsState, entry: EntryContext, job: JobEntry, wait: FinishedWait): void {
+  const isAwaited = job.journal?.waitsFor === wait.name;
+  replaceJournal(state, job, withEntry(job.journal, { ...wait, finishedAtMs: entry.timeMs }));
+  if (isAwaited) endWait(state, entry, job);
+}
+
+/**
+ * Ends a sleep, or times out the wait for a signal, if its time has come. Only a suspended job has a timer, so a wait is
+ * also checked whenever an attempt comes to it.
+ */
+export function finishWaitIfDue(state: JobsState, entry: EntryContext, job: JobEntry, wait: JournalEntry): void {
+  const { name, kind, startedAtMs, untilMs } = wait;
+  if (wait.state !== 'waiting' || untilMs === undefined || untilMs > entry.timeMs) return;
+  if (kind === 'sleep') return finishWait(state, entry, job, { ...wait, state: 'succeeded' });
+  const message = `the signal "${name}" did not come within ${timeoutText(untilMs - startedAtMs)}`;
+  finishWait(state, entry, job, { ...wait, state: 'failed', error: { type: 'SignalTimedOut', message, details: '' } });
+}
+
+/** Handles the timer of a suspended job. */
+export function fireWaitTimer(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  const wait = awaitedEntry(job.journal);
+  assert(wait !== undefined, 'D2 a suspended job waits for an entry of its journal', () => job.jobId);
+  finishWaitIfDue(state, entry, job, wait);
+}
+
+/** Makes the sleep of a suspended job end `delayMs` from now. With 0, the job becomes ready. */
+export function moveSleep(state: JobsState, entry: EntryContext, job: JobEntry, delayMs: number): void {
+  const sleep = awaitedEntry(job.journal);
+  assert(sleep?.kind === 'sleep', 'D2 a sleeping job waits for a sleep of its journal', () => job.jobId);
+  const untilMs = entry.timeMs + delayMs;
+  if (delayMs === 0) return finishWait(state, entry, job, { ...sleep, untilMs, state: 'succeeded' });
+  replaceJournal(state, job, withEntry(job.journal, { ...sleep, untilMs }));
+  waitUntil(state, entry, job, 'sleep', untilMs);
+}

@@ -1,0 +1,50 @@
+import { assert } from '@synod/base';
+import { refusedWrite, WRITE_ACCEPTED } from '../model/commands/journal-commands.js';
+import type { JournalWriteResult } from '../model/commands/journal-commands.js';
+import type { JobsState } from '../model/jobs-state.js';
+import { FINAL_JOB_STATES } from '../model/records/job.js';
+import { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from '../model/records/journal-sizes.js';
+import { hasEntries, withEntry } from '../model/records/journal.js';
+import type { Journal, JournalEntry } from '../model/records/journal.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+
+/**
+ * Gives an unfinished job another journal, or none, and updates the job's charges, class and revision. It checks no
+ * limit. To change the journal of a finished job, reopen the job first.
+ */
+export function replaceJournal({ jobs, backlog }: JobsState, job: JobEntry, journal: Journal | undefined): void {
+  assert(!FINAL_JOB_STATES.has(job.state), 'J1 a finished job never changes', () => job.jobId);
+  const changesClass = hasEntries(journal) !== hasEntries(job.journal);
+  if (changesClass) backlog.shared.count(job, -1);
+  backlog.countAttempts(job, -1);
+  jobs.setJournal(job, journal);
+  backlog.countAttempts(job, 1);
+  if (changesClass) backlog.shared.count(job, 1);
+}
+
+/**
+ * Stores an entry that the job's active attempt has written, unless the journal would exceed its limits. Any entry but
+ * an interrupted step is progress, which gives the job its tries back.
+ */
+export function recordEntry(state: JobsState, job: JobEntry, recorded: JournalEntry): JournalWriteResult {
+  const journal = withEntry(job.journal, recorded);
+  const excess = exceededLimit(journal, recorded.name);
+  if (excess !== undefined) return refusedWrite(excess);
+  if (recorded.state !== 'interrupted') {
+    job.failedAttempts = 0;
+    job.lostAttempts = 0;
+    job.drainedAttempts = 0;
+  }
+  replaceJournal(state, job, journal);
+  return WRITE_ACCEPTED;
+}
+
+/** Says which limit a journal exceeds with its new entry `name`. Returns undefined if it exceeds none. */
+export function exceededLimit(journal: Journal, name: string): string | undefined {
+  if (journal.entries.length > MAX_JOURNAL_ENTRIES) {
+    return `"${name}" doesn't fit into the job's journal, which holds at most ${MAX_JOURNAL_ENTRIES} steps and waits: do more in each step, or continue in another job`;
+  }
+  const bytes = journalBytes(journal);
+  if (bytes <= MAX_JOURNAL_BYTES) return undefined;
+  return `with "${name}", the job's journal would take ${bytes} bytes, and the limit is ${MAX_JOURNAL_BYTES}: keep large data in a store, and return its address`;
+}

@@ -1,0 +1,63 @@
+import type { EntryContext } from '../model/entry-context.js';
+import { emitJobEvent } from '../model/entry-context.js';
+import type { JobsState } from '../model/jobs-state.js';
+import type { AttemptEnd, RetryAdvice } from '../model/records/job.js';
+import { findEntry } from '../model/records/journal.js';
+import type { JournalEntry } from '../model/records/journal.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { finishWaitIfDue } from './journal-waits.js';
+import { closeActiveAttempt, endWait, finishAttempt } from './transitions.js';
+
+type SuspensionRequest = AttemptEnd & { readonly suspendedOn: string };
+
+const WAIT_REASONS = { sleep: 'sleep', signal: 'signal', call: 'call', callAll: 'call' } as const;
+const WAIT_NOUNS = { sleep: 'sleep', signal: 'signal', call: 'call', callAll: 'calls' } as const;
+const NO_RETRY: RetryAdvice = { isFinal: true, isRequested: false, delayMs: undefined, defaultPolicy: undefined };
+
+export function asksToSuspend(end: AttemptEnd): end is SuspensionRequest {
+  return end.suspendedOn !== undefined;
+}
+
+/**
+ * Ends the job's active attempt, which has come to a wait in its journal. The job then waits without a worker and
+ * without using up a try. If the wait has ended since the worker saw it, the job is ready at once.
+ */
+export function suspendAttempt(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  request: SuspensionRequest,
+  finishedAtMs: number | undefined,
+): void {
+  const { errorType: _, ...end } = request;
+  const name = end.suspendedOn;
+  if (job.cancelRequested) {
+    const message = `it came to the wait "${name}" while the job was being cancelled`;
+    return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
+  }
+  const wait = findEntry(job.journal, name);
+  if (wait === undefined || wait.kind === 'step') {
+    const message = `its worker suspended it on "${name}", but the job's journal has no such wait`;
+    const failure = { ...end, outcome: 'failed', errorType: 'DurableStepError', message } as const;
+    return finishAttempt(state, entry, job, failure, finishedAtMs, NO_RETRY);
+  }
+
+  const message = `suspended for the ${WAIT_NOUNS[wait.kind]} "${name}"`;
+  closeActiveAttempt(state, entry, job, { ...end, outcome: 'snoozed', message }, finishedAtMs ?? entry.timeMs);
+  job.snoozedAttempts += 1;
+  state.parents.childMoved(job, 'ready');
+  finishWaitIfDue(state, entry, job, wait);
+  if (findEntry(job.journal, name)?.state === 'waiting') suspendJob(state, entry, job, wait, WAIT_REASONS[wait.kind]);
+  else endWait(state, entry, job);
+}
+
+function suspendJob(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  { name, untilMs = 0 }: JournalEntry,
+  reason: 'sleep' | 'signal' | 'call',
+): void {
+  state.jobs.suspend(job, name, reason, untilMs);
+  emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
+}

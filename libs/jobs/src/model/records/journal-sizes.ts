@@ -1,0 +1,52 @@
+import type { Journal, JournalEntry, JournalError } from './journal.js';
+
+// These limits decide what a command does, so changing one needs a new feature level.
+
+export const MAX_JOURNAL_ENTRIES = 1_000;
+/** The most that the names, values, results and errors of one journal's entries may take together. */
+export const MAX_JOURNAL_BYTES = 256 * 1024;
+
+const BEYOND_ASCII = /[^\0-\x7f]/;
+/** The size of an entry is remembered from this size on. Smaller entries are quicker to measure again. */
+const REMEMBERED_BYTES = 1_024;
+
+const remembered = new WeakMap<JournalEntry, number>();
+
+/** Returns the size that counts towards `MAX_JOURNAL_BYTES`. */
+export function journalBytes(journal: Journal | undefined): number {
+  let bytes = 0;
+  if (journal !== undefined) for (const entry of journal.entries) bytes += entryBytes(entry);
+  return bytes;
+}
+
+/** Returns the size of an entry's name, value, results and errors in UTF-8. */
+export function entryBytes(entry: JournalEntry): number {
+  const known = remembered.get(entry);
+  if (known !== undefined) return known;
+  let bytes = utf8Length(entry.name) + utf8Length(entry.value) + errorBytes(entry.error);
+  for (const { result, error } of entry.children ?? []) bytes += base64Bytes(result) + errorBytes(error);
+  if (bytes >= REMEMBERED_BYTES) remembered.set(entry, bytes);
+  return bytes;
+}
+
+export function errorBytes(error: JournalError | undefined): number {
+  return error === undefined ? 0 : utf8Length(error.type) + utf8Length(error.message) + utf8Length(error.details);
+}
+
+/** Returns the number of bytes that a base64 text stands for. */
+export function base64Bytes(text: string): number {
+  const padding = text.endsWith('==') ? 2 : text.endsWith('=') ? 1 : 0;
+  return Math.floor((text.length * 3) / 4) - padding;
+}
+
+export function utf8Length(text: string): number {
+  if (!BEYOND_ASCII.test(text)) return text.length;
+  let bytes = text.length;
+  for (let at = 0; at < text.length; at += 1) {
+    const code = text.charCodeAt(at);
+    const isSurrogate = code >= 0xd800 && code <= 0xdfff;
+    if (code >= 0x800 && !isSurrogate) bytes += 2;
+    else if (code >= 0x80) bytes += 1;
+  }
+  return bytes;
+}
