@@ -158,7 +158,14 @@ export interface RetryOptions extends CallOptions {
   readonly alsoFrom?: readonly string[];
   /** If true, steps and items that succeeded are kept even if they used a parameter that `spec` changes. */
   readonly keepResults?: boolean;
-  /** If true, the call only returns the `plan` for a finished workflow, and changes nothing. */
+  /**
+   * The name of a durable step or wait in a finished job's journal. It and all later ones run again, with new keys.
+   * Cannot be combined with `fresh`.
+   */
+  readonly fromEntry?: string;
+  /** If true, the finished job runs again with an empty journal and new keys, as do its child jobs that run again. */
+  readonly fresh?: boolean;
+  /** If true, the call only returns the `plan` or the `journal` of a finished job's retry, and changes nothing. */
   readonly dryRun?: boolean;
 }
 
@@ -377,6 +384,9 @@ export class SynodClient {
    * Rejects with `failedPrecondition` if the job is in any other state or finished too long ago, and with `aborted` if
    * `ifRevision` doesn't match. If a response is lost and the call is resent, it may reject with `failedPrecondition`
    * even though it took effect.
+   *
+   * A handler resumes after its recorded durable steps, unless the job had succeeded. The result's `journal` says what
+   * is kept. A call with `fromEntry` or `fresh` is never resent, because it could remove the steps of the new run too.
    */
   async retry(
     jobId: string,
@@ -387,14 +397,29 @@ export class SynodClient {
       file = '',
       alsoFrom = [],
       keepResults = false,
+      fromEntry,
+      fresh = false,
       dryRun = false,
       ...options
     }: RetryOptions = {},
   ): Promise<RetryResult> {
+    if (fromEntry === '') throw new TypeError('fromEntry is empty: name a durable step, or leave it out');
     const corrected = spec && { spec: specToWire(spec), submitter: this.submittedBy, file };
-    const request = { jobId, ifRevision, failedItemsOnly, alsoFrom, keepResults, dryRun, ...corrected };
+    const request = {
+      jobId,
+      ifRevision,
+      failedItemsOnly,
+      alsoFrom,
+      keepResults,
+      fromEntry: fromEntry ?? '',
+      fresh,
+      dryRun,
+      ...corrected,
+    };
+    const cutsJournal = !dryRun && (fresh || fromEntry !== undefined);
+    const send = cutsJournal ? 'withoutRetry' : 'change';
     return readRetryJobResponse(
-      await this.calls.change(({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
+      await this.calls[send](({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
     );
   }
 

@@ -99,6 +99,7 @@ export type {
   PullPolicy,
   RetryPolicy,
   OutdatedStep,
+  JournalRetry,
   RetryPlan,
   RetryResult,
   ShowPlacementQuery,

@@ -72,6 +72,7 @@ export class QueuesClient {
 
   /**
    * Retries a queue's failed and expired jobs in the order in which they finished, at most 1,000 per call.
+   * `needOwnRetry` counts the jobs that were left out because of their durable steps or called jobs: `retry` each.
    * `filesExpired` counts the jobs that were left out because their files have expired, if there are any.
    * `duplicates` counts those that were left out because an unfinished job has their unique key.
    * `moreInHistory` is set if older failed or expired jobs have moved to the history. A redrive doesn't reach them, but
@@ -84,10 +85,11 @@ export class QueuesClient {
     readonly redriven: number;
     readonly more: boolean;
     readonly filesExpired?: number;
+    readonly needOwnRetry?: number;
     readonly duplicates?: number;
     readonly moreInHistory?: boolean;
   }> {
-    const { redriven, more, filesExpired, duplicates, moreInHistory } = await this.calls.change(
+    const { redriven, more, filesExpired, duplicates, needOwnRetry, moreInHistory } = await this.calls.change(
       ({ queues }, once) => callUnary(queues, 'redriveQueue', { queue, limit }, once),
       options,
     );
@@ -95,6 +97,7 @@ export class QueuesClient {
       redriven,
       more,
       ...(filesExpired !== undefined && { filesExpired }),
+      ...(needOwnRetry !== undefined && { needOwnRetry }),
       ...(duplicates !== undefined && { duplicates }),
       ...(moreInHistory !== undefined && { moreInHistory }),
     };

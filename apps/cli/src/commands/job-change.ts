@@ -1,4 +1,5 @@
 import { SynodClientError } from '@synod/client';
+import type { Job, RetryOptions } from '@synod/client';
 import { option, UsageError, type UsageCommand } from '@synod/config';
 import { anyDelay } from '@synod/job-file';
 import { checked, withExamples } from '../flags/flags.js';
@@ -26,6 +27,13 @@ export function addJobChangeCommands(job: UsageCommand, session: CliSession): vo
   addExplain(job, session);
 }
 
+interface RetryFlags {
+  readonly ifRevision?: number;
+  readonly from?: string;
+  readonly fresh?: boolean;
+  readonly dryRun?: boolean;
+}
+
 function addRetry(job: UsageCommand, session: CliSession): void {
   const command = job
     .command('retry')
@@ -34,13 +42,22 @@ function addRetry(job: UsageCommand, session: CliSession): void {
       'Runs a job again under the same id; attempt numbers continue. A job that is waiting for its start time or ' +
         'its next retry becomes ready at once. A finished run of a schedule waits for its turn, even if you retry it ' +
         'again. A run that is waiting for its first turn starts beside the others. Of a workflow, an array or a step ' +
-        'with items, only what did not succeed runs again, unless everything succeeded.',
+        'with items, only what did not succeed runs again, unless everything succeeded. A handler resumes after ' +
+        'its recorded durable steps, unless the job had succeeded.',
     )
     .argument('<id>', 'id of the job')
+    .option('--from <name>', 'run this durable step or wait and all later ones again, with new keys')
+    .option('--fresh', 'run all durable steps again, with new keys')
+    .option('--dry-run', 'print what a finished job would keep and what would run again, and change nothing')
     .option(...IF_REVISION);
-  withExamples(command, [['synod job retry ID && synod job logs ID --follow', 'retry a job and follow its output']]);
-  command.action(async (jobId: string, flags: { readonly ifRevision?: number }) => {
+  withExamples(command, [
+    ['synod job retry ID && synod job logs ID --follow', 'retry a job and follow its output'],
+    ['synod job retry ID --from ship --dry-run', 'see which durable steps would run again'],
+  ]);
+  command.action(async (jobId: string, given: RetryFlags) => {
+    checkRetryFlags(given);
     const before = await session.client.get(jobId);
+    const flags = retryOptions(before, given);
     const { parent, spec } = before;
     // The first 0.2 release refuses `failedItemsOnly`, so set it only for a step that has items.
     const failedItemsOnly = parent !== undefined && (spec.array !== undefined || spec.broadcast === true);
@@ -53,6 +70,12 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     });
     for (const notice of retryNotices(jobId, result)) session.note(notice);
     noteUsedDays(session, usedDays);
+    if (given.dryRun) {
+      return session.show(
+        { jobId, retried: false, ...result },
+        () => `job ${jobId} would run again; nothing was changed\n`,
+      );
+    }
     if (spec.broadcast === true && parent === undefined && before.finishedAtMs !== undefined) {
       session.note(`a retry goes to the same workers; to reach those that match now, use: synod job resubmit ${jobId}`);
     }
@@ -60,8 +83,26 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     if (before.waitReason === 'overlap' && waits === undefined) {
       session.note(`job ${jobId} starts beside the other runs of its schedule`);
     }
-    await session.show({ jobId }, () => waits ?? `job ${jobId} is ready to run\n`);
+    const { journal } = result;
+    await session.show({ jobId, ...(journal && { journal }) }, () => waits ?? `job ${jobId} is ready to run\n`);
   });
+}
+
+function checkRetryFlags({ from, fresh }: RetryFlags): void {
+  if (from === '') {
+    const message = '--from is empty: name a durable step, or leave it out';
+    throw new UsageError({ code: 'invalidValue', option: '--from' }, message);
+  }
+  if (from !== undefined && fresh) {
+    const message = '--from keeps the earlier steps and --fresh keeps none: give only one of them';
+    throw new UsageError({ code: 'invalidCombination', option: '--fresh' }, message);
+  }
+}
+
+function retryOptions(job: Job, { from, ...flags }: RetryFlags): RetryOptions {
+  // Without the revision, a resent request could find that the job has succeeded meanwhile, and repeat all its steps.
+  const isPinned = job.journal !== undefined && job.finishedAtMs !== undefined;
+  return { ...(isPinned && { ifRevision: job.revision }), ...flags, ...(from !== undefined && { fromEntry: from }) };
 }
 
 function isClusterTooOld(error: unknown): boolean {

@@ -200,6 +200,7 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
     let redriven = 0;
     let filesExpired: number | undefined;
     let duplicates: number | undefined;
+    let needOwnRetry: number | undefined;
     let moreInHistory = false;
     for (let more = true; more && redriven < most;) {
       const answer = await session.client.queues
@@ -210,12 +211,19 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
       redriven += answer.redriven;
       filesExpired = answer.filesExpired;
       duplicates = answer.duplicates;
+      needOwnRetry = answer.needOwnRetry;
       moreInHistory = answer.moreInHistory === true;
       more = answer.more && answer.redriven > 0;
     }
     if (duplicates !== undefined) {
       session.note(
         `${counted(duplicates, 'job was', 'jobs were')} left out: an unfinished job has the same unique key`,
+      );
+    }
+    if (needOwnRetry !== undefined) {
+      session.note(
+        `${counted(needOwnRetry, 'job was', 'jobs were')} left out because of durable steps or called jobs; ` +
+          `list them with synod queue dead-letters ${name}, and retry each with synod job retry ID`,
       );
     }
     const leftOut =
@@ -231,6 +239,7 @@ function addDeadLetters(queue: UsageCommand, session: CliSession): void {
         redriven,
         ...(filesExpired !== undefined && { filesExpired }),
         ...(duplicates !== undefined && { duplicates }),
+        ...(needOwnRetry !== undefined && { needOwnRetry }),
         ...(moreInHistory && { moreInHistory }),
       },
       () => `${counted(redriven, `job of queue ${name} runs`, `jobs of queue ${name} run`)} again\n${leftOut}${older}`,

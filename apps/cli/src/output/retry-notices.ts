@@ -1,11 +1,16 @@
-import type { RetryPlan, RetryResult, WorkflowCorrection } from '@synod/client';
+import type { JournalRetry, RetryPlan, RetryResult, WorkflowCorrection } from '@synod/client';
 
 /** The most steps that one notice names. `--output json` has all of them. */
 const MAX_NAMED = 20;
 
 /** Returns what a user should know about a retry: what runs again, what is kept, and which definition is used. */
-export function retryNotices(jobId: string, { scheduleChanged, correction, plan }: RetryResult): readonly string[] {
-  const notices = [...(plan ? planNotices(plan) : []), ...(correction ? correctionNotices(correction) : [])];
+export function retryNotices(jobId: string, result: RetryResult): readonly string[] {
+  const { scheduleChanged, correction, plan, journal } = result;
+  const notices = [
+    ...(plan ? planNotices(plan) : []),
+    ...(correction ? correctionNotices(correction) : []),
+    ...(journal ? journalNotices(journal) : []),
+  ];
   if (scheduleChanged) {
     notices.push(
       `the schedule has changed since this run, but ${jobId} runs as it was defined then; ` +
@@ -42,6 +47,24 @@ function correctionNotices({ retriedSteps, keptSteps }: WorkflowCorrection): rea
   const notices = [`corrected steps that run again: ${named(retriedSteps) || 'none'}`];
   if (keptSteps.length > 0) {
     notices.push(`corrected steps that don't run again: ${named(keptSteps)}; to rerun one, use --from STEP`);
+  }
+  return notices;
+}
+
+function journalNotices(journal: JournalRetry): readonly string[] {
+  const { kept, removed, resumedChildren, restartedChildren, retriedCalledJobs, recreatedCalledJobs } = journal;
+  const notices: string[] = [];
+  if (kept.length > 0) notices.push(`durable steps that are kept: ${named(kept)}`);
+  if (removed.length > 0) notices.push(`durable steps that run again: ${named(removed)}`);
+  if (resumedChildren > 0) notices.push(`child jobs that resume after their durable steps: ${resumedChildren}`);
+  if (restartedChildren > 0) {
+    notices.push(`child jobs that repeat all their durable steps, with new keys: ${restartedChildren}`);
+  }
+  if (retriedCalledJobs > 0) notices.push(`called jobs that are retried too: ${retriedCalledJobs}`);
+  if (recreatedCalledJobs > 0) {
+    notices.push(
+      `called jobs that are no longer kept, so they are created again and repeat any durable steps: ${recreatedCalledJobs}`,
+    );
   }
   return notices;
 }

@@ -2388,16 +2388,30 @@ export interface RetryResult {
   /** Set if the job is a finished workflow, or one of its steps or items. */
   readonly plan?: RetryPlan | undefined;
   /** Set if the retry concerns a journal. */
-  readonly journal:
-    | {
-        /** The entries whose outcomes the next attempt gets. */
-        readonly kept: readonly string[];
-        /** The entries whose outcomes are removed, so that they run or wait again. */
-        readonly removed: readonly string[];
-        /** For a workflow or an array, how many child jobs resume from their journals. */
-        readonly resumedChildren: number;
-      }
-    | undefined;
+  readonly journal?: JournalRetry | undefined;
+}
+
+/** What a retry keeps of a job's journal. Entries are given by name. */
+export interface JournalRetry {
+  /** The entries whose outcomes the next attempt gets. */
+  readonly kept: readonly string[];
+  /** The entries whose outcomes are removed, so that they run or wait again. */
+  readonly removed: readonly string[];
+  /** For a workflow or an array, how many child jobs resume from their journals. */
+  readonly resumedChildren: number;
+  /**
+   * For a workflow or an array, how many child jobs lose their journals and repeat their durable steps, because
+   * they had succeeded, their input may have changed, or the request has `fresh`. The items of a step may count
+   * as one.
+   */
+  readonly restartedChildren: number;
+  /** How many called jobs that didn't succeed run again, under their own ids and with their own journals. */
+  readonly retriedCalledJobs: number;
+  /**
+   * How many called jobs that didn't succeed are no longer kept. They are created again, and repeat any durable
+   * steps.
+   */
+  readonly recreatedCalledJobs: number;
 }
 
 /** What the retry of a workflow runs again and what it keeps. Steps are given by name. */

@@ -664,6 +664,9 @@ export interface ReadJournalRetry {
   readonly kept: readonly (string)[];
   readonly removed: readonly (string)[];
   readonly resumedChildren: number;
+  readonly restartedChildren: number;
+  readonly retriedCalledJobs: number;
+  readonly recreatedCalledJobs: number;
 }
 
 export function readJournalRetry(wire: WireJournalRetry): ReadJournalRetry {
@@ -671,6 +674,9 @@ export function readJournalRetry(wire: WireJournalRetry): ReadJournalRetry {
     kept: wire.kept,
     removed: wire.removed,
     resumedChildren: wire.resumedChildren,
+    restartedChildren: wire.restartedChildren,
+    retriedCalledJobs: wire.retriedCalledJobs,
+    recreatedCalledJobs: wire.recreatedCalledJobs,
   };
 }
 

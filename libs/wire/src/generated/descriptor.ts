@@ -1225,6 +1225,11 @@ const schema: unknown = {
                   "oneof": [
                     "moreInHistory"
                   ]
+                },
+                "_needOwnRetry": {
+                  "oneof": [
+                    "needOwnRetry"
+                  ]
                 }
               },
               "fields": {
@@ -1253,6 +1258,13 @@ const schema: unknown = {
                 "moreInHistory": {
                   "type": "bool",
                   "id": 101,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "needOwnRetry": {
+                  "type": "uint32",
+                  "id": 160,
                   "options": {
                     "proto3_optional": true
                   }
@@ -6094,6 +6106,18 @@ const schema: unknown = {
                 "resumedChildren": {
                   "type": "uint32",
                   "id": 3
+                },
+                "restartedChildren": {
+                  "type": "uint32",
+                  "id": 4
+                },
+                "retriedCalledJobs": {
+                  "type": "uint32",
+                  "id": 5
+                },
+                "recreatedCalledJobs": {
+                  "type": "uint32",
+                  "id": 6
                 }
               }
             },

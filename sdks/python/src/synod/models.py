@@ -1888,6 +1888,15 @@ class JournalRetry:
     """The entries whose outcomes are removed, so that they run or wait again."""
     resumed_children: int = 0
     """For a workflow or an array, how many child jobs resume from their journals."""
+    restarted_children: int = 0
+    """For a workflow or an array, how many child jobs lose their journals and repeat their durable steps,
+    because they had succeeded, their input may have changed, or the request has `fresh`. The items of a
+    step may count as one."""
+    retried_called_jobs: int = 0
+    """How many called jobs that didn't succeed run again, under their own ids and with their own journals."""
+    recreated_called_jobs: int = 0
+    """How many called jobs that didn't succeed are no longer kept. They are created again, and repeat any
+    durable steps."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2208,6 +2217,10 @@ class RedriveResult:
     """Set when `more` is false, if older failed or expired jobs of the queue have moved to the history, or
     if that can't be ruled out. A redrive doesn't reach those jobs: call RetryJobs with the queue as its
     filter."""
+    need_own_retry: int | None = None
+    """How many jobs were left out because they could repeat durable steps, or need called jobs that a
+    redrive can't retry, if any. Call RetryJob for each of them. The count is complete when `more` is
+    false."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

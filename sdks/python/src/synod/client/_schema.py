@@ -689,6 +689,9 @@ FIELDS: dict[str, dict[str, Field]] = {
         "kept": Field("kept", "string", is_list=True),
         "removed": Field("removed", "string", is_list=True),
         "resumed_children": Field("resumedChildren", "int32"),
+        "restarted_children": Field("restartedChildren", "int32"),
+        "retried_called_jobs": Field("retriedCalledJobs", "int32"),
+        "recreated_called_jobs": Field("recreatedCalledJobs", "int32"),
     },
     "DeleteResult": {
         "parent": Field("parent", "string", has_presence=True),
@@ -822,6 +825,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "files_expired": Field("filesExpired", "int32", has_presence=True),
         "duplicates": Field("duplicates", "int32", has_presence=True),
         "more_in_history": Field("moreInHistory", "bool", has_presence=True),
+        "need_own_retry": Field("needOwnRetry", "int32", has_presence=True),
     },
     "Schedule": {
         "schedule_id": Field("scheduleId", "string"),

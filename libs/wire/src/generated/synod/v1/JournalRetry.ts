@@ -5,10 +5,16 @@ export interface JournalRetry {
   'kept'?: readonly (string)[] | undefined;
   'removed'?: readonly (string)[] | undefined;
   'resumedChildren'?: (number) | undefined;
+  'restartedChildren'?: (number) | undefined;
+  'retriedCalledJobs'?: (number) | undefined;
+  'recreatedCalledJobs'?: (number) | undefined;
 }
 
 export interface JournalRetry__Output {
   'kept': (string)[];
   'removed': (string)[];
   'resumedChildren': (number);
+  'restartedChildren': (number);
+  'retriedCalledJobs': (number);
+  'recreatedCalledJobs': (number);
 }

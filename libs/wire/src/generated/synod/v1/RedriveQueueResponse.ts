@@ -7,9 +7,11 @@ export interface RedriveQueueResponse {
   'filesExpired'?: (number) | undefined;
   'duplicates'?: (number) | undefined;
   'moreInHistory'?: (boolean) | undefined;
+  'needOwnRetry'?: (number) | undefined;
   '_filesExpired'?: "filesExpired" | undefined;
   '_duplicates'?: "duplicates" | undefined;
   '_moreInHistory'?: "moreInHistory" | undefined;
+  '_needOwnRetry'?: "needOwnRetry" | undefined;
 }
 
 export interface RedriveQueueResponse__Output {
@@ -18,7 +20,9 @@ export interface RedriveQueueResponse__Output {
   'filesExpired'?: (number);
   'duplicates'?: (number);
   'moreInHistory'?: (boolean);
+  'needOwnRetry'?: (number);
   '_filesExpired'?: "filesExpired";
   '_duplicates'?: "duplicates";
   '_moreInHistory'?: "moreInHistory";
+  '_needOwnRetry'?: "needOwnRetry";
 }

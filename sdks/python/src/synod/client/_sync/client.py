@@ -232,7 +232,14 @@ class Client:
         return decode(models.CancelResult, self._calls.send(request))
 
     def retry(self, job_id: str, **options: Unpack[models.RetryOptions]) -> models.RetryResult:
-        """Run a finished job again under the same id. A workflow or an array reruns what didn't succeed."""
+        """Run a finished job again under the same id. A workflow or an array reruns what didn't succeed.
+
+        A handler resumes after its recorded durable steps, unless the job had succeeded. `from_entry="NAME"` runs that
+        step and all later ones again, and `fresh=True` all steps, both with new keys. The result's `journal` says what
+        is kept. With `dry_run=True`, nothing changes.
+        """
+        if options.get("from_entry") == "":
+            raise ValueError("from_entry is empty: name a durable step, or leave it out")
         body = encode("RetryOptions", options)
         if "spec" in body:
             body["submitter"] = self._submitter
