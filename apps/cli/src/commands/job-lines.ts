@@ -3,6 +3,7 @@ import type { JobLines, LinesQuery, LogLine } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { LINES_MAX, withChildName } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
+import { findDurableJob } from '../output/durable-output.js';
 import type { CliSession } from '../session/session.js';
 
 const attempt = option.integer({ summary: '', min: 1, max: 1_000_000, unit: 'attempt, from 1' });
@@ -49,6 +50,8 @@ export function addLines(job: UsageCommand, session: CliSession): void {
     if (stdout.truncated || stderr.truncated)
       session.note(toCursor === undefined ? 'older output is no longer kept' : 'some output of child jobs is missing');
     if (more && flags.tail === undefined && !session.structured) session.note(continuationText(found));
+    if (flags.attempt === undefined && found.attempt > 1 && (await findDurableJob(session, jobId)))
+      session.note(`this is only attempt ${found.attempt}; for the output of all attempts: synod job logs ${jobId}`);
   });
 }
 

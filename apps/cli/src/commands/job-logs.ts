@@ -1,8 +1,9 @@
-import type { LogChunk, LogStreamName } from '@synod/client';
+import type { LogChunk, LogOptions, LogStreamName } from '@synod/client';
 import { option, type UsageCommand } from '@synod/config';
 import { withChildName } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
 import { writeOut } from '../io/io.js';
+import { findDurableJob, outputOfAllAttempts } from '../output/durable-output.js';
 import { lastLines } from '../output/last-lines.js';
 import { LogStamper } from '../output/log-stamps.js';
 import type { CliSession } from '../session/session.js';
@@ -29,6 +30,7 @@ export function addLogs(job: UsageCommand, session: CliSession): void {
     .summary('print the output of a job')
     .description(
       "Prints the output of a job's latest attempt, byte for byte: its stdout to stdout and its stderr to stderr. " +
+        'For a job with durable steps, prints the output of all attempts, unless an attempt or a position is given. ' +
         'With --output json, prints one object per line: ' +
         '{"attempt","stream","position","data","truncated","times"}, with data in base64. To resume, pass position ' +
         'plus the length of data to --stdout-position or --stderr-position. Workers keep only the end of a long ' +
@@ -71,8 +73,15 @@ export async function printLogs(
     ...(flags.cursor === undefined ? {} : { cursor: flags.cursor }),
   };
   const { client } = session;
-  const output =
-    flags.tail === undefined ? client.logs(jobId, options) : lastLines(client, jobId, options, flags.tail, wanted);
+  const namesPlace = [flags.attempt, flags.cursor, flags.stdoutPosition, flags.stderrPosition].some(
+    (flag) => flag !== undefined,
+  );
+  const durableJob = namesPlace ? undefined : await findDurableJob(session, jobId);
+  const read = (from: LogOptions) =>
+    durableJob === undefined || from.fromAttempt !== undefined
+      ? client.logs(jobId, from)
+      : outputOfAllAttempts(session, durableJob, from);
+  const output = flags.tail === undefined ? read(options) : lastLines(read, options, flags.tail, wanted);
   let isEmpty = true;
   for await (const chunk of output) {
     isEmpty = false;

@@ -33,7 +33,10 @@ export function addJobCommand(root: UsageCommand, session: CliSession): void {
 }
 
 function addShow(job: UsageCommand, session: CliSession): void {
-  const command = job.command('show').summary('show a job and its attempts').argument('<id>', 'id of the job');
+  const command = job
+    .command('show')
+    .summary('show a job, its attempts and its durable steps')
+    .argument('<id>', 'id of the job');
   withExamples(command, [['synod job show ID --output json', 'print an object with jobId, state, attempts[], …']]);
   addWatchFlag(command).action(async (jobId: string, flags: WatchFlags) =>
     watching(session, flags, async () => {

@@ -40,6 +40,7 @@ const STATE_COLOURS: Readonly<Record<string, Colour>> = {
   expired: 'red',
   'succeeded with failures': 'yellow',
   cancelled: 'yellow',
+  interrupted: 'yellow',
   candidate: 'yellow',
   cordoned: 'yellow',
   draining: 'yellow',

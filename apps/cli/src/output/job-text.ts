@@ -10,6 +10,7 @@ import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
 import { fetchLines } from './fetch-text.js';
 import { filesLines } from './files-text.js';
 import { dataLines } from './job-data-text.js';
+import { durableLines, isSuspension, journalText, suspensionText } from './journal-text.js';
 import { inputLines } from './parameter-text.js';
 import { isPolling, pollLines, withoutRepeatedChecks } from './poll-text.js';
 import { secretLines } from './secret-text.js';
@@ -31,11 +32,13 @@ export function taskText(spec: JobSpec): string {
 
 /**
  * Like {@link taskText}, but prefixes a workflow or array with how many of its child jobs succeeded or were skipped. If
- * none of its child jobs can start, the text also says why. A job that polls is marked too.
+ * none of its child jobs can start, the text also says why. A job that polls or is suspended is marked too.
  */
 export function taskWithProgress(job: Job): string {
   const { jobId, spec, parts } = job;
   if (isPolling(job)) return `[polling] ${taskText(spec)}`;
+  const suspension = suspensionText(job);
+  if (suspension !== undefined) return `[${suspension}] ${taskText(spec)}`;
   if (parts === undefined) return taskText(spec);
   const progress = `${parts.succeeded + parts.skipped}/${parts.size}`;
   if (!parts.pendingReason) return `[${progress}] ${taskText(spec)}`;
@@ -76,6 +79,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     ...childJobLines(job),
     ...awaitedRunLines(job),
     ...signalLines(job),
+    ...durableLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
@@ -87,7 +91,8 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
   if (wait !== undefined) lines.push(['waits for', wait]);
   lines.push(...pollLines(job));
   const snoozes = (job.snoozedAttempts ?? 0) - (job.pollChecks ?? 0);
-  if (snoozes > 0) lines.push(['snoozes', String(snoozes)]);
+  // The count includes the attempts that ended in a durable wait, which the journal shows.
+  if (snoozes > 0 && job.journal === undefined) lines.push(['snoozes', String(snoozes)]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
@@ -98,8 +103,9 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
   const text = lines.map(fieldText).join('');
   return (
     text +
+    journalText(job, paint) +
     withoutRepeatedChecks(job)
-      .map((attempt) => attemptText(attempt, paint))
+      .map((attempt) => attemptText(job, attempt, paint))
       .join('') +
     tailText(shownTail(job))
   );
@@ -125,9 +131,9 @@ function fieldText([name, value]: readonly [string, string]): string {
 }
 
 /** Formats the last attempt of the child job that explains the failure of a workflow or an array. */
-export function failedChildText(name: string, { attempts }: Job, paint: Paint): string {
-  const attempt = attempts.at(-1);
-  return attempt === undefined ? '' : `${name}, ${attemptText(attempt, paint)}${tailText(outputTail(attempt))}`;
+export function failedChildText(name: string, job: Job, paint: Paint): string {
+  const attempt = job.attempts.at(-1);
+  return attempt === undefined ? '' : `${name}, ${attemptText(job, attempt, paint)}${tailText(outputTail(attempt))}`;
 }
 
 function tailText(words: OutputTail | undefined): string {
@@ -161,9 +167,10 @@ export function sourceLines({ principal, submitter, file }: Pick<Job, 'principal
   return lines.filter(([, value]) => value !== '');
 }
 
-/** Says what a job waits for. A wait for a signal or a run has lines of its own. */
+/** Says what a job waits for. A durable wait, or a wait for a signal or a run, has lines of its own. */
 function waitText({ spec, waitReason, waitsUntilMs, failedAttempts }: Job): string | undefined {
   if (waitReason === undefined || waitReason === 'signal' || waitReason === 'scheduleRun') return undefined;
+  if (waitReason === 'sleep' || waitReason === 'call') return undefined;
   if (waitReason === 'overlap') return 'earlier jobs of its schedule';
   if (waitReason === 'uniqueKey') return 'the started job with its unique key';
   const texts = {
@@ -174,12 +181,13 @@ function waitText({ spec, waitReason, waitsUntilMs, failedAttempts }: Job): stri
   return `${texts[waitReason]}, until ${localTime(waitsUntilMs)}`;
 }
 
-function attemptText(attempt: Attempt, paint: Paint): string {
+function attemptText(job: Job, attempt: Attempt, paint: Paint): string {
+  const state = isSuspension(job, attempt) ? 'suspended' : attempt.state;
   const exit = attempt.signal !== '' ? `, ended by ${attempt.signal}` : exitText(attempt.exitCode);
   const times = `${localTime(attempt.startedAtMs ?? attempt.assignedAtMs)}, ${duration(attempt.startedAtMs, attempt.finishedAtMs)}`;
   const message = attempt.message === '' ? '' : `\n  ${attempt.message}`;
   const image = attempt.imageDigest === '' ? '' : `\n  image ${attempt.imageDigest}`;
-  return `attempt ${attempt.attempt}: ${paintState(paint, attempt.state)}${exit} on ${attempt.workerId} (${times}; token ${attempt.fencingToken})${image}${message}\n`;
+  return `attempt ${attempt.attempt}: ${paintState(paint, state)}${exit} on ${attempt.workerId} (${times}; token ${attempt.fencingToken})${image}${message}\n`;
 }
 
 function exitText(exitCode: number | undefined): string {

@@ -1,28 +1,28 @@
-import type { LogChunk, LogOptions, SynodClient } from '@synod/client';
+import type { LogChunk, LogOptions } from '@synod/client';
 
 const NEWLINE = 10;
 
 /**
- * Implements `--tail`: like {@link SynodClient.logs}, but yields only the last `count` lines of the existing output in
+ * Implements `--tail`: like `read`, but yields only the last `count` lines of the existing output in
  * the wanted streams.
  */
 export async function* lastLines(
-  client: SynodClient,
-  jobId: string,
+  read: (options: LogOptions) => AsyncIterable<LogChunk>,
   options: LogOptions,
   count: number,
   wanted: (stream: LogChunk['stream']) => boolean,
 ): AsyncGenerator<LogChunk, void, undefined> {
   const kept = new LastLines(count);
   let reached = options;
-  for await (const chunk of client.logs(jobId, { ...options, follow: false })) {
-    const positions = { ...reached.positions, [chunk.stream]: chunk.position + chunk.data.length };
+  for await (const chunk of read({ ...options, follow: false })) {
+    const isNewAttempt = reached.fromAttempt !== undefined && reached.fromAttempt !== chunk.attempt;
+    const positions = { ...(!isNewAttempt && reached.positions), [chunk.stream]: chunk.position + chunk.data.length };
     const { cursor, attempt: fromAttempt } = chunk;
     reached = cursor === undefined ? { ...options, fromAttempt, positions } : { ...options, cursor };
     if (wanted(chunk.stream)) kept.add(chunk);
   }
   yield* kept.take();
-  if (options.follow === true) yield* client.logs(jobId, reached);
+  if (options.follow === true) yield* read(reached);
 }
 
 /** Buffers just enough chunks to yield the last `count` lines, counted across all streams. */

@@ -31,28 +31,30 @@ export function awaitsOnlySignals({ parts }: Job): boolean {
 /** Returns the commands that give a workflow's waiting steps their signals. */
 export function signalCommands({ jobId, parts }: Job): string[] {
   const waiting = parts?.steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined) ?? [];
-  return waiting.slice(0, MAX_SHOWN_STEPS).map(({ name }) => commandText(`${jobId}.${name}`));
+  return waiting.slice(0, MAX_SHOWN_STEPS).map(({ name }) => signalCommand(`${jobId}.${name}`));
 }
 
 /** Returns the lines of `job show` about the signal of a `wait` step, or the signals of a workflow's steps. */
 export function signalLines(job: Job): [string, string][] {
   const { jobId, parent, part, state, signal, parts, waitReason, waitsUntilMs } = job;
   if (signal !== undefined) return [['signal', `${signalText(signal)} (${localTime(signal.atMs)})${useText(state)}`]];
-  if (waitReason === 'signal') {
+  // A handler's wait for a signal is described with its journal.
+  if (waitReason === 'signal' && job.journal === undefined) {
     const until = waitsUntilMs ? `, until ${localTime(waitsUntilMs)}` : '';
-    return [['waits for', `a signal${until}\n${commandText(`${parent}.${part}`)}`]];
+    return [['waits for', `a signal${until}\n${signalCommand(`${parent}.${part}`)}`]];
   }
   const steps = parts?.steps ?? [];
   const waiting = steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined);
   const signalled = steps.filter((step) => step.signal !== undefined);
   return [...waiting, ...signalled].slice(0, MAX_SHOWN_STEPS).map((step) => {
-    const command = step.awaitedSignal === undefined ? '' : `\n${commandText(`${jobId}.${step.name}`)}`;
+    const command = step.awaitedSignal === undefined ? '' : `\n${signalCommand(`${jobId}.${step.name}`)}`;
     return ['signal', `step ${step.name} ${stepSignalText(step)}${command}`];
   });
 }
 
-function commandText(step: string): string {
-  return `synod job signal ${step} [--data JSON] [--reject]`;
+/** Returns the command that signals `ID.NAME`, which is a workflow's step or a handler's wait. */
+export function signalCommand(target: string): string {
+  return `synod job signal ${target} [--data JSON] [--reject]`;
 }
 
 /** Notes that a signal has not taken effect, given the state of its step. */

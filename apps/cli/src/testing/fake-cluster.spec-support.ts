@@ -96,6 +96,8 @@ export class FakeCluster {
   status: WireGetClusterStatusResponseInput = STATUS;
   events: WireEventInput[] = [];
   fate: Fate = {};
+  /** Replaces the fate's output for the attempts that it has. A request for the latest attempt has the number 0. */
+  outputByAttempt: Map<number, NonNullable<Fate['output']>> | undefined;
   /** What lists of jobs say about jobs that are no longer kept. */
   notKept: WireNotKeptInput | undefined;
   /** The lines of any job's output. If undefined, a request for lines fails. */
@@ -168,7 +170,7 @@ export class FakeCluster {
         const { jobId } = request;
         this.logsAsked.push(request);
         const { state } = this.find(jobId);
-        for (const chunk of this.fate.output ?? []) stream.write(chunk);
+        for (const chunk of this.outputByAttempt?.get(request.attempt) ?? this.fate.output ?? []) stream.write(chunk);
         if (state === 'JOB_STATE_RUNNING') this.logReaders.add(() => stream.end());
         else stream.end();
       }),

@@ -7,18 +7,39 @@ import { Field, useFields } from '../components/fields.js';
 import { Facts } from '../components/layout.js';
 import { runFacts } from '../job/parameter-values.js';
 
-/** A workflow step that waits for a signal. */
+/** A workflow step or a handler that waits for a signal. */
 export interface Approval {
-  /** The id of the step's own job. Unlike `PARENT.STEP`, it never reaches a later retry that the user hasn't seen. */
+  /**
+   * Where the signal goes. For a handler, that is `ID.NAME`. For a step, it is the id of the step's own job, which unlike
+   * `PARENT.STEP` never reaches a later retry that the user hasn't seen.
+   */
   readonly jobId: string;
+  /** The name of the step, or of the handler's wait. */
   readonly step: string;
+  readonly isHandler?: boolean;
   readonly prompt: string;
   readonly queue: string | undefined;
-  /** The title of the step's workflow. */
+  /** The title of the step's workflow, or of the handler's job. */
   readonly run: string;
   /** The workflow or the step's own job. Both have the run's date and parameters. */
   readonly job: Job;
 }
+
+const STEP_WORDS = {
+  noun: 'step',
+  approved: 'succeeds, and the workflow goes on.',
+  rejected: 'fails, and the steps that need its success don’t run.',
+  passData: 'Pass data to later steps',
+  dataHint: 'JSON, which becomes the step’s result.',
+};
+
+const HANDLER_WORDS: typeof STEP_WORDS = {
+  noun: 'request',
+  approved: 'is approved, and the handler goes on.',
+  rejected: 'is rejected. The handler gets an error, and the job fails unless the handler catches it.',
+  passData: 'Pass data to the handler',
+  dataHint: 'JSON, which the handler’s wait returns.',
+};
 
 export function questionOf({ prompt, step }: Approval): string {
   return prompt || `Approve ${step}?`;
@@ -41,23 +62,23 @@ export function ApprovalButtons({ approval }: { approval: Approval }) {
 function SignalDialog({ approval, reject }: { approval: Approval; reject: boolean }) {
   const [{ reason, data }, bind] = useFields({ reason: '', data: '' });
   const verb = reject ? 'Reject' : 'Approve';
+  const words = approval.isHandler ? HANDLER_WORDS : STEP_WORDS;
   const run = async () => {
     await change('POST', path`/v1/jobs/${approval.jobId}:signal`, { reject, reason, data: data.trim() });
-    return `The step ${approval.step} is ${reject ? 'rejected' : 'approved'}.`;
+    return `The ${words.noun} ${approval.step} is ${reject ? 'rejected' : 'approved'}.`;
   };
   return (
-    <Dialog title={`${verb} this step`} confirm={verb} isDangerous={reject} run={run}>
+    <Dialog title={`${verb} this ${words.noun}`} confirm={verb} isDangerous={reject} run={run}>
       <p class="note idle approval-question">{questionOf(approval)}</p>
       <p>
-        The step <strong>{approval.step}</strong> of {approval.run}{' '}
-        {reject ? 'fails, and the steps that need its success don’t run.' : 'succeeds, and the workflow goes on.'}
+        The {words.noun} <strong>{approval.step}</strong> of {approval.run} {reject ? words.rejected : words.approved}
       </p>
       <Facts of={runFacts(approval.job)} />
-      <Field label="Comment" hint="Optional. Kept with the step and in the audit log." {...bind('reason')} />
+      <Field label="Comment" hint={`Optional. Kept with the ${words.noun} and in the audit log.`} {...bind('reason')} />
       {!reject && (
         <details>
-          <summary>Pass data to later steps</summary>
-          <Field label="Data" type="lines" hint="JSON, which becomes the step’s result." {...bind('data')} />
+          <summary>{words.passData}</summary>
+          <Field label="Data" type="lines" hint={words.dataHint} {...bind('data')} />
         </details>
       )}
     </Dialog>

@@ -4,7 +4,7 @@ import type { JobList } from '../api/types.js';
 import { Loaded, Page } from '../components/layout.js';
 import { useLive } from '../live/use-live.js';
 import { here, parameter } from '../shell/router.js';
-import { WaitingStep } from './waiting-steps.js';
+import { WaitingJob } from './waiting-steps.js';
 
 /** Each row also loads its workflow, so a page is short. */
 const PAGE_SIZE = 20;
@@ -23,13 +23,14 @@ export function ApprovalsPage() {
                 {pageToken || nextPageToken
                   ? 'Nothing on this page waits for approval.'
                   : 'Nothing waits for approval.'}
-                <br />A workflow step with <code>{'wait: {prompt: Deploy?}'}</code> appears here when its turn comes.
+                <br />A workflow step with <code>{'wait: {prompt: Deploy?}'}</code> appears here when its turn comes. So
+                does a handler that calls <code>waitForSignal</code>.
               </p>
             ) : (
               <ul class="stack" aria-label="Waiting for approval">
                 {jobs.map((job) => (
                   <li key={job.jobId}>
-                    <WaitingStep job={job} />
+                    <WaitingJob job={job} />
                   </li>
                 ))}
               </ul>

@@ -1,9 +1,10 @@
 import type { ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Job } from '../api/types.js';
+import type { Job, JournalEntry } from '../api/types.js';
 import { Ago, Took } from '../components/marks.js';
 import { useParent } from '../job/job-crumbs.js';
+import { awaitedEntry } from '../journal/entries.js';
 import { counted } from '../text/format.js';
 import { jobTitle } from '../text/job-title.js';
 import { timeOf } from '../text/times.js';
@@ -11,23 +12,49 @@ import { ApprovalButtons, questionOf, type Approval } from './approval-buttons.j
 
 const MAX_SHOWN_STEPS = 5;
 
+/** Shows a job that waits for a signal: a workflow's `wait` step, or a suspended handler. */
+export function WaitingJob({ job }: { job: Job }) {
+  const entry = awaitedEntry(job);
+  return entry ? <WaitingHandler job={job} entry={entry} /> : <WaitingStep job={job} />;
+}
+
+function WaitingHandler({ job, entry }: { job: Job; entry: JournalEntry }) {
+  const { name, prompt, startedAtMs, untilMs } = entry;
+  const run = jobTitle(job);
+  const target = `${job.jobId}.${name}`;
+  return (
+    <ApprovalCard approval={{ jobId: target, step: name, prompt, queue: job.spec?.queue, run, job, isHandler: true }}>
+      <a href={withBase(path`/jobs/${job.jobId}`)}>{run}</a> has waited for the signal <strong>{name}</strong>{' '}
+      <Waited sinceMs={startedAtMs} untilMs={untilMs} />
+    </ApprovalCard>
+  );
+}
+
+function Waited({ sinceMs, untilMs = '0' }: { sinceMs: string; untilMs: string | undefined }) {
+  return (
+    <>
+      for <Took fromMs={sinceMs} toMs={undefined} />
+      {Number(untilMs) > 0 && (
+        <>
+          , and times out <Ago timeMs={untilMs} />
+        </>
+      )}
+      .
+    </>
+  );
+}
+
 /** Shows a step that waits for a signal, given the step's own job. */
-export function WaitingStep({ job }: { job: Job }) {
-  const { jobId, part: step = '', parent = '', spec, submittedAtMs, waitsUntilMs = '0' } = job;
+function WaitingStep({ job }: { job: Job }) {
+  const { jobId, part: step = '', parent = '', spec, submittedAtMs, waitsUntilMs } = job;
   const workflow = useParent(job);
   const run = workflow ? jobTitle(workflow) : parent;
   return (
     <ApprovalCard
       approval={{ jobId, step, prompt: spec?.wait?.prompt ?? '', queue: spec?.queue, run, job: workflow ?? job }}
     >
-      Step <strong>{step}</strong> of <a href={withBase(path`/jobs/${parent}`)}>{run}</a> has waited for{' '}
-      <Took fromMs={submittedAtMs} toMs={undefined} />
-      {Number(waitsUntilMs) > 0 && (
-        <>
-          , and times out <Ago timeMs={waitsUntilMs} />
-        </>
-      )}
-      .
+      Step <strong>{step}</strong> of <a href={withBase(path`/jobs/${parent}`)}>{run}</a> has waited{' '}
+      <Waited sinceMs={submittedAtMs} untilMs={waitsUntilMs} />
     </ApprovalCard>
   );
 }

@@ -10,7 +10,7 @@ const TONE_ICONS: Readonly<Record<Tone, IconName>> = {
   idle: 'dots',
 };
 
-const CLOCK_STATES = new Set(['awaitsApproval', 'awaitsRun', 'awaitsTurn', 'polling']);
+const CLOCK_STATES = new Set(['awaitsApproval', 'awaitsCall', 'awaitsRun', 'awaitsTurn', 'polling', 'sleeping']);
 
 /** The icon that distinguishes a state without its colour. */
 export function iconOf(state: string | undefined): IconName {

@@ -9,6 +9,8 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
     'awaitsApproval',
     'succeededWithFailures',
     'allowedFailure',
+    'interrupted',
+    'kept',
     'paused',
     'skipped',
     'cordoned',

@@ -3,6 +3,7 @@ import { withBase } from '../api/public-url.js';
 import type { Attempt, Job } from '../api/types.js';
 import { Card } from '../components/layout.js';
 import { Badge, Took } from '../components/marks.js';
+import { isSuspension } from '../journal/entries.js';
 import { here } from '../shell/router.js';
 import { roughly } from '../text/durations.js';
 import { endOf } from '../text/jobs.js';
@@ -13,7 +14,6 @@ const SHOWN_DIGEST_CHARACTERS = 19;
 
 /** Lists a job's attempts, with where each ran and how it ended. */
 export function Attempts({ job, shown }: { job: Job; shown: number }) {
-  const polls = Boolean(job.spec?.poll);
   return (
     <Card title="Attempts">
       <ol class="list">
@@ -27,7 +27,7 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
                   Attempt {it.attempt}
                 </a>
               )}
-              <Badge word={polls && it.state === 'snoozed' ? 'notYet' : it.state} />
+              <Badge word={attemptStateOf(job, it)} />
             </div>
             <p class="muted">
               {timeOf(it.assignedAtMs)} on{' '}
@@ -39,7 +39,7 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
                 Image <code>{it.imageDigest.slice(0, SHOWN_DIGEST_CHARACTERS)}</code>
               </p>
             )}
-            <Ending attempt={it} polls={polls} />
+            <Ending job={job} attempt={it} />
           </li>
         ))}
       </ol>
@@ -47,9 +47,15 @@ export function Attempts({ job, shown }: { job: Job; shown: number }) {
   );
 }
 
-function Ending({ attempt, polls }: { attempt: Attempt; polls: boolean }) {
+function attemptStateOf(job: Job, attempt: Attempt): string | undefined {
+  if (isSuspension(job, attempt)) return 'suspended';
+  return job.spec?.poll && attempt.state === 'snoozed' ? 'notYet' : attempt.state;
+}
+
+function Ending({ job, attempt }: { job: Job; attempt: Attempt }) {
   const { state, snoozeMs, finishedAtMs } = attempt;
-  if (state === 'snoozed' && !polls)
+  if (isSuspension(job, attempt)) return <p>{attempt.message}</p>;
+  if (state === 'snoozed' && !job.spec?.poll)
     return <p>It asked to run again after {roughly(Number(snoozeMs ?? 0))}, which uses up no retry.</p>;
   return state === 'succeeded' || finishedAtMs === undefined ? null : <p>{endOf(attempt)}</p>;
 }

@@ -9,16 +9,14 @@ import { JobFileButton } from '../components/job-file-button.js';
 import { navigate } from '../shell/router.js';
 import { ResubmitDialog } from '../start/resubmit-dialog.js';
 import { hasEnded, stateOf } from '../text/jobs.js';
-import { retryJob } from './retry-job.js';
+import { retryJob, showRetriedJob } from './retry-job.js';
 
 export function JobActions({ job }: { job: Job }) {
   const { jobId, spec, state, revision } = job;
   const at = path`/v1/jobs/${jobId}`;
   const retry = async () => {
     const note = await retryJob(jobId, revision);
-    // A retry can give a workflow step or array task a new job id. So address such a job as `PARENT.NAME`, which stays
-    // valid.
-    navigate(path`/jobs/${job.parent ? `${job.parent}.${job.part}` : jobId}`);
+    showRetriedJob(job);
     return note;
   };
   const cancelDialog = (
@@ -29,6 +27,7 @@ export function JobActions({ job }: { job: Job }) {
       run={(reason) => change('POST', `${at}:cancel`, { reason })}
     >
       If it runs, it is asked to end, and killed when its grace is over.
+      {job.waitReason === 'call' && ' The unfinished jobs that it has called are cancelled too.'}
     </ReasonDialog>
   );
   const remove = async () => {
@@ -47,6 +46,7 @@ export function JobActions({ job }: { job: Job }) {
     !isRetryAwaitingTurn &&
     job.waitReason !== undefined &&
     job.waitReason !== 'signal' &&
+    job.waitReason !== 'call' &&
     job.waitReason !== 'scheduleRun' &&
     job.waitReason !== 'uniqueKey';
   const canRetry = canRunNow || (hasEnded(job) && stateOf(job) !== 'succeeded');
@@ -54,7 +54,7 @@ export function JobActions({ job }: { job: Job }) {
     <>
       {canRetry && may('retryJob', spec?.queue) && (
         <Action class="primary" run={retry}>
-          {state === 'waiting' ? 'Run now' : state === 'succeeded' ? 'Retry failures' : 'Retry'}
+          {retryLabel(job)}
         </Action>
       )}
       {spec && !job.parent && may('resubmitJob', spec.queue) && (
@@ -73,4 +73,9 @@ export function JobActions({ job }: { job: Job }) {
       )}
     </>
   );
+}
+
+function retryLabel({ state, waitReason }: Job): string {
+  if (state === 'waiting') return waitReason === 'sleep' ? 'Wake now' : 'Run now';
+  return state === 'succeeded' ? 'Retry failures' : 'Retry';
 }

@@ -1,7 +1,9 @@
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
 import type { Explanation, Job } from '../api/types.js';
-import { WaitingStep, WaitingSteps } from '../approvals/waiting-steps.js';
+import { WaitingJob, WaitingSteps } from '../approvals/waiting-steps.js';
+import { Journal } from '../journal/journal.js';
+import { OtherOutput } from '../journal/other-output.js';
 import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { Card, Facts, Loaded, Page } from '../components/layout.js';
@@ -28,7 +30,11 @@ import { runFacts } from './parameter-values.js';
 import { pollFacts } from './poll-facts.js';
 
 export function JobPage({ jobId }: { jobId: string }) {
-  const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], { busyMs: 2_000 });
+  const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], {
+    busyMs: 2_000,
+    // A step that a handler adds to its journal causes no event.
+    changesSilently: ({ state, spec }) => state === 'running' && Boolean(spec?.handler),
+  });
   const job = live.data;
   const crumbs = useJobCrumbs(job);
   const badge = job && <Badge word={stateOf(job)} />;
@@ -57,7 +63,7 @@ function Details({ job }: { job: Job }) {
   return (
     <>
       {needsTaskLine(job) && <TaskLine spec={job.spec} />}
-      {job.waitReason === 'signal' ? <WaitingStep job={job} /> : <WaitingSteps workflow={job} />}
+      {job.waitReason === 'signal' ? <WaitingJob job={job} /> : <WaitingSteps workflow={job} />}
       {shown && <AttemptProgress key={`${jobId} ${shown.attempt}`} jobId={jobId} attempt={shown} />}
       {job.finishedAtMs && state !== 'succeeded' && (
         <p class={`note ${toneOf(state)}`}>
@@ -71,11 +77,13 @@ function Details({ job }: { job: Job }) {
       <AwaitedRuns job={job} />
       {showsWaitFirst && isWaiting && <WhyItWaits jobId={jobId} />}
       {parts && <ChildJobs job={job} parts={parts} />}
+      <Journal key={jobId} job={job} />
       <div class="columns">
         <div class="stack">
           {!showsWaitFirst && isWaiting && <WhyItWaits jobId={jobId} />}
           {parts && <Output key={`${jobId} ${job.retriedAtMs}`} jobId={jobId} title="Output" />}
           <DataCards job={job} attempt={shown} />
+          {shown && <OtherOutput job={job} shown={shown.attempt} />}
           {shown && (
             <Output
               key={`${jobId} ${shown.attempt}`}
@@ -101,6 +109,7 @@ const UNTIL_TEXTS: Readonly<Record<string, string>> = {
   signal: 'It times out',
   scheduleRun: 'It times out',
   scheduleRunStalled: 'It times out',
+  sleep: 'It wakes',
   snooze: 'Its next attempt is due',
 };
 
@@ -141,7 +150,8 @@ function WhyItWaits({ jobId }: { jobId: string }) {
 
 /** Whether the job's task says more than the page's title, graph or approval already does. */
 function needsTaskLine(job: Job): boolean {
-  return !job.spec?.workflow && !job.awaitedRun && job.waitReason !== 'signal' && taskOf(job.spec) !== jobName(job);
+  const isWaitingStep = job.waitReason === 'signal' && !job.journal;
+  return !job.spec?.workflow && !job.awaitedRun && !isWaitingStep && taskOf(job.spec) !== jobName(job);
 }
 
 function Origin({ job }: { job: Job }) {
@@ -154,6 +164,11 @@ function Origin({ job }: { job: Job }) {
         of={{
           'Parent job': job.parent && (
             <a href={withBase(path`/jobs/${job.parent}`)}>{parent ? jobTitle(parent) : job.parent}</a>
+          ),
+          'Called by': job.calledBy && (
+            <>
+              <LinkTo section="jobs" id={job.calledBy.jobId} />, in its call <code>{job.calledBy.name}</code>
+            </>
           ),
           Schedule: job.scheduleId && <LinkTo section="schedules" id={job.scheduleId} />,
           ...runFacts(job),

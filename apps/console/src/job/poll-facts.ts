@@ -14,6 +14,7 @@ export function pollFacts(job: Job): Readonly<Record<string, string | undefined>
     'Polls on status': poll?.notYet.join(', '),
     'Not yet': checks > 0 ? counted(checks, 'check') : undefined,
     'Gives up': pollDeadlineMs && !finishedAtMs ? timeOf(pollDeadlineMs) : undefined,
-    Snoozed: snoozes > 0 ? counted(snoozes, 'time') : undefined,
+    // The count includes the attempts that ended in a durable wait, which the journal shows.
+    Snoozed: snoozes > 0 && !job.journal ? counted(snoozes, 'time') : undefined,
   };
 }

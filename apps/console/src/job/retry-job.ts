@@ -1,23 +1,26 @@
 import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
-
-interface Retried {
-  readonly scheduleChanged?: boolean;
-  readonly plan?: { readonly keptApprovals: readonly string[]; readonly keptFailures: readonly string[] };
-}
+import type { Job, Retried } from '../api/types.js';
+import { navigate } from '../shell/router.js';
 
 const MAX_NAMED = 5;
 
 /** Retries what didn't succeed of a job. Returns a note about what the retry keeps, if the user may not expect it. */
 export async function retryJob(jobId: string, ifRevision?: string): Promise<string | undefined> {
   const request = { ifRevision, failedItemsOnly: true };
-  const { scheduleChanged, plan } = await change<Retried>('POST', path`/v1/jobs/${jobId}:retry`, request);
+  const { scheduleChanged, plan, journal } = await change<Retried>('POST', path`/v1/jobs/${jobId}:retry`, request);
   const notes = [
     scheduleChanged && 'The schedule has changed since, but this run keeps its earlier definition.',
     listNote('Approvals that still stand', plan?.keptApprovals),
     listNote('Steps that stay failed or cancelled', plan?.keptFailures),
+    listNote('Entries that the journal keeps', journal?.kept),
   ];
   return notes.filter(Boolean).join(' ') || undefined;
+}
+
+/** Opens the page of a job after its retry. A step or an array task may get a new id, but `PARENT.NAME` stays valid. */
+export function showRetriedJob({ jobId, parent, part }: Job): void {
+  navigate(path`/jobs/${parent ? `${parent}.${part}` : jobId}`);
 }
 
 function listNote(title: string, steps: readonly string[] = []): string | undefined {

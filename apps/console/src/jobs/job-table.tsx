@@ -8,6 +8,7 @@ import { Ago, Badge, LinkTo } from '../components/marks.js';
 import { RanFor } from '../components/ran-for.js';
 import { NotKeptNote } from '../components/not-kept.js';
 import { Table, type Column } from '../components/table.js';
+import { suspensionOf } from '../journal/entries.js';
 import { givenName, jobDetails, jobName, jobTitle } from '../text/job-title.js';
 import { allowedFailuresOf, stateOf, taskOf } from '../text/jobs.js';
 import { dayOf, shortClockOf, timeOf } from '../text/times.js';
@@ -85,7 +86,7 @@ export function JobTable({ jobs, empty, selection }: Props) {
 function subtitleOf(job: Job): string {
   const { nominalMs, date } = job;
   const time = nominalMs && (dayOf(nominalMs) === date ? shortClockOf(nominalMs) : timeOf(nominalMs));
-  return [time, activityOf(job)].filter(Boolean).join(' · ');
+  return [time, activityOf(job), suspensionOf(job)].filter(Boolean).join(' · ');
 }
 
 /** Describes the progress of a job's child jobs, or what the job runs if its name doesn't say so. */

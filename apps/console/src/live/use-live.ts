@@ -18,6 +18,8 @@ interface Options<Data> extends Partial<Pace> {
    * triggers a reload with new inputs, so that key must include every input of the loader.
    */
   readonly load?: (stop: AbortSignal) => Promise<Data>;
+  /** Returns true while the data can change without an event. It is then reloaded every `busyMs`. */
+  readonly changesSilently?: (data: Data) => boolean;
 }
 
 /**
@@ -44,6 +46,7 @@ export function useLive<Data>(
         if (!isTransient(error)) data = undefined;
       }
       if (!stop.signal.aborted) setState({ key, data, error: error === undefined ? undefined : messageOf(error) });
+      if (data !== undefined && options.changesSilently?.(data)) pacer.later();
       return !isTransient(error);
     };
     const pacer = new Pacer(refresh, { busyMs, idleMs });

@@ -96,7 +96,8 @@ function NewestFailure({ job }: { job: Job }) {
 
 function approvalAlerts(waiting: JobList | undefined): Alert[] {
   if (waiting === undefined || waiting.jobs.length === 0) return [];
-  const steps = (waiting.nextPageToken ? 'At least ' : '') + counted(waiting.jobs.length, 'step');
+  const noun = waiting.jobs.some(({ journal }) => journal) ? 'job' : 'step';
+  const steps = (waiting.nextPageToken ? 'At least ' : '') + counted(waiting.jobs.length, noun);
   return [['approval', <a href={withBase('/approvals')}>{steps} to approve or reject</a>]];
 }
 

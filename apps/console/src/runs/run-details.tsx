@@ -7,6 +7,7 @@ import { Badge } from '../components/marks.js';
 import { AttemptsNotKept } from '../components/not-kept.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
+import { suspensionOf } from '../journal/entries.js';
 import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { here } from '../shell/router.js';
@@ -82,6 +83,7 @@ function Outcome({ job, params }: { job: Job; params: string }) {
 
 function explanationOf(job: Job): string | undefined {
   if (job.signal) return signalOf(job.signal);
+  if (job.journal?.waitsFor !== undefined) return suspensionOf(job);
   if (job.waitReason === 'signal') return job.spec?.wait?.prompt;
   if (job.waitReason === 'scheduleRun')
     return `It waits for the run of ${job.awaitedRun?.schedule} for ${job.awaitedRun?.date}.`;

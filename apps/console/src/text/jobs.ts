@@ -64,6 +64,8 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
 /** The job's state for display, including derived states such as `awaitsApproval`, `polling` and `cancelling`. */
 export function stateOf(job: Job): string | undefined {
   if (job.waitReason === 'signal') return 'awaitsApproval';
+  if (job.waitReason === 'sleep') return 'sleeping';
+  if (job.waitReason === 'call') return 'awaitsCall';
   if (job.waitReason === 'scheduleRun') return job.awaitedRun?.status === 'ready' ? 'awaitsTurn' : 'awaitsRun';
   if (job.waitReason === 'snooze' && job.spec?.poll) return 'polling';
   if (job.skipped) return 'skipped';

@@ -52,7 +52,7 @@ export function TimelineRow({ job, row, scale }: { job: Job; row: Row; scale: Ti
 }
 
 /** The bars are shortcuts for a pointer. Keyboards and screen readers reach the attempts through the step's page. */
-function Bars({ href, spans, scale }: { href: string; spans: readonly Span[]; scale: TimeScale }) {
+export function Bars({ href, spans, scale }: { href: string; spans: readonly Span[]; scale: TimeScale }) {
   const place = ({ fromMs, toMs }: Interval) => ({
     left: `${scale.percentAt(fromMs)}%`,
     width: `${scale.percentAt(toMs) - scale.percentAt(fromMs)}%`,
@@ -80,7 +80,7 @@ function Bars({ href, spans, scale }: { href: string; spans: readonly Span[]; sc
   );
 }
 
-function Total({ verb, spans }: { verb: 'waited' | 'ran'; spans: readonly Span[] }) {
+export function Total({ verb, spans }: { verb: 'waited' | 'ran'; spans: readonly Span[] }) {
   if (spans.length === 0) return null;
   return (
     <span class={`gantt-${verb}`}>

@@ -13,9 +13,9 @@ import { lengthMs, timeScale, type TimeScale } from './time-scale.js';
 import { TimelineRow, type Row } from './timeline-row.js';
 import type { TimesByStep } from './use-step-times.js';
 
-const ROWS_PER_PAGE = 50;
+export const ROWS_PER_PAGE = 50;
 /** A workflow with more steps than this gets a search field. */
-const MAX_WITHOUT_SEARCH = 15;
+export const MAX_WITHOUT_SEARCH = 15;
 const FILTERS = { '': 'All', critical: 'Critical path', running: 'Running', failed: 'Failed' };
 
 /** Shows when each step of a workflow waited and ran. */
@@ -81,7 +81,7 @@ function hasAllAttempts({ spans }: Row): boolean {
   return (spans.find(({ attempt }) => attempt)?.attempt?.attempt ?? 1) <= 1;
 }
 
-function Pager({ first, total, set }: { first: number; total: number; set: (first: number) => void }) {
+export function Pager({ first, total, set }: { first: number; total: number; set: (first: number) => void }) {
   if (total <= ROWS_PER_PAGE) return null;
   const end = Math.min(total, first + ROWS_PER_PAGE);
   return (
@@ -99,7 +99,7 @@ function Pager({ first, total, set }: { first: number; total: number; set: (firs
   );
 }
 
-function Axis({ scale, isOpen }: { scale: TimeScale; isOpen: boolean }) {
+export function Axis({ scale, isOpen }: { scale: TimeScale; isOpen: boolean }) {
   const format = dayOf(scale.fromMs) === dayOf(scale.toMs) ? clockOf : timeOf;
   return (
     <div class="gantt-row gantt-head">

@@ -1,0 +1,181 @@
+import type { Attempt, Job } from '@synod/client';
+import stringWidth from 'string-width';
+import { counted } from '../text/counted.js';
+import { printable } from '../text/printable.js';
+import { paintState, type Paint } from './colours.js';
+import { signalCommand, signalText } from './signal-text.js';
+import { duration, localTime, shortLocalTime } from './times.js';
+
+type Entry = NonNullable<Job['journal']>['entries'][number];
+type CalledJob = Entry['children'][number];
+
+/** A long journal is shown by its first and last entries, and by some of those between them that didn't succeed. */
+const FIRST_ENTRIES = 10;
+const LAST_ENTRIES = 30;
+const MAX_UNSUCCESSFUL_BETWEEN = 20;
+const MAX_CHILDREN = 5;
+const MAX_VALUE_CHARACTERS = 100;
+const MAX_ERROR_CHARACTERS = 300;
+/** A longer name is printed in full, because commands take it, but it doesn't widen the other rows. */
+const MAX_COLUMN_WIDTH = 32;
+
+/** Returns the lines of `job show` that name a job's caller, and say what its suspended handler waits for. */
+export function durableLines(job: Job): [string, string][] {
+  const { calledBy } = job;
+  const entry = awaitedEntry(job);
+  const lines: [string, string][] = [];
+  if (calledBy !== undefined) lines.push(['called by', `job ${calledBy.jobId}, in its call ${calledBy.name}`]);
+  if (entry !== undefined) lines.push(['waits for', waitText(job, entry)]);
+  return lines;
+}
+
+/** Names the wait of a suspended job in a few words, for a list. Returns undefined for other jobs. */
+export function suspensionText(job: Job): string | undefined {
+  const entry = awaitedEntry(job);
+  if (entry === undefined) return undefined;
+  if (entry.kind === 'sleep') return `sleep ${entry.name}, until ${shortLocalTime(job.waitsUntilMs)}`;
+  return `awaits ${entry.kind === 'signal' ? 'signal' : 'call'} ${entry.name}`;
+}
+
+/** Whether the attempt ended because its handler reached a durable wait. The API reports that as a snooze. */
+export function isSuspension({ journal }: Job, { state, snoozeMs }: Attempt): boolean {
+  return journal !== undefined && state === 'snoozed' && snoozeMs === undefined;
+}
+
+/** Formats a job's journal for `job show`, with a row for each entry. Empty if the job has no journal. */
+export function journalText(job: Job, paint: Paint): string {
+  const { entries = [], hidden = false } = job.journal ?? {};
+  if (entries.length === 0) return '';
+  const shown = shownIndexes(entries);
+  const widths = columnWidths(entries.filter((_, index) => shown.has(index)).map((entry) => cellsOf(job, entry)));
+  const lines = [
+    `journal, ${counted(entries.length, 'entry', 'entries')}` +
+      (hidden ? ' (results and error messages are hidden, because the payload is secret):' : ':'),
+  ];
+  let omitted = 0;
+  for (const [index, entry] of entries.entries()) {
+    if (!shown.has(index)) {
+      omitted += 1;
+      continue;
+    }
+    if (omitted > 0) lines.push(`  … ${counted(omitted, 'more entry', 'more entries')}; see --output json`);
+    omitted = 0;
+    lines.push(rowText(job, entry, widths, paint), ...childLines(entry, paint));
+  }
+  return lines.map((line) => `${line}\n`).join('');
+}
+
+function awaitedEntry({ journal }: Job): Entry | undefined {
+  return journal?.entries.find(({ name, state }) => name === journal.waitsFor && state === 'waiting');
+}
+
+function waitText({ jobId, waitsUntilMs }: Job, entry: Entry): string {
+  const { name, kind, prompt, children } = entry;
+  const until = waitsUntilMs ? `, until ${localTime(waitsUntilMs)}` : '';
+  if (kind === 'sleep') return `the end of the sleep ${name}${until}\nto end it now: synod job retry ${jobId}`;
+  if (kind === 'signal') {
+    const question = prompt === '' ? '' : `: ${JSON.stringify(prompt)}`;
+    return `the signal ${name}${question}${until}\n${signalCommand(`${jobId}.${name}`)}`;
+  }
+  const unfinished = children.filter(({ state }) => state === undefined);
+  const [first] = unfinished;
+  const advice = first?.jobId ? `\nsee: synod job explain ${first.jobId}` : '';
+  return `the call ${name}, with ${counted(unfinished.length, 'unfinished job', 'unfinished jobs')}${advice}`;
+}
+
+function shownIndexes(entries: readonly Entry[]): Set<number> {
+  const indexes = [...entries.keys()];
+  const between = indexes.slice(FIRST_ENTRIES, -LAST_ENTRIES);
+  const unsuccessful = between.filter((index) => entries[index]?.state !== 'succeeded');
+  return new Set([
+    ...indexes.slice(0, FIRST_ENTRIES),
+    ...unsuccessful.slice(-MAX_UNSUCCESSFUL_BETWEEN),
+    ...indexes.slice(-LAST_ENTRIES),
+  ]);
+}
+
+/** A wait stays open in the journal if its job ends first, or if newer code no longer reaches it. */
+function stateOf({ finishedAtMs }: Job, { state }: Entry): string {
+  return state === 'waiting' && finishedAtMs !== undefined ? 'unfinished' : state;
+}
+
+function cellsOf(job: Job, entry: Entry): string[] {
+  const { name, kind, state, startedAtMs, finishedAtMs } = entry;
+  const took = state === 'kept' ? '-' : duration(startedAtMs, finishedAtMs);
+  return [name, kind, stateOf(job, entry), localTime(startedAtMs), took];
+}
+
+function columnWidths(rows: readonly (readonly string[])[]): number[] {
+  const widths: number[] = [];
+  for (const row of rows)
+    for (const [column, cell] of row.entries())
+      widths[column] = Math.max(widths[column] ?? 0, Math.min(MAX_COLUMN_WIDTH, stringWidth(cell)));
+  return widths;
+}
+
+function rowText(job: Job, entry: Entry, widths: readonly number[], paint: Paint): string {
+  const stateColumn = 2;
+  const cells = cellsOf(job, entry).map((cell, column) => {
+    const padding = ' '.repeat(Math.max(0, (widths[column] ?? 0) - stringWidth(cell)));
+    return (column === stateColumn ? paintState(paint, cell) : cell) + padding;
+  });
+  return `  ${[...cells, outcomeText(job, entry)].join('  ')}`.trimEnd();
+}
+
+function outcomeText(job: Job, entry: Entry): string {
+  const { kind, state, value, error, signal, untilMs, children } = entry;
+  const texts = [
+    state === 'kept' && keptText(job),
+    state === 'waiting' && untilMs !== undefined && `until ${localTime(untilMs)}`,
+    kind === 'callAll' && countsText(children),
+    signal !== undefined && shortened(signalText(signal), MAX_ERROR_CHARACTERS),
+    // The error of a rejected signal only repeats who rejected it.
+    error !== undefined && signal === undefined && errorText(error),
+    shortened(value, MAX_VALUE_CHARACTERS),
+  ];
+  return texts.filter(Boolean).join('; ');
+}
+
+/** A signal with a misspelt name is kept like an early one, so the text says when the handler didn't ask for it. */
+function keptText(job: Job): string {
+  if (job.finishedAtMs !== undefined) return 'not used: the handler never waited for this signal';
+  const awaited = awaitedEntry(job);
+  return awaited?.kind === 'signal'
+    ? `not used so far: the handler waits for the signal ${awaited.name}`
+    : 'kept until the handler waits for it';
+}
+
+function countsText(children: readonly CalledJob[]): string {
+  const count = (wanted: CalledJob['state']) => children.filter(({ state }) => state === wanted).length;
+  const others = ([undefined, 'failed', 'cancelled', 'expired'] as const)
+    .filter((state) => count(state) > 0)
+    .map((state) => `${count(state)} ${state ?? 'unfinished'}`);
+  return [`${count('succeeded')} of ${children.length} succeeded`, ...others].join(', ');
+}
+
+/** Lists a call's jobs. If there are too many, it prefers those that failed, and then those that are unfinished. */
+function childLines({ children }: Entry, paint: Paint): string[] {
+  const rank = ({ state, error }: CalledJob) => (error !== undefined ? 0 : state === undefined ? 1 : 2);
+  const shown = new Set(children.toSorted((left, right) => rank(left) - rank(right)).slice(0, MAX_CHILDREN));
+  const lines = children.filter((child) => shown.has(child)).map((child) => childText(child, paint));
+  const omitted = children.length - lines.length;
+  if (omitted > 0) lines.push(`… ${counted(omitted, 'more job', 'more jobs')}; see --output json`);
+  return lines.map((line) => `    ${line}`);
+}
+
+function childText({ jobId, state, result, error }: CalledJob, paint: Paint): string {
+  if (jobId === '') return 'a job that the next attempt creates again';
+  // `printable` has not seen the text inside bytes.
+  const value = printable(Buffer.from(result).toString());
+  const outcome = error === undefined ? shortened(value, MAX_VALUE_CHARACTERS) : errorText(error);
+  return `job ${jobId}: ${paintState(paint, state ?? 'unfinished')}${outcome && `, ${outcome}`}`;
+}
+
+function errorText({ type, message }: NonNullable<Entry['error']>): string {
+  return shortened([type, message].filter((text) => text !== '').join(': '), MAX_ERROR_CHARACTERS);
+}
+
+function shortened(text: string, maxCharacters: number): string {
+  const characters = [...text];
+  return characters.length <= maxCharacters ? text : `${characters.slice(0, maxCharacters).join('')}…`;
+}

@@ -1,0 +1,57 @@
+import type { Attempt, CalledJob, Job, JournalEntry } from '../api/types.js';
+import type { Span } from '../workflow/step-spans.js';
+
+/** The entry that a suspended job waits for. Undefined for other jobs. */
+export function awaitedEntry({ journal }: Pick<Job, 'journal'>): JournalEntry | undefined {
+  return journal?.entries.find(({ name, state }) => name === journal.waitsFor && state === 'waiting');
+}
+
+/** Names the wait of a suspended job, such as `Waits for the signal approve`. Undefined for other jobs. */
+export function suspensionOf(job: Pick<Job, 'journal'>): string | undefined {
+  const entry = awaitedEntry(job);
+  if (entry === undefined) return undefined;
+  if (entry.kind === 'sleep') return `Sleeps in ${entry.name}`;
+  return `Waits for the ${entry.kind === 'signal' ? 'signal' : 'call'} ${entry.name}`;
+}
+
+/** Whether the attempt ended because its handler reached a durable wait. The API reports that as a snooze. */
+export function isSuspension({ journal }: Job, { state, snoozeMs }: Attempt): boolean {
+  return journal !== undefined && state === 'snoozed' && snoozeMs === undefined;
+}
+
+/** An entry's state as it is shown. A wait stays open in the journal if its job ends first. */
+export function entryStateOf({ finishedAtMs }: Pick<Job, 'finishedAtMs'>, entry: JournalEntry): string | undefined {
+  if (entry.state !== 'waiting') return entry.state;
+  if (finishedAtMs !== undefined) return 'unfinished';
+  if (entry.kind === 'sleep') return 'sleeping';
+  return entry.kind === 'signal' ? 'awaitsApproval' : 'awaitsCall';
+}
+
+/** When a step ran or a wait lasted. An open wait lasts until `untilMs`. A signal that is only kept has no span. */
+export function spanOf(entry: JournalEntry, untilMs: number): Span | undefined {
+  const { kind, state, attempt, startedAtMs, finishedAtMs } = entry;
+  if (state === 'kept') return undefined;
+  const fromMs = Number(startedAtMs);
+  const toMs = Math.max(fromMs, Number(finishedAtMs ?? untilMs));
+  if (kind !== 'step') return { fromMs, toMs };
+  return { fromMs, toMs, attempt: { attempt, startedAtMs, state: state === 'succeeded' ? 'succeeded' : 'failed' } };
+}
+
+/** Says why a signal is only kept. A misspelt name is kept like an early signal, so the user has to notice it. */
+export function keptSignalText(job: Pick<Job, 'journal' | 'finishedAtMs'>): string {
+  if (job.finishedAtMs !== undefined) return 'Not used: the handler never waited for this signal.';
+  const awaited = awaitedEntry(job);
+  return awaited?.kind === 'signal'
+    ? `Not used so far: the handler waits for the signal ${awaited.name}.`
+    : 'Kept until the handler waits for it.';
+}
+
+/** Orders a call's jobs for display: those that failed, those that are unfinished, and then the others. */
+export function byUrgency(children: readonly CalledJob[]): CalledJob[] {
+  const rank = ({ state, error }: CalledJob) => (error ? 0 : state === undefined ? 1 : 2);
+  return children.toSorted((left, right) => rank(left) - rank(right));
+}
+
+export function errorText({ type, message }: NonNullable<JournalEntry['error']>): string {
+  return [type, message].filter(Boolean).join(': ');
+}

@@ -1,0 +1,66 @@
+import { path } from '../api/paths.js';
+import { change } from '../api/requests.js';
+import { may } from '../api/session.js';
+import type { Job, JournalEntry, Retried } from '../api/types.js';
+import { Dialog, DialogButton } from '../components/dialog.js';
+import { Facts, Loaded } from '../components/layout.js';
+import { showRetriedJob } from '../job/retry-job.js';
+import { useLivePost } from '../live/use-live.js';
+import { number } from '../text/format.js';
+import { hasEnded } from '../text/jobs.js';
+
+const MAX_NAMED = 10;
+
+/** The fields of a retry request that say how much of the journal to remove. */
+type Cut = { readonly fromEntry: string } | { readonly fresh: true };
+
+/** A button that runs a finished job again from one entry of its journal. */
+export function RetryFromEntry({ job, entry: { name, state } }: { job: Job; entry: JournalEntry }) {
+  if (!canRetry(job) || state === 'kept') return null;
+  return (
+    <DialogButton
+      class={state === 'failed' ? 'small' : 'small gantt-quiet'}
+      aria-label={`Retry from here: ${name}`}
+      dialog={<RetryDialog title={`Retry from ${name}`} job={job} cut={{ fromEntry: name }} />}
+    >
+      Retry<span class="extra">&nbsp;from here</span>
+    </DialogButton>
+  );
+}
+
+/** A button that runs a finished job again with an empty journal. */
+export function StartOver({ job }: { job: Job }) {
+  if (!canRetry(job)) return null;
+  return (
+    <DialogButton class="small" dialog={<RetryDialog title="Start over" job={job} cut={{ fresh: true }} />}>
+      Start over
+    </DialogButton>
+  );
+}
+
+function canRetry(job: Job): boolean {
+  return hasEnded(job) && may('retryJob', job.spec?.queue);
+}
+
+function RetryDialog({ title, job, cut }: { title: string; job: Job; cut: Cut }) {
+  const url = path`/v1/jobs/${job.jobId}:retry`;
+  const request = { ...cut, ifRevision: job.revision };
+  const plan = useLivePost<Retried>(url, { ...request, dryRun: true });
+  const retry = async () => {
+    await change('POST', url, request);
+    showRetriedJob(job);
+  };
+  return (
+    <Dialog title={title} confirm="Retry the job" isDangerous run={retry}>
+      <Loaded from={plan}>
+        {({ journal }) => <Facts of={{ 'Runs again': listed(journal?.removed), Kept: listed(journal?.kept) }} />}
+      </Loaded>
+      <p>The steps that run again get new keys, so other systems repeat their effects, such as a payment.</p>
+    </Dialog>
+  );
+}
+
+function listed(names: readonly string[] = []): string {
+  const more = names.length > MAX_NAMED ? ` and ${number(names.length - MAX_NAMED)} more` : '';
+  return names.slice(0, MAX_NAMED).join(', ') + more;
+}
