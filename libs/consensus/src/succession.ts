@@ -68,7 +68,9 @@ function baseAfter(former: Pick<FormerGroup, 'slot' | 'atMs'>, wallMs: number): 
 
 /** Creates the identity of a group that continues from the state of `former`. `newId` must be an unused cluster id. */
 export function succeed(former: FormerGroup, newId: string, wallMs: number): Succession {
-  const formerClusterIds = [former.clusterId, ...former.formerClusterIds].slice(0, MAX_FORMER_GROUPS);
+  const formerClusterIds = [former.clusterId, ...former.formerClusterIds];
+  // The group's first id is never dropped, because the keys of durable steps are derived from it.
+  formerClusterIds.splice(MAX_FORMER_GROUPS - 1, formerClusterIds.length - MAX_FORMER_GROUPS);
   return { clusterId: newId, formerClusterIds, base: baseAfter(former, wallMs) };
 }
 

@@ -1,5 +1,14 @@
-import { inputsOf } from '@synod/jobs';
-import type { AttemptEnd, AttemptRecord, AttemptRef, AttemptReport, Firing, JobSpec, PartInput } from '@synod/jobs';
+import { inputsOf, journalScopeOf } from '@synod/jobs';
+import type {
+  AttemptEnd,
+  AttemptRecord,
+  AttemptRef,
+  AttemptReport,
+  Firing,
+  JobSpec,
+  Journal,
+  PartInput,
+} from '@synod/jobs';
 import { writeAttempt, writeAttemptEnd, writeAttemptReport } from '@synod/wire';
 import type {
   WireAssignment,
@@ -19,9 +28,11 @@ import { attemptOutcomes } from './enums.js';
 import { isImageDigest } from './image-reference.js';
 import { fencingTokenFromString, fencingTokenToWire, integerFromWire, unsignedFromWire } from './integers.js';
 import { jobSpecToWire, readJobSpec } from './job-spec.js';
+import { replayedEntriesToWire } from './journals.js';
 import {
   DELAY_MAX_MS,
   ERROR_TYPE_MAX_CHARACTERS,
+  JOURNAL_NAME_MAX_CHARACTERS,
   MESSAGE_MAX_CHARACTERS,
   OUTPUT_TAIL_MAX_BYTES,
   REPORTS_MAX,
@@ -124,6 +135,10 @@ function readEnd(wire: WireAttemptEnd, prefix: string, violations: Violations): 
     // Keep the spread last: on Node 20, each property after a leading spread takes about a microsecond.
     ...(wire.errorType === '' ? {} : { errorType: wire.errorType.slice(0, ERROR_TYPE_MAX_CHARACTERS) }),
   };
+  // A name has up to two UTF-16 code units for each character.
+  if (wire.suspendedOn && outcome === 'failed') {
+    return { suspendedOn: wire.suspendedOn.slice(0, 2 * JOURNAL_NAME_MAX_CHARACTERS), ...end };
+  }
   if (wire.snoozeMs === undefined || outcome !== 'failed') return end;
   // A snooze that is too long is shortened, because refusing the report would lose the attempt's outcome.
   return { snoozeMs: Math.min(Number(wire.snoozeMs), DELAY_MAX_MS), ...end };
@@ -156,17 +171,23 @@ export interface AssignedAttempt extends AttemptRef {
   readonly prefetched?: true | undefined;
   /** How many earlier attempts count towards the limit of the job's retry policy. Absent means 0. */
   readonly failedAttempts?: number | undefined;
+  /** Set only on the sending side. */
+  readonly journal?: Journal | undefined;
 }
 
 /**
  * Converts an assignment to its wire form. `before` is the previous assignment in the same message. If both are child
  * jobs with the same parent, step and spec, the shared data is not sent again: the spec is omitted, and the input holds
  * only `index` and `item`. `acceptsRetryAdvice` says whether the cluster's feature level allows such advice.
+ *
+ * `journalPrefix` is given if both the cluster and the worker support journals. It starts the scope of the steps' keys,
+ * so that the keys of two clusters differ even if their jobs have the same ids.
  */
 export function assignmentToWire(
   assigned: AssignedAttempt,
   before?: AssignedAttempt,
   acceptsRetryAdvice = false,
+  journalPrefix?: string,
 ): WireAssignmentInput {
   const { spec, input, gpus, failedAttempts = 0 } = assigned;
   const isAlike =
@@ -189,6 +210,10 @@ export function assignmentToWire(
   if (failedAttempts > 0) wire.failedAttempts = failedAttempts;
   if (spec.task.kind !== 'handler') return wire;
   if (acceptsRetryAdvice) wire.acceptsRetryAdvice = true;
+  if (journalPrefix !== undefined) {
+    wire.journalScope = `${journalPrefix}/${journalScopeOf(assigned)}`;
+    if (assigned.journal !== undefined) wire.journal = replayedEntriesToWire(assigned.journal);
+  }
   if (spec.retry !== undefined) {
     wire.hasRetryPolicy = true;
     wire.notRetriedErrors = spec.retry.notRetriedErrors;
@@ -197,7 +222,7 @@ export function assignmentToWire(
 }
 
 /** Returns how many tries a job has left, including the attempt that is being assigned. */
-function triesLeft({ retry, mode }: JobSpec, failedAttempts: number): number {
+export function triesLeft({ retry, mode }: JobSpec, failedAttempts: number): number {
   if (retry === undefined || mode === 'atMostOnce') return 1;
   return Math.max(1, retry.maxAttempts - failedAttempts);
 }

@@ -8,6 +8,7 @@ export {
   attemptReportToWire,
   attemptToWire,
   heartbeatFromWire,
+  triesLeft,
   workerHeardFromWire,
   workerHeardToWire,
 } from './attempts.js';
@@ -213,3 +214,6 @@ export { signalRequestFromWire } from './signals.js';
 export type { SignalRequest } from './signals.js';
 export { memoryLimitText, moreMemoryAdvice } from './describe-backlog-refusal.js';
 export { parameterVariable } from '@synod/jobs';
+export { journalWriteBytesBound, journalWritesFromWire } from './journal-writes.js';
+export type { CallDefaults, ReadJournalWrite } from './journal-writes.js';
+export { journalAnswerToWire, journalEntryToWire } from './journals.js';

@@ -15,6 +15,7 @@ import type { WireJobInput, WireStepStatusInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
 import { jobSpecToWire } from './job-spec.js';
+import { journalSummary, journalToWire } from './journals.js';
 import { childrenToWire } from './child-jobs.js';
 import { fitsReply, withoutSteps } from './reply-sizes.js';
 import { awaitedRunToWire } from './awaited-runs.js';
@@ -80,6 +81,12 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   if (record.retriedAtMs !== undefined) wire.retriedAtMs = record.retriedAtMs;
   if (record.finishedAtMs !== undefined) wire.finishedAtMs = record.finishedAtMs;
   if (record.signal !== undefined) wire.signal = record.signal;
+  const journal = journalToWire(record);
+  if (journal !== undefined) wire.journal = journal;
+  if (record.calledBy !== undefined) {
+    const { jobId, name, index } = record.calledBy;
+    wire.calledBy = { jobId, name, index };
+  }
   const startMs = startedAtMs(record);
   if (startMs !== undefined) wire.startedAtMs = startMs;
   const tookMs = durationMs(record);
@@ -143,8 +150,15 @@ export function summaryOf(record: JobRecord): JobRecord {
     return { ...attempt, end };
   });
   const signal = record.signal && { signal: { ...record.signal, data: '' } };
+  const journal = record.journal && { journal: journalSummary(record.journal) };
   const shownInputs = inputs && { inputs: inputsSummary(inputs) };
-  return { ...record, spec: { ...spec, task: taskSummary(spec.task), ...shownInputs }, attempts, ...signal };
+  return {
+    ...record,
+    spec: { ...spec, task: taskSummary(spec.task), ...shownInputs },
+    attempts,
+    ...signal,
+    ...journal,
+  };
 }
 
 function inputsSummary({ params, webhook: _, ...others }: RunInputs): RunInputs {

@@ -136,6 +136,7 @@ export type {
   JournalError,
   KeptSignal,
 } from './model/records/journal.js';
+export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
 export { specToPlace } from './model/records/journal-needs.js';
 export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
 export type {

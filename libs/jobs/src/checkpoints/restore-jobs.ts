@@ -1,6 +1,7 @@
 import type { JobsState } from '../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../model/records/job.js';
 import { MAX_KEPT_ATTEMPTS } from '../model/records/options.js';
+import { isSuspensionConsistent } from '../model/records/journal.js';
 import { waitProperties } from '../model/records/wait-reasons.js';
 import { readPage } from '../model/rows/page-records.js';
 import { isPackable, JOB_ROWS } from '../model/storage/job-entry.js';
@@ -85,7 +86,8 @@ export class JobsOfCheckpoint {
 }
 
 /** Checks that a job's state is consistent with its other fields, because the job table relies on that. */
-function checkRow({ state, attempts, parts, waitReason, waitsUntilMs = 0, finishedOrder = 0, firing }: JobRow): void {
+function checkRow(row: JobRow): void {
+  const { state, attempts, parts, waitReason, waitsUntilMs = 0, finishedOrder = 0, firing } = row;
   check(attempts.length <= MAX_KEPT_ATTEMPTS, 'has too many attempts');
   let isActive = false;
   for (const attempt of attempts) {
@@ -97,6 +99,7 @@ function checkRow({ state, attempts, parts, waitReason, waitsUntilMs = 0, finish
   check(isActive === isWithWorker, 'has a state that its attempts deny');
   check((waitReason !== undefined) === (state === 'waiting'), 'has a state that its wait denies');
   check(waitReason !== 'overlap' || firing !== undefined, 'waits for others that it has none of');
+  check(isSuspensionConsistent(row), 'has a wait that its journal denies');
   const { endTime } = waitProperties(waitReason);
   check(endTime === 'optional' || endTime === (waitsUntilMs > 0 ? 'always' : 'never'), 'has a wait without its end');
   check(finishedOrder > 0 === FINAL_JOB_STATES.has(state), 'has a state that its end denies');

@@ -251,6 +251,7 @@ export class StateRestore {
       if (live === undefined || live.has(index))
         throw checkpointDamaged(job.jobId, 'is a child job that its parent does not list');
       live.set(index, job);
+      if (job.journal?.waitsFor !== undefined) this.state.parents.childSuspended(job);
     }
   }
 

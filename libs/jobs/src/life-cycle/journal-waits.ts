@@ -18,7 +18,9 @@ export type FinishedWait = JournalEntry & { readonly state: 'succeeded' | 'faile
 export function finishWait(state: JobsState, entry: EntryContext, job: JobEntry, wait: FinishedWait): void {
   const isAwaited = job.journal?.waitsFor === wait.name;
   replaceJournal(state, job, withEntry(job.journal, { ...wait, finishedAtMs: entry.timeMs }));
-  if (isAwaited) endWait(state, entry, job);
+  if (!isAwaited) return;
+  state.parents.childMoved(job, 'ready');
+  endWait(state, entry, job);
 }
 
 /**

@@ -2,7 +2,7 @@ import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { AttemptEnd, RetryAdvice } from '../model/records/job.js';
-import { findEntry } from '../model/records/journal.js';
+import { findEntry, SUSPENSION_REASONS } from '../model/records/journal.js';
 import type { JournalEntry } from '../model/records/journal.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { finishWaitIfDue } from './journal-waits.js';
@@ -10,7 +10,6 @@ import { closeActiveAttempt, endWait, finishAttempt } from './transitions.js';
 
 type SuspensionRequest = AttemptEnd & { readonly suspendedOn: string };
 
-const WAIT_REASONS = { sleep: 'sleep', signal: 'signal', call: 'call', callAll: 'call' } as const;
 const WAIT_NOUNS = { sleep: 'sleep', signal: 'signal', call: 'call', callAll: 'calls' } as const;
 const NO_RETRY: RetryAdvice = { isFinal: true, isRequested: false, delayMs: undefined, defaultPolicy: undefined };
 
@@ -47,7 +46,8 @@ export function suspendAttempt(
   job.snoozedAttempts += 1;
   state.parents.childMoved(job, 'ready');
   finishWaitIfDue(state, entry, job, wait);
-  if (findEntry(job.journal, name)?.state === 'waiting') suspendJob(state, entry, job, wait, WAIT_REASONS[wait.kind]);
+  if (findEntry(job.journal, name)?.state === 'waiting')
+    suspendJob(state, entry, job, wait, SUSPENSION_REASONS[wait.kind]);
   else endWait(state, entry, job);
 }
 
@@ -59,5 +59,6 @@ function suspendJob(
   reason: 'sleep' | 'signal' | 'call',
 ): void {
   state.jobs.suspend(job, name, reason, untilMs);
+  state.parents.childSuspended(job);
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
 }

@@ -17,6 +17,7 @@ import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import { checkUniqueJobs } from '../features/unique-jobs/unique-invariants.js';
 import { checkBacklog } from '../features/backlog/backlog-invariants.js';
 import { checkRunWaits } from '../features/run-waits/run-wait-invariants.js';
+import { checkJournals } from '../features/journals/journal-invariants.js';
 
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
 
@@ -55,6 +56,7 @@ export function checkInvariants(state: JobsState): void {
   checkQueues(state);
   checkWorkflows(state);
   checkRunWaits(state);
+  checkJournals(state);
   checkUniqueJobs(state);
   checkBundles(state);
   checkBacklog(state);

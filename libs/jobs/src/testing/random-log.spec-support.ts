@@ -11,6 +11,7 @@ import { CLUSTER_GENERATORS } from './generators/cluster.spec-support.js';
 import { DELETION_GENERATORS } from './generators/deletions.spec-support.js';
 import { Dice } from './generators/dice.spec-support.js';
 import { JOB_GENERATORS } from './generators/jobs.spec-support.js';
+import { JOURNAL_GENERATORS } from './generators/journals.spec-support.js';
 import { NOTIFICATION_GENERATORS } from './generators/notifications.spec-support.js';
 import { QUEUE_GENERATORS } from './generators/queues.spec-support.js';
 import { SCHEDULE_GENERATORS } from './generators/schedules.spec-support.js';
@@ -48,6 +49,7 @@ export const GENERATORS: Generators<CommandType> = {
   ...CLUSTER_GENERATORS,
   ...DELETION_GENERATORS,
   ...SECRET_GENERATORS,
+  ...JOURNAL_GENERATORS,
 };
 
 /** How often a type of command is drawn, relative to the others. The default is 1. */
@@ -55,6 +57,7 @@ const WEIGHTS: Partial<Record<CommandType, number>> = {
   submitJobs: 8,
   assignJobs: 16,
   reportAttempts: 16,
+  writeJournal: 10,
   advanceTime: 6,
   openAgentSession: 5,
   retryJob: 5,

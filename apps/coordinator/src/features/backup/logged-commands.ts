@@ -51,6 +51,11 @@ export function targetOf(command: Command): string {
         'job',
         command.reports.map(({ jobId }) => jobId),
       );
+    case 'writeJournal':
+      return named(
+        'job',
+        command.writes.map(({ jobId }) => jobId),
+      );
     case 'loseAttempts':
       return named(
         'job',

@@ -1,29 +1,16 @@
 import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts';
 import { conditionWarnings, countAllowedFailures, stepsOf } from '@synod/jobs';
-import type { JobRecord, JobSpec, JobsView } from '@synod/jobs';
+import type { JobRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
 import type { PendingReason } from '@synod/scheduling';
-import { LOST_AFTER_DEFAULT_MS, ENUM_NAMES } from '@synod/wire';
+import { ENUM_NAMES } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import type { RpcHandlers } from '../../api/rpc.js';
 import type { LivenessReader } from '../workers/index.js';
 import { isChildName, viewOfCaller } from '../workflows/index.js';
-
-/** Returns a function that looks up a queue's default job settings in this replica's state. */
-export function queueDefaults(view: Pick<JobsView, 'queue'>): (queue: string) => Pick<JobSpec, 'lostAfterMs'> {
-  // Cache the defaults of the queue that was looked up last, because the thousands of jobs in one request usually share
-  // a queue.
-  let last: { readonly queue: string; readonly defaults: Pick<JobSpec, 'lostAfterMs'> } | undefined;
-  return (queue) => {
-    if (last?.queue === queue) return last.defaults;
-    const lostAfterMs = view.queue(queue)?.settings.lostAfterMs ?? 0;
-    last = { queue, defaults: { lostAfterMs: lostAfterMs === 0 ? LOST_AFTER_DEFAULT_MS : lostAfterMs } };
-    return last.defaults;
-  };
-}
 
 interface ExplainModules extends Pick<RpcContext, 'view' | 'reads' | 'findJob'> {
   readonly livenessReader: Pick<LivenessReader, 'ask'>;

@@ -11,7 +11,7 @@ import type { RpcContext } from '../../api/rpc-context.js';
 import type { RpcHandlers } from '../../api/rpc.js';
 import type { MemoryCheck } from '../../kernel/memory/memory-check.js';
 import type { Pacing } from '../../kernel/pacing.js';
-import { queueDefaults } from './explain-job.js';
+import { queueDefaults } from '../../api/queue-defaults.js';
 import { readSubmission } from './read-submission.js';
 
 /** How many jobs or steps are checked against all workers before yielding to the event loop. */

@@ -16,7 +16,7 @@ import {
   withRunValues,
 } from '../workflows/index.js';
 import { changingFor, retryJob } from './ended-jobs.js';
-import { queueDefaults } from './explain-job.js';
+import { queueDefaults } from '../../api/queue-defaults.js';
 import { checkHoldable } from './plan-jobs.js';
 import { checkUpstreamsOfRun } from '../schedules/index.js';
 

@@ -12,7 +12,7 @@ import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { Pacing } from '../../kernel/pacing.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
-import { queueDefaults } from './explain-job.js';
+import { queueDefaults } from '../../api/queue-defaults.js';
 import { readSubmission } from './read-submission.js';
 import { roomFor, submissionsIn } from './stream-submissions.js';
 import type { StreamedSubmission } from './stream-submissions.js';

@@ -8,7 +8,7 @@ import {
   heldFromHello,
   workerDescriptionFromHello,
 } from '@synod/contracts';
-import { UNDELIVERED_ATTEMPTS_LEVEL } from '@synod/jobs';
+import { DURABLE_STEPS_LEVEL, supportsFeature, UNDELIVERED_ATTEMPTS_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptRef, Command, CommandReply, JobsView, WorkerDescription } from '@synod/jobs';
 import {
   clusterOutdated,
@@ -19,11 +19,18 @@ import {
   rpcError,
   unavailable,
 } from '@synod/rpc';
-import type { WireHello, WireReports, WireSessionRequest, WireSessionResponseInput } from '@synod/wire';
+import type {
+  WireHello,
+  WireJournalWrites,
+  WireReports,
+  WireSessionRequest,
+  WireSessionResponseInput,
+} from '@synod/wire';
 import type { Adviser, LeaderHints } from '../../api/leader-hints.js';
 import type { Component } from '../../kernel/components/component.js';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
+import { JournalWriter } from './journal-writer.js';
 import { assignmentMessages, reportChunks } from './session-messages.js';
 import type { WithSecretValues } from './session-messages.js';
 import { supportedReports } from './supported-reports.js';
@@ -53,6 +60,8 @@ export interface OutputCopier {
 export interface AgentSessionModules {
   readonly coordinatorId: string;
   readonly clusterId: string;
+  /** The id that the cluster had before it was first restored or recovered. Defaults to `clusterId`. */
+  readonly firstClusterId?: string | undefined;
   /**
    * The number from which this cluster's log slots and fencing tokens count up. A cluster that was restored from a
    * backup starts from a higher number than the original.
@@ -105,7 +114,7 @@ const REPORT_TIMEOUT_MS = 30_000;
  */
 const MAX_UNSENT_MESSAGES = 1_024;
 /**
- * How many batches of a worker's reports may be waiting to be applied. At this limit, the session stops reading from
+ * How many batches of a worker's reports and journal writes may be waiting to be applied. At this limit, the session stops reading from
  * the worker.
  */
 const MAX_REPORTS_IN_FLIGHT = 64;
@@ -142,12 +151,17 @@ export class AgentSession {
   private readonly waiting: Iterator<WireSessionResponseInput>[] = [];
   private isStreamFull = false;
   private readonly advise: Adviser | undefined;
+  private readonly journals: JournalWriter;
 
   constructor(
     private readonly stream: SessionStream,
     private readonly modules: AgentSessionModules,
   ) {
     this.advise = modules.leaderHints?.adviser(() => modules.view.onlineWorkers <= MAX_WORKERS_AT_LEADER);
+    this.journals = new JournalWriter({
+      view: modules.view,
+      propose: (command) => modules.propose(command, REPORT_TIMEOUT_MS),
+    });
   }
 
   get worker(): WorkerDescription | undefined {
@@ -169,20 +183,21 @@ export class AgentSession {
     if (isSet(request.hello)) return this.hello(request.hello);
     if (!this.isOpen) throw invalidArgument([{ field: 'hello', description: 'the first message must be Hello' }]);
     if (isSet(request.reports)) return this.reports(request.reports);
+    if (isSet(request.journalWrites)) return this.journalWrites(request.journalWrites);
     if (isSet(request.goodbye)) return this.goodbye();
     if (isSet(request.draining)) return this.schedule('draining', request.draining.reason);
     if (isSet(request.ready)) return this.schedule('active', '');
     if (isSet(request.outputWritten)) return this.outputWritten(request.outputWritten.attempts);
-    const description = 'set one of hello, reports, goodbye, draining, ready, output_written';
+    const description = 'set one of hello, reports, goodbye, draining, ready, output_written, journal_writes';
     throw invalidArgument([{ field: 'message', description }]);
   }
 
   /** Sends assignments. One that can't be put into a message is taken back, and its job is assigned again later. */
   assign(attempts: readonly ActiveAttempt[]): void {
     if (attempts.length === 0) return;
-    const { view } = this.modules;
+    const { view, withSecretValues } = this.modules;
     const leftOut = (jobId: string, error: unknown): void => this.takeBack(jobId, error);
-    this.send(assignmentMessages(this.stillActive(attempts), view, leftOut, this.modules.withSecretValues));
+    this.send(assignmentMessages(this.stillActive(attempts), view, leftOut, withSecretValues, this.journalPrefix()));
   }
 
   /** Called when the stream has room again. */
@@ -328,14 +343,14 @@ export class AgentSession {
   private async reports(message: WireReports): Promise<void> {
     const worker = this.description;
     if (worker === undefined) return;
-    // A report may be what stopped the cluster before it was recovered. Reports therefore wait for the release, which
-    // gives the operator time to remove the cause. The worker keeps its reports until they are acknowledged.
-    while (this.modules.view.hold?.recovery !== undefined) {
+    const received = attemptReportsFromWire(message.reports);
+    // Commands can pass each other on their way into the log, so the end of an attempt waits for its journal writes.
+    while (this.isHeldForRecovery() || this.journals.isOvertakenBy(received)) {
       if (!this.isOpen) return;
       await this.reportSettled();
     }
     const { workerId, incarnation } = worker;
-    const supported = supportedReports(attemptReportsFromWire(message.reports), this.modules.view.featureLevel);
+    const supported = supportedReports(received, this.modules.view.featureLevel);
     const commands = reportChunks(supported).map((reports) =>
       this.modules.propose({ type: 'reportAttempts', workerId, incarnation, reports }, REPORT_TIMEOUT_MS),
     );
@@ -360,8 +375,46 @@ export class AgentSession {
     while (this.reportsInFlight >= MAX_REPORTS_IN_FLIGHT && this.isOpen) await this.reportSettled();
   }
 
+  private async journalWrites({ writes }: WireJournalWrites): Promise<void> {
+    const worker = this.description;
+    if (worker === undefined) return;
+    while (this.isHeldForRecovery()) {
+      if (!this.isOpen) return;
+      await this.reportSettled();
+    }
+    this.reportsInFlight += 1;
+    void this.journals
+      .write(worker, writes)
+      .then((answers) => this.send(answers))
+      // The worker resends its unanswered writes in a new session.
+      .catch((error: unknown) => this.end(error))
+      .finally(() => {
+        this.reportsInFlight -= 1;
+        this.resume?.();
+      });
+    while (this.reportsInFlight >= MAX_REPORTS_IN_FLIGHT && this.isOpen) await this.reportSettled();
+  }
+
   /**
-   * Resolves when a batch of reports has been applied or has failed, when the cluster is released, or when the session
+   * A report or a journal write may be what stopped the cluster before it was recovered. Both therefore wait for the
+   * release, which gives the operator time to remove the cause. The worker keeps them until they are answered.
+   */
+  private isHeldForRecovery(): boolean {
+    return this.modules.view.hold?.recovery !== undefined;
+  }
+
+  /**
+   * Returns the start of the journal scopes, or undefined if this worker gets no journals. A restore must not change the
+   * keys of steps, so the prefix is the cluster's first id.
+   */
+  private journalPrefix(): string | undefined {
+    const { view, clusterId, firstClusterId = clusterId } = this.modules;
+    if (view.featureLevel < DURABLE_STEPS_LEVEL || this.description === undefined) return undefined;
+    return supportsFeature(this.description.labels, 'journals') ? firstClusterId : undefined;
+  }
+
+  /**
+   * Resolves when a batch of reports or journal writes has been applied or has failed, when the cluster is released, or when the session
    * ends. Only one caller may wait at a time.
    */
   private async reportSettled(): Promise<void> {

@@ -162,6 +162,7 @@ function sessionModules(
   return {
     coordinatorId: identity.nodeId,
     clusterId: identity.clusterId,
+    firstClusterId: identity.formerClusterIds?.at(-1),
     base: identity.base ?? 0,
     view,
     logger,

@@ -25,13 +25,15 @@ export type WithSecretValues = (spec: JobSpec) => JobSpec;
 
 /**
  * Packs assignments into messages, keeping their order. Each message is built only when it is asked for. An assignment
- * that can't be converted is passed to `leftOut`, so that it doesn't hold up the others.
+ * that can't be converted is passed to `leftOut`, so that it doesn't hold up the others. See
+ * `assignmentToWire` for `journalPrefix`.
  */
 export function* assignmentMessages(
   attempts: Iterable<ActiveAttempt>,
   view: Pick<JobsView, 'partInput' | 'featureLevel'>,
   leftOut: (jobId: JobId, error: unknown) => void,
   withSecretValues: WithSecretValues = (spec) => spec,
+  journalPrefix?: string,
 ): Generator<WireSessionResponseInput, void, undefined> {
   const acceptsRetryAdvice = view.featureLevel >= RETRY_ADVICE_LEVEL;
   let assignments: WireAssignmentInput[] = [];
@@ -48,7 +50,7 @@ export function* assignmentMessages(
           ? before.spec
           : withCheckTimeout(withSecretValues(active.spec));
       attempt = withInput(spec === active.spec ? active : { ...active, spec }, view);
-      wire = assignmentToWire(attempt, before, acceptsRetryAdvice);
+      wire = assignmentToWire(attempt, before, acceptsRetryAdvice, journalPrefix);
       bytes += sizeOf(wire);
     } catch (error) {
       leftOut(active.jobId, error);
@@ -60,7 +62,7 @@ export function* assignmentMessages(
     if (assignments.length > 0 && bytes > maxBytes) {
       yield { assignments: { assignments } };
       assignments = [];
-      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice);
+      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice, journalPrefix);
       bytes = sizeOf(wire);
     }
     assignments.push(wire);
@@ -71,9 +73,9 @@ export function* assignmentMessages(
 }
 
 function withInput(active: ActiveAttempt, view: Pick<JobsView, 'partInput'>): AssignedAttempt {
-  const { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts } = active;
+  const { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts, journal } = active;
   if (part === undefined) return active;
-  return { jobId, attempt, fencingToken, spec, gpus, prefetched, failedAttempts, input: view.partInput(part) };
+  return { jobId, attempt, fencingToken, spec, gpus, prefetched, failedAttempts, journal, input: view.partInput(part) };
 }
 
 function sizeOf(assignment: WireAssignmentInput): number {
@@ -88,7 +90,7 @@ export function reportChunks(reports: readonly AttemptReport[]): (readonly Attem
 function reportBytesBound({ end, retryAdvice }: AttemptReport): number {
   if (end === undefined) return REPORT_FRAME_BYTES;
   const base64 = end.result.length + end.stdoutTail.length + end.stderrTail.length;
-  const text = end.message.length + end.signal.length + (end.errorType?.length ?? 0);
+  const text = end.message.length + end.signal.length + (end.errorType?.length ?? 0) + (end.suspendedOn?.length ?? 0);
   const advice = retryAdvice === undefined ? 0 : RETRY_ADVICE_BYTES;
   return REPORT_FRAME_BYTES + advice + base64 + ESCAPED_BYTES * text;
 }

@@ -1,4 +1,4 @@
-import { HOST_LOSSES_LEVEL, RETRY_ADVICE_LEVEL, SHARING_LEVEL } from '@synod/jobs';
+import { DURABLE_STEPS_LEVEL, HOST_LOSSES_LEVEL, RETRY_ADVICE_LEVEL, SHARING_LEVEL } from '@synod/jobs';
 import type { AttemptReport } from '@synod/jobs';
 
 /**
@@ -7,6 +7,7 @@ import type { AttemptReport } from '@synod/jobs';
  */
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
   let supported = reports;
+  if (featureLevel < DURABLE_STEPS_LEVEL) supported = supported.map(withoutSuspension);
   if (featureLevel < RETRY_ADVICE_LEVEL) supported = supported.map(withoutAdvice);
   if (featureLevel < HOST_LOSSES_LEVEL) supported = supported.map(withoutCause);
   if (featureLevel < SHARING_LEVEL) supported = supported.map(withoutSnooze);
@@ -29,5 +30,11 @@ function withoutCause(report: AttemptReport): AttemptReport {
 function withoutSnooze(report: AttemptReport): AttemptReport {
   if (report.end?.snoozeMs === undefined) return report;
   const { snoozeMs: _, ...end } = report.end;
+  return { ...report, end };
+}
+
+function withoutSuspension(report: AttemptReport): AttemptReport {
+  if (report.end?.suspendedOn === undefined) return report;
+  const { suspendedOn: _, ...end } = report.end;
   return { ...report, end };
 }

@@ -35,7 +35,8 @@ export function needsNewerVersion(error: unknown): boolean {
 export function callerOf({ principal, caller, origin, body }: CommandEnvelope): string {
   if (caller === undefined) {
     if (body.type === 'openAgentSession') return `worker ${body.worker.workerId}, through ${origin.nodeId}`;
-    if (body.type === 'reportAttempts') return `worker ${body.workerId}, through ${origin.nodeId}`;
+    if (body.type === 'reportAttempts' || body.type === 'writeJournal')
+      return `worker ${body.workerId}, through ${origin.nodeId}`;
     return principal === '' ? `coordinator ${origin.nodeId}` : `${principal}, through ${origin.nodeId}`;
   }
   const address = caller.address === '' ? '' : ` at ${caller.address}`;

@@ -1,5 +1,6 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobId, JobSpec } from '../../model/records/job.js';
+import { specToPlace } from '../../model/records/journal-needs.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { isSchedulable } from '../../model/records/worker.js';
 import type { WorkerHold } from '../../model/records/worker-hold.js';
@@ -51,7 +52,8 @@ function holdsInForce(state: JobsState): HoldInForce[] {
 function contenderOf(state: JobsState, jobId: JobId): Contender | undefined {
   const job = state.jobs.peek(jobId);
   if (job?.state !== 'ready' || state.queues.isParked(job)) return undefined;
-  const { spec, classKey } = job;
+  const { classKey } = job;
+  const spec = specToPlace(job);
   const block = state.queues.block(spec.queue, state.timeMs);
   if (block === 'queuePaused') return undefined;
   const maxPriority = state.queues.find(spec.queue)?.setup?.settings.maxPriority ?? Infinity;

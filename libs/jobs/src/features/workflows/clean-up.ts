@@ -38,6 +38,8 @@ function limitedSteps({ parts }: ParentEntry): readonly JobEntry[] {
 /** Whether a timeout of the step's own is counting down. */
 function hasOwnTimeout(job: JobEntry): boolean {
   if (job.spec.task.kind === 'wait') return job.waitsUntilMs > 0;
+  // The timeout of a handler applies to each attempt, so it doesn't limit a wait between two attempts.
+  if (job.journal?.waitsFor !== undefined && job.waitsUntilMs === 0) return false;
   return job.terms.startToCloseTimeoutMs > 0 && wasAssigned(job);
 }
 

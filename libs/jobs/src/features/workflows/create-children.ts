@@ -16,7 +16,6 @@ import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { childBudgetOf } from './child-budget.js';
 import { arrayTaskSpec, pinnedSpec, stepSpec } from '../../model/records/child-specs.js';
-import type { ChildStates } from '../../model/records/child-states.js';
 import { hasItems } from '../../model/storage/children-entry.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ChildPlace } from '../../model/records/workflow.js';
@@ -133,7 +132,7 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
   if (spec.broadcast && parts.items.length === 0) findWorkers(state, entry, parent);
   const { counts } = parts.states;
   const maxLive = spec.array?.maxRunning || Infinity;
-  const maxReady = spec.broadcast ? Infinity : wantedReady(spec, parts.states);
+  const maxReady = spec.broadcast ? Infinity : wantedReady(spec, parts);
   while (parts.live.size < maxLive && counts.ready < maxReady && canCreateChildOrDefer(state, entry, parent)) {
     // No timer is needed: the array advances again when its ready task is assigned or ends.
     if (counts.ready > 0 && throttlesArrays(state)) return;
@@ -151,11 +150,13 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
   }
 }
 
-function wantedReady({ poll }: JobSpec, { size, counts: { waiting, ready, running } }: ChildStates): number {
+function wantedReady({ poll }: JobSpec, { states, suspended }: ChildrenEntry): number {
+  const { waiting, ready, running } = states.counts;
   // Tasks count as ready between their checks. They must not keep the later items of a list from being checked.
   if (poll !== undefined) return MAX_ITEMS;
-  if (waiting + ready === size) return INITIAL_TASKS;
-  return Math.min(MAX_READY_TASKS, Math.max(MIN_READY_TASKS, running));
+  if (waiting + ready === states.size && suspended.size === 0) return INITIAL_TASKS;
+  // Suspended tasks count as ready too, and may sleep for days.
+  return suspended.size + Math.min(MAX_READY_TASKS, Math.max(MIN_READY_TASKS, running));
 }
 
 /**

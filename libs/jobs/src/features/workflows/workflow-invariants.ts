@@ -11,7 +11,8 @@ import { takesSignalOnly } from '../../model/records/upstreams.js';
  * - W1: A parent finishes only after its children, and tracks every child that has not finished.
  * - W2: A running parent is waiting for a child, for a timer or for its turn.
  * - W3: An array never runs more than `maxRunning` children at once.
- * - W4: An unfinished `wait` step waits for its signal or a run, and has no signal yet. No other job waits for those.
+ * - W4: An unfinished `wait` step waits for its signal or a run, and has no signal yet. Any other job that
+ *   waits for a signal is a suspended handler.
  */
 export function checkWorkflows({ jobs, parents }: JobsState): void {
   assert(parents.changed.size === 0, 'W2 each command advances the parents that it changed');
@@ -27,7 +28,8 @@ export function checkWorkflows({ jobs, parents }: JobsState): void {
     const { parts } = parents.of(part);
     const { live, states } = parts;
     const reason = takesSignalOnly(job.spec.task) ? 'signal' : 'scheduleRun';
-    const awaitsSignal = job.waitReason === reason && parts.noteOf(part.index).signal === undefined;
+    const isSuspended = job.journal?.waitsFor !== undefined;
+    const awaitsSignal = !isSuspended && job.waitReason === reason && parts.noteOf(part.index).signal === undefined;
     assert(awaitsSignal === (job.spec.task.kind === 'wait'), 'W4 a wait step waits for its signal', () => jobId);
     const expected = state === 'assigned' || state === 'running' ? 'running' : 'ready';
     assert(

@@ -2,6 +2,7 @@ import { count, optional, text, word } from '../../record-declarations/cells.js'
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { signalRecord } from './signal.js';
+import type { WaitReason } from './wait-reasons.js';
 
 // Everything in this file is available since feature level 13.
 
@@ -107,6 +108,20 @@ export function findEntry(journal: Journal | undefined, name: string): JournalEn
 /** Returns the entry that a suspended job waits for, or undefined if the job is not suspended. */
 export function awaitedEntry(journal: Journal | undefined): JournalEntry | undefined {
   return journal?.waitsFor === undefined ? undefined : findEntry(journal, journal.waitsFor);
+}
+
+/** For each kind of wait, the reason with which a job waits while it is suspended on such a wait. */
+export const SUSPENSION_REASONS = { sleep: 'sleep', signal: 'signal', call: 'call', callAll: 'call' } as const;
+
+/** Whether a job's reason for waiting agrees with what its journal says that it waits for. */
+export function isSuspensionConsistent(job: {
+  readonly journal?: Journal | undefined;
+  readonly waitReason?: WaitReason | undefined;
+}): boolean {
+  const { journal, waitReason } = job;
+  if (journal?.waitsFor === undefined) return waitReason !== 'sleep' && waitReason !== 'call';
+  const wait = awaitedEntry(journal);
+  return wait?.state === 'waiting' && wait.kind !== 'step' && SUSPENSION_REASONS[wait.kind] === waitReason;
 }
 
 /** Whether the handler has recorded a step or a wait. Kept signals don't count. */

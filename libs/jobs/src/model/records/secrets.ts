@@ -1,3 +1,4 @@
+import { hidesJournal, journalWithoutValues } from './hidden-journals.js';
 import type { Base64, JobRecord, JobSpec, Task } from './job.js';
 import { secretNameOf, secretNamesIn } from './secret-references.js';
 import { CHILD_JOBS_LABEL } from './workflow.js';
@@ -24,10 +25,15 @@ export function withoutSecrets<Spec extends JobSpec>(spec: Spec): Spec {
   return { ...spec, task: maskedTask(task), ...(onFailure && { onFailure: withoutSecrets(onFailure) }) };
 }
 
-/** Returns the job record with the secret values in its spec replaced by placeholders. See {@link withoutSecrets}. */
+/**
+ * Returns the job record with the secret values in its spec replaced by placeholders (see {@link withoutSecrets}), and
+ * without the values in a hidden journal.
+ */
 export function jobWithoutSecrets(job: JobRecord): JobRecord {
   const spec = withoutSecrets(job.spec);
-  return spec === job.spec ? job : { ...job, spec };
+  if (spec === job.spec) return job;
+  const { journal } = job;
+  return journal && hidesJournal(spec) ? { ...job, spec, journal: journalWithoutValues(journal) } : { ...job, spec };
 }
 
 /**

@@ -1,4 +1,5 @@
 import type { AttemptEnd, AttemptRecord, AttemptState, FencingToken, Firing, JobSpec } from '../records/job.js';
+import type { Journal } from '../records/journal.js';
 import type { WorkerChoice } from '../records/placement.js';
 import type { JobEntry } from './job-entry.js';
 import type { AttemptRef } from '../commands/commands.js';
@@ -24,6 +25,7 @@ export interface ActiveAttempt extends AttemptRef {
   readonly prefetched?: true;
   /** How many earlier attempts count towards the limit of the job's retry policy. Absent means 0. */
   readonly failedAttempts?: number;
+  readonly journal?: Journal;
 }
 
 /** The mutable form of an attempt, used inside the state machine. Queries get an {@link AttemptRecord} instead. */
@@ -111,6 +113,7 @@ export class AttemptEntry {
     if (this.gpus !== undefined) active.gpus = this.gpus;
     if (this.prefetched) active.prefetched = true;
     if (job.failedAttempts > 0) active.failedAttempts = job.failedAttempts;
+    if (job.journal !== undefined) active.journal = job.journal;
     return active;
   }
 }

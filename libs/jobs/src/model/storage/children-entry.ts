@@ -59,6 +59,8 @@ export class ChildrenEntry {
   turn: TurnState | undefined;
   /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
+  /** The indexes of the live child jobs whose handlers are suspended. Their state in `states` is `ready`. */
+  readonly suspended = new Set<number>();
   resultUnits = 0;
   /** The total size of the notes' `tasks`. See {@link unitsOfTasks}. */
   taskUnits = 0;
@@ -137,6 +139,7 @@ export class ChildrenEntry {
   end(index: number, state: PartState, reason: string): void {
     this.states.set(index, state);
     this.live.delete(index);
+    this.suspended.delete(index);
     if (reason !== '' && this.steps.length > 0) this.note(index, { reason });
     if (this.order?.unmet[index] === 0) this.reach(this.order, [index]);
   }

@@ -7,6 +7,7 @@ import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
 import type { AttemptRef, AttemptReport, ProposedAssignment } from '../../model/commands/commands.js';
 import type { JobsView } from '../../state-machine/state-machine-port.js';
 import { anEnd, aWorker } from '../machine.spec-support.js';
+import { someSuspension } from './journals.spec-support.js';
 import { idOf, seenRevision, someJob, someLabels, uses, WORKERS } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
@@ -16,6 +17,7 @@ const CURRENT_AGENT = {
   ...SECRETS_LABELS,
   ...offerLabels({ cpu: 2, gpu: 2 }),
   ...featureLabels(['scripts', 'params', 'webhooks', 'prefetch', 'files', 'fetch', 'containers', 'snoozing']),
+  ...featureLabels(['journals']),
 };
 
 const RESULTS = ['{"rows": 2, "files": ["a", "b"]}', '{"rows": 0, "files": []}', '{"rows": 3, "files": 7}', 'r', ''];
@@ -159,7 +161,7 @@ function someReport(situation: Situation, ref: AttemptRef): AttemptReport {
     ...ref,
     startedAtMs: dice.chance(0.7) ? nowMs - 10 : undefined,
     finishedAtMs: dice.chance(0.5) ? nowMs : undefined,
-    end: dice.chance(0.75) ? someEnd(situation) : undefined,
+    end: dice.chance(0.75) ? (someSuspension(situation, ref.jobId) ?? someEnd(situation)) : undefined,
     ...(uses(situation, 10, 0.1) && { imageDigest: `sha256:${'c'.repeat(64)}` }),
     ...(uses(situation, 13, 0.3) && { causedByHost: true }),
     ...(uses(situation, 13, 0.3) && { retryAdvice: someRetryAdvice(situation) }),

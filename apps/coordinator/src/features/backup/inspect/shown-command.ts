@@ -1,6 +1,6 @@
 import { shownReceiver } from '@synod/contracts';
 import { jobWithoutSecrets, SECRET_MASK, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
-import type { Command } from '@synod/jobs';
+import type { Command, JournalWrite } from '@synod/jobs';
 
 /** Returns the command with a placeholder in place of each secret value, token hash, key and receiver's path. */
 export function commandWithoutSecrets(command: Command): Command {
@@ -16,6 +16,8 @@ export function commandWithoutSecrets(command: Command): Command {
         ...(corrected && { corrected: withoutSecrets(corrected) }),
       };
     }
+    case 'writeJournal':
+      return { ...command, writes: command.writes.map((write) => ({ ...write, entry: maskedEntry(write.entry) })) };
     case 'setSchedule':
       return { ...command, spec: { ...withoutWebhookKey(command.spec), job: withoutSecrets(command.spec.job) } };
     case 'setNotification': {
@@ -34,6 +36,14 @@ export function commandWithoutSecrets(command: Command): Command {
     default:
       return command;
   }
+}
+
+/** The command doesn't say whether the job's payload is secret, so every step's outcome is masked. */
+function maskedEntry(entry: JournalWrite['entry']): JournalWrite['entry'] {
+  if (entry.kind === 'call') return { ...entry, specs: entry.specs.map(withoutSecrets) };
+  if (entry.kind !== 'step') return entry;
+  const error = entry.error && { error: { ...entry.error, message: SECRET_MASK, details: '' } };
+  return { ...entry, value: SECRET_MASK, ...error };
 }
 
 const MAX_TEXT_LENGTH = 200;

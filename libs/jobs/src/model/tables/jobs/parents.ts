@@ -54,7 +54,13 @@ export class Parents {
     if (part === undefined) return;
     const parent = this.of(part);
     parent.parts.states.set(part.index, state);
+    parent.parts.suspended.delete(part.index);
     this.changed.add(parent);
+  }
+
+  /** Records that a child job waits for an entry of its journal. The next `childMoved` takes that back. */
+  childSuspended({ part }: JobEntry): void {
+    if (part !== undefined) this.of(part).parts.suspended.add(part.index);
   }
 
   /** Records that a child job was assigned to a worker. The first assignment starts the parent, and its parent too. */

@@ -1,0 +1,143 @@
+import { splitBySize } from '@synod/base';
+import {
+  CommandRefusedError,
+  compareFencingTokens,
+  journalAnswerToWire,
+  journalEntryToWire,
+  journalWriteBytesBound,
+  journalWritesFromWire,
+  triesLeft,
+} from '@synod/contracts';
+import type { ReadJournalWrite } from '@synod/contracts';
+import { DURABLE_STEPS_LEVEL, findEntry } from '@synod/jobs';
+import type {
+  AttemptReport,
+  Command,
+  CommandReply,
+  JobId,
+  JobsView,
+  JournalWrite,
+  JournalWriteResult,
+  WorkerDescription,
+} from '@synod/jobs';
+import { messageBytes } from '@synod/wire';
+import type { WireJournalAnswerInput, WireJournalWrite, WireSessionResponseInput } from '@synod/wire';
+import { queueDefaults } from '../../api/queue-defaults.js';
+
+/** The most bytes of writes that go into one log command, unless there is only one: half of a log entry's limit. */
+const MAX_COMMAND_BYTES = 2 * 1024 * 1024;
+/** The target size of a message with answers: a quarter of the transport's limit. */
+const MAX_ANSWERS_BYTES = 2 * 1024 * 1024;
+/** The most that an answer takes in a message beside its entry and its text. */
+const ANSWER_FRAME_BYTES = 48;
+
+const LEVEL_TOO_LOW = `durable steps need feature level ${DURABLE_STEPS_LEVEL}: upgrade all coordinators`;
+
+export interface JournalWriterModules {
+  readonly view: Pick<JobsView, 'activeAttempt' | 'featureLevel' | 'queue'>;
+  readonly propose: (command: Command) => Promise<CommandReply>;
+}
+
+/** Takes the journal writes of one worker's session through the log, and builds the answers to them. */
+export class JournalWriter {
+  /** For each job, how many of its writes have been proposed and not yet applied. */
+  private readonly unapplied = new Map<JobId, number>();
+
+  constructor(private readonly modules: JournalWriterModules) {}
+
+  /** Whether one of the reports ends an attempt that has a write on its way. Such a write would become stale. */
+  isOvertakenBy(reports: readonly AttemptReport[]): boolean {
+    return this.unapplied.size > 0 && reports.some(({ jobId, end }) => end !== undefined && this.unapplied.has(jobId));
+  }
+
+  /**
+   * Proposes the valid writes of one message at once. When they are applied, resolves with the messages that answer all
+   * of its writes, in order. Rejects if the log can't take the writes, or if the worker may not write at all.
+   */
+  async write(
+    { workerId, incarnation }: WorkerDescription,
+    wires: readonly WireJournalWrite[],
+  ): Promise<Iterable<WireSessionResponseInput>> {
+    const read = this.read(wires);
+    const writes = read.map(({ write }) => write).filter((write) => write !== undefined);
+    const chunks = [...splitBySize(writes, MAX_COMMAND_BYTES, journalWriteBytesBound)];
+    this.count(writes, 1);
+    try {
+      const replies = await Promise.all(
+        chunks.map((chunk) => this.modules.propose({ type: 'writeJournal', workerId, incarnation, writes: chunk })),
+      );
+      return answerMessages(this.answers(read, replies.flatMap(resultsOf)));
+    } finally {
+      this.count(writes, -1);
+    }
+  }
+
+  private read(wires: readonly WireJournalWrite[]): readonly ReadJournalWrite[] {
+    const { view } = this.modules;
+    const read = journalWritesFromWire(wires, {
+      queueOf: (jobId) => view.activeAttempt(jobId)?.spec.queue,
+      ofQueue: queueDefaults(view),
+    });
+    if (view.featureLevel >= DURABLE_STEPS_LEVEL) return read;
+    return read.map(({ sequence }) => ({ sequence, write: undefined, problem: LEVEL_TOO_LOW }));
+  }
+
+  private count(writes: readonly JournalWrite[], change: 1 | -1): void {
+    for (const { jobId } of writes) {
+      const count = (this.unapplied.get(jobId) ?? 0) + change;
+      if (count === 0) this.unapplied.delete(jobId);
+      else this.unapplied.set(jobId, count);
+    }
+  }
+
+  /** `results` has one element for each valid write. */
+  private *answers(
+    read: readonly ReadJournalWrite[],
+    results: readonly JournalWriteResult[],
+  ): Generator<WireJournalAnswerInput> {
+    let next = 0;
+    for (const item of read) {
+      if (item.write === undefined) {
+        yield journalAnswerToWire(item.sequence, { outcome: 'refused', message: item.problem });
+      } else {
+        yield this.answer(item.sequence, item.write, results[next] as JournalWriteResult);
+        next += 1;
+      }
+    }
+  }
+
+  /**
+   * A command's reply is stored, so it doesn't hold the entry of a wait. The answer takes the entry from the state, which
+   * may be newer than the write. If the attempt has ended since, the worker must stop it, as for a stale write.
+   */
+  private answer(sequence: string, write: JournalWrite, result: JournalWriteResult): WireJournalAnswerInput {
+    if (result.outcome !== 'accepted') return journalAnswerToWire(sequence, result);
+    const attempt = this.modules.view.activeAttempt(write.jobId);
+    if (attempt === undefined || compareFencingTokens(attempt.fencingToken, write.fencingToken) !== 0) {
+      return journalAnswerToWire(sequence, { outcome: 'stale' });
+    }
+    const { spec, journal, failedAttempts = 0 } = attempt;
+    const answer = journalAnswerToWire(sequence, result);
+    answer.failedAttempts = failedAttempts;
+    answer.triesLeft = triesLeft(spec, failedAttempts);
+    const wait = write.entry.kind === 'step' ? undefined : findEntry(journal, write.entry.name);
+    if (wait !== undefined) answer.entry = journalEntryToWire(wait);
+    return answer;
+  }
+}
+
+function resultsOf(reply: CommandReply): readonly JournalWriteResult[] {
+  if (reply.type === 'refused') throw new CommandRefusedError(reply.refusal);
+  if (reply.type !== 'journalWritten') throw new Error(`journal writes got the reply ${reply.type}`);
+  return reply.results;
+}
+
+/** Each message is built only when it is asked for, because the entries of many waits can be large together. */
+function* answerMessages(answers: Iterable<WireJournalAnswerInput>): Generator<WireSessionResponseInput> {
+  for (const chunk of splitBySize(answers, MAX_ANSWERS_BYTES, answerBytes))
+    yield { journalAnswers: { answers: chunk } };
+}
+
+function answerBytes({ entry, message = '' }: WireJournalAnswerInput): number {
+  return ANSWER_FRAME_BYTES + Buffer.byteLength(message) + (entry ? messageBytes('JournalEntry', entry) : 0);
+}

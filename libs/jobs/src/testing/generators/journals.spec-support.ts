@@ -1,0 +1,59 @@
+import type { JournalWrite } from '../../model/commands/journal-commands.js';
+import type { AttemptEnd } from '../../model/records/job.js';
+import type { ActiveAttempt } from '../../model/storage/attempt-entry.js';
+import { anEnd, aSpec } from '../machine.spec-support.js';
+import { WORKERS } from './situation.spec-support.js';
+import type { Generators, Situation } from './situation.spec-support.js';
+
+/** All kinds of entry share these names, so that writes are repeated and kinds change. */
+export const ENTRY_NAMES = ['a', 'b', 'c', 'd'] as const;
+
+const ERROR = { type: 'Declined', message: 'kärte', details: '' };
+
+export const JOURNAL_GENERATORS: Generators<'writeJournal'> = {
+  writeJournal: (situation) => {
+    const { dice, view } = situation;
+    const withHandlers = WORKERS.filter((workerId) => view.activeAttempts(workerId).some(runsHandler));
+    const workerId = dice.pick(withHandlers) ?? dice.pick(WORKERS);
+    const attempts = view.activeAttempts(workerId).filter((attempt) => runsHandler(attempt) || dice.chance(0.2));
+    const writes = attempts.flatMap(({ jobId, attempt, fencingToken }) =>
+      dice.list(1, 3, () => ({
+        jobId,
+        attempt: dice.chance(0.05) ? attempt + 1 : attempt,
+        fencingToken,
+        entry: someEntry(situation),
+      })),
+    );
+    return { type: 'writeJournal', workerId, incarnation: view.worker(workerId)?.incarnation ?? 1, writes };
+  },
+};
+
+/** Usually returns the suspension of an attempt whose job has a journal, preferably on a wait that is not over. */
+export function someSuspension({ dice, view }: Situation, jobId: string): AttemptEnd | undefined {
+  const entries = view.job(jobId)?.journal?.entries ?? [];
+  if (entries.length === 0 || dice.chance(0.3)) return undefined;
+  const wait = dice.pick(entries.filter(({ state }) => state === 'waiting'));
+  return anEnd('failed', { suspendedOn: wait?.name ?? dice.pick(ENTRY_NAMES) });
+}
+
+function runsHandler({ spec }: ActiveAttempt): boolean {
+  return spec.task.kind === 'handler';
+}
+
+function someEntry({ dice }: Situation): JournalWrite['entry'] {
+  const name = dice.pick(ENTRY_NAMES);
+  switch (dice.pick(['step', 'error', 'sleep', 'signal', 'call'])) {
+    case 'step':
+      return { kind: 'step', name, durationMs: 5, value: dice.pick(['', '{"größe":1}']), isCaught: false };
+    case 'error':
+      return { kind: 'step', name, durationMs: 5, value: '', error: ERROR, isCaught: dice.chance(0.5) };
+    case 'sleep':
+      return { kind: 'sleep', name, sleepMs: dice.pick([0, 300, 60_000]) };
+    case 'signal':
+      return { kind: 'signal', name, timeoutMs: dice.pick([0, 500]), prompt: dice.pick(['', 'Ship it?']) };
+    case 'call': {
+      const specs = dice.list(1, 3, () => aSpec({ task: { kind: 'handler', handler: 'mail', payload: '' } }));
+      return { kind: 'call', name, specs, isList: specs.length > 1 };
+    }
+  }
+}
