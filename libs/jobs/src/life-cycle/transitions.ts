@@ -412,7 +412,8 @@ export function cancelUnfinished(
   withoutGrace: boolean,
 ): void {
   if (job.state === 'waiting' || job.state === 'ready') {
-    requestCancel(state, entry, job, reason);
+    // A suspended job has no attempt to stop, but passes the lack of a grace period on to the jobs that it has called.
+    requestCancel(state, entry, job, reason, withoutGrace && job.journal !== undefined);
     finishJob(state, entry, job, 'cancelled');
   } else if (!job.cancelRequested || (withoutGrace && !job.terminated)) {
     requestCancel(state, entry, job, reason, withoutGrace);
@@ -475,11 +476,12 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   state.backlog.remove(job);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.part === undefined) state.bundles.release(job.spec);
+  if (job.calledBy !== undefined || job.journal !== undefined) (entry.finishedInCalls ??= []).push(job);
   if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });
-  // Notifications treat a workflow or an array as one job, so child jobs raise no alerts.
-  if (job.part === undefined) noteJobEnd(state, job);
+  // Notifications treat a workflow, an array or a caller as one job, so child jobs raise no alerts.
+  if (job.part === undefined && job.calledBy === undefined) noteJobEnd(state, job);
   if (job.firing !== undefined) recordFinishedRun(state, job, job.firing);
   if (job.firing !== undefined) beginNextRuns(state, entry, job.firing.scheduleId);
   releaseUniqueKey(state, entry, job.terms);

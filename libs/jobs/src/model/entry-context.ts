@@ -1,7 +1,16 @@
 import type { ProposedWorker } from './commands/commands.js';
 import type { JobEvent } from './commands/events.js';
 import type { ChildPlace } from './records/workflow.js';
+import type { JobEntry } from './storage/job-entry.js';
 import type { WorkBudget } from './tables/backlog/work-budget.js';
+
+/** How many called jobs one log entry has created, and how many it has visited to cancel them. */
+export interface CallWork {
+  createdJobs: number;
+  readonly creationBudget: WorkBudget;
+  visitedJobs: number;
+  readonly visitBudget: WorkBudget;
+}
 
 /** Temporary state that exists while one log entry is applied. It collects the entry's events and other results. */
 export interface EntryContext {
@@ -24,6 +33,10 @@ export interface EntryContext {
   childBudget?: WorkBudget;
   /** Bounds the runs that this log entry starts beside other runs of their backfill. Absent until the first of them. */
   turnBudget?: WorkBudget;
+  /** Bounds the called jobs that this log entry creates and cancels. Absent until the first of them. */
+  callWork?: CallWork;
+  /** The jobs that the current command has finished, and that were called or may have called others. */
+  finishedInCalls?: JobEntry[] | undefined;
   /** True while a firing cancels the runs that it replaces. The turn that they give up is kept for that firing. */
   isReplacingRuns?: boolean;
   /** The workers that the leader proposed for jobs that this log entry created, by job id. Absent if there are none. */

@@ -16,6 +16,7 @@ import type { JobsState } from '../model/jobs-state.js';
 import type { WorkerEntry } from '../model/tables/workers/worker-entry.js';
 import { checkUniqueJobs } from '../features/unique-jobs/unique-invariants.js';
 import { checkBacklog } from '../features/backlog/backlog-invariants.js';
+import { checkCalls } from '../features/calls/call-invariants.js';
 import { checkRunWaits } from '../features/run-waits/run-wait-invariants.js';
 import { checkJournals } from '../features/journals/journal-invariants.js';
 
@@ -57,6 +58,7 @@ export function checkInvariants(state: JobsState): void {
   checkWorkflows(state);
   checkRunWaits(state);
   checkJournals(state);
+  checkCalls(state);
   checkUniqueJobs(state);
   checkBundles(state);
   checkBacklog(state);

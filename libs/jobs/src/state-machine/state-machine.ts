@@ -8,6 +8,7 @@ import { redactAlerts } from '../features/deletion/redact-alerts.js';
 import type { DeletionsView } from '../model/tables/deletion-table.js';
 import { applyCommand } from './apply-command.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
+import { advanceCalls } from '../features/calls/advance-calls.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
 import { partInput } from '../features/workflows/child-input.js';
 import type { PartInput } from '../features/workflows/child-input.js';
@@ -478,6 +479,7 @@ class StateMachine implements CheckedJobsStateMachine {
       case 'new': {
         const reply = applyCommand(state, entry, envelope);
         advanceParents(state, entry);
+        advanceCalls(state, entry);
         admission.store(reply);
         return this.expand(reply);
       }

@@ -1,20 +1,98 @@
-import { refusedWrite } from '../../model/commands/journal-commands.js';
+import { createJob } from '../../life-cycle/create-job.js';
+import { exceededLimit, recordEntry, replaceJournal } from '../../life-cycle/replace-journal.js';
+import { beginJob } from '../../life-cycle/transitions.js';
+import { refusedWrite, WRITE_ACCEPTED } from '../../model/commands/journal-commands.js';
 import type { CallWrite, JournalWriteResult } from '../../model/commands/journal-commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JournalEntry } from '../../model/records/journal.js';
+import type { JobSpec } from '../../model/records/job.js';
+import { withEntry } from '../../model/records/journal.js';
+import type { CalledBy, CalledJob, JournalEntry } from '../../model/records/journal.js';
+import { specsCharge } from '../../model/storage/charges.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
+import { callWorkOf } from './call-work.js';
+import { problemOfCall, problemOfSpecs } from './check-call.js';
+import { recordMissedOutcomes } from './record-outcomes.js';
+import { refuseWithoutRoom } from './room-for-calls.js';
+
+const NOT_CREATED: CalledJob = { result: '' };
 
 /**
- * Starts a handler's call of other jobs. The caller has checked the write's fencing token. `stored` is the call of the
- * same kind that an earlier write has created under the same name.
+ * Starts a handler's call of other jobs. `writeJournal` has checked the write's fencing token. `stored` is the call of
+ * the same kind that an earlier write has created under the same name. Only the jobs that it lacks are then created.
  */
 export function beginCall(
-  _state: JobsState,
-  _entry: EntryContext,
-  _job: JobEntry,
-  { name }: CallWrite,
-  _stored: JournalEntry | undefined,
+  state: JobsState,
+  entry: EntryContext,
+  caller: JobEntry,
+  write: CallWrite,
+  stored: JournalEntry | undefined,
 ): JournalWriteResult {
-  return refusedWrite(`this cluster can't create the jobs of the call "${name}"`);
+  const { name } = write;
+  const problem = problemOfCall(caller, write, stored);
+  if (problem !== undefined) return refusedWrite(problem);
+  if (stored !== undefined && stored.state !== 'waiting') return WRITE_ACCEPTED;
+
+  const call = stored ?? newCall(entry, caller, write);
+  const excess = stored === undefined ? exceededLimit(withEntry(caller.journal, call), name) : undefined;
+  if (excess !== undefined) return refusedWrite(excess);
+  const children = call.children ?? [];
+  const missing = write.specs.filter((_, index) => children[index]?.jobId === undefined);
+  const depth = (caller.calledBy?.depth ?? 0) + 1;
+  const refusal = refuseNewJobs(state, entry, caller, name, depth, missing);
+  if (refusal !== undefined) return refusal;
+
+  const created = children.map((child, index) => {
+    if (child.jobId !== undefined) return child;
+    const calledBy = { jobId: caller.jobId, name, index, depth };
+    return createCalledJob(state, entry, caller, write.specs[index] as JobSpec, calledBy);
+  });
+  const started = { ...call, children: created };
+  if (stored === undefined) recordEntry(state, caller, started);
+  else if (missing.length > 0) replaceJournal(state, caller, withEntry(caller.journal, started));
+  recordMissedOutcomes(state, entry, caller, started);
+  return WRITE_ACCEPTED;
+}
+
+function newCall({ timeMs }: EntryContext, caller: JobEntry, { name, specs, isList }: CallWrite): JournalEntry {
+  return {
+    name,
+    kind: isList ? 'callAll' : 'call',
+    state: 'waiting',
+    attempt: caller.lastAttemptNumber,
+    startedAtMs: timeMs,
+    value: '',
+    children: specs.map(() => NOT_CREATED),
+  };
+}
+
+function refuseNewJobs(
+  state: JobsState,
+  entry: EntryContext,
+  caller: JobEntry,
+  name: string,
+  depth: number,
+  specs: readonly JobSpec[],
+): JournalWriteResult | undefined {
+  if (specs.length === 0) return undefined;
+  const problem = problemOfSpecs(state, caller, name, specs);
+  if (problem !== undefined) return refusedWrite(problem);
+  return refuseWithoutRoom(state, entry, { name, depth, jobs: specs.length, bytes: specsCharge(specs) });
+}
+
+function createCalledJob(
+  state: JobsState,
+  entry: EntryContext,
+  caller: JobEntry,
+  spec: JobSpec,
+  calledBy: CalledBy,
+): CalledJob {
+  const { principal, source } = caller.submittedBy;
+  const job = createJob(state, entry, state.specs.share(spec), { principal, source, firing: undefined, calledBy });
+  beginJob(state, entry, job);
+  const work = callWorkOf(state, entry);
+  work.createdJobs += 1;
+  work.creationBudget.spendOn(job);
+  const isSecret = spec.task.kind === 'handler' && spec.task.secretPayload === true;
+  return { jobId: job.jobId, result: '', ...(isSecret && { secret: true }) };
 }

@@ -2,6 +2,7 @@ import type { AssignJobs, ProposedAssignment } from '../../model/commands/comman
 import type { AssignmentRefusal, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
+import { cancelAheadOfSweep } from '../calls/cancel-called-jobs.js';
 import { mayPrefetch, prefetchLimit } from '../placement/prefetch.js';
 import { specToPlace } from '../../model/records/journal-needs.js';
 import { hasResources } from '../../model/records/resources.js';
@@ -28,6 +29,7 @@ export function assign(
   entry.subject = job;
   if (job.state !== 'ready' || (job.revision !== proposed.jobRevision && !acceptsEarlierPlan(job))) return 'jobChanged';
   if (state.featureLevel >= SIZE_BOUNDS_LEVEL && state.parents.willCancel(job)) return 'jobChanged';
+  if (cancelAheadOfSweep(state, entry, job)) return 'jobChanged';
   const expiryMs = job.expiryMs;
   if (expiryMs !== undefined && expiryMs <= entry.timeMs) return 'jobExpired';
   if (state.queues.isParked(job)) return 'keyFull';

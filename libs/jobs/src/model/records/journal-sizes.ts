@@ -1,4 +1,5 @@
-import type { Journal, JournalEntry, JournalError } from './journal.js';
+import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES } from './call-limits.js';
+import type { CalledJob, Journal, JournalEntry, JournalError } from './journal.js';
 
 // These limits decide what a command does, so changing one needs a new feature level.
 
@@ -19,14 +20,21 @@ export function journalBytes(journal: Journal | undefined): number {
   return bytes;
 }
 
-/** Returns the size of an entry's name, value, results and errors in UTF-8. */
+/** Returns the size of an entry's name, value, results and errors in UTF-8, with the room that a call reserves. */
 export function entryBytes(entry: JournalEntry): number {
   const known = remembered.get(entry);
   if (known !== undefined) return known;
-  let bytes = utf8Length(entry.name) + utf8Length(entry.value) + errorBytes(entry.error);
-  for (const { result, error } of entry.children ?? []) bytes += base64Bytes(result) + errorBytes(error);
+  const reserveBytes = entry.children === undefined || entry.state === 'succeeded' ? 0 : CALL_RESERVE_BYTES;
+  let bytes = utf8Length(entry.name) + utf8Length(entry.value) + Math.max(reserveBytes, errorBytes(entry.error));
+  for (const child of entry.children ?? []) bytes += calledJobBytes(child);
   if (bytes >= REMEMBERED_BYTES) remembered.set(entry, bytes);
   return bytes;
+}
+
+/** A job keeps its reserve until it has a result, so a retry that runs it again needs no more room. */
+export function calledJobBytes({ state, result, error }: CalledJob): number {
+  if (state === 'succeeded' && error === undefined) return base64Bytes(result);
+  return Math.max(CALLED_JOB_RESERVE_BYTES, errorBytes(error));
 }
 
 export function errorBytes(error: JournalError | undefined): number {

@@ -1,4 +1,4 @@
-import { count, optional, text, word } from '../../record-declarations/cells.js';
+import { count, only, optional, text, word } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { signalRecord } from './signal.js';
@@ -24,6 +24,8 @@ const calledJob = record({
   result: text,
   /** Set if the job didn't succeed, or if its result doesn't fit into the caller's journal. */
   error: optional(journalError),
+  /** Set if the job's payload is secret. Its result and its error's message are then not shown to users. */
+  secret: optional(only(true)),
 });
 /** A job that a handler has called, as the caller's journal keeps it. */
 export type CalledJob = ValueOf<typeof calledJob>;

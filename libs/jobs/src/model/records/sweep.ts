@@ -13,11 +13,14 @@ export const sweepRecord = record({
   /** The sweep with the lowest number gets the next slice. */
   order: count,
   /**
-   * A sweep re-indexes the jobs of a queue, ends the jobs of a schedule with or without a grace period, or wakes the
-   * steps that wait for a schedule.
+   * A sweep re-indexes the jobs of a queue, ends the jobs of a schedule with or without a grace period, wakes the
+   * steps that wait for a schedule, or ends the jobs that a finished job has called (since feature level 13).
    */
-  action: word('reindex', 'cancel', 'terminate', 'wake'),
-  /** The name of the queue or schedule. For `wake`, it is a `runWaitKey`. */
+  action: word('reindex', 'cancel', 'terminate', 'wake', 'cancelCalled', 'terminateCalled'),
+  /**
+   * The name of the queue or schedule. For `wake`, it is a `runWaitKey`. For called jobs, it is their caller's id and
+   * their slot.
+   */
   name: text,
   remaining: jobRange,
   /** The lane whose runs the sweep ends. A sweep that started below feature level 13 has none, and ends all runs. */

@@ -54,7 +54,7 @@ export function jobCharge(job: JobEntry): number {
 }
 
 /** Returns `specCharge(job.spec)`, without decoding the payload of a packed job. */
-function ownSpecCharge(job: JobEntry): number {
+export function ownSpecCharge(job: JobEntry): number {
   const { specWithoutPackedPayload: spec, packedPayloadBytes } = job;
   if (isParent(spec)) return specCharge(job.spec);
   // A payload is charged by the length of its base64 text, which includes the padding.
@@ -118,7 +118,12 @@ export function limitKeysCharge(keyCount: number): number {
 
 /** Returns the charge of this many different combinations of a queue and requirements for a worker. */
 export function jobClassesCharge(classCount: number): number {
-  return HEAP_WEIGHT * HEAP_BYTES.jobClass * Math.max(0, classCount - FREE_JOB_CLASSES);
+  return jobClassCharge() * Math.max(0, classCount - FREE_JOB_CLASSES);
+}
+
+/** Returns the charge of one such combination beyond the free ones. */
+export function jobClassCharge(): number {
+  return HEAP_WEIGHT * HEAP_BYTES.jobClass;
 }
 
 function parentCharge(spec: JobSpec): number {

@@ -2,6 +2,7 @@ import { KeyedRow, keyedRowKind } from '../../rows/keyed-rows.js';
 import type { RowTable } from '../../rows/rows.js';
 import type { JobEntry } from '../../storage/job-entry.js';
 import { attemptsCharge, jobCharge, resultsCharge } from '../../storage/charges.js';
+import { CalledCharges } from './called-charges.js';
 import { MemoryAccount } from './memory-account.js';
 import { SharedCharges } from './shared-charges.js';
 import { backlogSettings } from '../../records/backlog.js';
@@ -20,6 +21,7 @@ export const BACKLOG_ROWS = keyedRowKind('e', backlogSettings);
 export class BacklogAccount {
   private chargedBytes = 0;
   readonly shared = new SharedCharges();
+  readonly called = new CalledCharges();
   readonly memory = new MemoryAccount();
   private settings: KeyedRow<BacklogSettings> | undefined = undefined;
   private readonly resultsResized = (units: number): void => {
@@ -50,6 +52,7 @@ export class BacklogAccount {
     this.chargedBytes += charge;
     this.memory.countJob(job, charge, 1, hasPlainTexts);
     this.shared.count(job, 1);
+    this.called.count(job, 1);
     if (job.parts !== undefined) job.parts.onResize = this.resultsResized;
   }
 
@@ -59,6 +62,7 @@ export class BacklogAccount {
     this.chargedBytes -= charge;
     this.memory.countJob(job, charge, -1);
     this.shared.count(job, -1);
+    this.called.count(job, -1);
     if (job.parts !== undefined) job.parts.onResize = undefined;
   }
 

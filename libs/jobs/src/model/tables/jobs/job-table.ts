@@ -16,6 +16,8 @@ import type { JobOrigin } from '../../storage/job-origins.js';
 import { JobTimers } from './job-timers.js';
 import type { JobHandle } from '../../storage/job-handles.js';
 import { JobList, keyOfId } from '../../storage/job-list.js';
+import { visitSlice } from '../../storage/job-range.js';
+import type { JobRange } from '../../records/sweep.js';
 import type { JobRows } from '../../storage/job-rows.js';
 import type { JobStore } from '../../storage/job-store.js';
 import type { ChildrenEntry } from '../../storage/children-entry.js';
@@ -133,6 +135,11 @@ export class JobTable {
       ...takeFirst(this.jobs.descending(key), count).reverse(),
       ...takeFirst(this.jobs.ascending(key), count + 1),
     ];
+  }
+
+  /** Visits the oldest `limit` jobs in a range, until `visit` returns false. Returns the rest of the range. */
+  visitSlice(range: JobRange, limit: number, visit: (handle: JobHandle) => boolean): JobRange | undefined {
+    return visitSlice(this.jobs, this.store.handles, range, limit, visit);
   }
 
   private handleOf(jobId: JobId): JobHandle | undefined {

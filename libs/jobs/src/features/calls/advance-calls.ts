@@ -1,0 +1,17 @@
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { cancelCalledJobs } from './cancel-called-jobs.js';
+import { recordOutcomes } from './record-outcomes.js';
+
+/**
+ * Handles the callers and called jobs that the last command has finished. A called job reports to its caller, and a
+ * caller cancels the jobs that it still waits for. Those may be callers too, so the loop runs once for each level.
+ */
+export function advanceCalls(state: JobsState, entry: EntryContext): void {
+  while (entry.finishedInCalls !== undefined) {
+    const finished = entry.finishedInCalls;
+    entry.finishedInCalls = undefined;
+    recordOutcomes(state, entry, finished);
+    for (const job of finished) cancelCalledJobs(state, entry, job);
+  }
+}

@@ -1,0 +1,85 @@
+import type { FinishedWait } from '../../life-cycle/journal-waits.js';
+import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES } from '../../model/records/call-limits.js';
+import type { AttemptEnd, JobRecord } from '../../model/records/job.js';
+import { base64Bytes, utf8Length } from '../../model/records/journal-sizes.js';
+import type { CalledJob, JournalEntry, JournalError } from '../../model/records/journal.js';
+
+/** The errors of one call's jobs share this much beyond their reserves, so that they leave room for later steps. */
+const ERRORS_BYTES = 32 * 1024;
+const MAX_ERROR_BYTES = 2_000;
+const MAX_ERROR_TYPE_BYTES = 128;
+const ELLIPSIS = '...';
+
+/** A finished job's record, or the job itself inside the state machine. */
+export interface FinishedJob extends Pick<JobRecord, 'state' | 'cancelRequested' | 'cancelReason'> {
+  readonly attempts: readonly { readonly end: AttemptEnd | undefined }[];
+}
+
+/**
+ * Returns `child` with the outcome of its finished job. The outcome takes at most the child's reserve plus `freeBytes`,
+ * which is the room left in the caller's journal. `callSize` is the number of jobs in the call.
+ */
+export function withOutcome(child: CalledJob, job: FinishedJob, freeBytes: number, callSize: number): CalledJob {
+  const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, freeBytes);
+  const end = job.attempts.at(-1)?.end;
+  if (job.state === 'succeeded') {
+    const result = end?.result ?? '';
+    const resultBytes = base64Bytes(result);
+    if (resultBytes <= roomBytes) return { ...child, state: 'succeeded', result };
+    const message = `its result of ${resultBytes} bytes doesn't fit into the caller's journal: keep large data in a store`;
+    return { ...child, state: 'succeeded', error: fitError('ResultTooLarge', message, CALLED_JOB_RESERVE_BYTES) };
+  }
+  const shareBytes = CALLED_JOB_RESERVE_BYTES + Math.floor(ERRORS_BYTES / callSize);
+  const maxBytes = Math.min(roomBytes, shareBytes, MAX_ERROR_BYTES);
+  if (job.state === 'cancelled') {
+    return {
+      ...child,
+      state: 'cancelled',
+      error: fitError('cancelled', job.cancelReason || 'no reason was given', maxBytes),
+    };
+  }
+  if (job.state === 'expired') {
+    return { ...child, state: 'expired', error: fitError('expired', 'no worker started it in time', maxBytes) };
+  }
+  // A job that has failed without an attempt to blame has the cause in `cancelReason`.
+  const ownCause = job.cancelRequested ? '' : job.cancelReason;
+  if (ownCause !== '' || end === undefined)
+    return { ...child, state: 'failed', error: fitError('failed', ownCause, maxBytes) };
+  return { ...child, state: 'failed', error: fitError(end.errorType ?? end.outcome, end.message, maxBytes) };
+}
+
+/** Returns the outcome of a call whose jobs have all finished. */
+export function finishedCall(call: JournalEntry): FinishedWait {
+  const children = call.children ?? [];
+  const failures = children.filter(({ error }) => error !== undefined);
+  const [first] = failures;
+  if (first === undefined) return { ...call, state: 'succeeded' };
+  const count = call.kind === 'callAll' ? ` in ${failures.length} of its ${children.length} jobs` : '';
+  const message = `the call "${call.name}" failed${count}: ${describeFailure(first)}`;
+  return { ...call, state: 'failed', error: fitError('CallFailed', message, CALL_RESERVE_BYTES) };
+}
+
+/** The call's error is shown to users, so it doesn't quote the error of a job with a secret payload. */
+function describeFailure({ jobId, state, error, secret }: CalledJob): string {
+  const ending = `job ${jobId} ${state === 'cancelled' ? 'was cancelled' : state}`;
+  if (state === 'succeeded') return `${ending}, but ${error?.message}`;
+  return secret || !error?.message ? ending : `${ending}: ${error.message}`;
+}
+
+function fitError(type: string, message: string, maxBytes: number): JournalError {
+  const shortType = cutToBytes(type, Math.min(MAX_ERROR_TYPE_BYTES, Math.floor(maxBytes / 2)));
+  return { type: shortType, message: cutToBytes(message, maxBytes - utf8Length(shortType)), details: '' };
+}
+
+/** Shortens a text to at most `maxBytes` in UTF-8, without splitting a character. */
+function cutToBytes(text: string, maxBytes: number): string {
+  if (utf8Length(text) <= maxBytes) return text;
+  let leftBytes = maxBytes - ELLIPSIS.length;
+  let length = 0;
+  for (const character of text) {
+    leftBytes -= utf8Length(character);
+    if (leftBytes < 0) break;
+    length += character.length;
+  }
+  return text.slice(0, length) + ELLIPSIS;
+}
