@@ -184,7 +184,7 @@ export type {
   DefinitionKind,
   ShownDefinition,
 } from './definition-types.js';
-export type { Middleware, MiddlewareContext } from './middleware/attempts.js';
+export type { DurableMiddleware, Middleware, MiddlewareContext } from './middleware/attempts.js';
 export { AttemptStopped, isFailure } from './middleware/outcome-errors.js';
 export type { Submission, SubmitMiddleware } from './middleware/submissions.js';
 export type { AttemptEvent, AttemptOutcome, WorkerEvents } from './worker/attempt-events.js';
@@ -215,3 +215,6 @@ export { waitForRun, waitForSignal, workflow } from './workflow.js';
 export type { ItemOutcome, RunWaitResult, StepOptions, WorkflowOptions, Workflow } from './workflow.js';
 export { Retry, RetryRefused, UnrecoverableError } from './worker/retries.js';
 export { Snoozed } from './worker/snooze.js';
+export { CallFailed, DurableStepError, SignalRejected, SignalTimedOut } from './worker/durable/errors.js';
+export type { CallOutcome } from './worker/durable/errors.js';
+export type { AsJson, CallResults, DurableMethods, SignalWaitOptions, StepContext } from './worker/durable/methods.js';

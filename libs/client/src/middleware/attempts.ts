@@ -4,11 +4,14 @@ import type { HandlerContext, HeldAttempt, RetryMethods } from '../worker/attemp
 import { currentScope } from '../worker/attempt-scope.js';
 import { contextOf } from '../worker/context.js';
 import { returnsJson } from '../worker/define-handler.js';
+import { Leaving } from '../worker/durable/leaving.js';
+import type { DurableMethods } from '../worker/durable/methods.js';
 import type { HandlerResult } from '../worker/outcome.js';
 import { plainValueOf } from '../worker/plain-value.js';
 import type { Handler } from '../worker/runner.js';
 import { checkedMiddleware, runChain } from './chain.js';
-import { overridingError } from './outcome-errors.js';
+import { durableMethodsOf } from './durable-methods.js';
+import { AttemptStopped, overridingError } from './outcome-errors.js';
 
 /** What a middleware knows about an attempt. */
 export interface MiddlewareContext extends Omit<HandlerContext, 'payload' | keyof RetryMethods>, RetryMethods {
@@ -27,9 +30,15 @@ export interface MiddlewareContext extends Omit<HandlerContext, 'payload' | keyo
  * A function that runs around each attempt. It calls `next` once, which runs the handler, and returns what `next`
  * resolves with. `next` rejects unless the attempt is succeeding: with the handler's error, or with {@link Retry},
  * {@link Snoozed} or {@link AttemptStopped}. An error that the middleware throws fails the attempt, and another value
- * that it returns becomes the result.
+ * that it returns becomes the result. For a suspended job, `next` rejects with {@link Snoozed}.
  */
-export type Middleware = (context: MiddlewareContext, next: () => Promise<HandlerResult>) => HandlerResult;
+export type Middleware<Context = MiddlewareContext> = (
+  context: Context,
+  next: () => Promise<HandlerResult>,
+) => HandlerResult;
+
+/** A middleware that may use durable steps and waits before it calls `next`. Every {@link Middleware} is one. */
+export type DurableMiddleware = Middleware<MiddlewareContext & DurableMethods>;
 
 /**
  * @internal Wraps each handler in the middleware. Without middleware, returns the handlers themselves.
@@ -37,25 +46,27 @@ export type Middleware = (context: MiddlewareContext, next: () => Promise<Handle
  */
 export function withMiddleware(
   handlers: ReadonlyMap<string, Handler>,
-  given: readonly Middleware[] | undefined,
+  given: readonly DurableMiddleware[] | undefined,
 ): ReadonlyMap<string, Handler> {
   const middleware = checkedMiddleware('middleware', given);
   if (middleware === undefined) return handlers;
   return new Map([...handlers].map(([name, handler]) => [name, wrapped(handler, middleware)]));
 }
 
-function wrapped(handler: Handler, middleware: readonly Middleware[]): Handler {
+function wrapped(handler: Handler, middleware: readonly DurableMiddleware[]): Handler {
   // A handler from `defineHandler` has encoded its result already, but middleware wants the value.
   const isJson = returnsJson(handler);
   return async (context) => {
     const attempt = currentScope() as HeldAttempt;
-    const result = await runChain<MiddlewareContext, HandlerResult>({
+    const leaving = new Leaving(() => overridingError(attempt) ?? new AttemptStopped('lost', 'the attempt was stopped'));
+    attempt.leaving = leaving;
+    const result = await runChain<MiddlewareContext & DurableMethods, HandlerResult>({
       option: 'middleware',
       middleware,
-      argument: middlewareContextOf(attempt),
+      argument: middlewareContextOf(attempt, leaving),
       maySkipWork: true,
       work: async () => {
-        const returned = await callHandler(attempt, handler, context);
+        const returned = await callHandler(attempt, () => leaving.race(handler(context)));
         return isJson ? plainValueOf(returned as Uint8Array | undefined) : returned;
       },
       onAbandoned: () => attempt.abort('a middleware has thrown'),
@@ -65,27 +76,36 @@ function wrapped(handler: Handler, middleware: readonly Middleware[]): Handler {
   };
 }
 
-function middlewareContextOf(attempt: HeldAttempt): MiddlewareContext {
+function middlewareContextOf(attempt: HeldAttempt, leaving: Leaving): MiddlewareContext & DurableMethods {
   const { handlerName, queue, labels, parentId } = attempt;
-  const context = Object.assign(contextOf(attempt, undefined), { handler: handlerName, queue, labels, parentId });
+  const fields = { handler: handlerName, queue, labels, parentId };
+  const context = Object.assign(contextOf(attempt, undefined), fields, durableMethodsOf(attempt, leaving));
   let payload: unknown;
   return Object.defineProperty(context, 'payload', { get: () => (payload ??= plainValueOf(attempt.payload)) });
 }
 
 /** Calls the handler, and settles in the way that the attempt will end. */
-async function callHandler(attempt: HeldAttempt, handler: Handler, context: HandlerContext): Promise<HandlerResult> {
+async function callHandler(attempt: HeldAttempt, run: () => Promise<HandlerResult>): Promise<HandlerResult> {
   // The attempt may have been stopped while a middleware waited, for example for a lock.
   const early = overridingError(attempt);
   if (early !== undefined) throw early;
   let result: HandlerResult;
   try {
-    result = await handler(context);
+    result = await run();
   } catch (error) {
+    await handlerEnded(attempt);
     throw overridingError(attempt, error) ?? error;
   }
+  await handlerEnded(attempt);
   // A handler that returns after a cancellation has succeeded.
-  const isSuccess = attempt.endCause === 'cancelled' && (attempt.snoozeMs ?? attempt.retryRequest) === undefined;
+  const isSuccess = attempt.endCause === 'cancelled' && (attempt.snoozeMs ?? attempt.retryRequest ?? attempt.misuse) === undefined;
   const late = isSuccess ? undefined : overridingError(attempt);
   if (late !== undefined) throw late;
   return result;
+}
+
+/** Lets the handler's running steps end, because they can still change the attempt's outcome. */
+function handlerEnded(attempt: HeldAttempt): Promise<void> | undefined {
+  attempt.hasHandlerEnded = true;
+  return attempt.durableRun?.settle();
 }

@@ -27,10 +27,12 @@ export function isFailure(error: unknown): boolean {
 
 /** @internal Returns an error if the attempt's outcome doesn't depend on what its handler returns or throws. */
 export function overridingError(attempt: HeldAttempt, cause?: unknown): Error | undefined {
-  const { endCause, snoozeMs } = attempt;
+  const { endCause, snoozeMs, suspendedOn, misuse } = attempt;
   if (endCause === 'uncaughtError') return (attempt.error as Error | undefined) ?? new Error(REASONS[endCause]);
-  if (snoozeMs !== undefined && (endCause === undefined || endCause === 'evicted')) return new Snoozed(snoozeMs);
+  if (misuse !== undefined && endCause === undefined) return misuse;
+  if (snoozeMs !== undefined && (endCause === undefined || endCause === 'evicted')) return new Snoozed(snoozeMs, suspendedOn);
   if (endCause === undefined) return attempt.retryRequest;
   const outcome = endCause === 'cancelled' || endCause === 'timedOut' ? endCause : 'lost';
+  if (cause instanceof AttemptStopped) return cause;
   return new AttemptStopped(outcome, REASONS[endCause], cause === undefined ? undefined : { cause });
 }

@@ -297,6 +297,8 @@ export class TestJobs {
       acceptsRetryAdvice: true,
       hasRetryPolicy: Boolean(spec.retry),
       notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
+      journalScope: '',
+      journal: [],
     });
   }
 

@@ -27,3 +27,8 @@ export function unlessThrown<Value>(read: () => Value): Value | undefined {
 export function isWellFormed(text: string): boolean {
   return !/\p{Surrogate}/u.test(text);
 }
+
+/** Returns the start of a text, as valid Unicode. Protobuf allows no half of a surrogate pair. */
+export function validStart(text: string, maxCharacters: number): string {
+  return text.slice(0, maxCharacters).replaceAll(/\p{Surrogate}/gu, '\uFFFD');
+}

@@ -6,6 +6,7 @@ import { parseResult } from '../job-result.js';
 import type { HeldAttempt } from './attempt.js';
 import { invalidOption } from './handlers.js';
 import { plainValueOf } from './plain-value.js';
+import { isSnooze } from './snooze.js';
 
 export type AttemptOutcome = 'succeeded' | 'failed' | 'timedOut' | 'cancelled' | 'snoozed' | 'lost';
 
@@ -81,9 +82,10 @@ export class AttemptEvents {
   }
 }
 
-function outcomeOf(attempt: HeldAttempt, { outcome, snoozeMs }: WireAttemptEndInput): AttemptOutcome {
+function outcomeOf(attempt: HeldAttempt, end: WireAttemptEndInput): AttemptOutcome {
+  const { outcome } = end;
   // The cluster fails an at-most-once job that asks to snooze.
-  if (snoozeMs !== undefined) return attempt.spec.mode === 'atMostOnce' ? 'failed' : 'snoozed';
+  if (isSnooze(end)) return attempt.spec.mode === 'atMostOnce' ? 'failed' : 'snoozed';
   if (outcome === 'ATTEMPT_STATE_SUCCEEDED') return 'succeeded';
   if (outcome === 'ATTEMPT_STATE_TIMED_OUT') return 'timedOut';
   if (outcome === 'ATTEMPT_STATE_CANCELLED') return 'cancelled';
@@ -95,7 +97,7 @@ function eventOf(attempt: HeldAttempt, end: WireAttemptEndInput, outcome: Attemp
   const { errorType = '', message = '' } = end.snoozeMs === undefined ? end : {};
   const isFailure = outcome === 'failed' || outcome === 'timedOut';
   const request = end.retryAdvice?.isRequested ? attempt.retryRequest : undefined;
-  const error = request?.cause ?? request ?? attempt.error;
+  const error = request?.cause ?? request ?? attempt.misuse ?? attempt.error;
   return {
     jobId: attempt.jobId,
     attempt: attempt.attempt,

@@ -1,7 +1,7 @@
 import type { Clock } from '@synod/base';
 import { workerLeaseMs } from '@synod/rpc';
 import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
-import type { WireAssignment, WireAttemptEndInput } from '@synod/wire';
+import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer } from '@synod/wire';
 import { specFromWire } from '../convert/spec.js';
 import type { ObservedWait } from '../observed-waits.js';
 import { checkFraction, progressLine } from '../progress-line.js';
@@ -10,6 +10,12 @@ import type { JobSpec } from '../types.js';
 import { textOf, unlessThrown } from '../values/text-of.js';
 import { AttemptLog } from './attempt-log.js';
 import { abortInScope, type AttemptScope } from './attempt-scope.js';
+import type { AttemptRuns } from './durable/attempt-runs.js';
+import type { DurableRun } from './durable/durable-run.js';
+import type { DurableStepError } from './durable/errors.js';
+import type { Leaving } from './durable/leaving.js';
+import type { DurableMethods } from './durable/methods.js';
+import { ReplayLog } from './durable/replay-log.js';
 import { parseEarlierResults } from './earlier-results.js';
 import { guardedController } from './guarded-signal.js';
 import type { LogOutput } from './log-output.js';
@@ -35,15 +41,15 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
 
 /**
  * The argument that a handler receives for each attempt. To call `retry` or `willRetry`, declare the parameter as
- * `HandlerContext & RetryMethods`, or leave its type to be inferred.
+ * `HandlerContext & RetryMethods`, or leave its type to be inferred. The same goes for {@link DurableMethods}.
  */
-export interface HandlerContext extends Partial<RetryMethods> {
+export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMethods> {
   readonly jobId: string;
   /** The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries. */
   readonly attempt: number;
   /**
-   * How many earlier attempts have failed or timed out. A manual retry resets it. Undefined if the coordinator is older
-   * than version 0.3.
+   * How many earlier attempts have failed or timed out. A manual retry resets it, and so does a new durable step or
+   * wait. Undefined if the coordinator is older than version 0.3.
    */
   readonly failures?: number | undefined;
   /**
@@ -180,8 +186,20 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   delayedEnd: { readonly end: WireAttemptEndInput; readonly untilMs: number } | undefined;
   /** The process's working directory when the handler started. */
   workingDirectory: string | undefined;
-  /** Set once the handler has called `snooze`. */
+  /** Set once the handler has called `snooze`, or was suspended. */
   snoozeMs: number | undefined;
+  /** The durable wait that has suspended the handler. Set together with {@link snoozeMs}. */
+  suspendedOn: string | undefined;
+  /** The misuse of durable steps that fails the job. */
+  misuse: DurableStepError | undefined;
+  /** Set once the handler has used a durable step or wait. */
+  durableRun: DurableRun | undefined;
+  /** Set if middleware waits for the handler. */
+  leaving: Leaving | undefined;
+  /** Whether the handler itself has returned or thrown. Its middleware and its durable steps may still run. */
+  hasHandlerEnded = false;
+  /** Set if the job has a journal. */
+  readonly replayLog: ReplayLog | undefined;
   /** When the handler started, in Unix milliseconds and on the monotonic clock. Set by {@link begin}. */
   startedAtMs = 0;
   startedMonotonicMs = 0;
@@ -194,6 +212,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     private readonly assignment: WireAssignment,
     private readonly clock: Clock,
     readonly onUncaughtError: AttemptScope['onUncaughtError'],
+    private readonly runs: Pick<AttemptRuns, 'create'>,
     private readonly logOutput?: LogOutput,
     private readonly waits?: WaitObserver,
   ) {
@@ -207,6 +226,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     this.leaseMs = leftAlone ? Infinity : this.nominalLeaseMs;
     this.timeoutMs = spec?.startToCloseTimeoutMs || Infinity;
     this.killGraceMs = spec?.killGraceMs ?? KILL_GRACE_DEFAULT_MS;
+    this.replayLog = assignment.journal.length > 0 ? new ReplayLog(assignment.journal.length) : undefined;
   }
 
   get failures(): number | undefined {
@@ -215,6 +235,10 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   get isLastTry(): boolean | undefined {
     return this.assignment.triesLeft > 0 ? this.assignment.triesLeft === 1 : undefined;
+  }
+
+  get acceptsRetryAdvice(): boolean {
+    return this.assignment.acceptsRetryAdvice;
   }
 
   get queue(): string {
@@ -301,23 +325,34 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   get log(): HandlerContext['log'] {
     return (value) => {
       const text = logText(value);
-      this.readableLog().append(text, this.clock.wallMs());
-      if (this.logOutput === undefined) return;
-      const message = this.assignment.spec?.handler?.secretPayload ? maskSecrets(text, this.payload) : text;
-      this.logOutput({
-        jobId: this.jobId,
-        attempt: this.attempt,
-        handler: this.handlerName,
-        queue: this.queue,
-        message,
-      });
+      if (this.replayLog === undefined) this.writeLogLine(text);
+      else this.replayLog.add(text, () => this.writeLogLine(text));
     };
+  }
+
+  private writeLogLine(text: string): void {
+    this.appendToLog(text);
+    if (this.logOutput === undefined) return;
+    const message = this.assignment.spec?.handler?.secretPayload ? maskSecrets(text, this.payload) : text;
+    this.logOutput({
+      jobId: this.jobId,
+      attempt: this.attempt,
+      handler: this.handlerName,
+      queue: this.queue,
+      message,
+    });
+  }
+
+  private appendToLog(line: string): void {
+    this.readableLog().append(line, this.clock.wallMs());
   }
 
   get progress(): HandlerContext['progress'] {
     return (fraction, text) => {
       checkFraction(fraction, this.handlerName);
-      this.readableLog().append(progressLine(fraction, textOf(text ?? '')), this.clock.wallMs());
+      const line = progressLine(fraction, textOf(text ?? ''));
+      if (this.replayLog === undefined) this.appendToLog(line);
+      else this.replayLog.add(line, () => this.appendToLog(line));
     };
   }
 
@@ -345,9 +380,40 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
       if (uncaughtErrorEnd !== undefined) return retries.isRetriedAfter(uncaughtErrorEnd);
       if (endCause === 'timedOut') return retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
       if (endCause === 'cancelled') return false;
+      if (endCause === undefined && this.misuse !== undefined) return false;
       if (endCause !== undefined || this.snoozeMs !== undefined) return this.spec.mode !== 'atMostOnce';
       return retries.willRetry(error);
     };
+  }
+
+  get step(): DurableMethods['step'] {
+    return (name, run) => this.durable().step(name, run) as Promise<never>;
+  }
+
+  get sleep(): DurableMethods['sleep'] {
+    return (name, durationMs) => this.durable().sleep(name, durationMs);
+  }
+
+  get waitForSignal(): DurableMethods['waitForSignal'] {
+    return (name, options) => this.durable().waitForSignal(name, options) as Promise<never>;
+  }
+
+  get call(): DurableMethods['call'] {
+    return (name, job) => this.durable().call(name, job) as Promise<never>;
+  }
+
+  get callAll(): DurableMethods['callAll'] {
+    return (name, jobs) => this.durable().callAll(name, jobs) as Promise<never>;
+  }
+
+  private durable(): DurableRun {
+    this.durableRun ??= this.runs.create(this, this.assignment);
+    return this.durableRun;
+  }
+
+  /** Takes the counts from the answer to a journal write, because progress gives a job its tries back. */
+  updateTries({ failedAttempts, triesLeft }: WireJournalAnswer): void {
+    if (triesLeft > 0) Object.assign(this.assignment, { failedAttempts, triesLeft });
   }
 
   get retries(): AttemptRetries {
@@ -396,5 +462,6 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     if (this.abortReason !== undefined) return;
     this.abortReason = reason;
     if (this.controller !== undefined) abortInScope(this, this.controller, reason);
+    this.durableRun?.wake();
   }
 }

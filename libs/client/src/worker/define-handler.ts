@@ -6,6 +6,7 @@ import { placeInHandler, type Place } from '../values/field-warnings.js';
 import { warnOfDroppedFields, warnOfLastingChanges } from '../values/schema-losses.js';
 import { jsonText, warnOfChanges, writeJson } from '../values/write-json.js';
 import type { RetryMethods } from './attempt.js';
+import type { DurableMethods } from './durable/methods.js';
 import type { Handler, NamedHandler } from './runner.js';
 import { isPromiseLike, whenResolved } from './promises.js';
 import { issuesText, type PayloadSchema } from './schema.js';
@@ -34,7 +35,7 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
     ...given: undefined extends Input ? [payload?: Input, options?: JobOptions] : [payload: Input, options?: JobOptions]
   ): HandlerJob<Result>;
   /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
-  handler(run: (context: TypedContext<Payload> & RetryMethods) => Result | PromiseLike<Result>): NamedHandler;
+  handler(run: (context: TypedContext<Payload> & RetryMethods & DurableMethods) => Result | PromiseLike<Result>): NamedHandler;
 }
 
 const jsonHandlers = new WeakSet<Handler>();

@@ -1,11 +1,12 @@
 import { clientError, type SynodClientError } from '../errors.js';
 import type { HandlerContext, RetryMethods } from './attempt.js';
+import type { DurableMethods } from './durable/methods.js';
 import type { HandlerResult } from './outcome.js';
 import type { Handler, NamedHandler } from './runner.js';
 
 /** A worker's handlers: an object that maps names to functions, or a list of handlers from {@link defineHandler}. */
 export type WorkerHandlers =
-  | Readonly<Record<string, (context: HandlerContext & RetryMethods) => HandlerResult>>
+  | Readonly<Record<string, (context: HandlerContext & RetryMethods & DurableMethods) => HandlerResult>>
   | readonly NamedHandler[];
 
 /** @throws SynodClientError `invalidArgument` if two handlers have the same name */

@@ -1,8 +1,11 @@
 import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS, RESULT_MAX_BYTES } from '@synod/wire';
 import type { WireAttemptEndInput, WireAttemptReportInput } from '@synod/wire';
+import { validStart } from '../values/text-of.js';
 import type { EndCause, HeldAttempt } from './attempt.js';
+import { replayAdvice } from './durable/step-errors.js';
 import { resultBytes } from './result-bytes.js';
-import { endOfSnooze } from './snooze.js';
+import { addNote } from './retries.js';
+import { endOfSnooze, endOfSuspension } from './snooze.js';
 import { describeThrown } from './thrown.js';
 
 const encoder = new TextEncoder();
@@ -14,15 +17,11 @@ function failed(message: string): WireAttemptEndInput {
   return { outcome: 'ATTEMPT_STATE_FAILED', message: validStart(message, MESSAGE_MAX_CHARACTERS) };
 }
 
-/** Returns the start of a text, as valid Unicode. Protobuf allows no half of a surrogate pair. */
-function validStart(text: string, maxCharacters: number): string {
-  return text.slice(0, maxCharacters).replaceAll(/\p{Surrogate}/gu, '\uFFFD');
-}
-
 /** Builds the outcome of an attempt whose handler returned. */
 export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
   if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
-  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
+  if (attempt.misuse !== undefined) return endOfError(attempt, attempt.misuse);
+  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt, attempt.snoozeMs);
   if (attempt.retryRequest !== undefined) return endOfError(attempt, attempt.retryRequest);
   // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
   // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
@@ -43,23 +42,40 @@ export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAt
 /** Builds the outcome of an attempt whose handler threw. */
 export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
   if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
-  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt.snoozeMs, attempt.endCause);
+  if (attempt.misuse !== undefined && attempt.endCause === undefined) return endOfMisuse(attempt, attempt.misuse);
+  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt, attempt.snoozeMs);
   if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
   const { retryRequest } = attempt;
-  const { name, message, stack } = describeThrown(retryRequest ? (retryRequest.cause ?? retryRequest) : error);
+  const failure = retryRequest ? (retryRequest.cause ?? retryRequest) : error;
+  const end = endOfThrown(failure);
+  const advice = replayAdvice(attempt.jobId, failure);
+  if (advice !== undefined) addNote(end, advice);
+  attempt.retries.advise(end, error);
+  return end;
+}
+
+/** A misuse of durable steps ends the job, even if the handler has asked for a retry. */
+function endOfMisuse(attempt: HeldAttempt, error: Error): WireAttemptEndInput {
+  const end = endOfThrown(error);
+  if (attempt.acceptsRetryAdvice) end.retryAdvice = { isFinal: true };
+  return end;
+}
+
+function endOfThrown(thrown: unknown): WireAttemptEndInput {
+  const { name, message, stack } = describeThrown(thrown);
   const end = failed(message);
   // The error's name becomes the attempt's error type. A job is not retried if its retry policy lists that type in
   // `notRetriedErrors`.
   if (name !== undefined) end.errorType = validStart(name, ERROR_TYPE_MAX_CHARACTERS);
   // The stack goes to stderr, as it would for a process that dies of an uncaught error.
   if (stack !== undefined) end.stderrTail = encoder.encode(`${stack}\n`);
-  attempt.retries.advise(end, error);
   return end;
 }
 
 /** A request to stop takes precedence over a snooze. A drain is the exception, since a snooze frees the worker too. */
-function endAfterSnooze(snoozeMs: number, cause: EndCause | undefined): WireAttemptEndInput {
-  return cause === undefined || cause === 'evicted' ? endOfSnooze(snoozeMs) : endOfCause(cause);
+function endAfterSnooze({ endCause, suspendedOn }: HeldAttempt, snoozeMs: number): WireAttemptEndInput {
+  if (endCause !== undefined && endCause !== 'evicted') return endOfCause(endCause);
+  return suspendedOn === undefined ? endOfSnooze(snoozeMs) : endOfSuspension(suspendedOn);
 }
 
 /** Builds the outcome of an attempt that was asked to stop. */

@@ -106,11 +106,12 @@ function checkedDelayMs(delayMs: number): number {
   return Math.max(0, Math.ceil(delayMs));
 }
 
-function isUnrecoverable(error: unknown): boolean {
+export function isUnrecoverable(error: unknown): boolean {
   return unlessThrown(() => error instanceof UnrecoverableError) === true;
 }
 
-function addNote(end: WireAttemptEndInput, note: string): void {
+/** Appends a remark to the message of a failed attempt. */
+export function addNote(end: WireAttemptEndInput, note: string): void {
   const suffix = ` (${note})`;
   const start = (end.message ?? '').slice(0, MESSAGE_MAX_CHARACTERS - suffix.length);
   // The cut may have left half of a surrogate pair.

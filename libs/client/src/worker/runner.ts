@@ -10,12 +10,14 @@ import type { AttemptEvents } from './attempt-events.js';
 import type { AttemptLog } from './attempt-log.js';
 import { isCausedByAbort, runInScope } from './attempt-scope.js';
 import { contextOf } from './context.js';
+import { AttemptRuns, type JournalWriter } from './durable/attempt-runs.js';
 import { warnOfLateError, type AttemptWarnings } from './attempt-warnings.js';
 import { endOfInterruption, type Interruptions } from './interruptions.js';
 import type { LogOutput } from './log-output.js';
 import { RecentLogs } from './recent-logs.js';
 import { endOfCause, endOfError, endOfResult, endReport, startReport, type HandlerResult } from './outcome.js';
 import { isPromiseLike } from './promises.js';
+import { isSnooze } from './snooze.js';
 import { BLOCKED_BEFORE_START } from './standby/messages.js';
 import type { StandbyThread } from './standby/standby-thread.js';
 import type { StartQueue } from './start-queue.js';
@@ -53,6 +55,8 @@ export interface RunnerModules {
   readonly events?: Pick<AttemptEvents, 'emit'>;
   readonly waits?: WaitObserver;
   readonly logOutput?: LogOutput | undefined;
+  /** Without a journal, a handler that uses durable steps fails. */
+  readonly journal?: JournalWriter;
 }
 
 /** The error type of a lost attempt that certainly never ran. Even an at-most-once job then runs again. */
@@ -78,11 +82,20 @@ export class AttemptRunner {
   /** Set once all handlers were asked to stop. No handler starts after that. */
   private isStopped = false;
   private readonly recentLogs = new RecentLogs();
+  private readonly runs: AttemptRuns;
 
   constructor(
     private readonly handlers: ReadonlyMap<string, Handler>,
     private readonly modules: RunnerModules,
-  ) {}
+  ) {
+    this.runs = new AttemptRuns({
+      clock: modules.clock,
+      journal: modules.journal,
+      confirmOwnership: (attempt) => this.confirmOwnership(attempt),
+      onStale: (attempt) => this.askToEnd(attempt, 'outdated'),
+      endWithoutHandler: (attempt) => this.threw(attempt, undefined),
+    });
+  }
 
   get isEmpty(): boolean {
     return this.held.size === 0;
@@ -115,6 +128,7 @@ export class AttemptRunner {
       assignment,
       clock,
       (error) => this.uncaughtError(attempt, error),
+      this.runs,
       logOutput,
       waits,
     );
@@ -143,6 +157,20 @@ export class AttemptRunner {
     if (this.inDoubt || attempt.ended) return false;
     const nowMs = clock.monotonicMs();
     if (lease.isSure(attempt.leaseMs, nowMs)) return !lease.hasLapsed(FRESH_LEASE_SHARE * attempt.leaseMs, nowMs);
+    this.doubt();
+    return false;
+  }
+
+  /**
+   * Whether a running attempt may start a durable step. After a long silence, such as a freeze of the process, another
+   * attempt may have finished that step already. A new session then shows whether this attempt is still valid.
+   */
+  private confirmOwnership(attempt: HeldAttempt): boolean {
+    const { clock, lease, standby } = this.modules;
+    standby?.catchUp();
+    if (this.inDoubt) return false;
+    if (lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs())) return true;
+    this.stopUnsure();
     this.doubt();
     return false;
   }
@@ -181,7 +209,7 @@ export class AttemptRunner {
       if (isPromiseLike(result)) {
         attempt.promise = Promise.resolve(result);
         attempt.promise.then(
-          (value) => this.returned(attempt, endOfResult(attempt, value)),
+          (value) => this.resolved(attempt, value),
           (error: unknown) => this.threw(attempt, error),
         );
         return;
@@ -190,7 +218,7 @@ export class AttemptRunner {
       this.threw(attempt, error);
       return;
     }
-    this.returned(attempt, endOfResult(attempt, result));
+    this.resolved(attempt, result);
   }
 
   /** Fails the attempt for an error that its handler can't catch, such as one in a timer, and asks the handler to stop. */
@@ -206,12 +234,22 @@ export class AttemptRunner {
     // The handler may be waiting for the very callback that has thrown. It would then keep its slot for ever.
     if (attempt.promise !== undefined) whenAbandoned(attempt.promise, () => this.threw(attempt, undefined));
     attempt.promise = undefined;
+    attempt.leaving?.weaken();
+    attempt.durableRun?.uncaughtError();
+  }
+
+  private resolved(attempt: HeldAttempt, result: HandlerResult): void {
+    attempt.hasHandlerEnded = true;
+    if (attempt.durableRun === undefined) this.returned(attempt, endOfResult(attempt, result));
+    else void attempt.durableRun.settle().then(() => this.returned(attempt, endOfResult(attempt, result)));
   }
 
   private returned(attempt: HeldAttempt, end: WireAttemptEndInput, error?: unknown): void {
+    // A handler that was left may still settle, for example if it has raced a durable wait against a timer.
+    if (attempt.handlerState === 'returned') return;
     const { interruptions } = this.modules;
     this.release(attempt, end);
-    const isFailure = end.outcome === 'ATTEMPT_STATE_FAILED' && end.snoozeMs === undefined;
+    const isFailure = end.outcome === 'ATTEMPT_STATE_FAILED' && !isSnooze(end);
     if (interruptions === undefined || !isFailure) return this.endAfterSubprocesses(attempt, end);
     interruptions.review(error, attempt.startedMonotonicMs, (isInterrupted) => {
       // An at-most-once job can't run again, so it keeps its error.
@@ -221,8 +259,11 @@ export class AttemptRunner {
   }
 
   private threw(attempt: HeldAttempt, error: unknown): void {
+    if (attempt.handlerState === 'returned') return;
     attempt.error ??= error;
-    this.returned(attempt, endOfError(attempt, error), error);
+    attempt.hasHandlerEnded = true;
+    if (attempt.durableRun === undefined) this.returned(attempt, endOfError(attempt, error), error);
+    else void attempt.durableRun.settle().then(() => this.returned(attempt, endOfError(attempt, error), error));
   }
 
   /** Frees the slot of a handler that has returned. Unless it succeeded, the work that it left running must stop. */
@@ -241,7 +282,7 @@ export class AttemptRunner {
    */
   private endAfterSubprocesses(attempt: HeldAttempt, end: WireAttemptEndInput): void {
     const { clock, subprocesses, warnings } = this.modules;
-    const mayLeaveWork = end.outcome === 'ATTEMPT_STATE_SUCCEEDED' || end.snoozeMs !== undefined;
+    const mayLeaveWork = end.outcome === 'ATTEMPT_STATE_SUCCEEDED' || isSnooze(end);
     const subprocess = mayLeaveWork ? undefined : subprocesses?.findRunning(attempt);
     if (subprocess === undefined) return this.end(attempt, end);
     const nowMs = clock.monotonicMs();
@@ -253,7 +294,10 @@ export class AttemptRunner {
 
   private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {
     if (attempt.ended) return;
+    attempt.replayLog?.endReplay();
+    attempt.durableRun?.flushErrors(end.outcome === 'ATTEMPT_STATE_SUCCEEDED');
     attempt.ended = true;
+    attempt.durableRun?.wake();
     if (end.outcome === 'ATTEMPT_STATE_LOST') this.modules.warnings?.lost(attempt, end.message ?? '');
     else this.warnIfSilent(attempt);
     if (types.isUint8Array(end.stderrTail)) attempt.readableLog().close(end.stderrTail);
@@ -333,6 +377,11 @@ export class AttemptRunner {
     }
   }
 
+  /** Ends an attempt before its next durable step returns, so that the job runs again at once. For test clients. */
+  interrupt(fencingToken: string): void {
+    this.held.get(fencingToken)?.durableRun?.exitWith({ kind: 'snoozed', delayMs: 0 });
+  }
+
   /** Forgets an attempt whose final report the cluster has acknowledged. */
   acknowledged(fencingToken: string): void {
     const attempt = this.held.get(fencingToken);
@@ -386,6 +435,8 @@ export class AttemptRunner {
   }
 
   private sweepAttempt(attempt: HeldAttempt, nowMs: number): void {
+    // A step may be waiting for `confirmOwnership`.
+    attempt.durableRun?.wake();
     if (attempt.endCause === undefined) {
       if (hasTimedOut(attempt, nowMs)) this.askToEnd(attempt, 'timedOut');
       else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) this.askToEnd(attempt, 'leaseLapsed');

@@ -1,12 +1,16 @@
 import { inspect } from 'node:util';
 import { DELAY_MAX_MS, type WireAttemptEndInput } from '@synod/wire';
 
-/** Thrown by `context.snooze` to leave the handler. */
+/** Thrown by `context.snooze` to leave the handler. A middleware also gets it when a durable wait suspends the job. */
 export class Snoozed extends Error {
   override readonly name = 'Snoozed';
 
-  constructor(readonly delayMs: number) {
-    super(`the job is snoozed for ${delayMs} ms`);
+  constructor(
+    readonly delayMs: number,
+    /** The name of the sleep, signal or call that the job waits for. `delayMs` is then 0. */
+    readonly suspendedOn?: string | undefined,
+  ) {
+    super(suspendedOn === undefined ? `the job is snoozed for ${delayMs} ms` : `the job waits for "${suspendedOn}"`);
   }
 }
 
@@ -26,4 +30,14 @@ export function endOfSnooze(snoozeMs: number): WireAttemptEndInput {
     message: 'it asked to snooze, which needs feature level 11: upgrade all coordinators',
     snoozeMs,
   };
+}
+
+/** Builds the outcome of an attempt that waits for an entry of its journal. */
+export function endOfSuspension(suspendedOn: string): WireAttemptEndInput {
+  return { outcome: 'ATTEMPT_STATE_FAILED', suspendedOn };
+}
+
+/** Whether the outcome is a snooze or a suspension, which the protocol writes as failures. */
+export function isSnooze({ snoozeMs, suspendedOn }: WireAttemptEndInput): boolean {
+  return snoozeMs !== undefined || suspendedOn !== undefined;
 }

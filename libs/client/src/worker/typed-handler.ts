@@ -3,6 +3,7 @@ import { roundedNumbersIn, warnOfRoundedNumbers } from '../values/rounded-number
 import { missingFields, warnOfDroppedFields, type Validated } from '../values/schema-losses.js';
 import type { HandlerContext, RetryMethods } from './attempt.js';
 import { contextOf } from './context.js';
+import type { DurableMethods } from './durable/methods.js';
 import type { HandlerResult } from './outcome.js';
 import { whenResolved } from './promises.js';
 import type { Handler } from './runner.js';
@@ -39,7 +40,7 @@ export function createsOwnContext(handler: Handler): boolean {
  */
 export function typedHandler<Payload>(
   schema: PayloadSchema<Payload>,
-  run: (context: TypedContext<Payload> & RetryMethods) => HandlerResult,
+  run: (context: TypedContext<Payload> & RetryMethods & DurableMethods) => HandlerResult,
 ): Handler {
   const checkedFields = new Set<string>();
   const handler: Handler = (context) => {

@@ -9,6 +9,7 @@ import {
   CoordinatorAddresses,
   Heartbeats,
   invitesCallers,
+  JournalOutbox,
   LeaderSeeker,
   LogPusher,
   ReportOutbox,
@@ -21,7 +22,9 @@ import type { WireAttemptReportInput, WireHelloInput, WireSessionResponse, WireW
 import { callGuarded } from '../callbacks.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../faults.js';
-import { withMiddleware, type Middleware } from '../middleware/attempts.js';
+import { withMiddleware, type DurableMiddleware } from '../middleware/attempts.js';
+import { checkedMiddleware } from '../middleware/chain.js';
+import type { SubmitMiddleware } from '../middleware/submissions.js';
 import { systemTime } from '../system-time.js';
 import type { ClientSecurity } from '../channels.js';
 import { addressesOr, tokenOr } from '../addresses.js';
@@ -69,7 +72,9 @@ export interface SynodWorkerOptions {
   readonly resources?: Resources;
   readonly handlers: WorkerHandlers;
   /** Functions that run around each attempt. The first is the outermost. */
-  readonly middleware?: readonly Middleware[] | undefined;
+  readonly middleware?: readonly DurableMiddleware[] | undefined;
+  /** Functions that run around each `context.call` and `context.callAll`, as they do around a client's submissions. */
+  readonly submitMiddleware?: readonly SubmitMiddleware[] | undefined;
   /** Is awaited before the worker connects. If it throws, the worker stops, and `start` rejects with that error. */
   readonly onStart?: (() => unknown) | undefined;
   /** Is awaited after the last attempt, before `stop` and `stopped` settle. It isn't called if `onStart` has thrown. */
@@ -106,6 +111,7 @@ export class SynodWorker {
   private readonly followed = new FollowedCluster();
   private readonly lease = new WorkerLease();
   private readonly outbox = new ReportOutbox((fencingToken) => this.acknowledged(fencingToken));
+  private readonly journalOutbox = new JournalOutbox();
   private readonly interruptions = new Interruptions(systemTime);
   private readonly subprocesses = new Subprocesses();
   private readonly events = new AttemptEvents(systemTime);
@@ -171,6 +177,7 @@ export class SynodWorker {
       {
         ...modules,
         outbox: this.outbox,
+        journalOutbox: this.journalOutbox,
         random: { nextUint32: () => randomInt(2 ** 32) },
         connect: (address) => connect(service, address, security, { ownConnection: true }),
         followed: this.followed,
@@ -229,6 +236,13 @@ export class SynodWorker {
       events: this.events,
       waits: this.waitingHandlers,
       logOutput: logOutputOf(options.log),
+      journal: {
+        submitMiddleware: checkedMiddleware('submitMiddleware', options.submitMiddleware),
+        write: (write, onAnswer) => {
+          this.journalOutbox.add(write, onAnswer);
+          this.session.flush();
+        },
+      },
       report: (fencingToken, report) => this.report(fencingToken, report),
       onDoubt: () => this.session.renew(),
     });
@@ -371,7 +385,7 @@ export class SynodWorker {
       capacity: this.availability.advertiseCapacity(),
       runsExec: false,
       runsParts: true,
-      features: ['params', 'webhooks', ...(extraSlots ? ['moreHandlers'] : [])],
+      features: ['params', 'webhooks', 'journals', ...(extraSlots ? ['moreHandlers'] : [])],
       resources: this.options.resources && withoutUnset(this.options.resources),
       handlers: this.phase === 'draining' ? [] : (extraSlots?.handlers ?? [...this.handlers.keys()].sort()),
       version: VERSION,

@@ -1,0 +1,24 @@
+import type { HeldAttempt } from '../worker/attempt.js';
+import { DurableStepError } from '../worker/durable/errors.js';
+import type { Leaving } from '../worker/durable/leaving.js';
+import type { DurableMethods } from '../worker/durable/methods.js';
+
+/**
+ * @internal Returns the durable methods for a middleware's context. Where a handler's call would never settle, these
+ * reject as `next` does, so that the middleware around this one still finishes.
+ */
+export function durableMethodsOf(attempt: HeldAttempt, leaving: Leaving): DurableMethods {
+  function raced<Value>(start: () => Promise<Value>): Promise<Value> {
+    if (!attempt.hasHandlerEnded) return leaving.race(start());
+    const message = 'no step or wait can start after the handler has ended: a middleware must start it before next()';
+    return Promise.reject(new DurableStepError(message));
+  }
+
+  return {
+    step: (name, run) => raced(() => attempt.step(name, run)),
+    sleep: (name, durationMs) => raced(() => attempt.sleep(name, durationMs)),
+    waitForSignal: (name, options) => raced(() => attempt.waitForSignal(name, options)),
+    call: (name, job) => raced(() => attempt.call(name, job)),
+    callAll: (name, jobs) => raced(() => attempt.callAll(name, jobs)),
+  };
+}

@@ -1,0 +1,78 @@
+import type { Clock } from '@synod/base';
+import type { WireAssignment, WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
+import type { SubmitMiddleware } from '../../middleware/submissions.js';
+import type { HeldAttempt } from '../attempt.js';
+import { DurableRun } from './durable-run.js';
+import type { EntryWrite, Exit } from './host.js';
+
+/** Where a worker's journal writes go: to a coordinator, or to a test client. */
+export interface JournalWriter {
+  /** Sends a write before any later report. Calls `onAnswer` at most once. */
+  write(write: Omit<WireJournalWriteInput, 'sequence'>, onAnswer: (answer: WireJournalAnswer) => void): void;
+  /** Runs around the creation of called jobs. */
+  readonly submitMiddleware?: readonly SubmitMiddleware[] | undefined;
+}
+
+export interface AttemptRunsModules {
+  readonly clock: Clock;
+  readonly journal: JournalWriter | undefined;
+  /** Whether the attempt certainly still belongs to this worker. */
+  confirmOwnership(attempt: HeldAttempt): boolean;
+  /** Called when the cluster has answered that the attempt is no longer its job's current one. */
+  onStale(attempt: HeldAttempt): void;
+  /** Ends an attempt whose handler will never settle. */
+  endWithoutHandler(attempt: HeldAttempt): void;
+}
+
+/** Connects a worker's attempts to the engine of durable steps. */
+export class AttemptRuns {
+  constructor(private readonly modules: AttemptRunsModules) {}
+
+  create(attempt: HeldAttempt, assignment: WireAssignment): DurableRun {
+    const { clock, journal } = this.modules;
+    return new DurableRun({
+      handlerName: attempt.handlerName,
+      hasSecretPayload: assignment.spec?.handler?.secretPayload === true,
+      journal: assignment.journal,
+      journalScope: journal === undefined ? '' : assignment.journalScope,
+      isAtMostOnce: assignment.spec?.mode === 'EXECUTION_MODE_AT_MOST_ONCE',
+      replayLog: attempt.replayLog,
+      submitMiddleware: journal?.submitMiddleware,
+      signal: () => attempt.signal,
+      hasHandlerEnded: () => attempt.hasHandlerEnded,
+      isStopping: () => (attempt.abortReason ?? attempt.snoozeMs ?? attempt.retryRequest) !== undefined,
+      // A handler that returns after a cancellation still succeeds.
+      isGivenUp: () => attempt.ended || (attempt.endCause !== undefined && attempt.endCause !== 'cancelled'),
+      confirmOwnership: () => this.modules.confirmOwnership(attempt),
+      monotonicMs: () => clock.monotonicMs(),
+      write: (write, onAnswer) => this.write(attempt, write, onAnswer),
+      leave: (exit) => this.leave(attempt, exit),
+    });
+  }
+
+  private write(attempt: HeldAttempt, write: EntryWrite, onAnswer: (answer: WireJournalAnswer) => void): void {
+    // The cluster would only answer that the write is stale.
+    if (attempt.ended || attempt.endCause === 'outdated') return;
+    const ref = { jobId: attempt.jobId, attempt: attempt.attempt, fencingToken: attempt.fencingToken };
+    this.modules.journal?.write({ attempt: ref, ...write }, (answer) => {
+      if (answer.outcome === 'JOURNAL_OUTCOME_ACCEPTED') attempt.updateTries(answer);
+      onAnswer(answer);
+      if (answer.outcome === 'JOURNAL_OUTCOME_STALE' && !attempt.ended) this.modules.onStale(attempt);
+    });
+  }
+
+  private leave(attempt: HeldAttempt, exit: Exit): void {
+    const isUndecided = (attempt.snoozeMs ?? attempt.retryRequest) === undefined;
+    if (exit.kind === 'failed') {
+      attempt.misuse = exit.error;
+    } else if (exit.kind === 'suspended' && isUndecided) {
+      attempt.snoozeMs = 0;
+      attempt.suspendedOn = exit.waitName;
+    } else if (exit.kind === 'snoozed' && isUndecided) {
+      attempt.snoozeMs = exit.delayMs;
+      if (exit.reason !== undefined) attempt.log(exit.reason);
+    }
+    if (attempt.leaving !== undefined) attempt.leaving.leave();
+    else if (!attempt.hasHandlerEnded) this.modules.endWithoutHandler(attempt);
+  }
+}

@@ -1,0 +1,354 @@
+import { createHash } from 'node:crypto';
+import timers from 'node:timers';
+import type { WireJournalAnswer, WireJournalEntry, WireStepOutcomeInput } from '@synod/wire';
+import { submitWithMiddleware } from '../../middleware/submissions.js';
+import type { HandlerJob, JobSpec } from '../../types.js';
+import { EntryNames, type Method, type StoredEntry } from './entry-names.js';
+import { DurableStepError } from './errors.js';
+import type { DurableHost, EntryWrite, Exit } from './host.js';
+import type { SignalWaitOptions, StepContext } from './methods.js';
+import { RunningSteps, type RunningStep } from './running-steps.js';
+import { replayedError, storedError } from './step-errors.js';
+import { decodeValue, encodeStepValue } from './step-values.js';
+import { callOf, callResults, checkCalledJobs, checkedDurationMs, signalOutcome, signalWaitOf } from './waits.js';
+
+/** How many turns of the event loop a step's error gets to end the handler, before it counts as caught. */
+const TURNS_FOR_AN_ERROR = 3;
+/** How long a job snoozes if the cluster has no room for the jobs that it calls. */
+const NO_ROOM_SNOOZE_MS = 5_000;
+const KEY_DIGITS = 32;
+
+/** Node's own function, which stays the same when a user's test installs fake timers. */
+const { setImmediate: setRealImmediate } = timers;
+
+/** Unwinds a method of {@link DurableRun} whose caller must not go on. It never reaches the handler. */
+class Halt extends Error {}
+
+/**
+ * Runs the durable steps and waits of one attempt. See docs/using/durable-steps.md for what a handler sees.
+ *
+ * A handler that must not go on is never sent an exception, because its `catch` and `finally` blocks would take that for
+ * a failure and compensate. Its pending calls just never settle. Once its running steps have stored their outcomes, the
+ * host is told to end the attempt without the handler.
+ *
+ * A step's error is held at first. If it ends the attempt, the step must run again. If the handler goes on, later
+ * attempts must get the same error, or they might charge a card after its refund. So held errors are stored as caught
+ * before anything new starts.
+ */
+export class DurableRun {
+  private readonly names: EntryNames;
+  private readonly steps = new RunningSteps(() => this.wake());
+  private readonly heldErrors = new Map<string, WireStepOutcomeInput>();
+  /** How many caught errors were sent and are not yet answered. */
+  private unansweredErrors = 0;
+  /** The name of the wait that is under way. */
+  private waitName: string | undefined;
+  private exit: Exit | undefined;
+  private hasLeft = false;
+  private sleepers: (() => void)[] = [];
+  private replays: { readonly position: number; readonly resume: () => void }[] = [];
+
+  constructor(private readonly host: DurableHost) {
+    this.names = new EntryNames(host.journal);
+  }
+
+  step(name: string, run: (step: StepContext) => unknown): Promise<unknown> {
+    return this.perform('step', name, async (stored) => {
+      if (typeof run !== 'function') this.fail(`the step "${name}" needs a function, as in step(name, () => work())`);
+      if (stored !== undefined) return this.replayStep(stored);
+      this.host.replayLog?.endReplay();
+      while (!this.isReadyForMore()) await this.getReadyForMore();
+      return this.runStep(name, run);
+    });
+  }
+
+  sleep(name: string, durationMs: number): Promise<void> {
+    return this.perform('sleep', name, async (stored) => {
+      await this.wait(name, stored, () => {
+        const sleepMs = this.checked(() => checkedDurationMs(`the sleep "${name}"`, durationMs));
+        return this.send({ name, sleepMs });
+      });
+    });
+  }
+
+  waitForSignal(name: string, options: SignalWaitOptions | undefined): Promise<unknown> {
+    return this.perform('waitForSignal', name, async (stored) => {
+      const signal = this.checked(() => signalWaitOf(name, options));
+      return signalOutcome(await this.wait(name, stored, () => this.send({ name, signal })));
+    });
+  }
+
+  call(name: string, job: HandlerJob): Promise<unknown> {
+    return this.perform('call', name, async (stored) => (await this.callJobs(name, stored, [job], false))[0]);
+  }
+
+  callAll(name: string, jobs: readonly HandlerJob[]): Promise<unknown[]> {
+    return this.perform('callAll', name, (stored) => this.callJobs(name, stored, jobs, true));
+  }
+
+  /** Makes everything that waits look at the host again. */
+  wake(): void {
+    for (const resume of this.sleepers.splice(0)) resume();
+  }
+
+  /** Leaves the handler as soon as its running steps have ended. The first exit counts, but a misuse overrides a pause. */
+  exitWith(exit: Exit): void {
+    const isFirst = this.exit === undefined;
+    if (isFirst || (exit.kind === 'failed' && this.exit?.kind !== 'failed')) this.exit = exit;
+    this.wake();
+    if (isFirst) void this.settle();
+  }
+
+  /** Resolves when no step runs any more, and the host knows of any exit. Await this after the handler has ended. */
+  async settle(): Promise<void> {
+    this.wake();
+    do await (this.steps.isEmpty ? undefined : this.nextWake());
+    while (!this.steps.isEmpty);
+    if (this.exit === undefined || this.hasLeft) return;
+    this.hasLeft = true;
+    this.host.leave(this.exit);
+  }
+
+  /** Sends the errors that are still held, without waiting for answers. Call this before the attempt is reported. */
+  flushErrors(hasSucceeded: boolean): void {
+    for (const [name, outcome] of this.heldErrors) {
+      this.host.write({ name, step: { isCaught: hasSucceeded, ...outcome } }, () => undefined);
+    }
+    this.heldErrors.clear();
+  }
+
+  uncaughtError(): void {
+    this.steps.endWhenAbandoned();
+  }
+
+  /** Checks a call of the handler, and does its work. */
+  private async perform<Value>(
+    method: Method,
+    name: string,
+    work: (stored: StoredEntry | undefined) => Promise<Value>,
+  ): Promise<Value> {
+    try {
+      this.haltUnlessActive();
+      this.checkUsable(method);
+      const stored = this.checked(() => this.names.claim(method, name));
+      this.checkNotNested(method, name);
+      if (stored !== undefined) this.host.replayLog?.entryReplayed();
+      return await work(stored);
+    } catch (error) {
+      if (error instanceof Halt) return new Promise<never>(() => undefined);
+      throw error;
+    }
+  }
+
+  private checkUsable(method: Method): void {
+    if (this.host.isAtMostOnce) {
+      this.fail(`${method} needs a job that may run again, which the mode atMostOnce forbids: choose another mode`);
+    }
+    if (this.host.journalScope === '') this.fail(`${method} needs feature level 13: upgrade all coordinators`);
+  }
+
+  private checkNotNested(method: Method, name: string): void {
+    const outer = this.steps.enclosingName;
+    if (outer === undefined) return;
+    this.fail(`${method}("${name}") is called inside the step "${outer}", which a replay skips: move it out of the step`);
+  }
+
+  private async replayStep({ entry, position }: StoredEntry): Promise<unknown> {
+    await this.replayTurn(position);
+    if (entry.state === 'JOURNAL_ENTRY_STATE_SUCCEEDED') return decodeValue(entry.value);
+    throw replayedError(entry.name, entry.error);
+  }
+
+  /** Lets steps that were started together end in their recorded order, so that `Promise.race` has the same winner. */
+  private replayTurn(position: number): Promise<void> {
+    if (this.replays.length === 0) {
+      void Promise.resolve().then(() => {
+        const replays = this.replays.splice(0).sort((first, second) => first.position - second.position);
+        for (const { resume } of replays) resume();
+      });
+    }
+    return new Promise((resume) => this.replays.push({ position, resume }));
+  }
+
+  private async runStep(name: string, run: (step: StepContext) => unknown): Promise<unknown> {
+    const { host } = this;
+    const step: RunningStep = { name };
+    const key = createHash('sha256').update(`${host.journalScope}\n${name}`).digest('hex').slice(0, KEY_DIGITS);
+    const startedAtMs = host.monotonicMs();
+    const durationMs = (): number => Math.round(host.monotonicMs() - startedAtMs);
+    try {
+      let result: unknown;
+      try {
+        result = await this.steps.start(step, () => run({ key, signal: host.signal() }));
+      } catch (error) {
+        if (!host.isStopping()) this.heldErrors.set(name, { durationMs: durationMs(), error: storedError(error) });
+        this.haltAfterExit();
+        throw error;
+      }
+      const value = this.checked(() => encodeStepValue(name, result, host));
+      this.checkAccepted(await this.send({ name, step: { durationMs: durationMs(), value } }));
+      return decodeValue(value);
+    } finally {
+      this.steps.end(step);
+    }
+  }
+
+  private async callJobs(
+    name: string,
+    stored: StoredEntry | undefined,
+    jobs: readonly HandlerJob[],
+    isList: boolean,
+  ): Promise<unknown[]> {
+    this.checked(() => checkCalledJobs(name, jobs, stored?.entry));
+    if (jobs.length === 0) return [];
+    const { submitMiddleware } = this.host;
+    const specs = [...jobs];
+    const send = (given: readonly JobSpec[]) => this.send({ name, call: this.checked(() => callOf(name, given, isList)) });
+    const submit = (): Promise<WireJournalAnswer | undefined> => {
+      if (submitMiddleware === undefined) return send(specs);
+      // The jobs are checked first, so that the middleware never sees a misuse.
+      this.checked(() => callOf(name, specs, isList));
+      return submitWithMiddleware(submitMiddleware, { specs, send, jobIdsOf });
+    };
+    return callResults(await this.wait(name, stored, submit));
+  }
+
+  /** Returns the entry of a wait that is over. Otherwise it suspends the attempt. */
+  private async wait(
+    name: string,
+    stored: StoredEntry | undefined,
+    start: () => Promise<WireJournalAnswer | undefined>,
+  ): Promise<WireJournalEntry> {
+    if (stored !== undefined && isOver(stored.entry)) return stored.entry;
+    if (this.waitName !== undefined) {
+      this.fail(
+        `"${this.waitName}" and "${name}" wait at the same time: use callAll for several jobs, and the option timeoutMs to limit a wait for a signal`,
+      );
+    }
+    this.waitName = name;
+    this.host.replayLog?.endReplay();
+    try {
+      await this.untilQuiet();
+      const { entry } = this.checkAccepted(await start());
+      if (entry !== null && isOver(entry)) return entry;
+      await this.untilQuiet();
+      return this.halt({ kind: 'suspended', waitName: name });
+    } finally {
+      this.waitName = undefined;
+    }
+  }
+
+  /** Waits until no step runs, no other branch of the handler is about to start one, and caught errors are stored. */
+  private async untilQuiet(): Promise<void> {
+    for (;;) {
+      await nextTurn();
+      if (!this.isReadyForMore()) await this.getReadyForMore();
+      else if (this.steps.isEmpty) return;
+      else await this.nextWake();
+    }
+  }
+
+  /** Whether a new step or wait may start now. */
+  private isReadyForMore(): boolean {
+    this.haltUnlessActive();
+    if (this.heldErrors.size > 0 || this.unansweredErrors > 0) return false;
+    const isOwner = this.host.confirmOwnership();
+    // The host may have learned only now that the attempt must stop.
+    this.haltUnlessActive();
+    return isOwner;
+  }
+
+  private async getReadyForMore(): Promise<void> {
+    if (this.heldErrors.size === 0) return this.nextWake();
+    // Under `Promise.all`, one branch goes on while the error of another is on its way to end the handler.
+    const names = [...this.heldErrors.keys()];
+    for (let turn = 0; turn < TURNS_FOR_AN_ERROR; turn += 1) await nextTurn();
+    this.haltUnlessActive();
+    await Promise.all(names.map((name) => this.storeAsCaught(name)));
+  }
+
+  private async storeAsCaught(name: string): Promise<void> {
+    const outcome = this.heldErrors.get(name);
+    if (outcome === undefined) return;
+    this.heldErrors.delete(name);
+    this.unansweredErrors += 1;
+    try {
+      this.checkAccepted(await this.send({ name, step: { isCaught: true, ...outcome } }));
+    } finally {
+      this.unansweredErrors -= 1;
+      this.wake();
+    }
+  }
+
+  /** Sends a write. Resolves with its answer, or with undefined if the attempt was given up first. */
+  private async send(write: EntryWrite): Promise<WireJournalAnswer | undefined> {
+    const received: { answer?: WireJournalAnswer } = {};
+    this.host.write(write, (answer) => {
+      received.answer = answer;
+      // The exit is set at once, so that no other branch of the handler starts a step meanwhile.
+      const exit = exitAfter(answer);
+      if (exit !== undefined) this.exitWith(exit);
+      this.wake();
+    });
+    while (received.answer === undefined && !this.host.isGivenUp()) await this.nextWake();
+    return received.answer;
+  }
+
+  private checkAccepted(answer: WireJournalAnswer | undefined): WireJournalAnswer {
+    if (answer === undefined) return this.halt({ kind: 'stopped' });
+    this.haltAfterExit();
+    return answer;
+  }
+
+  private nextWake(): Promise<void> {
+    return new Promise((resume) => this.sleepers.push(resume));
+  }
+
+  /** Returns the result of `check`, or fails the job with its error. */
+  private checked<Value>(check: () => Value): Value {
+    try {
+      return check();
+    } catch (error) {
+      if (error instanceof DurableStepError) this.halt({ kind: 'failed', error });
+      throw error;
+    }
+  }
+
+  private haltUnlessActive(): void {
+    this.haltAfterExit();
+    if (this.host.hasHandlerEnded()) throw new Halt();
+    if (this.host.isStopping()) this.halt({ kind: 'stopped' });
+  }
+
+  private haltAfterExit(): void {
+    if (this.exit !== undefined) throw new Halt();
+  }
+
+  private fail(message: string): never {
+    return this.halt({ kind: 'failed', error: new DurableStepError(message) });
+  }
+
+  private halt(exit: Exit): never {
+    this.exitWith(exit);
+    throw new Halt();
+  }
+}
+
+function exitAfter({ outcome, message }: WireJournalAnswer): Exit | undefined {
+  if (outcome === 'JOURNAL_OUTCOME_ACCEPTED') return undefined;
+  if (outcome === 'JOURNAL_OUTCOME_STALE') return { kind: 'stopped' };
+  if (outcome === 'JOURNAL_OUTCOME_NO_ROOM') return { kind: 'snoozed', delayMs: NO_ROOM_SNOOZE_MS, reason: message };
+  return { kind: 'failed', error: new DurableStepError(message || 'the cluster has refused a write to the journal') };
+}
+
+function isOver({ state }: WireJournalEntry): boolean {
+  return state === 'JOURNAL_ENTRY_STATE_SUCCEEDED' || state === 'JOURNAL_ENTRY_STATE_FAILED';
+}
+
+function jobIdsOf(answer: WireJournalAnswer | undefined): string[] {
+  return answer?.entry?.children.map(({ jobId }) => jobId) ?? [];
+}
+
+function nextTurn(): Promise<void> {
+  return new Promise((resolve) => setRealImmediate(resolve));
+}

@@ -1,0 +1,82 @@
+import { JOURNAL_MAX_ENTRIES, JOURNAL_NAME_MAX_CHARACTERS } from '@synod/wire';
+import type { WireJournalEntry, WireJournalEntryKind } from '@synod/wire';
+import { DurableStepError } from './errors.js';
+import type { DurableMethods } from './methods.js';
+
+export type Method = keyof DurableMethods;
+
+export const ENTRY_KINDS: Readonly<Record<Method, WireJournalEntryKind>> = {
+  step: 'JOURNAL_ENTRY_KIND_STEP',
+  sleep: 'JOURNAL_ENTRY_KIND_SLEEP',
+  waitForSignal: 'JOURNAL_ENTRY_KIND_SIGNAL',
+  call: 'JOURNAL_ENTRY_KIND_CALL',
+  callAll: 'JOURNAL_ENTRY_KIND_CALL_ALL',
+};
+
+const SIGNAL_NAME = /^[\w-]{1,64}$/;
+
+/** An entry that an earlier attempt has recorded. */
+export interface StoredEntry {
+  readonly entry: WireJournalEntry;
+  /** The entry's position in the journal. */
+  readonly position: number;
+}
+
+/** Matches the names that one attempt's handler uses with the entries of its journal. */
+export class EntryNames {
+  private readonly stored: ReadonlyMap<string, StoredEntry>;
+  private readonly used = new Set<string>();
+  private entryCount: number;
+
+  constructor(journal: readonly WireJournalEntry[]) {
+    this.stored = new Map(journal.map((entry, position) => [entry.name, { entry, position }]));
+    this.entryCount = journal.length;
+  }
+
+  /**
+   * Marks a name as used, and returns its entry if the journal has one.
+   * @throws DurableStepError
+   */
+  claim(method: Method, name: string): StoredEntry | undefined {
+    checkName(method, name);
+    if (this.used.has(name)) {
+      throw new DurableStepError(
+        `the name "${name}" is used twice: give each step and wait its own name, in a loop for example with the item's id`,
+      );
+    }
+    this.used.add(name);
+    const stored = this.stored.get(name);
+    if (stored === undefined) this.countNewEntry(name);
+    else checkKind(method, stored.entry);
+    return stored;
+  }
+
+  private countNewEntry(name: string): void {
+    this.entryCount += 1;
+    if (this.entryCount <= JOURNAL_MAX_ENTRIES) return;
+    throw new DurableStepError(
+      `the journal has no room for "${name}", because a job has at most ${JOURNAL_MAX_ENTRIES} steps and waits: move some into called jobs`,
+    );
+  }
+}
+
+function checkName(method: Method, name: unknown): void {
+  if (typeof name !== 'string') throw new DurableStepError(`the first argument of ${method} must be a name`);
+  const shown = JSON.stringify(name.slice(0, JOURNAL_NAME_MAX_CHARACTERS));
+  if (method === 'waitForSignal' && !SIGNAL_NAME.test(name)) {
+    throw new DurableStepError(`the name of a signal must have 1 to 64 letters, digits, "_" and "-", unlike ${shown}`);
+  }
+  if (name === '' || name.length > JOURNAL_NAME_MAX_CHARACTERS || /[\p{Cc}\p{Surrogate}]/u.test(name)) {
+    throw new DurableStepError(
+      `the name of a ${method} must have 1 to ${JOURNAL_NAME_MAX_CHARACTERS} printable characters, unlike ${shown}`,
+    );
+  }
+}
+
+function checkKind(method: Method, { name, kind }: WireJournalEntry): void {
+  if (kind === ENTRY_KINDS[method]) return;
+  const [recorded = 'another method'] = Object.entries(ENTRY_KINDS).find(([, other]) => other === kind) ?? [];
+  throw new DurableStepError(
+    `"${name}" was recorded by ${recorded}, but the handler now passes it to ${method}: give the ${method} a new name`,
+  );
+}

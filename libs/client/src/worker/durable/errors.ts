@@ -1,0 +1,53 @@
+import type { JobState } from '../../generated/api-types.js';
+import { UnrecoverableError } from '../retries.js';
+
+/**
+ * Fails a job for good, because its handler has misused durable steps or exceeded a limit of the journal. The handler
+ * can't catch it. Middleware and listeners see it.
+ */
+export class DurableStepError extends UnrecoverableError {
+  override readonly name = 'DurableStepError';
+}
+
+/** Thrown by `context.waitForSignal` if the signal was a rejection. */
+export class SignalRejected extends Error {
+  override readonly name = 'SignalRejected';
+
+  constructor(
+    message: string,
+    /** The comment that came with the signal. It may be empty. */
+    readonly reason = '',
+    /** The signal's data, if it has any. */
+    readonly data: unknown = undefined,
+  ) {
+    super(message);
+  }
+}
+
+/** Thrown by `context.waitForSignal` if no signal came within `timeoutMs`. */
+export class SignalTimedOut extends Error {
+  override readonly name = 'SignalTimedOut';
+}
+
+/** How one called job has ended. */
+export interface CallOutcome {
+  readonly jobId: string;
+  readonly state: JobState;
+  /** What the job's handler has returned. Undefined if `error` is set. */
+  readonly result: unknown;
+  /** Set if the job didn't succeed, or if its result doesn't fit into the caller's journal. */
+  readonly error: { readonly type: string; readonly message: string } | undefined;
+}
+
+/** Thrown by `context.call` and `context.callAll` if a called job didn't succeed. */
+export class CallFailed extends Error {
+  override readonly name = 'CallFailed';
+
+  constructor(
+    message: string,
+    /** The outcomes of all jobs of the call, in the order in which the handler listed them. */
+    readonly outcomes: readonly CallOutcome[] = [],
+  ) {
+    super(message);
+  }
+}

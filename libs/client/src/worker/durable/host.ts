@@ -1,0 +1,39 @@
+import type { WireJournalAnswer, WireJournalEntry, WireJournalWriteInput } from '@synod/wire';
+import type { SubmitMiddleware } from '../../middleware/submissions.js';
+import type { DurableStepError } from './errors.js';
+import type { ReplayLog } from './replay-log.js';
+import type { StepOwner } from './step-values.js';
+
+/** A write to the journal of one attempt. */
+export type EntryWrite = Omit<WireJournalWriteInput, 'sequence' | 'attempt'>;
+
+/** Why a handler is left before it has ended. */
+export type Exit =
+  | { readonly kind: 'suspended'; readonly waitName: string }
+  | { readonly kind: 'snoozed'; readonly delayMs: number; readonly reason?: string }
+  | { readonly kind: 'failed'; readonly error: DurableStepError }
+  /** The attempt's outcome was decided elsewhere: it was told to stop, or has asked for a snooze or a retry. */
+  | { readonly kind: 'stopped' };
+
+/** What a {@link DurableRun} needs from its attempt. Call {@link DurableRun.wake} when an answer here may have changed. */
+export interface DurableHost extends StepOwner {
+  readonly journal: readonly WireJournalEntry[];
+  /** Empty if the cluster keeps no journals. */
+  readonly journalScope: string;
+  readonly isAtMostOnce: boolean;
+  readonly replayLog: ReplayLog | undefined;
+  readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
+  signal(): AbortSignal;
+  hasHandlerEnded(): boolean;
+  /** Whether the attempt was told to stop, or has asked for a snooze or a retry. */
+  isStopping(): boolean;
+  /** Whether nothing that the handler still does can change the attempt's outcome, so that no answer is worth waiting for. */
+  isGivenUp(): boolean;
+  /** Whether the attempt is certainly still its job's current one. */
+  confirmOwnership(): boolean;
+  monotonicMs(): number;
+  /** Sends a write, before any later report on the attempt. Calls `onAnswer` at most once. */
+  write(write: EntryWrite, onAnswer: (answer: WireJournalAnswer) => void): void;
+  /** Called at most once, when no step runs any more. The handler's pending calls never settle. */
+  leave(exit: Exit): void;
+}

@@ -1,0 +1,40 @@
+import { JOURNAL_VALUE_MAX_BYTES } from '@synod/wire';
+import { warnOfField } from '../../values/field-warnings.js';
+import { writeJson, type WrittenJson } from '../../values/write-json.js';
+import { DurableStepError } from './errors.js';
+
+export interface StepOwner {
+  readonly handlerName: string;
+  /** If true, messages name no field of a value, because keys can be data. */
+  readonly hasSecretPayload: boolean;
+}
+
+/**
+ * Encodes a step's result as JSON, and warns of the fields that this changes. No result is an empty text.
+ * @throws DurableStepError if JSON can't hold the value, or if it is too large
+ */
+export function encodeStepValue(name: string, value: unknown, { handlerName, hasSecretPayload }: StepOwner): string {
+  if (value === undefined) return '';
+  const { text, changes } = writeResult(name, value, hasSecretPayload);
+  // The place doesn't name the step, because a loop over many steps would then warn for each of them.
+  const place = { name: 'result', owner: `a step of the handler ${handlerName}` };
+  for (const { path, problem } of changes) warnOfField(place, hasSecretPayload ? [] : path, problem);
+  const bytes = Buffer.byteLength(text);
+  if (bytes <= JOURNAL_VALUE_MAX_BYTES) return text;
+  throw new DurableStepError(
+    `the result of the step "${name}" has ${bytes} bytes, more than ${JOURNAL_VALUE_MAX_BYTES}: store it and return where`,
+  );
+}
+
+export function decodeValue(text: string): unknown {
+  return text === '' ? undefined : JSON.parse(text);
+}
+
+function writeResult(name: string, value: unknown, isSecret: boolean): WrittenJson {
+  try {
+    return writeJson(value, 'result');
+  } catch (error) {
+    const problem = isSecret ? "result can't be written as JSON" : (error as Error).message;
+    throw new DurableStepError(`the step "${name}" has run, but its ${problem}`);
+  }
+}

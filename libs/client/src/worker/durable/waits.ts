@@ -1,0 +1,108 @@
+import { inspect } from 'node:util';
+import { CALLED_JOBS_MAX, DELAY_MAX_MS, messageBytes } from '@synod/wire';
+import type { WireCalledJob, WireCallInput, WireJournalEntry, WireSignalWaitInput } from '@synod/wire';
+import { specToWire } from '../../convert/spec.js';
+import type { JobState } from '../../generated/api-types.js';
+import { parseResult } from '../../job-result.js';
+import type { HandlerJob, JobSpec } from '../../types.js';
+import { isObject } from '../../values/plain.js';
+import { isWellFormed } from '../../values/text-of.js';
+import { CallFailed, DurableStepError, SignalRejected, SignalTimedOut, type CallOutcome } from './errors.js';
+import type { SignalWaitOptions } from './methods.js';
+import { decodeValue } from './step-values.js';
+
+const PROMPT_MAX_CHARACTERS = 1_000;
+const CALL_MAX_BYTES = 4 * 1024 * 1024;
+
+const FINAL_STATES: Readonly<Record<string, JobState>> = {
+  JOB_STATE_SUCCEEDED: 'succeeded',
+  JOB_STATE_CANCELLED: 'cancelled',
+  JOB_STATE_EXPIRED: 'expired',
+};
+
+/**
+ * Rounds a duration up to whole milliseconds. A negative duration, a time in the past, is 0.
+ * @throws DurableStepError
+ */
+export function checkedDurationMs(what: string, durationMs: number): number {
+  if (Number.isFinite(durationMs) && durationMs <= DELAY_MAX_MS) return Math.max(0, Math.ceil(durationMs));
+  const given = typeof durationMs === 'number' ? inspect(durationMs) : `a value of the type ${typeof durationMs}`;
+  throw new DurableStepError(`${what} must be a number of milliseconds, up to 366 days, not ${given}`);
+}
+
+/** @throws DurableStepError */
+export function signalWaitOf(name: string, options: SignalWaitOptions = {}): WireSignalWaitInput {
+  const given: unknown = options;
+  if (!isObject(given)) throw new DurableStepError(`the options of the wait "${name}" must be like { timeoutMs }`);
+  const { timeoutMs, prompt = '', ...unknown } = options;
+  // A misspelt timeout would let the job wait for ever.
+  const [unknownName] = Object.keys(unknown);
+  if (unknownName !== undefined) {
+    throw new DurableStepError(`the wait "${name}" has the unknown option ${unknownName}: use timeoutMs or prompt`);
+  }
+  if (typeof prompt !== 'string' || prompt.length > PROMPT_MAX_CHARACTERS || !isWellFormed(prompt)) {
+    throw new DurableStepError(`the prompt of "${name}" must be a text of at most ${PROMPT_MAX_CHARACTERS} characters`);
+  }
+  if (timeoutMs === undefined) return { prompt };
+  // In the protocol, 0 means no limit.
+  return { prompt, timeoutMs: Math.max(1, checkedDurationMs(`the timeout of "${name}"`, timeoutMs)) };
+}
+
+/** @throws DurableStepError */
+export function checkCalledJobs(name: string, jobs: readonly HandlerJob[], stored: WireJournalEntry | undefined): void {
+  const isList: boolean = Array.isArray(jobs);
+  if (!isList) throw new DurableStepError(`the call "${name}" needs a list of jobs`);
+  if (stored !== undefined && stored.children.length !== jobs.length) {
+    throw new DurableStepError(
+      `the call "${name}" was recorded with ${stored.children.length} jobs, but now has ${jobs.length}: compute the list in a step`,
+    );
+  }
+  if (jobs.length > CALLED_JOBS_MAX) {
+    throw new DurableStepError(
+      `the call "${name}" has ${jobs.length} jobs, more than ${CALLED_JOBS_MAX}: give each job several items`,
+    );
+  }
+  if (![...jobs].every((job) => isObject(job) && isObject(job.handler))) {
+    throw new DurableStepError(`the call "${name}" takes only handler jobs, such as \`definition.job(payload)\``);
+  }
+}
+
+/** @throws DurableStepError */
+export function callOf(name: string, jobs: readonly JobSpec[], isList: boolean): WireCallInput {
+  const specs = jobs.map((job, index) => {
+    try {
+      return specToWire(job);
+    } catch (error) {
+      throw new DurableStepError(`job ${index} of the call "${name}" is invalid: ${(error as Error).message}`);
+    }
+  });
+  const call = { specs, isList };
+  // A larger message would break the worker's session each time that it is sent.
+  if (messageBytes('Call', call) <= CALL_MAX_BYTES) return call;
+  throw new DurableStepError(
+    `the jobs of the call "${name}" take more than ${CALL_MAX_BYTES} bytes: store their inputs and pass where`,
+  );
+}
+
+/** Returns the data of a wait for a signal that is over, or throws its error. */
+export function signalOutcome({ name, state, value, error, signal }: WireJournalEntry): unknown {
+  if (state === 'JOURNAL_ENTRY_STATE_SUCCEEDED') return decodeValue(value);
+  if (error?.type === 'SignalTimedOut') throw new SignalTimedOut(error.message);
+  throw new SignalRejected(error?.message ?? `the signal "${name}" was rejected`, signal?.reason, decodeValue(value));
+}
+
+/** Returns the results of a call that is over, or throws its error. */
+export function callResults({ name, state, error, children }: WireJournalEntry): unknown[] {
+  const outcomes = children.map(outcomeOf);
+  if (state === 'JOURNAL_ENTRY_STATE_SUCCEEDED') return outcomes.map(({ result }) => result);
+  throw new CallFailed(error?.message ?? `the call "${name}" has failed`, outcomes);
+}
+
+function outcomeOf({ jobId, state, result, error }: WireCalledJob): CallOutcome {
+  return {
+    jobId,
+    state: FINAL_STATES[state] ?? 'failed',
+    result: error ? undefined : parseResult(Buffer.from(result).toString()).value,
+    error: error ? { type: error.type, message: error.message } : undefined,
+  };
+}
