@@ -58,7 +58,9 @@ function wrapped(handler: Handler, middleware: readonly DurableMiddleware[]): Ha
   const isJson = returnsJson(handler);
   return async (context) => {
     const attempt = currentScope() as HeldAttempt;
-    const leaving = new Leaving(() => overridingError(attempt) ?? new AttemptStopped('lost', 'the attempt was stopped'));
+    const leaving = new Leaving(
+      () => overridingError(attempt) ?? new AttemptStopped('lost', 'the attempt was stopped'),
+    );
     attempt.leaving = leaving;
     const result = await runChain<MiddlewareContext & DurableMethods, HandlerResult>({
       option: 'middleware',
@@ -98,7 +100,8 @@ async function callHandler(attempt: HeldAttempt, run: () => Promise<HandlerResul
   }
   await handlerEnded(attempt);
   // A handler that returns after a cancellation has succeeded.
-  const isSuccess = attempt.endCause === 'cancelled' && (attempt.snoozeMs ?? attempt.retryRequest ?? attempt.misuse) === undefined;
+  const isSuccess =
+    attempt.endCause === 'cancelled' && (attempt.snoozeMs ?? attempt.retryRequest ?? attempt.misuse) === undefined;
   const late = isSuccess ? undefined : overridingError(attempt);
   if (late !== undefined) throw late;
   return result;

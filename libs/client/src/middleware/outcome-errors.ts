@@ -30,7 +30,8 @@ export function overridingError(attempt: HeldAttempt, cause?: unknown): Error | 
   const { endCause, snoozeMs, suspendedOn, misuse } = attempt;
   if (endCause === 'uncaughtError') return (attempt.error as Error | undefined) ?? new Error(REASONS[endCause]);
   if (misuse !== undefined && endCause === undefined) return misuse;
-  if (snoozeMs !== undefined && (endCause === undefined || endCause === 'evicted')) return new Snoozed(snoozeMs, suspendedOn);
+  if (snoozeMs !== undefined && (endCause === undefined || endCause === 'evicted'))
+    return new Snoozed(snoozeMs, suspendedOn);
   if (endCause === undefined) return attempt.retryRequest;
   const outcome = endCause === 'cancelled' || endCause === 'timedOut' ? endCause : 'lost';
   if (cause instanceof AttemptStopped) return cause;

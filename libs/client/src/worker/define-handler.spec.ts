@@ -8,10 +8,14 @@ import type { NamedHandler } from './runner.js';
 async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
   const payload = json === undefined ? Buffer.alloc(0) : Buffer.from(JSON.stringify(json));
   const spec = { handler: { handler: 'h', payload } };
-  const assignment = { jobId: 'j1', attempt: 1, fencingToken: '1', spec } as unknown as ConstructorParameters<
-    typeof HeldAttempt
-  >[0];
-  const result = await run(new HeldAttempt(assignment, new VirtualClock(), () => undefined));
+  const assignment = {
+    jobId: 'j1',
+    attempt: 1,
+    fencingToken: '1',
+    spec,
+    journal: [],
+  } as unknown as ConstructorParameters<typeof HeldAttempt>[0];
+  const result = await run(new HeldAttempt(assignment, new VirtualClock(), () => undefined, { create: jest.fn() }));
   return result === undefined ? undefined : JSON.parse(Buffer.from(result as Uint8Array).toString());
 }
 

@@ -35,7 +35,9 @@ export interface HandlerDefinition<Payload, Result, Input = Payload> {
     ...given: undefined extends Input ? [payload?: Input, options?: JobOptions] : [payload: Input, options?: JobOptions]
   ): HandlerJob<Result>;
   /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
-  handler(run: (context: TypedContext<Payload> & RetryMethods & DurableMethods) => Result | PromiseLike<Result>): NamedHandler;
+  handler(
+    run: (context: TypedContext<Payload> & RetryMethods & DurableMethods) => Result | PromiseLike<Result>,
+  ): NamedHandler;
 }
 
 const jsonHandlers = new WeakSet<Handler>();

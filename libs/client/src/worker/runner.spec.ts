@@ -12,6 +12,7 @@ function assignment(token: number, spec: Partial<WireAssignment['spec']> = {}): 
     attempt: 1,
     fencingToken: String(token),
     spec: { ...defaults, ...spec },
+    journal: [] as WireAssignment['journal'],
   } as WireAssignment;
 }
 

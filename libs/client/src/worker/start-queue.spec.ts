@@ -55,7 +55,9 @@ class Bench {
 
   assign(jobId: string, handler: string, spec: Partial<WireAssignment['spec']> = {}): void {
     const fullSpec = { handler: { handler, payload: Buffer.alloc(0) }, lostAfterMs: 600_000, ...spec };
-    this.runner.assign({ jobId, attempt: 1, fencingToken: String(this.nextToken++), spec: fullSpec } as WireAssignment);
+    const fencingToken = String(this.nextToken++);
+    const journal: WireAssignment['journal'] = [];
+    this.runner.assign({ jobId, attempt: 1, fencingToken, spec: fullSpec, journal } as WireAssignment);
   }
 
   /** Lets time pass, sweeps, and runs the steps that are then due. */

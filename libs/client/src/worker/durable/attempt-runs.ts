@@ -1,3 +1,4 @@
+import { AsyncResource } from 'node:async_hooks';
 import type { Clock } from '@synod/base';
 import type { WireAssignment, WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
@@ -26,10 +27,17 @@ export interface AttemptRunsModules {
 
 /** Connects a worker's attempts to the engine of durable steps. */
 export class AttemptRuns {
+  /**
+   * The engine runs in its handler's asynchronous context. Calls into the worker leave that context, or a new connection
+   * or the next job's handler would inherit it, with whatever the handler keeps in an `AsyncLocalStorage`.
+   */
+  private readonly workerContext = new AsyncResource('SynodWorker');
+
   constructor(private readonly modules: AttemptRunsModules) {}
 
   create(attempt: HeldAttempt, assignment: WireAssignment): DurableRun {
     const { clock, journal } = this.modules;
+    const { workerContext } = this;
     return new DurableRun({
       handlerName: attempt.handlerName,
       hasSecretPayload: assignment.spec?.handler?.secretPayload === true,
@@ -43,10 +51,10 @@ export class AttemptRuns {
       isStopping: () => (attempt.abortReason ?? attempt.snoozeMs ?? attempt.retryRequest) !== undefined,
       // A handler that returns after a cancellation still succeeds.
       isGivenUp: () => attempt.ended || (attempt.endCause !== undefined && attempt.endCause !== 'cancelled'),
-      confirmOwnership: () => this.modules.confirmOwnership(attempt),
+      confirmOwnership: () => workerContext.runInAsyncScope(() => this.modules.confirmOwnership(attempt)),
       monotonicMs: () => clock.monotonicMs(),
-      write: (write, onAnswer) => this.write(attempt, write, onAnswer),
-      leave: (exit) => this.leave(attempt, exit),
+      write: (write, onAnswer) => workerContext.runInAsyncScope(() => this.write(attempt, write, onAnswer)),
+      leave: (exit) => workerContext.runInAsyncScope(() => this.leave(attempt, exit)),
     });
   }
 

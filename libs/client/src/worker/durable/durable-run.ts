@@ -150,7 +150,9 @@ export class DurableRun {
   private checkNotNested(method: Method, name: string): void {
     const outer = this.steps.enclosingName;
     if (outer === undefined) return;
-    this.fail(`${method}("${name}") is called inside the step "${outer}", which a replay skips: move it out of the step`);
+    this.fail(
+      `${method}("${name}") is called inside the step "${outer}", which a replay skips: move it out of the step`,
+    );
   }
 
   private async replayStep({ entry, position }: StoredEntry): Promise<unknown> {
@@ -203,7 +205,8 @@ export class DurableRun {
     if (jobs.length === 0) return [];
     const { submitMiddleware } = this.host;
     const specs = [...jobs];
-    const send = (given: readonly JobSpec[]) => this.send({ name, call: this.checked(() => callOf(name, given, isList)) });
+    const send = (given: readonly JobSpec[]) =>
+      this.send({ name, call: this.checked(() => callOf(name, given, isList)) });
     const submit = (): Promise<WireJournalAnswer | undefined> => {
       if (submitMiddleware === undefined) return send(specs);
       // The jobs are checked first, so that the middleware never sees a misuse.
