@@ -460,7 +460,8 @@ export class SynodClient {
   /**
    * Approves or rejects a `wait` step, such as `ID.approve`. A signal that comes before the step's turn is kept, and
    * repeating a signal changes nothing. Rejects with `failedPrecondition` if the step already has a different signal,
-   * or has ended without one.
+   * or has ended without one. A handler's `waitForSignal('approve')` is answered likewise, as `ID.approve`. The result
+   * has `waitsFor` if the signal was kept while the handler waits for one with another name.
    */
   signal(jobId: string, options: SignalOptions = {}): Promise<SignalResult> {
     return signalJob(this.calls, jobId, this.submittedBy, options);

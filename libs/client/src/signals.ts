@@ -8,15 +8,15 @@ import { jsonText } from './values/write-json.js';
 
 /** What a signal says. Without any of these options, it approves. */
 export interface SignalOptions extends CallOptions {
-  /** A value to encode as JSON. It becomes the step's result, and may take up to 64 KiB. */
+  /** A value to encode as JSON. It becomes the result of the step or of `waitForSignal`, and may take up to 64 KiB. */
   readonly data?: unknown;
   /** The step's result as JSON text, in place of `data`. Use it for numbers with more digits than JavaScript holds. */
   readonly dataText?: string | undefined;
-  /** If true, the step fails. */
+  /** If true, the step fails, or `waitForSignal` throws `SignalRejected`. */
   readonly reject?: boolean | undefined;
   /** A comment, which is stored with the signal and in the audit log. */
   readonly reason?: string | undefined;
-  /** With the same key, a repeated call has no effect even if the workflow was retried in between. */
+  /** With the same key, a repeated call has no effect even if the workflow or job was retried in between. */
   readonly idempotencyKey?: string | undefined;
 }
 

@@ -1,6 +1,6 @@
 import { isJson } from '@synod/jobs';
 import type { JobSpec, SignalJob, WaitTask } from '@synod/jobs';
-import { DELAY_MAX_MS, RESULT_MAX_BYTES } from '@synod/wire';
+import { DELAY_MAX_MS, RESULT_MAX_BYTES, STEP_NAME_MAX_CHARACTERS } from '@synod/wire';
 import type { WireSignalJobRequest } from '@synod/wire';
 import { integer, messageReader, orNone, span, text } from './reader.js';
 import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, SCHEDULE_ID_RULE, SUBMITTER_RULE } from './rules.js';
@@ -9,6 +9,9 @@ import { shown, Violations } from './violations.js';
 const PROMPT_RULE = { maxCharacters: 1_000 };
 /** A workflow stores the reasons of all of its signals, so they are kept short. */
 const SIGNAL_REASON_RULE = { maxCharacters: 500 };
+
+/** The id of a job may be followed by a dot and the name of a signal, which is limited like the name of a step. */
+const SIGNAL_TARGET_RULE = { ...JOB_ID_RULE, maxCharacters: JOB_ID_RULE.maxCharacters + 1 + STEP_NAME_MAX_CHARACTERS };
 
 const MAX_DAYS_BEFORE = 366;
 
@@ -59,7 +62,7 @@ function checkAwaitedSchedule(
   }
 }
 
-/** A valid SignalJob request. `jobId` names the step as the caller wrote it. */
+/** A valid SignalJob request. `jobId` names the step, or the job and its signal, as the caller wrote it. */
 export interface SignalRequest extends Pick<SignalJob, 'jobId' | 'rejected' | 'data' | 'reason' | 'sender'> {
   /** Empty if the request has no key. */
   readonly idempotencyKey: string;
@@ -69,7 +72,7 @@ export interface SignalRequest extends Pick<SignalJob, 'jobId' | 'rejected' | 'd
 export function signalRequestFromWire(request: WireSignalJobRequest): SignalRequest {
   const violations = new Violations();
   const read = {
-    jobId: violations.text('', 'job_id', request.jobId, JOB_ID_RULE),
+    jobId: violations.text('', 'job_id', request.jobId, SIGNAL_TARGET_RULE),
     rejected: request.reject,
     data: readData(request.data, violations),
     reason: violations.text('', 'reason', request.reason, SIGNAL_REASON_RULE),

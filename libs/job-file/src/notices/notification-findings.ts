@@ -35,7 +35,9 @@ function mismatches(
       text: `is on late, but ${schedule} is never late: give that schedule a key such as late: 1h`,
     });
   }
-  if (on.includes('signal') && steps.every(({ wait }) => wait === undefined || wait.schedule)) {
+  // Any handler may call `waitForSignal`, which a job file doesn't show.
+  const hasHandler = [job, ...steps].some(({ handler }) => handler !== undefined);
+  if (on.includes('signal') && !hasHandler && steps.every(({ wait }) => wait === undefined || wait.schedule)) {
     const text = `is on signal, but ${schedule} has no step with wait that asks for a signal: remove signal`;
     findings.push({ key: ['on'], text });
   }

@@ -33,9 +33,9 @@ export interface Message {
   readonly failedRuns?: readonly MessageFailedRun[] | undefined;
 }
 
-/** A step that waits for a signal, or has stopped waiting. */
+/** A step or handler that waits for a signal, or has stopped waiting. */
 interface MessageWait {
-  /** The step's name, such as `ID.approve`. */
+  /** The step, or the job and the name of its handler's signal, such as `ID.approve`. */
   readonly step: string;
   readonly prompt: string;
   /** The command that gives the signal. */
@@ -134,7 +134,9 @@ export function titleOf(incident: IncidentRecord, { findScheduleDay }: MessageSo
   return problemOf(incident, new RunText(incident, findScheduleDay));
 }
 
-function problemOf({ subject: { trouble, kind, id }, facts: { workers = [] } }: IncidentRecord, runs: RunText): string {
+function problemOf(incident: IncidentRecord, runs: RunText): string {
+  const { trouble, kind, id } = incident.subject;
+  const { workers = [] } = incident.facts;
   const ending = trouble === 'allowedFailure' ? 'succeeded with failures' : 'failed';
   switch (kind) {
     case 'schedule':
@@ -146,7 +148,7 @@ function problemOf({ subject: { trouble, kind, id }, facts: { workers = [] } }: 
     case 'member':
       return `The cluster is short of the coordinator ${id}`;
     case 'step':
-      return `Step ${id} waits for a signal${runs.ofRun()}`;
+      return `${waitText(incident, 'waits')}${runs.ofRun()}`;
     case 'backlog':
       return 'The cluster is running out of room for jobs';
     case 'component':
@@ -166,11 +168,17 @@ function titleOfEnd(incident: IncidentRecord, runs: RunText): string {
   if (ends?.ending !== 'recovered') return `Closed: ${problemOf(incident, runs)}`;
   const fully = trouble === 'allowedFailure' ? ' without failures' : '';
   if (kind === 'schedule') return `Over: Schedule ${id} has succeeded${fully}${runs.ofRun()}`;
-  if (kind === 'step') return `Over: Step ${id} no longer waits for a signal${runs.ofRun()}`;
+  if (kind === 'step') return `Over: ${waitText(incident, 'no longer waits')}${runs.ofRun()}`;
   if (kind === 'backlog') return 'Over: The cluster has room for jobs again';
   if (kind === 'component') return `Over: ${componentText(id)} works again`;
   if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed${fully} again`;
   return kind === 'member' ? `Over: Coordinator ${id} is back` : 'Over: The lost workers are back';
+}
+
+function waitText({ subject: { id }, facts }: IncidentRecord, verb: 'waits' | 'no longer waits'): string {
+  const name = facts.wait?.signalName;
+  if (name === undefined) return `Step ${id} ${verb} for a signal`;
+  return `Job ${id.slice(0, id.lastIndexOf('.'))} ${verb} for the signal ${name}`;
 }
 
 function memberIdOf({ kind, id }: Subject): string | undefined {

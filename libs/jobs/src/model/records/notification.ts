@@ -140,8 +140,11 @@ const facts = record({
   /**
    * For an alert about a step that waits for a signal. `untilMs` is 0 if the step has no timeout, and `outcome` is
    * empty until the wait ends. Available since feature level 10, and the workflow's `queue` since level 13.
+   * `signalName` is set if it is a job's handler that waits, which is possible since level 13.
    */
-  wait: added(record({ prompt: text, untilMs: count, outcome: text, queue: added(text) })),
+  wait: added(
+    record({ prompt: text, untilMs: count, outcome: text, queue: added(text), signalName: added(text, 'signalName') }),
+  ),
   /**
    * For an alert about the backlog: which limits are near, and what to do. For a degraded component: why it has failed.
    * Available since feature level 12.

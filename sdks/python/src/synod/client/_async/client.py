@@ -361,6 +361,9 @@ class AsyncClient:
 
         `data` is encoded like a payload, and becomes the step's result. With `reject=True`, the step fails. A signal
         that comes before the step's turn is kept until then.
+
+        A handler's `wait_for_signal("approve")` is answered likewise, as `signal(f"{job_id}.approve")`. The result has
+        `waits_for` if the signal was kept while the handler waits for one with another name.
         """
         key = key_or_random(options.get("idempotency_key"))
         body = {"sender": self._submitter, **encode("SignalOptions", options), "idempotencyKey": key}
