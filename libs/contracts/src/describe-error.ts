@@ -163,7 +163,7 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       return status(
         'FAILED_PRECONDITION',
         'JOB_STATE_UNFIT',
-        `Job ${refusal.jobId} waits for ${refusal.scheduleId === undefined ? 'a signal' : `a run of ${refusal.scheduleId}`}, so it can't be retried or delayed. To end its wait, run: synod job signal ${refusal.jobId}`,
+        `Job ${refusal.jobId} waits for ${refusal.scheduleId === undefined ? 'a signal' : `a run of ${refusal.scheduleId}`}, so it can't be retried or delayed. To end its wait, run: synod job signal ${refusal.jobId}${refusal.signalName === undefined ? '' : `.${refusal.signalName}`}`,
         { metadata: { jobId: refusal.jobId, state: 'waiting' } },
       );
     case 'uniqueKeyTaken':

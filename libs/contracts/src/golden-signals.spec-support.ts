@@ -14,5 +14,19 @@ const SIGNAL: Command = {
   sender: 'anna@web1',
 };
 
+const HANDLER_SIGNAL: Command = {
+  type: 'signalHandler',
+  jobId: 'j1',
+  part: 1,
+  name: 'approve',
+  key: 'k',
+  rejected: true,
+  data: '3',
+  reason: 'wrong region',
+  sender: 'anna@web1',
+};
+
 // Sample commands for signals. Tests compare their encoding with the bytes recorded in testdata/commands.txt.
-export const GOLDEN_SIGNAL_COMMANDS: readonly GoldenCommand[] = [golden(SIGNAL, JSON.stringify(SIGNAL))];
+export const GOLDEN_SIGNAL_COMMANDS: readonly GoldenCommand[] = [SIGNAL, HANDLER_SIGNAL].map((command) =>
+  golden(command, JSON.stringify(command)),
+);

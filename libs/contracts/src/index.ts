@@ -210,7 +210,7 @@ export type { ChatKind, Receiver } from './notifications.js';
 export { resourceProblem } from './demands.js';
 export { readStepsAhead } from './job-spec.js';
 export { changedValuesFromWire, checkScheduleValues, isMissingValue } from './parameter-values.js';
-export { signalRequestFromWire } from './signals.js';
+export { checkSignalName, signalRequestFromWire } from './signals.js';
 export type { SignalRequest } from './signals.js';
 export { memoryLimitText, moreMemoryAdvice } from './describe-backlog-refusal.js';
 export { parameterVariable } from '@synod/jobs';

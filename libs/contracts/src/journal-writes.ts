@@ -16,11 +16,11 @@ import { ContractError } from './errors.js';
 import { readJobSpec } from './job-spec.js';
 import type { SpecDefaults } from './job-spec.js';
 import { SUBMIT_MAX_BYTES } from './limits.js';
+import { SIGNAL_NAME_PATTERN } from './signals.js';
 import { boundOf, specBytes, specBytesBound } from './spec-bytes.js';
 import { shown, Violations } from './violations.js';
 
 const NAME_PATTERN = new RegExp(`^\\P{Cc}{1,${JOURNAL_NAME_MAX_CHARACTERS}}$`, 'u');
-const SIGNAL_NAME_PATTERN = /^[\w-]{1,64}$/;
 const PROMPT_MAX_CHARACTERS = 1_000;
 /** The most that a write takes in the log beside its entry: its field names, ids and numbers. */
 const WRITE_FRAME_BYTES = 200;

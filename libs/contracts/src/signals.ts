@@ -6,6 +6,7 @@ import { integer, messageReader, orNone, span, text } from './reader.js';
 import { IDEMPOTENCY_KEY_RULE, JOB_ID_RULE, SCHEDULE_ID_RULE, SUBMITTER_RULE } from './rules.js';
 import { shown, Violations } from './violations.js';
 
+export const SIGNAL_NAME_PATTERN = /^[\w-]{1,64}$/;
 const PROMPT_RULE = { maxCharacters: 1_000 };
 /** A workflow stores the reasons of all of its signals, so they are kept short. */
 const SIGNAL_REASON_RULE = { maxCharacters: 500 };
@@ -81,6 +82,18 @@ export function signalRequestFromWire(request: WireSignalJobRequest): SignalRequ
   };
   violations.throwIfAny();
   return read;
+}
+
+/** Throws `invalidRequest` unless a handler could wait for a signal with this name. */
+export function checkSignalName(name: string): void {
+  if (SIGNAL_NAME_PATTERN.test(name)) return;
+  const violations = new Violations();
+  violations.add(
+    '',
+    'job_id',
+    `must end in a signal's name of 1 to 64 letters, digits, "_" and "-", not ${shown(name)}`,
+  );
+  violations.throwIfAny();
 }
 
 function readData(data: string, violations: Violations): string {

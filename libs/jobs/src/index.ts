@@ -43,6 +43,7 @@ export type {
 export type {
   AssignmentRefusal,
   CommandRefusal,
+  SignalOutcome,
   CommandReply,
   FireRefusal,
   ReportOutcome,
@@ -137,6 +138,7 @@ export type {
   KeptSignal,
 } from './model/records/journal.js';
 export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
+export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journal-signals.js';
 export { specToPlace } from './model/records/journal-needs.js';
 export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
 export type {
@@ -309,7 +311,7 @@ export { takesSignalOnly, upstreamsFirst, upstreamsOf } from './model/records/up
 export type { DayStatus, ScheduleDay } from './features/run-days/schedule-day.js';
 export { brokenUpstream, upstreamInUse } from './features/run-waits/check-upstreams.js';
 export { isSameSignal, signalText } from './model/records/signal.js';
-export type { Signal, SignalJob, WaitTask } from './model/records/signal.js';
+export type { Signal, SignalHandler, SignalJob, WaitTask } from './model/records/signal.js';
 export { MAX_KEPT_SIGNAL_UNITS } from './features/signals/signal-job.js';
 export { timeoutText } from './model/records/timeout-text.js';
 export { resultWarning } from './features/workflows/altered-results.js';

@@ -37,7 +37,7 @@ export function addFilterFlags(command: UsageCommand): UsageCommand {
       'only jobs with this text in their command, handler, payload, URL, schedule, a label value or a step',
     )
     .option('--child-jobs', 'select steps and array tasks in place of their workflows and arrays')
-    .option('--awaiting-signal', 'select only the steps that are waiting for a signal')
+    .option('--awaiting-signal', 'select only the steps and jobs that are waiting for a signal')
     .option(
       '--since <time>',
       'only jobs submitted at or after this time: 2026-12-24, 2026-12-24T18:00Z, or 2h for two hours ago',

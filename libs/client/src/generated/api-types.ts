@@ -518,7 +518,7 @@ export interface JobFilter {
   readonly parent?: string;
   /** If true, selects the steps and array tasks that workers run, in place of their workflows and arrays. */
   readonly childJobs?: boolean;
-  /** If true, selects only the workflow steps that are waiting for a signal. */
+  /** If true, selects only the workflow steps and handler jobs that are waiting for a signal. */
   readonly awaitingSignal?: boolean;
   /** Only jobs whose run is for this day, such as 2026-12-20. See Job.date. */
   readonly date?: string;

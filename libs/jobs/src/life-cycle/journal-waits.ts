@@ -1,4 +1,5 @@
 import { assert } from '@synod/base';
+import { noteHandlerWaitEnd } from '../features/notifications/alerts.js';
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { awaitedEntry, withEntry } from '../model/records/journal.js';
@@ -19,6 +20,7 @@ export function finishWait(state: JobsState, entry: EntryContext, job: JobEntry,
   const isAwaited = job.journal?.waitsFor === wait.name;
   replaceJournal(state, job, withEntry(job.journal, { ...wait, finishedAtMs: entry.timeMs }));
   if (!isAwaited) return;
+  if (wait.kind === 'signal') noteHandlerWaitEnd(state, job, wait);
   state.parents.childMoved(job, 'ready');
   endWait(state, entry, job);
 }

@@ -1,3 +1,4 @@
+import { noteHandlerSignalWanted } from '../features/notifications/alerts.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
@@ -55,10 +56,12 @@ function suspendJob(
   state: JobsState,
   entry: EntryContext,
   job: JobEntry,
-  { name, untilMs = 0 }: JournalEntry,
+  wait: JournalEntry,
   reason: 'sleep' | 'signal' | 'call',
 ): void {
+  const { name, untilMs = 0 } = wait;
   state.jobs.suspend(job, name, reason, untilMs);
   state.parents.childSuspended(job);
   emitJobEvent(entry, job, { type: 'jobWaits', jobId: job.jobId, reason, untilMs });
+  if (reason === 'signal') noteHandlerSignalWanted(state, job, wait);
 }

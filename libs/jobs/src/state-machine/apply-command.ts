@@ -41,6 +41,7 @@ import { deleteSecret, rekeySecret, setSecret } from '../features/secrets/handle
 import { setFeatureLevel } from '../features/feature-levels/set-feature-level.js';
 import { setWorkerHolds } from '../features/worker-holds/set-worker-holds.js';
 import { setWorkerScheduling } from '../features/workers/set-worker-scheduling.js';
+import { signalHandler } from '../features/signals/signal-handler.js';
 import { signalJob } from '../features/signals/signal-job.js';
 import { stageJobs } from '../features/jobs/staged-jobs.js';
 import { submitJobs } from '../features/jobs/submit-jobs.js';
@@ -112,6 +113,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return retryJob(state, entry, body, envelope);
     case 'changeJob':
       return changeJob(state, entry, body);
+    case 'signalHandler':
+      return signalHandler(state, entry, body, envelope);
     case 'signalJob':
       return signalJob(state, entry, body, envelope);
     case 'deleteJob':

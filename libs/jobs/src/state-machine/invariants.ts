@@ -87,12 +87,15 @@ function checkJobs(state: JobsState): void {
 }
 
 function checkIndex({ jobs }: JobsState): void {
-  const { queues, schedules, workers, uniqueKeys, begun, children } = jobs.index;
-  const expected = { queues: 0, schedules: 0, workers: 0, uniqueKeys: 0, begun: 0, children: 0 };
+  const { queues, schedules, workers, uniqueKeys, begun, children, signalWaits } = jobs.index;
+  const expected = { queues: 0, schedules: 0, workers: 0, uniqueKeys: 0, begun: 0, children: 0, signalWaits: 0 };
   for (const job of jobs.values()) {
     const isChild = job.part !== undefined;
     assert(children.has(job.handle) === isChild, 'J13 child jobs are apart', () => job.jobId);
     expected.children += isChild ? 1 : 0;
+    const awaitsSignal = job.waitReason === 'signal';
+    assert(signalWaits.has(job.handle) === awaitsSignal, 'J13 the waits for signals are apart', () => job.jobId);
+    expected.signalWaits += awaitsSignal ? 1 : 0;
     if (!isIndexed(job)) continue;
     const workerIds = new Set(job.attempts.map(({ workerId }) => workerId));
     const isFound = (list: JobList): boolean => list.has(job.handle);
@@ -119,6 +122,7 @@ function checkIndex({ jobs }: JobsState): void {
     uniqueKeys: uniqueKeys.size,
     begun: begun.size,
     children: children.size,
+    signalWaits: signalWaits.size,
   };
   const isExact = Object.entries(expected).every(([name, count]) => found[name as keyof typeof found] === count);
   assert(isExact, 'J13 the index holds nothing else', () => JSON.stringify({ expected, found }));

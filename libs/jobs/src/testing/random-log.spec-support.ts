@@ -67,6 +67,7 @@ const WEIGHTS: Partial<Record<CommandType, number>> = {
   fireSchedules: 2,
   triggerSchedule: 2,
   signalJob: 2,
+  signalHandler: 3,
   setQueue: 2,
   release: 2,
   setWorkdays: 2,

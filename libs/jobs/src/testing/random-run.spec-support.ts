@@ -21,6 +21,7 @@ const WITHOUT_VISIBLE_EFFECT: readonly CommandType[] = ['noteRequest', 'stageJob
 const PREREQUISITES: Partial<Record<CommandType, CommandType>> = {
   evictWorker: 'setWorkerScheduling',
   signalJob: 'submitJobs',
+  signalHandler: 'submitJobs',
   deliverWebhook: 'setSchedule',
   recordRefusedDeliveries: 'setSchedule',
   commitBundle: 'stageBundle',

@@ -232,6 +232,8 @@ const CODES: Readonly<
       | 'scheduleRun'
       | 'scheduleRunStalled'
       | 'signal'
+      | 'sleep'
+      | 'call'
       | 'snooze'
       | 'uniqueKey'
     >,

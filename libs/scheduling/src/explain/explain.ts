@@ -1,4 +1,4 @@
-import { waitProperties } from '@synod/jobs';
+import { awaitedEntry, specToPlace, waitProperties } from '@synod/jobs';
 import type { ChildrenRecord, JobRecord, JobsView, JobState } from '@synod/jobs';
 import { awaitedRunReason } from './awaited-run-reason.js';
 import { orderReasons } from './order-reasons.js';
@@ -6,6 +6,7 @@ import { cleanUpText, postponedReasons, progressText, sampleChildren } from './c
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
 import { signalReason } from './signal-reason.js';
 import { snoozeReason } from './snooze-reason.js';
+import { suspensionReasons } from './suspension-reasons.js';
 import { turnReason } from './turn-reason.js';
 import { uniqueKeyReasons } from './unique-key-reasons.js';
 import { workerAvailability } from './worker-reasons.js';
@@ -73,7 +74,8 @@ function explainParent(
   if (main === undefined) return explanation;
   const more = hindrances.length > 1 ? `; and ${hindrances.length - 1} more` : '';
   const reason = `${main.childJob === undefined ? '' : `${main.childJob}: `}${main.message}${more}`;
-  if (isWorking || ofChildren.some(({ reasons }) => reasons.length === 0))
+  // A child job is about to start if nothing holds it, and goes on through the jobs that it has called.
+  if (isWorking || ofChildren.some(({ reasons }) => reasons.every(({ code }) => code === 'call')))
     return { ...explanation, summary: `${progress}; ${reason}` };
   const stalledBy = main.code === 'signal' ? `${reason}; run: ${main.remedy}` : reason;
   return { ...explanation, summary: `${progress}; no child job can start: ${reason}`, stalledBy };
@@ -98,6 +100,15 @@ function pendingReasonsOf(
   if (view.hold !== undefined) return [CLUSTER_FROZEN];
   if (job.part?.awaited !== undefined) return [awaitedRunReason(view, job, job.part.awaited, nowMs)];
   if (job.spec.task.kind === 'wait') return [signalReason(job, job.spec.task)];
+  const placed = { ...job, spec: specToPlace(job) };
+  const awaited = awaitedEntry(job.journal);
+  if (awaited !== undefined) {
+    const reasonsOf = (called: JobRecord) => pendingReasonsOf(view, called, isReachable, nowMs);
+    // How busy the queue and the workers are now says nothing about the time when the job resumes.
+    const { reason } = workerAvailability(view, placed, isReachable, nowMs);
+    const workers = reason?.code === 'noWorkers' || reason?.code === 'workersUnfit' ? [reason] : [];
+    return [...suspensionReasons(view, job, awaited, reasonsOf), ...workers, ...pauseReasons(view, job)];
+  }
   const hasOwnWait = job.state === 'waiting' && !waitProperties(job.waitReason).waitsOnlyForKey;
   const wait = [...(hasOwnWait ? [waiting(view, job)] : []), ...uniqueKeyReasons(view, job)];
   if (job.parts !== undefined) return wait;
@@ -105,7 +116,7 @@ function pendingReasonsOf(
   const reindex = reindexReasons(view, job);
   if (reindex.length > 0) return [...wait, ...reindex, ...pauseReasons(view, job)];
   const limits = limitReasons(view, job, place);
-  const { reason, ...availability } = workerAvailability(view, job, isReachable, nowMs);
+  const { reason, ...availability } = workerAvailability(view, placed, isReachable, nowMs);
   const workers = reason === undefined ? [] : [reason];
   const pause = pauseReasons(view, job);
   const isAlone = [wait, limits, workers, pause].every(({ length }) => length === 0);
@@ -146,6 +157,8 @@ const WAITS: ReadonlySet<PendingReason['code']> = new Set([
   'snooze',
   'overlap',
   'signal',
+  'sleep',
+  'call',
   'scheduleRun',
   'uniqueKey',
 ]);
@@ -153,8 +166,11 @@ const WAITS: ReadonlySet<PendingReason['code']> = new Set([
 function summaryOf({ state, spec, attempts, parts }: JobRecord, hindrances: readonly PendingReason[]): string {
   const first = headline(hindrances);
   if (first !== undefined) {
-    const more = hindrances.length - 1;
-    return more === 0 ? first.message : `${first.message}; and ${more} more`;
+    // The wait for a call says little without the reason that follows it.
+    const cause = first.code === 'call' ? headline(hindrances.filter(({ code }) => code !== 'call')) : undefined;
+    const shown = cause === undefined ? [first.message] : [first.message, cause.message];
+    const more = hindrances.length - shown.length;
+    return [...shown, ...(more === 0 ? [] : [`and ${more} more`])].join('; ');
   }
   switch (state) {
     case 'waiting':

@@ -28,6 +28,13 @@ export function missingNeeds(
   if (features.includes('containers') && !able.some(({ labels }) => supportsFeature(labels, 'containers'))) {
     return missingEngine(able, flagsOf(labelsFor(spec)));
   }
+  if (features.includes('journals') && !able.some(({ labels }) => supportsFeature(labels, 'journals'))) {
+    return {
+      message:
+        'the job has a journal of durable steps, and the online workers with its handler lack the feature journals',
+      remedy: `start a worker with a newer Synod library${flagsOf(labelsFor(spec))}`,
+    };
+  }
   if (!able.some((worker) => workerFits(worker, { task, workerLabels: featureLabels(features) }))) {
     return {
       message: `the online workers are too old to support ${features.join(' and ')}`,

@@ -7,6 +7,8 @@ export interface PendingReason {
     | 'overlap'
     | 'uniqueKey'
     | 'signal'
+    | 'sleep'
+    | 'call'
     | 'scheduleRun'
     | 'scheduleRunStalled'
     | 'queuePaused'

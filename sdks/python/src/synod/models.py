@@ -933,7 +933,7 @@ class JobFilter(TypedDict, total=False):
     child_jobs: bool
     """If true, selects the steps and array tasks that workers run, in place of their workflows and arrays."""
     awaiting_signal: bool
-    """If true, selects only the workflow steps that are waiting for a signal."""
+    """If true, selects only the workflow steps and handler jobs that are waiting for a signal."""
     date: str
     """Only jobs whose run is for this day, such as 2026-12-20. See Job.date."""
     unique_key: str
@@ -972,7 +972,7 @@ class ListOptions(TypedDict, total=False):
     child_jobs: bool
     """If true, selects the steps and array tasks that workers run, in place of their workflows and arrays."""
     awaiting_signal: bool
-    """If true, selects only the workflow steps that are waiting for a signal."""
+    """If true, selects only the workflow steps and handler jobs that are waiting for a signal."""
     date: str
     """Only jobs whose run is for this day, such as 2026-12-20. See Job.date."""
     unique_key: str

@@ -144,13 +144,15 @@ export function bulkRpcs(modules: BulkModules) {
           // The first run of a schedule that is retried takes the turn, and that should be the earliest day.
           startsWithOldest: true,
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
-          refusal({ jobId, spec, waitReason, part }) {
+          refusal({ jobId, spec, waitReason, part, journal }) {
             // A filter for waiting jobs would otherwise start all runs of a backfill at once.
             if (waitReason === 'overlap') return 'it waits for its turn in its schedule: see synod job explain';
             const upstream = part?.awaited && { scheduleId: part.awaited.scheduleId };
+            const ofHandler = waitReason === 'signal' &&
+              journal?.waitsFor !== undefined && { signalName: journal.waitsFor };
             const refusal =
               waitReason === 'signal' || waitReason === 'scheduleRun'
-                ? ({ code: 'jobAwaitsSignal', jobId, ...upstream } as const)
+                ? ({ code: 'jobAwaitsSignal', jobId, ...upstream, ...ofHandler } as const)
                 : modules.view.bundles.refusalOfRetry(spec);
             return refusal && reasonOf(modules, new CommandRefusedError(refusal));
           },

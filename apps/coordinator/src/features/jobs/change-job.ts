@@ -6,9 +6,10 @@ import { SUBMIT } from '../../api/access/permissions.js';
 import { leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import { cancelOfChild, changeOfChild, signalStep } from '../workflows/index.js';
+import { cancelOfChild, changeOfChild } from '../workflows/index.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import { handleRetry } from './retry-job.js';
+import { signalJob } from './signal-job.js';
 
 /** The RPCs that cancel, retry, signal or change a single job, which may be a child job. */
 export function changeRpcs(context: RpcContext) {
@@ -53,14 +54,14 @@ export function changeRpcs(context: RpcContext) {
         method: 'POST',
         path: '/v1/jobs/{jobId}:signal',
         tag: 'jobs',
-        summary: 'Approve or reject a workflow step that waits for a signal',
+        summary: 'Approve or reject a workflow step or a handler that waits for a signal',
         inPath: ['jobId'],
         problems: [404, 409],
         example: { data: '{"replicas": 3}' },
       },
       handler: unary(async (request, call) => {
-        const outcome = await signalStep(modulesFor(call), signalRequestFromWire(request));
-        return { outcome: ENUM_NAMES.SignalOutcome[outcome] };
+        const { outcome, ...ofHandler } = await signalJob(modulesFor(call), signalRequestFromWire(request));
+        return { outcome: ENUM_NAMES.SignalOutcome[outcome], ...ofHandler };
       }),
     },
 

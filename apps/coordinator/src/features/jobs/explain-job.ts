@@ -1,5 +1,5 @@
 import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts';
-import { conditionWarnings, countAllowedFailures, stepsOf } from '@synod/jobs';
+import { conditionWarnings, countAllowedFailures, specToPlace, stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
 import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
@@ -51,7 +51,7 @@ export function explainJobHandler(modules: ExplainModules): RpcHandlers['explain
         ...(jobsBefore === undefined ? {} : { jobsBefore }),
         summary: summary + allowedFailuresText(job) + warningsText(job),
         hindrances: hindrances.map(pendingReasonToWire),
-        ...(state === 'ready' ? { workers: searchWorkers(view.workers(), job.spec) } : {}),
+        ...(state === 'ready' ? { workers: searchWorkers(view.workers(), specToPlace(job)) } : {}),
         ...choiceToWire(job),
       };
     }

@@ -1,4 +1,4 @@
-import { dueAtMs, MAX_KEPT_ATTEMPTS, startedAtMs } from '@synod/jobs';
+import { dueAtMs, findEntry, MAX_KEPT_ATTEMPTS, startedAtMs } from '@synod/jobs';
 import type { AppliedEntry, JobRecord, JobsView } from '@synod/jobs';
 
 /**
@@ -37,13 +37,15 @@ export function waitMs(job: JobRecord): number | undefined {
 
 /**
  * Returns how long a ready job has been waiting for a worker. The wait counts from when the job was first allowed to
- * run, or from the end of its last attempt and of that attempt's snooze.
+ * run, or from the end of its last attempt and of that attempt's snooze or durable wait.
  */
 export function readyForMs(job: JobRecord | undefined, nowMs: number): number {
   if (job === undefined) return 0;
   const last = job.attempts.at(-1);
   const snoozeMs = last?.state === 'snoozed' ? (last.end?.snoozeMs ?? 0) : 0;
-  return Math.max(0, nowMs - Math.max(dueAtMs(job), (last?.finishedAtMs ?? 0) + snoozeMs));
+  const suspendedOn = last?.end?.suspendedOn;
+  const resumedAtMs = suspendedOn === undefined ? 0 : (findEntry(job.journal, suspendedOn)?.finishedAtMs ?? 0);
+  return Math.max(0, nowMs - Math.max(dueAtMs(job), (last?.finishedAtMs ?? 0) + snoozeMs, resumedAtMs));
 }
 
 /**

@@ -50,7 +50,10 @@ async function findWaitStep({ findJob, readPoint }: SignalModules, jobId: string
     .filter((step) => step.job.task.kind === 'wait')
     .slice(0, MAX_NAMED_STEPS)
     .map(({ name }) => `${workflow?.jobId}.${name}`);
-  const advice = names.length === 0 ? 'only a workflow step with wait: takes a signal' : `signal ${names.join(' or ')}`;
+  const advice =
+    names.length === 0
+      ? 'only a workflow step with wait:, or a handler that calls waitForSignal, takes a signal'
+      : `signal ${names.join(' or ')}`;
   throw failedPrecondition('NOT_A_WAIT_STEP', `${jobId} is not a wait step: ${advice}.`);
 }
 

@@ -23,7 +23,7 @@ const LASTING: Codes = new Set([
   'scheduleRunStalled',
 ]);
 /** The waits that the job's own definition asks for. */
-const INTENDED: Codes = new Set(['delay', 'backOff', 'snooze', 'signal', 'scheduleRun']);
+const INTENDED: Codes = new Set(['delay', 'backOff', 'snooze', 'sleep', 'signal', 'scheduleRun']);
 
 interface Modules {
   readonly view: JobsView;
@@ -64,7 +64,8 @@ async function obstacleOf(
   if (explanation?.stalledBy === undefined) return undefined;
   const { hindrances } = explanation;
   const notDue = new Set(hindrances.filter(({ code }) => INTENDED.has(code)).map(({ childJob }) => childJob));
-  const obstacles = hindrances.filter(({ childJob }) => !notDue.has(childJob));
+  // A call is no obstacle itself. What holds its jobs is listed after it.
+  const obstacles = hindrances.filter(({ code, childJob }) => code !== 'call' && !notDue.has(childJob));
   const lasting = obstacles.find(({ code }) => LASTING.has(code));
   if (lasting !== undefined) return lasting;
 

@@ -27,11 +27,12 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
         given({ priority: command.priority, queue: command.queue, delayMs: command.delayMs }),
       );
     case 'signalJob':
+    case 'signalHandler':
       return auditEvent(
         'job',
         command.jobId,
         command.rejected ? 'rejected' : 'signalled',
-        given({ from: command.sender, reason: command.reason }),
+        given({ signal: 'name' in command ? command.name : undefined, from: command.sender, reason: command.reason }),
       );
     case 'setQueue':
       return auditEvent('queue', command.queue, 'set');

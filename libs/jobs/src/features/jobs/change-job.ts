@@ -220,9 +220,10 @@ function isWaitingWaitStep({ waitReason }: JobEntry): boolean {
   return waitReason === 'signal' || waitReason === 'scheduleRun' || waitReason === 'call';
 }
 
-function awaitsSignal({ jobId, part }: JobEntry): StoredReply {
+function awaitsSignal({ jobId, part, waitReason, journal }: JobEntry): StoredReply {
   const upstream = part?.awaited && { scheduleId: part.awaited.scheduleId };
-  return { type: 'refused', refusal: { code: 'jobAwaitsSignal', jobId, ...upstream } };
+  const ofHandler = waitReason === 'signal' && journal?.waitsFor !== undefined && { signalName: journal.waitsFor };
+  return { type: 'refused', refusal: { code: 'jobAwaitsSignal', jobId, ...upstream, ...ofHandler } };
 }
 
 function changed({ jobId, revision }: JobEntry): StoredReply {

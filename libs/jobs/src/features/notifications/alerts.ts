@@ -1,6 +1,8 @@
 import { FAIR_POOLS_LEVEL, NOTIFICATIONS_LEVEL, RUN_ALERTS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobRecord, JobSpec, JobState } from '../../model/records/job.js';
 import type { KeyKind } from '../../model/records/idempotency-key.js';
+import { scheduleIdOf } from '../../model/records/job-filter.js';
+import type { JournalEntry } from '../../model/records/journal.js';
 import { signalText } from '../../model/records/signal.js';
 import { successOwedAfterMs } from '../../model/records/schedule.js';
 import type { ScheduleResults } from '../../model/records/schedule.js';
@@ -54,6 +56,12 @@ const ofStep = ({ part }: JobEntry): Subject => ({
   trouble: 'signal',
   kind: 'step',
   id: `${part?.parent}.${part?.step}`,
+});
+
+const ofHandler = ({ jobId }: JobEntry, name: string): Subject => ({
+  trouble: 'signal',
+  kind: 'step',
+  id: `${jobId}.${name}`,
 });
 
 /** Raises or clears alerts for a job that has reached its final state. */
@@ -158,10 +166,31 @@ export function noteSignalWanted(state: JobsState, workflow: JobEntry, step: Job
     recordOccurrence(state, name, ofStep(step), { wait, ...factsOfRun(state, workflow) });
 }
 
-/** Ends the alerts for a step that stops waiting for a signal, and is about to finish in the state `final`. */
-export function noteWaitEnd(state: JobsState, step: JobEntry, final: JobState): void {
-  const outcome = final === 'cancelled' ? final : step.signal ? signalText(step.signal) : step.cancelReason;
-  for (const incident of openIncidentsFor(state, ofStep(step))) {
+/** Raises an alert for a job that is suspended until a signal comes. A filter may match the job or its workflow. */
+export function noteHandlerSignalWanted(state: JobsState, job: JobEntry, awaited: JournalEntry): void {
+  let root = job;
+  while (root.part !== undefined) root = state.parents.of(root.part);
+  const names = [root, job].flatMap(({ spec }) => subscribers(state, 'signal', spec, scheduleIdOf(root)));
+  const { name: signalName, prompt = '', untilMs = 0 } = awaited;
+  const wait = { prompt, untilMs, outcome: '', queue: root.terms.queue, signalName };
+  for (const name of new Set(names))
+    recordOccurrence(state, name, ofHandler(job, signalName), { wait, ...factsOfRun(state, root) });
+}
+
+/** Ends the alerts for a suspended job whose signal has come, or has not come in time. */
+export function noteHandlerWaitEnd(state: JobsState, job: JobEntry, { name, signal }: JournalEntry): void {
+  endWaitAlerts(state, ofHandler(job, name), signal === undefined ? 'timed out' : signalText(signal));
+}
+
+/** Ends the alerts for a step or job that stops waiting for a signal, and is about to finish in the state `final`. */
+export function noteWaitEnd(state: JobsState, job: JobEntry, final: JobState): void {
+  const outcome = final === 'cancelled' ? final : job.signal ? signalText(job.signal) : job.cancelReason;
+  const name = job.journal?.waitsFor;
+  endWaitAlerts(state, name === undefined ? ofStep(job) : ofHandler(job, name), outcome);
+}
+
+function endWaitAlerts(state: JobsState, subject: Subject, outcome: string): void {
+  for (const incident of openIncidentsFor(state, subject)) {
     const { wait } = incident.facts;
     end(state, { ...incident, facts: wait ? { ...incident.facts, wait: { ...wait, outcome } } : {} }, 'recovered');
   }

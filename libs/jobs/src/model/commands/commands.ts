@@ -29,7 +29,7 @@ import { FIRST_FEATURE_LEVEL } from '../records/feature-levels.js';
 import { overlapPolicy, scheduleSpec } from '../records/schedule.js';
 import { recordRefusedDeliveriesCommand } from '../records/refused-deliveries.js';
 import { deliverWebhookCommand } from '../records/webhook.js';
-import { signalJobCommand } from '../records/signal.js';
+import { signalHandlerCommand, signalJobCommand } from '../records/signal.js';
 import { setBacklogBudgetCommand, setMemoryLimitsCommand } from '../records/backlog.js';
 import { setWorkerHoldsCommand } from '../records/worker-hold.js';
 import { deleteWorkdaysCommand, setWorkdaysCommand } from '../records/workdays.js';
@@ -546,6 +546,7 @@ export const COMMANDS = {
   setSecret: since(13, setSecretCommand),
   deleteSecret: since(13, deleteSecretCommand),
   rekeySecret: since(13, rekeySecretCommand),
+  signalHandler: since(13, signalHandlerCommand),
   writeJournal: since(13, writeJournalCommand),
 };
 

@@ -43,11 +43,12 @@ export type FireRefusal = ValueOf<typeof fireRefusal>;
 const scheduleChange = word('created', 'updated', 'unchanged', 'paused', 'resumed', 'deleted');
 export type ScheduleChange = ValueOf<typeof scheduleChange>;
 
-const signalOutcome = word('delivered', 'kept', 'repeated', 'conflict', 'ended', 'noRoom');
+const signalOutcome = word('delivered', 'kept', 'repeated', 'conflict', 'ended', 'noRoom', 'tooLarge', 'nameTaken');
 /**
  * What became of a signal. Only a `delivered` or `kept` signal was accepted. With `repeated` or `conflict`, the step
  * already had the same signal or a different one. With `ended`, the step has ended, with or without a signal. With
- * `noRoom`, the workflow can keep no more data of early signals.
+ * `noRoom`, the workflow or job can keep no more early signals. The last two are only for handlers: the data is
+ * `tooLarge` for what is left of the journal, or the journal has a step, sleep or call with that name (`nameTaken`).
  */
 export type SignalOutcome = ValueOf<typeof signalOutcome>;
 
@@ -68,7 +69,13 @@ const commandRefusal = choice('code', {
    * The job is a `wait` step, whose wait can't be ended by a retry or a new delay. `scheduleId` is set if it waits for a
    * run of that schedule.
    */
-  jobAwaitsSignal: record({ code: only('jobAwaitsSignal'), jobId: text, scheduleId: added(text) }),
+  jobAwaitsSignal: record({
+    code: only('jobAwaitsSignal'),
+    jobId: text,
+    scheduleId: added(text),
+    /** Set if the job's handler waits. Available since feature level 13. */
+    signalName: added(text, 'signalName'),
+  }),
   /** A job can't be retried or moved, because the unfinished job `jobId` has the same unique key in `queue`. */
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** Applying or pruning the definition would overwrite somebody else's work. */
@@ -198,7 +205,12 @@ export const storedReply = choice('type', {
   }),
   jobsStaged: record({ type: only('jobsStaged') }),
   jobCancelled: record({ type: only('jobCancelled'), jobId: text, alreadyFinal: flag }),
-  jobSignalled: record({ type: only('jobSignalled'), outcome: signalOutcome }),
+  jobSignalled: record({
+    type: only('jobSignalled'),
+    outcome: signalOutcome,
+    /** The signal that the handler waits for, if this one is only kept. Available since feature level 13. */
+    waitsFor: added(text),
+  }),
   agentSessionOpened: record({ type: only('agentSessionOpened') }),
   workerClosed: record({ type: only('workerClosed') }),
   attemptsLost: record({ type: only('attemptsLost'), lost: count }),

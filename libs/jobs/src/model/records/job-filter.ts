@@ -21,7 +21,7 @@ export interface JobFilter {
   readonly parent?: string;
   /** Matches the child jobs that workers run, in place of their workflows and arrays. */
   readonly childJobs?: boolean;
-  /** Matches the workflow steps that are waiting for a signal. */
+  /** Matches the `wait` steps and handler jobs that are waiting for a signal. */
   readonly awaitingSignal?: boolean;
   /** Matches jobs whose run is for this day, such as `2026-12-20`. */
   readonly date?: string;

@@ -1,4 +1,4 @@
-import { count, only, optional, text, word } from '../../record-declarations/cells.js';
+import { count, only, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { signalRecord } from './signal.js';
@@ -78,6 +78,8 @@ export const journal = record({
   scope: optional(text),
   /** The name of the entry that the job waits for. Set only while the job is suspended. */
   waitsFor: optional(text),
+  /** The idempotency keys of the latest signals. They outlast every retry. */
+  signalKeys: optional(texts),
 });
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
 export type Journal = ValueOf<typeof journal>;

@@ -35,7 +35,7 @@ export const signalRecord = record({
   principal: text,
   atMs: count,
 });
-/** The signal that a `wait` step was given. */
+/** The signal that a `wait` step or a handler was given. */
 export type Signal = ValueOf<typeof signalRecord>;
 
 export const signalJobCommand = record({
@@ -52,6 +52,20 @@ export const signalJobCommand = record({
 });
 /** Gives a `wait` step its signal, or keeps the signal until the step's turn. */
 export type SignalJob = ValueOf<typeof signalJobCommand>;
+
+export const signalHandlerCommand = record({
+  type: only('signalHandler'),
+  jobId: text,
+  /** If set, the signal is for the step or task with this index, and `jobId` is its workflow or array. */
+  part: optional(count),
+  /** The name that the handler gives to `waitForSignal`. */
+  name: text,
+  /** Identifies the request, so that a repetition is recognized even after a retry of the job. */
+  key: optional(text),
+  ...signalContent,
+});
+/** Gives a job's handler a signal, or keeps the signal until the handler waits for it. Available since level 13. */
+export type SignalHandler = ValueOf<typeof signalHandlerCommand>;
 
 /** Whether two signals have the same effect, whoever gave them. */
 export function isSameSignal(

@@ -93,6 +93,7 @@ export function journalCharge(journal: Journal | undefined): number {
       items * JOURNAL_ITEM_BYTES + entryBytes(entry) + utf8Length(entry.prompt ?? '') + signalCharge(entry.signal);
   }
   for (const { name, signal } of journal.keptSignals) bytes += name.length + signalCharge(signal);
+  for (const key of journal.signalKeys ?? []) bytes += key.length;
   return bytes;
 }
 

@@ -1,8 +1,9 @@
 import type { JournalWrite } from '../../model/commands/journal-commands.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { AttemptEnd } from '../../model/records/job.js';
 import type { ActiveAttempt } from '../../model/storage/attempt-entry.js';
 import { anEnd, aSpec } from '../machine.spec-support.js';
-import { WORKERS } from './situation.spec-support.js';
+import { idOf, someJob, WORKERS } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
 /** All kinds of entry share these names, so that writes are repeated and kinds change. */
@@ -10,7 +11,22 @@ export const ENTRY_NAMES = ['a', 'b', 'c', 'd'] as const;
 
 const ERROR = { type: 'Declined', message: 'kärte', details: '' };
 
-export const JOURNAL_GENERATORS: Generators<'writeJournal'> = {
+export const JOURNAL_GENERATORS: Generators<'writeJournal' | 'signalHandler'> = {
+  signalHandler: (situation) => {
+    const { dice } = situation;
+    const job = someJob(situation, ({ state, spec }) => !FINAL_JOB_STATES.has(state) && spec.task.kind === 'handler');
+    return {
+      type: 'signalHandler',
+      jobId: idOf(situation, job),
+      name: (dice.chance(0.7) ? job?.journal?.waitsFor : undefined) ?? dice.pick(ENTRY_NAMES),
+      ...(dice.chance(0.3) && { key: dice.pick(['first', 'second']) }),
+      rejected: dice.chance(0.25),
+      data: dice.pick(['', '{"größe": 2}']),
+      reason: dice.pick(['', 'löoks good']),
+      sender: 'alice@web1',
+    };
+  },
+
   writeJournal: (situation) => {
     const { dice, view } = situation;
     const withHandlers = WORKERS.filter((workerId) => view.activeAttempts(workerId).some(runsHandler));

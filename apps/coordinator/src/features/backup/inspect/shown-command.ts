@@ -18,6 +18,9 @@ export function commandWithoutSecrets(command: Command): Command {
     }
     case 'writeJournal':
       return { ...command, writes: command.writes.map((write) => ({ ...write, entry: maskedEntry(write.entry) })) };
+    case 'signalHandler':
+      // The command doesn't say whether the job's payload is secret, which would hide the data in its journal.
+      return command.data === '' ? command : { ...command, data: SECRET_MASK };
     case 'setSchedule':
       return { ...command, spec: { ...withoutWebhookKey(command.spec), job: withoutSecrets(command.spec.job) } };
     case 'setNotification': {

@@ -11,7 +11,6 @@ import type { JobEntry } from '../../storage/job-entry.js';
 import { isOlder } from '../../storage/ordered-jobs.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
 import { JobsByUniqueKey } from './jobs-by-unique-key.js';
-import { takesSignalOnly } from '../../records/upstreams.js';
 
 /** One page of matching jobs. To get the next page, pass `next` as `beforeJobId`. It is undefined on the last page. */
 export interface FoundJobs {
@@ -66,8 +65,8 @@ export class JobIndex {
   readonly uniqueKeys: JobsByUniqueKey;
   /** The jobs that have been assigned to a worker, are running or have finished. */
   readonly begun: JobList;
-  /** The jobs of `wait` steps. */
-  readonly waitSteps: JobList;
+  /** The `wait` steps and suspended jobs that wait for a signal. */
+  readonly signalWaits: JobList;
   /** The child jobs of workflows and arrays, including those that are in no other index. */
   readonly children: JobList;
 
@@ -81,7 +80,7 @@ export class JobIndex {
     this.workers = new JobsByWord(store.handles);
     this.uniqueKeys = new JobsByUniqueKey(store.handles);
     this.begun = new JobList(store.handles);
-    this.waitSteps = new JobList(store.handles);
+    this.signalWaits = new JobList(store.handles);
     this.children = new JobList(store.handles);
   }
 
@@ -98,13 +97,13 @@ export class JobIndex {
 
   private addToListsById(job: JobEntry): void {
     if (job.part !== undefined) this.children.insert(job.handle);
+    if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
     if (!isIndexed(job)) return;
     this.queues.add(job.terms.queue, job);
     const scheduleId = scheduleIdOf(job);
     if (scheduleId !== undefined) this.schedules.add(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.add(workerId, job);
     if (hasBegun(job.state)) this.begun.insert(job.handle);
-    if (isWaitStep(job)) this.waitSteps.insert(job.handle);
   }
 
   remove(job: JobEntry): void {
@@ -116,11 +115,11 @@ export class JobIndex {
     if (scheduleId !== undefined) this.schedules.remove(scheduleId, job);
     for (const { workerId } of job.attempts) this.workers.remove(workerId, job);
     if (hasBegun(job.state)) this.begun.remove(job.handle);
-    if (isWaitStep(job)) this.waitSteps.remove(job.handle);
   }
 
   /** Updates the indexes after the job's state changed. `from` is the previous state. */
   moved(job: JobEntry, from: JobState): void {
+    if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
     if (job.part?.quiet) return this.add(job);
     if (hasBegun(from) === hasBegun(job.state)) return;
     if (hasBegun(job.state)) this.begun.insert(job.handle);
@@ -168,7 +167,7 @@ export class JobIndex {
     if (worker !== '') lists.push(this.workers.of(worker));
     if (parent !== undefined) lists.push(this.children);
     if (states.length > 0 && states.every((state) => hasBegun(state) || isUnused(state))) lists.push(this.begun);
-    if (awaitingSignal) lists.push(this.waitSteps);
+    if (awaitingSignal) lists.push(this.signalWaits);
     return lists.reduce((shortest, list) => (list.size < shortest.size ? list : shortest));
   }
 
@@ -192,10 +191,6 @@ export class JobIndex {
  */
 export function isIndexed(job: JobEntry): boolean {
   return job.part?.quiet === undefined || (job.finishedOrder > 0 && !job.leavesNoRecord);
-}
-
-function isWaitStep(job: JobEntry): boolean {
-  return job.part?.step !== undefined && takesSignalOnly(job.spec.task);
 }
 
 function hasBegun(state: JobState): boolean {

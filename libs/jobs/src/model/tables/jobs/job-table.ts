@@ -177,6 +177,7 @@ export class JobTable {
     this.count(job, state, 1);
     job.state = state;
     if (state !== 'waiting') {
+      if (job.waitReason === 'signal') this.index.signalWaits.remove(job.handle);
       job.waitReason = undefined;
       job.waitsUntilMs = 0;
       if (job.journal?.waitsFor !== undefined) job.journal = withoutWaitsFor(job.journal);

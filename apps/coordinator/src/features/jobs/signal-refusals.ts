@@ -1,0 +1,108 @@
+import {
+  awaitedEntry,
+  childName,
+  findEntry,
+  findSignal,
+  journalBytes,
+  MAX_JOURNAL_BYTES,
+  MAX_KEPT_SIGNAL_BYTES,
+  MAX_KEPT_SIGNALS,
+  signalText,
+} from '@synod/jobs';
+import type { JobRecord, Signal, SignalOutcome } from '@synod/jobs';
+import { failedPrecondition } from '@synod/rpc';
+import { isFinal } from '../../kernel/state/job-lookup.js';
+
+// The errors for signals that a job's handler can't be given.
+
+type Content = Pick<Signal, 'rejected' | 'data'>;
+
+const KIND_TEXTS = { step: 'a step', sleep: 'a sleep', signal: 'a signal', call: 'a call', callAll: 'a call' };
+
+/** Returns the error for a signal whose target, `written`, is a handler job without the name of a signal. */
+export function missingNameError(written: string, job: JobRecord): Error {
+  const awaited = awaitedEntry(job.journal);
+  const target = job.parts === undefined ? written : `${written}.INDEX`;
+  const advice =
+    awaited?.kind === 'signal'
+      ? `It waits for the signal ${awaited.name}, so run: synod job signal ${target}.${awaited.name}`
+      : `Add the name that its handler gives to waitForSignal: synod job signal ${target}.NAME`;
+  return failedPrecondition('NOT_A_WAIT_STEP', `${written} is a handler job, whose signals have names. ${advice}`);
+}
+
+/** Throws if the job can never wait for a signal. */
+export function checkTakesSignals({ jobId, spec, parts }: JobRecord, name: string): void {
+  const refuse = (why: string) => failedPrecondition('NOT_A_WAIT_STEP', `${jobId} takes no signal ${name}: ${why}.`);
+  if (spec.task.kind === 'wait') throw refuse(`it is a wait step, so leave out ".${name}"`);
+  if (spec.task.kind !== 'handler') {
+    throw refuse('only a workflow step with wait:, or a handler that calls waitForSignal, takes one');
+  }
+  if (spec.mode === 'atMostOnce') throw refuse('a handler in the mode atMostOnce cannot wait for signals');
+  if (parts !== undefined) throw refuse(`its tasks run the handler, so signal one of them, as in ${jobId}.0.${name}`);
+}
+
+/** Explains why the state machine has not accepted a signal. `job` was read after that decision. */
+export function signalRefusal(outcome: SignalOutcome, job: JobRecord, name: string, content: Content): Error {
+  const { jobId, journal } = job;
+  const entry = findEntry(journal, name);
+  if (outcome === 'nameTaken') {
+    const awaited = awaitedEntry(journal);
+    const advice =
+      awaited?.kind === 'signal'
+        ? `The job waits for the signal ${awaited.name}, so run: synod job signal ${jobId}.${awaited.name}`
+        : 'Use the name that the handler gives to waitForSignal.';
+    const kind = KIND_TEXTS[entry?.kind ?? 'step'];
+    return failedPrecondition(
+      'NOT_A_WAIT_STEP',
+      `${name} is ${kind} in the journal of ${jobId}, not a signal. ${advice}`,
+    );
+  }
+  if (outcome === 'tooLarge') {
+    const room = `the journal of ${jobId} has room for ${Math.max(0, MAX_JOURNAL_BYTES - journalBytes(journal))}`;
+    return failedPrecondition(
+      'SIGNAL_TOO_LARGE',
+      `The signal's data takes ${Buffer.byteLength(content.data)} bytes, but ${room}: keep large data in a store, and pass its address.`,
+    );
+  }
+  if (outcome === 'noRoom') {
+    const limits = `at most ${MAX_KEPT_SIGNALS} early signals, of ${MAX_KEPT_SIGNAL_BYTES} bytes together`;
+    return failedPrecondition(
+      'TOO_MANY_SIGNALS',
+      `There is no room to keep this signal (a job keeps ${limits}): give it when ${jobId} waits for it.`,
+    );
+  }
+  const earlier = findSignal(journal, name);
+  if (earlier === undefined) return tooLateError(job, name);
+  const difference = earlier.rejected === content.rejected ? ', with other data' : '';
+  return failedPrecondition(
+    'SIGNAL_CONFLICT',
+    `${jobId} already has the signal ${name} (${signalText(earlier)})${difference}, and a signal can't be changed. ${askAgain(job, name)}`,
+  );
+}
+
+function tooLateError(job: JobRecord, name: string): Error {
+  const { jobId, state, cancelRequested, journal } = job;
+  const tooLate = (why: string) =>
+    failedPrecondition('SIGNAL_TOO_LATE', `${jobId} takes no signal ${name} any more: ${why}`);
+  const wait = findEntry(journal, name);
+  if (wait?.kind === 'signal' && wait.state === 'failed')
+    return tooLate(`the wait has timed out. ${askAgain(job, name)}`);
+  if (!isFinal(job)) {
+    return tooLate(
+      cancelRequested ? 'it is being cancelled.' : 'it was retried meanwhile. Look at it again, then decide.',
+    );
+  }
+  if (state === 'succeeded') return tooLate('it has succeeded.');
+  const end = 'skipped' in job ? 'was skipped' : state === 'cancelled' ? 'was cancelled' : `has ${state}`;
+  return tooLate(`it ${end}. To run it again first: synod job retry ${retryTarget(job)}`);
+}
+
+/** A signal that is only kept has no entry from which a retry could start. */
+function askAgain(job: JobRecord, name: string): string {
+  const flag = findEntry(job.journal, name) === undefined ? '--fresh' : `--from ${name}`;
+  return `To be asked again once the job has ended, run: synod job retry ${retryTarget(job)} ${flag}`;
+}
+
+function retryTarget({ jobId, part }: JobRecord): string {
+  return part === undefined ? jobId : `${part.parent}.${childName(part)}`;
+}

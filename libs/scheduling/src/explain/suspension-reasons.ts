@@ -1,0 +1,78 @@
+import { timeoutText } from '@synod/jobs';
+import type { JobRecord, JobsView, JournalEntry } from '@synod/jobs';
+import type { PendingReason } from './pending-reason.js';
+
+const MAX_NAMED = 3;
+
+/**
+ * Explains the wait of a job that is suspended on an entry of its journal. For a call, the reasons of the first
+ * unfinished called job follow, as `reasonsOf` gives them.
+ */
+export function suspensionReasons(
+  view: JobsView,
+  job: JobRecord,
+  wait: JournalEntry,
+  reasonsOf: (job: JobRecord) => readonly PendingReason[],
+): readonly PendingReason[] {
+  if (wait.kind === 'sleep') return [sleepReason(job, wait)];
+  if (wait.kind === 'signal') return [signalWaitReason(job, wait)];
+  const unfinished = (wait.children ?? []).flatMap(({ jobId, state }) => (state === undefined && jobId) || []);
+  const first = unfinished[0] === undefined ? undefined : view.job(unfinished[0]);
+  const own = callReason(job, wait, unfinished);
+  if (first === undefined) return [own];
+  const ofFirst = reasonsOf(withoutPrompts(first)).map((reason) => ({
+    ...reason,
+    message: `called job ${first.jobId}: ${reason.message}`,
+  }));
+  return [own, ...ofFirst];
+}
+
+function sleepReason({ jobId }: JobRecord, { name, untilMs }: JournalEntry): PendingReason {
+  return {
+    code: 'sleep',
+    message: `its handler is in the sleep ${JSON.stringify(name)}`,
+    remedy: `wait, or end the sleep now: synod job retry ${jobId}`,
+    untilMs,
+  };
+}
+
+function signalWaitReason({ jobId, journal }: JobRecord, wait: JournalEntry): PendingReason {
+  const { name, prompt, startedAtMs, untilMs } = wait;
+  const timeout = untilMs === undefined ? '' : `, for up to ${timeoutText(untilMs - startedAtMs)}`;
+  const question = prompt === undefined ? '' : `: ${JSON.stringify(prompt)}`;
+  // An unused signal may be the awaited one with a misspelt name.
+  const kept = (journal?.keptSignals ?? []).map((signal) => signal.name);
+  const unused = kept.length === 0 ? '' : ` (signals with other names are kept: ${listed(kept)})`;
+  return {
+    code: 'signal',
+    message: `it waits for the signal ${name}${timeout}${question}${unused}`,
+    remedy: `synod job signal ${jobId}.${name} [--data JSON] [--reject]`,
+    untilMs,
+  };
+}
+
+function callReason(
+  { jobId }: JobRecord,
+  { name, children = [] }: JournalEntry,
+  unfinished: readonly string[],
+): PendingReason {
+  const jobs = children.length === 1 ? 'the job' : `${unfinished.length} of the ${children.length} jobs`;
+  return {
+    code: 'call',
+    message: `it waits for ${jobs} of the call ${JSON.stringify(name)}: ${listed(unfinished)}`,
+    remedy: `wait, or see what holds that: synod job explain ${unfinished[0] ?? jobId}`,
+    untilMs: undefined,
+  };
+}
+
+/** A called job may be in a queue that the user may not read, so its questions are not passed on. */
+function withoutPrompts(job: JobRecord): JobRecord {
+  const { journal } = job;
+  if (journal === undefined) return job;
+  return { ...job, journal: { ...journal, entries: journal.entries.map(({ prompt: _, ...entry }) => entry) } };
+}
+
+function listed(names: readonly string[]): string {
+  const shown = names.slice(0, MAX_NAMED).join(', ');
+  return names.length > MAX_NAMED ? `${shown} and ${names.length - MAX_NAMED} more` : shown;
+}
