@@ -1,6 +1,7 @@
 queues:
   warehouse: { maxRunning: 10 }
   operations: { maxRunning: 4 }
+  orders: { maxRunning: 4 }
   # These two queues compete for one worker. While both are busy, emails gets three quarters of it.
   media: { weight: 1 }
   emails:

@@ -110,7 +110,8 @@ describe('synod dev --demo (from the package, 1 coordinator, tokens)', () => {
 
     it.each<[string, JobFilter]>([
       ['a failed workflow', { schedule: 'nightly-sales', states: ['failed'] }],
-      ['an approval', { awaitingSignal: true }],
+      ['an approval', { awaitingSignal: true, queue: 'operations' }],
+      ['a handler with durable steps', { awaitingSignal: true, queue: 'orders' }],
       ['an array', { schedule: 'resize-photos' }],
       ['a command with progress', { schedule: 'backup-database' }],
       ['a handler with a result', { queue: 'emails', childJobs: true, states: ['succeeded'] }],
@@ -132,10 +133,18 @@ describe('synod dev --demo (from the package, 1 coordinator, tokens)', () => {
     }
   });
 
+  it('an approved order calls its label job and finishes', async () => {
+    const { jobId } = await firstJob({ awaitingSignal: true, queue: 'orders' });
+    await client.signal(`${jobId}.approve`);
+    const { state, journal } = await client.wait(jobId);
+    expect(state).toBe('succeeded');
+    expect(journal?.entries.map(({ name }) => name)).toEqual(['charge', 'cool-off', 'approve', 'label', 'notify']);
+  });
+
   it("a restart repeats no backfill, keeps edits and approvals, and doesn't run the user's own schedule", async () => {
     const { schedules, queues } = client;
     const nights = await backfilledNights();
-    const approval = await firstJob({ awaitingSignal: true });
+    const approval = await firstJob({ awaitingSignal: true, queue: 'operations' });
     await queues.set('media', { weight: 7 });
     await schedules.delete('backup-database');
     await schedules.set('backup-database', { job: { exec: { command: 'true' } } });

@@ -1,6 +1,7 @@
 import { randomBytes } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { defineHandler, SynodWorker } from '@synod/client';
 import type { Browser, Page } from 'playwright-core';
 import { confirm, fill, follow, launchChromium, press, see, Visitor } from '../harness/browser.js';
 import { describeWithChromium } from '../harness/describe-with-chromium.spec-support.js';
@@ -102,6 +103,67 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     await see(tab, 'ann: reader', '2 attempts');
     expect(await card('Timeline', tab).getByRole('button', { name: 'Retry' }).count()).toBe(0);
     await reader.context.close();
+  });
+
+  it("a handler's journal follows its run, takes an approval, links to a called job and retries from an entry", async () => {
+    const { client, addresses, token } = cluster;
+    const keys: string[] = [];
+    const label = defineHandler<string, string>('label');
+    const order = defineHandler<null>('order');
+    const handlers = [
+      label.handler(({ payload }) => `label for ${payload}`),
+      order.handler(async (context) => {
+        await context.step('charge', ({ key }) => {
+          context.log('charging');
+          keys.push(key);
+          return MARKUP;
+        });
+        await context.sleep('cool-off', 3_600_000);
+        await context.waitForSignal('approve', { prompt: 'Ship it?' });
+        await context.call('label', label.job('Ada'));
+      }),
+    ];
+    const worker = new SynodWorker({ addresses, token, workerId: 'shop', handlers, log: false });
+    await worker.start();
+    try {
+      const { jobId } = await client.submit(order.job(null));
+      await page.goto(`${base}/jobs/${jobId}`);
+      await see(card('Journal'), MARKUP, 'cool-off');
+      await press(page, 'Wake now');
+      await see(page, 'has waited for the signal approve');
+      expect(await pageFlaws(page)).toEqual([]);
+
+      await page.goto(`${base}/approvals`);
+      await press(page, 'Approve');
+      await fill(page, { Comment: 'looks good' });
+      await confirm(page, 'Approve');
+      await page.goto(`${base}/jobs/${jobId}`);
+      await see(card('Journal'), /approved by .*: looks good/, 'label for Ada');
+      const { journal } = await client.wait(jobId);
+      await follow(card('Journal'), String(journal?.entries.at(-1)?.children[0]?.jobId));
+      await see(card('Details'), 'in its call label');
+      await follow(card('Details'), jobId);
+      await follow(page, 'attempt 1');
+      await see(card('Output of attempt 1'), 'charging');
+
+      await press(page, 'Retry from here: approve');
+      await see(page.getByRole('dialog'), 'approve, label', 'charge, cool-off');
+      await confirm(page, 'Retry the job');
+      await press(page, 'Reject');
+      await confirm(page, 'Reject');
+      await see(card('Journal'), 'rejected by');
+      await client.cancel(jobId);
+      expect(keys).toHaveLength(1);
+
+      await see(page, /^It (failed|was cancelled)/);
+      await press(page, 'Start over');
+      await confirm(page, 'Retry the job');
+      await see(page, 'Wake now');
+      expect(new Set(keys).size).toBe(2);
+      await client.cancel(jobId);
+    } finally {
+      await worker.stop({ graceMs: 0 });
+    }
   });
 
   it('a stuck workflow needs attention and says why, to those who may see its queue', async () => {

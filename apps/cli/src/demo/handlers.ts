@@ -1,5 +1,6 @@
-import { setTimeout as pause } from 'node:timers/promises';
 import { defineHandler } from '@synod/client';
+import { ORDER_HANDLERS } from './orders.js';
+import { simulateWork } from './simulate-work.js';
 
 interface Email {
   readonly template: string;
@@ -30,8 +31,4 @@ const resizePhoto = defineHandler<Photos>('resize-photo').handler(async (context
 });
 
 /** The handlers that the demo's job files name. They wait instead of working, and send or write nothing. */
-export const DEMO_HANDLERS = [sendEmail, resizePhoto];
-
-function simulateWork(meanMs: number, signal: AbortSignal): Promise<void> {
-  return pause(meanMs * (0.5 + Math.random()), undefined, { signal });
-}
+export const DEMO_HANDLERS = [sendEmail, resizePhoto, ...ORDER_HANDLERS];

@@ -59,7 +59,7 @@ function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
         </p>
       )}
       {state === 'waiting' && !isOpen && <p>The job ended before this wait did.</p>}
-      {state === 'kept' && <p class="note warn">{keptSignalText(job)}</p>}
+      {state === 'kept' && <strong>{keptSignalText(job)}</strong>}
       {signal && <p>{signalOf(signal)}</p>}
       {error && !signal && <Value text={errorText(error)} />}
       {error && kind === 'step' && (

@@ -2,7 +2,7 @@ import { useState } from 'preact/hooks';
 import { indented } from '../job/json-text.js';
 import { shortened } from '../text/format.js';
 
-const MAX_INLINE_LENGTH = 120;
+const MAX_INLINE_LENGTH = 100;
 
 /** Shows a result or an error in one line. A long one opens to its full text. */
 export function Value({ text }: { text: string }) {
