@@ -10,7 +10,7 @@ import {
   JOURNAL_WRITES_MAX,
   MESSAGE_MAX_CHARACTERS,
 } from '@synod/wire';
-import type { WireJournalError, WireJournalWrite } from '@synod/wire';
+import type { WireJobSpec, WireJournalError, WireJournalWrite } from '@synod/wire';
 import { attemptRefFromWire } from './attempts.js';
 import { ContractError } from './errors.js';
 import { readJobSpec } from './job-spec.js';
@@ -137,9 +137,11 @@ function readCall(
 ): CallWrite {
   violations.list('', 'jobs', wires, CALLED_JOBS_MAX);
   if (!isList && wires.length !== 1) violations.add('', 'jobs', `must be exactly one job, not ${wires.length}`);
+  const fieldOf = (index: number): string => (isList ? `jobs[${index}]` : 'job');
+  wires.forEach((wire, index) => refuseNestedJobs(wire, fieldOf(index), violations));
   violations.throwIfAny();
   const specs = wires.map((wire, index) =>
-    readJobSpec({ ...wire, queue: wire.queue || callerQueue }, isList ? `jobs[${index}]` : 'job', violations, defaults),
+    readJobSpec({ ...wire, queue: wire.queue || callerQueue }, fieldOf(index), violations, defaults),
   );
   violations.throwIfAny();
   const call: CallWrite = { kind: 'call', name, specs, isList };
@@ -149,6 +151,16 @@ function readCall(
     violations.add('', 'jobs', `take ${sizeBytes} bytes; at most ${SUBMIT_MAX_BYTES} are allowed: make several calls`);
   }
   return call;
+}
+
+/**
+ * The state machine decides which jobs can be called. These two cases are refused before the conversion too, because a
+ * workflow takes long to convert.
+ */
+function refuseNestedJobs({ workflow, onFailure }: WireJobSpec, prefix: string, violations: Violations): void {
+  if (workflow) violations.add(prefix, '', 'is a workflow, but only handler jobs can be called: submit it in a step');
+  if (onFailure)
+    violations.add(prefix, 'on_failure', 'is not for a called job: catch CallFailed in the handler instead');
 }
 
 function readWaitMs(field: string, value: string, violations: Violations): number {

@@ -1,4 +1,4 @@
-import { awaitedEntry, hidesJournal, journalWithoutValues } from '@synod/jobs';
+import { awaitedEntry, hidesJournal, journalWithoutValues, withoutSecretResults } from '@synod/jobs';
 import type { JobRecord, Journal, JournalEntry, JournalWriteResult, KeptSignal } from '@synod/jobs';
 import { ENUM_NAMES } from '@synod/wire';
 import type { WireJournalAnswerInput, WireJournalEntryInput, WireJournalInput } from '@synod/wire';
@@ -9,7 +9,7 @@ import { jobStates } from './enums.js';
 export function journalToWire({ spec, journal }: Pick<JobRecord, 'spec' | 'journal'>): WireJournalInput | undefined {
   if (journal === undefined || journal.entries.length + journal.keptSignals.length === 0) return undefined;
   const hidden = hidesJournal(spec);
-  const { entries, keptSignals, waitsFor } = hidden ? journalWithoutValues(journal) : journal;
+  const { entries, keptSignals, waitsFor } = hidden ? journalWithoutValues(journal) : withoutSecretResults(journal);
   return { entries: [...entries.map(journalEntryToWire), ...keptSignals.map(keptSignalToWire)], waitsFor, hidden };
 }
 

@@ -137,6 +137,7 @@ export type {
   JournalError,
   KeptSignal,
 } from './model/records/journal.js';
+export { lacksSecretResults, withoutSecretResults } from './model/records/secret-results.js';
 export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
 export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journal-signals.js';
 export { specToPlace } from './model/records/journal-needs.js';

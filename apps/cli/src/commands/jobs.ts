@@ -22,7 +22,7 @@ export function addJobsCommand(root: UsageCommand, session: CliSession): void {
   const command = addFilterFlags(root.command('jobs'))
     .summary('list jobs, newest first')
     .description('Lists jobs, newest first, as a table, or as an array with --output json.')
-    .option('--parent <id>', 'list the steps of this workflow or the tasks of this array, in order')
+    .option('--parent <id>', 'list the steps, array tasks or called jobs of this job, in order')
     .option('--limit <number>', 'maximum number of jobs to list (default 50)', checked('--limit', limit), 50);
   withExamples(command, [
     ['synod jobs --state running,assigned', 'list the jobs in progress'],

@@ -513,7 +513,8 @@ export interface JobFilter {
   readonly view?: 'full' | 'summary';
   /**
    * If set, lists the child jobs of the workflow or array with this id, in step or index order. A listing that
-   * sets none of `parent`, `worker` and `childJobs` leaves out child jobs.
+   * sets none of `parent`, `worker` and `childJobs` leaves out child jobs. With the id of a handler job, it lists
+   * the jobs that the handler has called, in the order of the calls.
    */
   readonly parent?: string;
   /** If true, selects the steps and array tasks that workers run, in place of their workflows and arrays. */
@@ -1790,7 +1791,10 @@ export interface Job {
             readonly jobId: string;
             /** The job's final state. Unset until the job has finished. */
             readonly state: JobState | undefined;
-            /** What the job's handler returned. */
+            /**
+             * What the job's handler returned. If the job's payload is secret, only the caller's handler gets the result
+             * and the error's message. Everyone else sees `[synod:secret]`.
+             */
             readonly result: Uint8Array;
             /** Set if the job didn't succeed, or if its result doesn't fit into the caller's journal. */
             readonly error:

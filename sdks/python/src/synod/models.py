@@ -968,7 +968,8 @@ class ListOptions(TypedDict, total=False):
     keeps only the last attempt, and truncates long commands."""
     parent: str
     """If set, lists the child jobs of the workflow or array with this id, in step or index order. A listing
-    that sets none of `parent`, `worker` and child_jobs leaves out child jobs."""
+    that sets none of `parent`, `worker` and child_jobs leaves out child jobs. With the id of a handler
+    job, it lists the jobs that the handler has called, in the order of the calls."""
     child_jobs: bool
     """If true, selects the steps and array tasks that workers run, in place of their workflows and arrays."""
     awaiting_signal: bool
@@ -1721,7 +1722,8 @@ class CalledJob:
     state: JobState | Literal["unknown"] = "unknown"
     """The job's final state. Unset until the job has finished."""
     result: bytes = b""
-    """What the job's handler returned."""
+    """What the job's handler returned. If the job's payload is secret, only the caller's handler gets the
+    result and the error's message. Everyone else sees `[synod:secret]`."""
     error: JournalError | None = None
     """Set if the job didn't succeed, or if its result doesn't fit into the caller's journal."""
 

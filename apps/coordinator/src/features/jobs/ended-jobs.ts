@@ -10,7 +10,14 @@ import type {
   RetryJob,
   SubmitJobs,
 } from '@synod/jobs';
-import { bundlesOf, CARRIED_INPUTS_LEVEL, carriedInputs, lacksSecrets, withInputs } from '@synod/jobs';
+import {
+  bundlesOf,
+  CARRIED_INPUTS_LEVEL,
+  carriedInputs,
+  lacksSecretResults,
+  lacksSecrets,
+  withInputs,
+} from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { findJobFor } from '../../api/access/caller.js';
@@ -57,6 +64,7 @@ export async function retryJob({ propose, findJob }: EndedJobModules, command: R
   const reply = await propose(command);
   const ended = isUnknown(reply) ? await findJob(command.jobId) : undefined;
   if (ended !== undefined && command.corrected === undefined) checkSecretsKept(ended);
+  if (ended !== undefined) checkSecretResultsKept(ended, command);
   const last = ended === undefined ? reply : await propose({ ...command, ended });
   return expectReply(last, 'jobChanged').revision;
 }
@@ -102,6 +110,15 @@ function checkSecretsKept({ jobId, spec }: JobRecord): void {
   throw failedPrecondition(
     'SECRETS_NOT_KEPT',
     `Job ${jobId} no longer has its secret values, as ${why}: submit it again.`,
+  );
+}
+
+/** A retry that keeps the journal would give the handler a placeholder instead of a called job's result. */
+function checkSecretResultsKept({ jobId, state, journal }: JobRecord, { fresh }: RetryJob): void {
+  if (fresh || state === 'succeeded' || !lacksSecretResults(journal)) return;
+  throw failedPrecondition(
+    'SECRETS_NOT_KEPT',
+    `Job ${jobId} no longer has the secret results of the jobs that it has called, as it comes from the task store, or from a backup without a passphrase. To run all its steps again, run: synod job retry ${jobId} --fresh`,
   );
 }
 

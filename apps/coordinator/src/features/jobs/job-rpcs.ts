@@ -44,6 +44,7 @@ import { queueDefaults } from '../../api/queue-defaults.js';
 import { explainJobHandler } from './explain-job.js';
 import { FILTER_FIELDS, SUBMITTED_TIMES } from './job-filter-query.js';
 import { historyIncomplete } from './matching-jobs.js';
+import { listCalledJobs } from './list-called-jobs.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission } from './read-submission.js';
 import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
@@ -282,6 +283,7 @@ async function pageOf(
   }
   const parent = await findJobFor(call, modules.findJob)(jobId);
   if (parent === undefined) throw new RequestRefusedError({ code: 'jobUnknown', jobId });
+  if (parent.parts === undefined) return listCalledJobs(modules.findJob, parent, query, countLoaded);
   return listChildren(
     { view: modules.view, findJob: modules.findJob, history: modules.ownHistory },
     parent,

@@ -18,7 +18,7 @@ export function checkBacklog(state: JobsState): void {
     bytes += jobCharge(job);
     shared.count(job, 1);
     memory.countJob(job, jobCharge(job), 1);
-    if (job.part !== undefined) children += 1;
+    if (job.part !== undefined || job.calledBy !== undefined) children += 1;
   }
   bytes += shared.bytes;
   for (const { accepted, specs } of state.staged.all()) if (accepted !== undefined) bytes += specsCharge(specs);

@@ -93,6 +93,5 @@ function createCalledJob(
   const work = callWorkOf(state, entry);
   work.createdJobs += 1;
   work.creationBudget.spendOn(job);
-  const isSecret = spec.task.kind === 'handler' && spec.task.secretPayload === true;
-  return { jobId: job.jobId, result: '', ...(isSecret && { secret: true }) };
+  return { jobId: job.jobId, result: '' };
 }

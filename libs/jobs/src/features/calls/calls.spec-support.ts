@@ -5,6 +5,7 @@ import { findEntry } from '../../model/records/journal.js';
 import type { JournalEntry } from '../../model/records/journal.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import type { WorkerDescription } from '../../model/records/worker.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aSpec, aWorker, Driver } from '../../testing/machine.spec-support.js';
@@ -35,7 +36,14 @@ export class CallDriver extends Driver {
   constructor(options: Partial<JobsOptions> = {}, worker: Partial<WorkerDescription> = {}) {
     super(options);
     this.raiseLevel();
-    this.open(aWorker('w', { capacity: 1_000, handlers: ['work'], labels: featureLabels(['journals']), ...worker }));
+    this.open(
+      aWorker('w', {
+        capacity: 1_000,
+        handlers: ['work'],
+        labels: { ...featureLabels(['journals']), [CHILD_JOBS_LABEL]: '' },
+        ...worker,
+      }),
+    );
   }
 
   /** Submits a handler job, and assigns it. */

@@ -1,5 +1,6 @@
 import type { FinishedWait } from '../../life-cycle/journal-waits.js';
 import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES } from '../../model/records/call-limits.js';
+import { hidesJournal } from '../../model/records/hidden-journals.js';
 import type { AttemptEnd, JobRecord } from '../../model/records/job.js';
 import { base64Bytes, utf8Length } from '../../model/records/journal-sizes.js';
 import type { CalledJob, JournalEntry, JournalError } from '../../model/records/journal.js';
@@ -13,6 +14,7 @@ const ELLIPSIS = '...';
 /** A finished job's record, or the job itself inside the state machine. */
 export interface FinishedJob extends Pick<JobRecord, 'state' | 'cancelRequested' | 'cancelReason'> {
   readonly attempts: readonly { readonly end: AttemptEnd | undefined }[];
+  readonly spec?: JobRecord['spec'];
 }
 
 /**
@@ -20,32 +22,35 @@ export interface FinishedJob extends Pick<JobRecord, 'state' | 'cancelRequested'
  * which is the room left in the caller's journal. `callSize` is the number of jobs in the call.
  */
 export function withOutcome(child: CalledJob, job: FinishedJob, freeBytes: number, callSize: number): CalledJob {
+  const isSecret = job.spec !== undefined && hidesJournal(job.spec);
+  return { ...child, ...outcomeOf(job, freeBytes, callSize), ...(isSecret && { secret: true }) };
+}
+
+function outcomeOf(job: FinishedJob, freeBytes: number, callSize: number): Partial<CalledJob> {
   const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, freeBytes);
   const end = job.attempts.at(-1)?.end;
   if (job.state === 'succeeded') {
     const result = end?.result ?? '';
     const resultBytes = base64Bytes(result);
-    if (resultBytes <= roomBytes) return { ...child, state: 'succeeded', result };
+    if (resultBytes <= roomBytes) return { state: 'succeeded', result };
     const message = `its result of ${resultBytes} bytes doesn't fit into the caller's journal: keep large data in a store`;
-    return { ...child, state: 'succeeded', error: fitError('ResultTooLarge', message, CALLED_JOB_RESERVE_BYTES) };
+    return { state: 'succeeded', error: fitError('ResultTooLarge', message, CALLED_JOB_RESERVE_BYTES) };
   }
   const shareBytes = CALLED_JOB_RESERVE_BYTES + Math.floor(ERRORS_BYTES / callSize);
   const maxBytes = Math.min(roomBytes, shareBytes, MAX_ERROR_BYTES);
   if (job.state === 'cancelled') {
     return {
-      ...child,
       state: 'cancelled',
       error: fitError('cancelled', job.cancelReason || 'no reason was given', maxBytes),
     };
   }
   if (job.state === 'expired') {
-    return { ...child, state: 'expired', error: fitError('expired', 'no worker started it in time', maxBytes) };
+    return { state: 'expired', error: fitError('expired', 'no worker started it in time', maxBytes) };
   }
   // A job that has failed without an attempt to blame has the cause in `cancelReason`.
   const ownCause = job.cancelRequested ? '' : job.cancelReason;
-  if (ownCause !== '' || end === undefined)
-    return { ...child, state: 'failed', error: fitError('failed', ownCause, maxBytes) };
-  return { ...child, state: 'failed', error: fitError(end.errorType ?? end.outcome, end.message, maxBytes) };
+  if (ownCause !== '' || end === undefined) return { state: 'failed', error: fitError('failed', ownCause, maxBytes) };
+  return { state: 'failed', error: fitError(end.errorType ?? end.outcome, end.message, maxBytes) };
 }
 
 /** Returns the outcome of a call whose jobs have all finished. */
@@ -61,7 +66,8 @@ export function finishedCall(call: JournalEntry): FinishedWait {
 
 /** The call's error is shown to users, so it doesn't quote the error of a job with a secret payload. */
 function describeFailure({ jobId, state, error, secret }: CalledJob): string {
-  const ending = `job ${jobId} ${state === 'cancelled' ? 'was cancelled' : state}`;
+  const subject = jobId === undefined ? 'a job' : `job ${jobId}`;
+  const ending = `${subject} ${state === 'cancelled' ? 'was cancelled' : state}`;
   if (state === 'succeeded') return `${ending}, but ${error?.message}`;
   return secret || !error?.message ? ending : `${ending}: ${error.message}`;
 }

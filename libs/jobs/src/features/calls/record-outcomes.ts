@@ -4,7 +4,7 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { calledJobBytes, journalBytes, MAX_JOURNAL_BYTES } from '../../model/records/journal-sizes.js';
-import { findEntry, withEntry } from '../../model/records/journal.js';
+import { awaitedEntry, findEntry, withEntry } from '../../model/records/journal.js';
 import type { CalledJob, JournalEntry } from '../../model/records/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { finishedCall, withOutcome } from './outcomes.js';
@@ -63,12 +63,22 @@ export function recordMissedOutcomes(
 ): void {
   const finished: FinishedByIndex = new Map();
   for (const [index, child] of (call.children ?? []).entries()) {
-    if (child.jobId === undefined || child.state !== undefined) continue;
-    const job = state.jobs.peek(child.jobId);
+    if (child.state !== undefined) continue;
+    const job = child.jobId === undefined ? undefined : state.jobs.peek(child.jobId);
     if (job !== undefined && FINAL_JOB_STATES.has(job.state)) finished.set(index, job);
     else if (job?.calledBy?.jobId !== caller.jobId) finished.set(index, ABANDONED);
   }
   updateCall(state, entry, caller, call, finished);
+}
+
+/**
+ * A worker repeats the write of a call before it suspends a job on that call. If it hasn't, this keeps a retried job from
+ * waiting for outcomes that will never come.
+ */
+export function checkSuspendedCall(state: JobsState, entry: EntryContext, caller: JobEntry): void {
+  const isRetried = caller.retriedAtMs > 0 || caller.part !== undefined;
+  const call = isRetried && caller.waitReason === 'call' ? awaitedEntry(caller.journal) : undefined;
+  if (call !== undefined) recordMissedOutcomes(state, entry, caller, call);
 }
 
 /** Stores the outcomes, and finishes the call if no job is left to wait for. */

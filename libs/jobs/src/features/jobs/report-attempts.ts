@@ -15,6 +15,7 @@ import { asksToSnooze, snoozeAttempt } from '../../life-cycle/snooze.js';
 import { asksToSuspend, suspendAttempt } from '../../life-cycle/suspend.js';
 import { finishAttempt, loseAttempt, startAttempt, takeBackAttempt } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
+import { checkSuspendedCall } from '../calls/record-outcomes.js';
 
 /**
  * Applies a worker's reports on its attempts, one by one. A report is accepted if it carries the fencing token of an
@@ -96,6 +97,7 @@ function applyToActive(
     loseAttempt(state, entry, job, end, finishedAtMs, drained || isExcused);
   } else if (asksToSuspend(end)) {
     suspendAttempt(state, entry, job, end, finishedAtMs);
+    checkSuspendedCall(state, entry, job);
   } else if (asksToSnooze(end)) {
     snoozeAttempt(state, entry, job, end, finishedAtMs);
   } else {

@@ -1,11 +1,11 @@
 import { hidesJournal, journalWithoutValues } from './hidden-journals.js';
 import type { Base64, JobRecord, JobSpec, Task } from './job.js';
+import { SECRET_MASK, SECRET_MASK_BASE64 } from './secret-mask.js';
 import { secretNameOf, secretNamesIn } from './secret-references.js';
+import { withoutSecretResults } from './secret-results.js';
 import { CHILD_JOBS_LABEL } from './workflow.js';
 
-/** The text that replaces a secret value when a job is shown to users. */
-export const SECRET_MASK = '[synod:secret]';
-export const SECRET_MASK_BASE64: Base64 = 'W3N5bm9kOnNlY3JldF0=';
+export { SECRET_MASK, SECRET_MASK_BASE64 };
 
 /**
  * The worker label of agents that have a directory of secret files. Jobs that use a secret file require this label.
@@ -27,13 +27,12 @@ export function withoutSecrets<Spec extends JobSpec>(spec: Spec): Spec {
 
 /**
  * Returns the job record with the secret values in its spec replaced by placeholders (see {@link withoutSecrets}), and
- * without the values in a hidden journal.
+ * without the secret values in its journal.
  */
 export function jobWithoutSecrets(job: JobRecord): JobRecord {
   const spec = withoutSecrets(job.spec);
-  if (spec === job.spec) return job;
-  const { journal } = job;
-  return journal && hidesJournal(spec) ? { ...job, spec, journal: journalWithoutValues(journal) } : { ...job, spec };
+  const journal = job.journal && (hidesJournal(spec) ? journalWithoutValues : withoutSecretResults)(job.journal);
+  return spec === job.spec && journal === job.journal ? job : { ...job, spec, ...(journal && { journal }) };
 }
 
 /**

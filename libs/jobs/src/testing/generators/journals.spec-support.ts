@@ -1,9 +1,9 @@
 import type { JournalWrite } from '../../model/commands/journal-commands.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { AttemptEnd } from '../../model/records/job.js';
+import type { AttemptEnd, JobSpec } from '../../model/records/job.js';
 import type { ActiveAttempt } from '../../model/storage/attempt-entry.js';
 import { anEnd, aSpec } from '../machine.spec-support.js';
-import { idOf, someJob, WORKERS } from './situation.spec-support.js';
+import { idOf, QUEUES, someJob, WORKERS } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
 /** All kinds of entry share these names, so that writes are repeated and kinds change. */
@@ -56,7 +56,20 @@ function runsHandler({ spec }: ActiveAttempt): boolean {
   return spec.task.kind === 'handler';
 }
 
-function someEntry({ dice }: Situation): JournalWrite['entry'] {
+/** Returns a job to call. A few are of a kind that can't be called. */
+function someCalledSpec({ dice }: Situation): JobSpec {
+  if (dice.chance(0.03)) return aSpec();
+  return aSpec({
+    task: { kind: 'handler', handler: 'mail', payload: 'aGk=', ...(dice.chance(0.2) && { secretPayload: true }) },
+    queue: dice.pick(QUEUES),
+    ...(dice.chance(0.2) && { limitKey: 'customer' }),
+    ...(dice.chance(0.1) && { delayMs: 200 }),
+    ...(dice.chance(0.2) && { scheduleToStartTimeoutMs: 300 }),
+  });
+}
+
+function someEntry(situation: Situation): JournalWrite['entry'] {
+  const { dice } = situation;
   const name = dice.pick(ENTRY_NAMES);
   switch (dice.pick(['step', 'error', 'sleep', 'signal', 'call'])) {
     case 'step':
@@ -68,7 +81,7 @@ function someEntry({ dice }: Situation): JournalWrite['entry'] {
     case 'signal':
       return { kind: 'signal', name, timeoutMs: dice.pick([0, 500]), prompt: dice.pick(['', 'Ship it?']) };
     case 'call': {
-      const specs = dice.list(1, 3, () => aSpec({ task: { kind: 'handler', handler: 'mail', payload: '' } }));
+      const specs = dice.list(1, 3, () => someCalledSpec(situation));
       return { kind: 'call', name, specs, isList: specs.length > 1 };
     }
   }
