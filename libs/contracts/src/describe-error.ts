@@ -166,6 +166,13 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `Job ${refusal.jobId} waits for ${refusal.scheduleId === undefined ? 'a signal' : `a run of ${refusal.scheduleId}`}, so it can't be retried or delayed. To end its wait, run: synod job signal ${refusal.jobId}${refusal.signalName === undefined ? '' : `.${refusal.signalName}`}`,
         { metadata: { jobId: refusal.jobId, state: 'waiting' } },
       );
+    case 'jobAwaitsCall':
+      return status(
+        'FAILED_PRECONDITION',
+        'JOB_STATE_UNFIT',
+        `Job ${refusal.jobId} waits for the jobs of its call "${refusal.name}", so it can't be retried or delayed. Retry or cancel those jobs instead. To see them, run: synod job show ${refusal.jobId}`,
+        { metadata: { jobId: refusal.jobId, state: 'waiting' } },
+      );
     case 'uniqueKeyTaken':
       return status(
         'FAILED_PRECONDITION',

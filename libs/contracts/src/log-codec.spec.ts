@@ -52,6 +52,7 @@ const GOLDEN = [
   ...GOLDEN_DELETION_COMMANDS,
   ...GOLDEN_REFUSED_DELIVERY_COMMANDS,
   ...GOLDEN_SECRET_COMMANDS,
+  ...GOLDEN_JOURNAL_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

@@ -79,6 +79,7 @@ export type { Omission } from './features/backup/begin-hold.js';
 export type { AssignedJob, Hold } from './model/tables/hold-row.js';
 export type { GroupMember, GroupMembers } from './model/records/members.js';
 export type { FeatureLevel } from './model/records/feature-levels.js';
+export { refusalToEndWait } from './features/jobs/unskippable-waits.js';
 export { checkFence } from './features/jobs/fence.js';
 export type { FenceCheck } from './features/jobs/fence.js';
 export type { StateChange, StateRecord } from './model/rows/state-record.js';

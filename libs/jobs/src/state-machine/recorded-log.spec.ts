@@ -114,6 +114,7 @@ describe('the log of all basic commands', () => {
       'setSecret',
       'deleteSecret',
       'rekeySecret',
+      'writeJournal',
       'setWorkdays',
       'deleteWorkdays',
       'stageBundle',

@@ -4,7 +4,12 @@ import type { JobRecord } from '../model/records/job.js';
 import { isSchedulable } from '../model/records/worker.js';
 import { COMMAND_TYPES } from '../model/commands/commands.js';
 import type { CommandEnvelope, CommandType } from '../model/commands/commands.js';
-import { FEATURE_LEVELS, MAX_FEATURE_LEVEL, MEMBERS_CHANGE_LEVEL } from '../model/records/feature-levels.js';
+import {
+  DURABLE_STEPS_LEVEL,
+  FEATURE_LEVELS,
+  MAX_FEATURE_LEVEL,
+  MEMBERS_CHANGE_LEVEL,
+} from '../model/records/feature-levels.js';
 import type { JobsOptions } from '../model/records/options.js';
 import { createJobsStateMachine } from '../state-machine/state-machine.js';
 import type { CheckedJobsStateMachine } from '../state-machine/state-machine.js';
@@ -142,6 +147,8 @@ export class RandomRun {
     const { assigned, running } = machine.counts();
     const workers = machine.workers().filter(isSchedulable);
     if (workers.length < 2) return machine.onlineWorkers < 3 ? 'openAgentSession' : 'setWorkerScheduling';
+    if (machine.featureLevel >= DURABLE_STEPS_LEVEL && assigned + running > 0 && dice.chance(0.25))
+      return 'writeJournal';
     if (assigned + running > dice.integer(0, 8)) return 'reportAttempts';
     return machine.readyCount() > dice.integer(0, 4) ? 'assignJobs' : 'submitJobs';
   }

@@ -7,7 +7,7 @@ import {
   retryJobsFromWire,
 } from '@synod/contracts';
 import type { Selection } from '@synod/contracts';
-import { estimateBytes, FINAL_JOB_STATES, lacksSecrets, matchesFilter } from '@synod/jobs';
+import { estimateBytes, FINAL_JOB_STATES, lacksSecrets, matchesFilter, refusalToEndWait } from '@synod/jobs';
 import type { JobRecord, JobState } from '@synod/jobs';
 import { failedPrecondition, RpcError, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -144,16 +144,10 @@ export function bulkRpcs(modules: BulkModules) {
           // The first run of a schedule that is retried takes the turn, and that should be the earliest day.
           startsWithOldest: true,
           denial: ({ spec }) => (lacksSecrets(spec) ? 'it no longer has its secret values' : undefined),
-          refusal({ jobId, spec, waitReason, part, journal }) {
+          refusal(job) {
             // A filter for waiting jobs would otherwise start all runs of a backfill at once.
-            if (waitReason === 'overlap') return 'it waits for its turn in its schedule: see synod job explain';
-            const upstream = part?.awaited && { scheduleId: part.awaited.scheduleId };
-            const ofHandler = waitReason === 'signal' &&
-              journal?.waitsFor !== undefined && { signalName: journal.waitsFor };
-            const refusal =
-              waitReason === 'signal' || waitReason === 'scheduleRun'
-                ? ({ code: 'jobAwaitsSignal', jobId, ...upstream, ...ofHandler } as const)
-                : modules.view.bundles.refusalOfRetry(spec);
+            if (job.waitReason === 'overlap') return 'it waits for its turn in its schedule: see synod job explain';
+            const refusal = refusalToEndWait(job) ?? modules.view.bundles.refusalOfRetry(job.spec);
             return refusal && reasonOf(modules, new CommandRefusedError(refusal));
           },
           apply: (jobModules, job) => bulkRetry.retry(jobModules, job),

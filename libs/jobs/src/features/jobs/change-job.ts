@@ -24,6 +24,7 @@ import { refusalOfMove, refusalOfSpec, refusalOfTask } from '../secrets/grants.j
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import { waitProperties } from '../../model/records/wait-reasons.js';
+import { refusalToEndWait } from './unskippable-waits.js';
 
 /** Runs a finished job again, or ends the wait of a waiting job. A job in any other state is refused. */
 export function retryJob(
@@ -37,7 +38,8 @@ export function retryJob(
     return runAgain(state, entry, command, ended, envelope);
   const job = findJob(state, command);
   if ('type' in job) return job;
-  if (isWaitingWaitStep(job)) return awaitsSignal(job);
+  const unskippable = refusalToEndWait(job);
+  if (unskippable !== undefined) return { type: 'refused', refusal: unskippable };
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
   if (isRetryAwaitingTurn(job)) return changed(job);
   if (job.waitReason === 'sleep') {
@@ -122,7 +124,8 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   const job = findJob(state, command);
   if ('type' in job) return job;
   const { delayMs } = command;
-  if (delayMs !== undefined && isWaitingWaitStep(job)) return awaitsSignal(job);
+  const unskippable = delayMs === undefined ? undefined : refusalToEndWait(job);
+  if (unskippable !== undefined) return { type: 'refused', refusal: unskippable };
   if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
   const { terms: before } = job;
   const reply =
@@ -214,16 +217,6 @@ function mayRunAgain({ spec, part, parts, state }: JobRecord, command: RetryJob)
 
 function unfit({ jobId, state }: Pick<JobRecord, 'jobId' | 'state'>): StoredReply {
   return { type: 'refused', refusal: { code: 'jobStateUnfit', jobId, state } };
-}
-
-function isWaitingWaitStep({ waitReason }: JobEntry): boolean {
-  return waitReason === 'signal' || waitReason === 'scheduleRun' || waitReason === 'call';
-}
-
-function awaitsSignal({ jobId, part, waitReason, journal }: JobEntry): StoredReply {
-  const upstream = part?.awaited && { scheduleId: part.awaited.scheduleId };
-  const ofHandler = waitReason === 'signal' && journal?.waitsFor !== undefined && { signalName: journal.waitsFor };
-  return { type: 'refused', refusal: { code: 'jobAwaitsSignal', jobId, ...upstream, ...ofHandler } };
 }
 
 function changed({ jobId, revision }: JobEntry): StoredReply {

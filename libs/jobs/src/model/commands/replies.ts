@@ -76,6 +76,8 @@ const commandRefusal = choice('code', {
     /** Set if the job's handler waits. Available since feature level 13. */
     signalName: added(text, 'signalName'),
   }),
+  /** The job's handler waits for the jobs of its call `name`. Available since feature level 13. */
+  jobAwaitsCall: record({ code: only('jobAwaitsCall'), jobId: text, name: text }),
   /** A job can't be retried or moved, because the unfinished job `jobId` has the same unique key in `queue`. */
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** Applying or pruning the definition would overwrite somebody else's work. */
