@@ -45,6 +45,7 @@ const ORDER = [
   'features/journals',
   'features/run-waits',
   'features/workflows',
+  'features/journal-retry',
   'features/workers',
   'features/worker-holds',
   'features/schedules',

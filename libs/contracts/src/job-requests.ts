@@ -1,5 +1,6 @@
 import { parseJobId } from '@synod/jobs';
 import type { CancelJob, ChangeJob, JobFilter, JobRecord, JobSpec, RetryJob, SubmitJobs } from '@synod/jobs';
+import { JOURNAL_NAME_MAX_CHARACTERS } from '@synod/wire';
 import type {
   WireCancelJobRequest,
   WireChangeJobRequest,
@@ -220,13 +221,26 @@ export function cancelJobFromWire(request: WireCancelJobRequest): CancelJob {
 }
 
 export function retryJobFromWire(
-  request: Pick<WireRetryJobRequest, 'jobId' | 'ifRevision'> & { readonly failedItemsOnly?: boolean },
+  request: Pick<WireRetryJobRequest, 'jobId' | 'ifRevision'> &
+    Partial<Pick<WireRetryJobRequest, 'failedItemsOnly' | 'fromEntry' | 'fresh'>>,
 ): RetryJob {
   const violations = new Violations();
   const jobId = violations.text('', 'job_id', request.jobId, JOB_ID_RULE);
   const ifRevision = readRevision(request.ifRevision, violations);
+  const { failedItemsOnly, fromEntry = '', fresh } = request;
+  if ([...fromEntry].length > JOURNAL_NAME_MAX_CHARACTERS) {
+    violations.add('', 'from_entry', `must have at most ${JOURNAL_NAME_MAX_CHARACTERS} characters`);
+  }
+  if (fromEntry !== '' && fresh) violations.add('', 'fresh', 'cannot be combined with from_entry');
   violations.throwIfAny();
-  return { type: 'retryJob', jobId, ifRevision, ...(request.failedItemsOnly && { failedItemsOnly: true }) };
+  return {
+    type: 'retryJob',
+    jobId,
+    ifRevision,
+    ...(failedItemsOnly && { failedItemsOnly: true }),
+    ...(fromEntry !== '' && { fromEntry }),
+    ...(fresh && { fresh: true }),
+  };
 }
 
 export function deleteJobFromWire(request: WireDeleteJobRequest): {

@@ -141,6 +141,10 @@ export type {
 export { lacksSecretResults, withoutSecretResults } from './model/records/secret-results.js';
 export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
 export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journal-signals.js';
+export { findCalledJobs } from './features/journal-retry/called-jobs.js';
+export { cutsJournal } from './features/journal-retry/cut-journal.js';
+export { hasHandlers } from './features/journal-retry/has-handlers.js';
+export { planJournalRetry, refusalOfCalledJobs, retryRefusal } from './features/journal-retry/plan-journal-retry.js';
 export { specToPlace } from './model/records/journal-needs.js';
 export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
 export type {

@@ -131,9 +131,10 @@ export class FakeCluster {
         return { jobs: [...this.jobs.values()].reverse(), nextPageToken: '', notKept: this.notKept };
       }),
       cancelJob: unary(async ({ jobId, reason }) => this.cancel(jobId, reason)),
-      retryJob: unary(async (request) => {
-        this.changes.push({ retry: request.jobId, ifRevision: request.ifRevision });
-        return { revision: 2 };
+      retryJob: unary(async ({ jobId, ifRevision, fromEntry, fresh, dryRun }) => {
+        const cut = { ...(fromEntry !== '' && { fromEntry }), ...(fresh && { fresh }), ...(dryRun && { dryRun }) };
+        this.changes.push({ retry: jobId, ifRevision, ...cut });
+        return { revision: 2, ...(fromEntry !== '' && { journal: { kept: ['charge'], removed: [fromEntry] } }) };
       }),
       changeJob: unary(async ({ jobId, priority, queue, delayMs, ifRevision }) => {
         this.changes.push({ change: jobId, priority, queue, delayMs, ifRevision });

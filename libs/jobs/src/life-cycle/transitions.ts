@@ -5,6 +5,7 @@ import type { AttemptEnd, AttemptOutcome, JobState, RetryAdvice, RetryPolicy } f
 import type { WaitReason } from '../model/records/wait-reasons.js';
 import {
   CLEAN_RETRIES_LEVEL,
+  DURABLE_STEPS_LEVEL,
   LOSS_BACK_OFF_LEVEL,
   RETRY_ADVICE_LEVEL,
   UNSENT_REQUESTS_LEVEL,
@@ -19,6 +20,7 @@ import { WorkBudget } from '../model/tables/backlog/work-budget.js';
 import { timeoutText } from '../model/records/timeout-text.js';
 import { hasChildren } from '../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../model/tables/jobs/parents.js';
+import { rememberJournal } from './remember-journal.js';
 import { rememberRun } from './remember-run.js';
 import { respecifyJob } from './respecify-job.js';
 import { resetChildren } from './retry-children.js';
@@ -470,7 +472,9 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   }
   const final = job.part === undefined ? wanted : state.parents.childEnds(job, job.part, wanted);
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
-    rememberRun(state.parents.of(job.part).parts, job.part.index, job, final);
+    const { parts } = state.parents.of(job.part);
+    rememberRun(parts, job.part.index, job, final);
+    if (state.featureLevel >= DURABLE_STEPS_LEVEL) rememberJournal(parts, job.part.index, job, final);
   }
   if (job.waitReason === 'signal') noteWaitEnd(state, job, final);
   state.backlog.remove(job);

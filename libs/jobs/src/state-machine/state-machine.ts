@@ -478,8 +478,11 @@ class StateMachine implements CheckedJobsStateMachine {
         return this.expand(admission.reply);
       case 'new': {
         const reply = applyCommand(state, entry, envelope);
-        advanceParents(state, entry);
-        advanceCalls(state, entry);
+        // A parent may finish a caller, and the end of a call may wake a parent's child job.
+        do {
+          advanceParents(state, entry);
+          advanceCalls(state, entry);
+        } while (state.parents.changed.size > 0);
         admission.store(reply);
         return this.expand(reply);
       }

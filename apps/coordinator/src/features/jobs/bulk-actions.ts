@@ -28,6 +28,7 @@ import { deleteJob, refusalOfDeletion } from './delete-job.js';
 import type { DeleteModules } from './delete-job.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
+import { journalRetryModules } from './journal-retry.js';
 import { matchingJobs } from './matching-jobs.js';
 import { matchingChildDates } from './runs-of-children.js';
 import { jobsOnlyInStore } from './stored-jobs.js';
@@ -134,10 +135,11 @@ export function bulkRpcs(modules: BulkModules) {
           }),
         ),
       handler: unary((request, call) => {
-        const bulkRetry = new BulkRetry(async (jobId) => {
+        const findParent: FindJob = async (jobId) => {
           const parent = await modules.findJob(jobId);
           return parent !== undefined && maySeeSpec(call, parent.spec) ? parent : undefined;
-        });
+        };
+        const bulkRetry = new BulkRetry(findParent, journalRetryModules(modules));
         return act(modules, retryJobsFromWire(request), call, {
           states: ['waiting', 'succeeded', 'failed', 'cancelled', 'expired'],
           defaultStates: ['failed', 'expired'],

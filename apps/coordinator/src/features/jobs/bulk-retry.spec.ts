@@ -1,3 +1,4 @@
+import { MAX_FEATURE_LEVEL } from '@synod/jobs';
 import type { Command, CommandReply, JobRecord } from '@synod/jobs';
 import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { BulkRetry } from './bulk-retry.js';
@@ -23,7 +24,11 @@ async function retry(selected: readonly JobRecord[], ...parents: readonly JobRec
     return Promise.resolve({ type: 'jobChanged', jobId, revision: 2 });
   };
   const findJob = (jobId: string) => Promise.resolve(parents.find((job) => job.jobId === jobId));
-  const bulkRetry = new BulkRetry(findJob);
+  const bulkRetry = new BulkRetry(findJob, {
+    findAnyJob: findJob,
+    isInState: () => true,
+    featureLevel: () => MAX_FEATURE_LEVEL,
+  });
   const reasons = await Promise.all(selected.map((job) => bulkRetry.retry({ propose, findJob }, job)));
   return { reasons, retried };
 }

@@ -3,6 +3,8 @@ import type { JobId, JobRecord } from '@synod/jobs';
 import { problemOfLostItems } from '../workflows/index.js';
 import { retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
+import { prepareJournalRetry } from './journal-retry.js';
+import type { JournalRetryModules } from './journal-retry.js';
 
 /** The reason why a job was skipped, or undefined if it was retried. */
 type Outcome = Promise<string | undefined>;
@@ -17,7 +19,10 @@ export class BulkRetry {
   private readonly parents = new Map<JobId, Outcome>();
 
   /** `findParent` returns undefined for a job that the caller may not see. */
-  constructor(private readonly findParent: EndedJobModules['findJob']) {}
+  constructor(
+    private readonly findParent: EndedJobModules['findJob'],
+    private readonly journals: JournalRetryModules,
+  ) {}
 
   async retry(modules: EndedJobModules, job: JobRecord): Outcome {
     const { part, state } = job;
@@ -26,7 +31,7 @@ export class BulkRetry {
       return this.retryParent(modules, part.parent, state === 'cancelled');
     }
     if (part !== undefined && job.waitReason === undefined) return 'it is still waiting for its turn';
-    return retryUnlessItemsLost(modules, job);
+    return this.retryUnlessWorkRepeats(modules, job);
   }
 
   private retryParent(modules: EndedJobModules, jobId: JobId, evenIfCancelled: boolean): Outcome {
@@ -39,17 +44,25 @@ export class BulkRetry {
       const hasFailures = state === 'failed' || (state === 'succeeded' && countAllowedFailures(parent) > 0);
       if (!hasFailures && !(state === 'cancelled' && evenIfCancelled))
         return `the state of its parent ${jobId} is ${state}`;
-      return retryUnlessItemsLost(modules, parent);
+      return this.retryUnlessWorkRepeats(modules, parent);
     };
     const outcome = this.parents.get(jobId) ?? retryOnce();
     this.parents.set(jobId, outcome);
     return outcome;
   }
-}
 
-async function retryUnlessItemsLost(modules: EndedJobModules, job: JobRecord): Outcome {
-  const command = { type: 'retryJob', jobId: job.jobId, ifRevision: job.revision } as const;
-  const problem = problemOfLostItems(job, command);
-  if (problem === undefined) await retryJob(modules, command);
-  return problem;
+  /** The result of a bulk action can't warn about a job that it has retried, so such a job is skipped instead. */
+  private async retryUnlessWorkRepeats(modules: EndedJobModules, job: JobRecord): Outcome {
+    const { jobId, revision, state } = job;
+    const asked = { type: 'retryJob', jobId, ifRevision: revision } as const;
+    const problem = problemOfLostItems(job, asked);
+    if (problem !== undefined) return problem;
+    const { command, journal } = await prepareJournalRetry(this.journals, job, asked);
+    const repeating = (journal?.restartedChildren ?? 0) + (journal?.recreatedCalledJobs ?? 0);
+    if (repeating > 0 && state !== 'succeeded') {
+      return `its child jobs may repeat durable steps: use synod job retry ${jobId}`;
+    }
+    await retryJob(modules, command);
+    return undefined;
+  }
 }

@@ -45,7 +45,7 @@ export function changingFor({ propose, findJob, view }: RpcContext, call: CallCo
 
 /** Lets the state machine tell whether the job in a retry may have been deleted since it was read from the history. */
 function withLastDeletion(command: Command, lastDeletion: number): Command {
-  const hasRecord = command.type === 'retryJob' && command.ended !== undefined;
+  const hasRecord = command.type === 'retryJob' && (command.ended ?? command.calledJobs) !== undefined;
   return hasRecord && lastDeletion > 0 ? { ...command, lastDeletion } : command;
 }
 
@@ -114,9 +114,13 @@ function checkSecretsKept({ jobId, spec }: JobRecord): void {
 }
 
 /** A retry that keeps the journal would give the handler a placeholder instead of a called job's result. */
-function checkSecretResultsKept({ jobId, state, journal }: JobRecord, { fresh }: RetryJob): void {
-  if (fresh || state === 'succeeded' || !lacksSecretResults(journal)) return;
-  throw failedPrecondition(
+function checkSecretResultsKept({ jobId, state, journal }: JobRecord, { fresh, fromEntry }: RetryJob): void {
+  const keepsEntries = !fresh && fromEntry === undefined && state !== 'succeeded';
+  if (keepsEntries && lacksSecretResults(journal)) throw secretResultsNotKept(jobId);
+}
+
+export function secretResultsNotKept(jobId: JobId): Error {
+  return failedPrecondition(
     'SECRETS_NOT_KEPT',
     `Job ${jobId} no longer has the secret results of the jobs that it has called, as it comes from the task store, or from a backup without a passphrase. To run all its steps again, run: synod job retry ${jobId} --fresh`,
   );

@@ -17,6 +17,7 @@ import {
 } from '../workflows/index.js';
 import { changingFor, retryJob } from './ended-jobs.js';
 import { queueDefaults } from '../../api/queue-defaults.js';
+import { journalRetryModules, prepareJournalRetry } from './journal-retry.js';
 import { checkHoldable } from './plan-jobs.js';
 import { checkUpstreamsOfRun } from '../schedules/index.js';
 
@@ -34,13 +35,24 @@ export async function handleRetry(
   const wanted = await withCorrection(context, request, call, job, target);
   const { alsoFrom, keepResults, dryRun } = request;
   const { featureLevel } = view;
-  const { command, plan } = await planRetry(job, wanted, { alsoFrom, keepResults, dryRun, featureLevel });
+  const planned = await planRetry(job, wanted, { alsoFrom, keepResults, dryRun, featureLevel });
+  const { plan } = planned;
+  const { command, journal } =
+    job === undefined
+      ? { command: planned.command, journal: undefined }
+      : await prepareJournalRetry(journalRetryModules(context), job, planned.command);
   const revision = dryRun ? (job?.revision ?? 0) : await retryJob(modules, command);
   if (job === undefined) return { revision };
   if (command.corrected === undefined || plan === undefined) {
-    return { revision, scheduleChanged: hasScheduleChanged(view, job), ...(plan && { plan }) };
+    return {
+      revision,
+      scheduleChanged: hasScheduleChanged(view, job),
+      ...(plan && { plan }),
+      ...(journal && { journal }),
+    };
   }
-  return { revision, correction: describeCorrection(job.spec, command.corrected, plan.steps), plan };
+  const correction = describeCorrection(job.spec, command.corrected, plan.steps);
+  return { revision, correction, plan, ...(journal && { journal }) };
 }
 
 /** Checks the request's corrected spec, if it has one, and adds it to the command. */

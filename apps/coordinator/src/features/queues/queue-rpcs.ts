@@ -170,13 +170,13 @@ export function queueRpcs(modules: QueueRpcModules) {
       handler: unary(async (request, call) => {
         const options = { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) };
         const command = redriveQueueFromWire(request);
-        const { redriven, more, filesExpired, duplicates } = expectReply(
+        const { redriven, more, filesExpired, duplicates, needOwnRetry } = expectReply(
           await propose(command, options, call),
           'queueRedriven',
         );
         const untilMs = modules.wallMs() + Math.min(HISTORY_SEARCH_MS, call.remainingMs / 2);
         const hasOlder = !more && (await hasOlderDeadLetters(modules, command.queue, () => modules.wallMs() > untilMs));
-        return { redriven, more, filesExpired, duplicates, moreInHistory: hasOlder ? true : undefined };
+        return { redriven, more, filesExpired, duplicates, needOwnRetry, moreInHistory: hasOlder ? true : undefined };
       }),
     },
   });

@@ -8,6 +8,7 @@ import {
   CLEAN_RETRIES_LEVEL,
   countAllowedFailures,
   graphOf,
+  hasHandlers,
   reachable,
   retriedSteps,
   retriesAllItems,
@@ -60,7 +61,8 @@ export async function planRetry(
   options: PlanOptions,
 ): Promise<{ readonly command: RetryJob; readonly plan?: RetryPlan }> {
   if (job?.parts === undefined || stepsOf(job.spec).length === 0 || !isFinal(job)) {
-    if (options.dryRun || options.alsoFrom.length > 0) throw noFinishedWorkflow(job, wanted);
+    const hasDryRun = job !== undefined && isFinal(job) && hasHandlers(job.spec);
+    if ((options.dryRun && !hasDryRun) || options.alsoFrom.length > 0) throw noFinishedWorkflow(job, wanted);
     return { command: wanted };
   }
   if (wanted.ifRevision !== undefined && wanted.ifRevision !== job.revision && options.dryRun) {
@@ -100,7 +102,7 @@ function noFinishedWorkflow(job: JobRecord | undefined, { jobId }: RetryJob): Er
   if (job === undefined) return new RequestRefusedError({ code: 'jobUnknown', jobId });
   return failedPrecondition(
     'JOB_STATE_UNFIT',
-    `${jobId} is not a finished workflow, so its retry has no dry run and no steps to start from.`,
+    `${jobId} is not a finished workflow, so its retry has no steps to start from. A dry run needs a finished workflow or handler job.`,
   );
 }
 

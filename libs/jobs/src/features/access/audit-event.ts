@@ -1,5 +1,5 @@
 import { unreachable } from '@synod/base';
-import type { Command, TriggerSchedule } from '../../model/commands/commands.js';
+import type { Command, RetryJob, TriggerSchedule } from '../../model/commands/commands.js';
 import type { AuditEvent, AuditSubject } from '../../model/records/audit.js';
 import { excerpt } from '../../model/records/result-values.js';
 import { DELIVERY_AUDIT_ACTION } from '../../model/records/webhook.js';
@@ -16,7 +16,7 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'cancelJob':
       return auditEvent('job', command.jobId, 'cancelled', command.reason);
     case 'retryJob':
-      return auditEvent('job', command.jobId, 'retried', command.corrected && 'with a corrected workflow');
+      return auditEvent('job', command.jobId, 'retried', retryDetail(command));
     case 'deleteJob':
       return auditEvent('job', command.jobId, 'deleted', given({ queue: command.queues[0] }));
     case 'changeJob':
@@ -130,4 +130,10 @@ function valuesText({ date, params = {} }: Pick<TriggerSchedule, 'date' | 'param
 function given(values: Readonly<Record<string, string | number | undefined>>): string {
   const present = Object.entries(values).filter(([, value]) => value !== undefined && value !== '');
   return present.map(([name, value]) => `${name} ${String(value)}`).join(', ');
+}
+
+function retryDetail({ corrected, fromEntry, fresh }: RetryJob): string | undefined {
+  if (corrected !== undefined) return 'with a corrected workflow';
+  if (fromEntry !== undefined) return `from the durable step ${JSON.stringify(fromEntry)}`;
+  return fresh && 'with an empty journal';
 }

@@ -9,6 +9,7 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import { chargedBytes } from '../../model/records/bundle.js';
 import type { StageBundle } from '../../model/records/bundle.js';
 import type { JobRecord, JobSpec } from '../../model/records/job.js';
+import { journalBytesOfNote } from '../../model/records/kept-journals.js';
 import { scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { attemptsCharge, resultsCharge, specCharge } from '../../model/storage/charges.js';
 import { bundlesCharge, scheduleCharge } from '../../model/tables/backlog/memory-charges.js';
@@ -70,7 +71,8 @@ function refuseOneJob(state: JobsState, bytes: number): StoredReply | undefined 
 
 export function reopeningGrowth(job: JobRecord, spec = job.spec): number {
   const resultUnits = job.parts?.notes.reduce((sum, { result }) => sum + result.length, 0) ?? 0;
-  return specCharge(spec) + attemptsCharge(job) + resultsCharge(resultUnits);
+  const journalBytes = job.parts?.notes.reduce((sum, note) => sum + journalBytesOfNote(note), 0) ?? 0;
+  return specCharge(spec) + attemptsCharge(job) + resultsCharge(resultUnits + journalBytes);
 }
 
 /** Returns how many bytes a new or changed schedule adds to the state's memory. */

@@ -16,9 +16,14 @@ import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.j
 import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } from '../workflows/change-parent.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import { changedSpec } from '../../life-cycle/changed-spec.js';
-import { endWait, releaseUniqueKey, reopenJob } from '../../life-cycle/transitions.js';
+import { endWait, releaseUniqueKey } from '../../life-cycle/transitions.js';
 import { isRetryAwaitingTurn } from '../../life-cycle/turns.js';
 import { correctWorkflow, isCorrectionOf } from '../workflows/correct-workflow.js';
+import { cutsJournal } from '../journal-retry/cut-journal.js';
+import { retryRefusal } from '../journal-retry/plan-journal-retry.js';
+import { prepareRetry } from '../journal-retry/prepare-retry.js';
+import type { PreparedRetry } from '../journal-retry/prepare-retry.js';
+import { reopenWithJournals, retryStamp } from '../journal-retry/reopen-with-journals.js';
 import { keepBundlesOfRun } from '../schedules/keep-runs.js';
 import { refusalOfMove, refusalOfSpec, refusalOfTask } from '../secrets/grants.js';
 import { refuseTakenKey } from '../unique-jobs/refuse-taken-key.js';
@@ -38,6 +43,9 @@ export function retryJob(
     return runAgain(state, entry, command, ended, envelope);
   const job = findJob(state, command);
   if ('type' in job) return job;
+  if (cutsJournal(command) && !FINAL_JOB_STATES.has(job.state)) {
+    return { type: 'refused', refusal: retryRefusal(job.jobId, 'unfinished') };
+  }
   const unskippable = refusalToEndWait(job);
   if (unskippable !== undefined) return { type: 'refused', refusal: unskippable };
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
@@ -56,7 +64,9 @@ export function retryJob(
       refuseTakenKey(state, command.corrected ?? job.terms) ??
       refuseOverCaps(state, [command.corrected ?? job.spec]);
     if (refused !== undefined) return refused;
-    reopen(state, entry, job, command, envelope.principal);
+    const prepared = prepareRetry(state, job.toRecord(), command);
+    if ('type' in prepared) return prepared;
+    reopen(state, entry, job, command, envelope.principal, prepared);
   } else {
     return unfit(job);
   }
@@ -89,9 +99,11 @@ function runAgain(
     refuseTakenKey(state, command.corrected ?? ended.spec) ??
     refuseOverCaps(state, [command.corrected ?? ended.spec]);
   if (refused !== undefined) return refused;
+  const prepared = prepareRetry(state, ended, command);
+  if ('type' in prepared) return prepared;
   const job = state.jobs.bringBack(ended, state.specs.share(ended.spec), state.nextOrder());
   if (job === undefined) return jobUnknown(jobId);
-  reopen(state, entry, job, command, envelope.principal);
+  reopen(state, entry, job, command, envelope.principal, prepared);
   return changed(job);
 }
 
@@ -112,11 +124,20 @@ function refuseBySecrets(state: JobsState, spec: JobSpec, { corrected }: RetryJo
   return refusal && { type: 'refused', refusal };
 }
 
-function reopen(state: JobsState, entry: EntryContext, job: JobEntry, command: RetryJob, principal: string): void {
+function reopen(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  command: RetryJob,
+  principal: string,
+  prepared: PreparedRetry,
+): void {
   const { corrected, source } = command;
-  if (corrected !== undefined && hasChildren(job)) correctWorkflow(state, job, corrected, { principal, source });
+  if (corrected !== undefined && hasChildren(job)) {
+    correctWorkflow(state, job, corrected, { principal, source }, retryStamp(state, entry));
+  }
   keepBundlesOfRun(state, job);
-  reopenJob(state, entry, job, command);
+  reopenWithJournals(state, entry, job, command, prepared);
 }
 
 /** Changes a job's priority, queue or delay. If one of the changes is refused, nothing changes. */

@@ -1,18 +1,10 @@
-import { coversQueue } from '../../model/records/tokens.js';
-import { refuseExpiredBundles } from '../bundles/check-bundles.js';
-import { queuesOfSpec } from '../../model/records/step-graph.js';
-import type { PauseQueue, RedriveQueue, ResetQueue, SetQueue } from '../../model/commands/commands.js';
+import type { PauseQueue, ResetQueue, SetQueue } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { Placement } from '../../model/records/placement.js';
 import type { QueueSettings, RateLimit } from '../../model/records/queue.js';
-import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { refuseOverCaps } from './unfinished-cap.js';
-import { reopenJob } from '../../life-cycle/transitions.js';
-import { maxUnfinishedJobs, refuseReopening } from '../backlog/limits.js';
-import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
 import { NO_QUEUE_SETTINGS } from '../../model/records/queue.js';
 import { reindexIfNeeded } from './reindex.js';
 
@@ -53,66 +45,6 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
   state.queues.reset(known, entry.timeMs);
   reindexIfNeeded(state, known, before);
   return changed(entry, known);
-}
-
-/**
- * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
- * nor are jobs whose bundles have expired or whose unique key is taken. A redrive stops at the first job that a queue's
- * cap or the backlog has no room for, and is refused if it has retried nothing by then.
- */
-export function redriveQueue(
-  state: JobsState,
-  entry: EntryContext,
-  { queue, limit }: RedriveQueue,
-  tokenId = '',
-): StoredReply {
-  const token = state.access.token(tokenId);
-  // Below feature level 12, a redrive in a full cluster retries nothing, but is not refused.
-  const free = state.featureLevel < LARGE_BACKLOG_LEVEL ? maxUnfinishedJobs(state) - state.unfinishedCount : Infinity;
-  const room = Math.min(limit, free, state.options.maxDeadLetters);
-  const found: JobEntry[] = [];
-  let more = false;
-  let filesExpired = 0;
-  let duplicates = 0;
-  const foundKeys = new Set<string>();
-  for (const job of state.jobs.finishedJobs.deadLetters.values()) {
-    if (job.spec.queue !== queue || job.part !== undefined) continue;
-    // Skip workflows that have steps in queues that the caller's token does not cover.
-    if (token !== undefined && !queuesOfSpec(job.spec).every((its) => coversQueue(token, its))) continue;
-    if (refuseExpiredBundles(state, job.spec) !== undefined) {
-      filesExpired += 1;
-      continue;
-    }
-    const { uniqueKey } = job.terms;
-    if (uniqueKey !== undefined && (foundKeys.has(uniqueKey) || state.jobs.unique.holder(job.terms) !== undefined)) {
-      duplicates += 1;
-      continue;
-    }
-    if (found.length >= room) {
-      more = true;
-      break;
-    }
-    found.push(job);
-    if (uniqueKey !== undefined) foundKeys.add(uniqueKey);
-  }
-  let redriven = 0;
-  for (const job of found) {
-    const refusal = refuseOverCaps(state, [job.spec]) ?? refuseReopening(state, job.toRecord());
-    if (refusal !== undefined) {
-      if (redriven === 0) return refusal;
-      more = true;
-      break;
-    }
-    reopenJob(state, entry, job);
-    redriven += 1;
-  }
-  return {
-    type: 'queueRedriven',
-    redriven,
-    more,
-    ...(filesExpired > 0 && { filesExpired }),
-    ...(duplicates > 0 && { duplicates }),
-  };
 }
 
 function refusalOf(state: JobsState, queue: string, ifRevision: number | undefined): StoredReply | undefined {

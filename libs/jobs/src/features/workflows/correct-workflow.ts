@@ -1,11 +1,12 @@
 import type { JobsState } from '../../model/jobs-state.js';
-import type { JobSpec, Step } from '../../model/records/job.js';
+import type { JobRecord, JobSpec, Step } from '../../model/records/job.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import { stepSpec } from '../../model/records/child-specs.js';
 import { ChildrenEntry } from '../../model/storage/children-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { arraySpec } from '../../model/records/workflow.js';
 import { stepsOf } from '../../model/records/step-graph.js';
+import { dropOutdatedJournals } from './outdated-journals.js';
 import { forgetFailedRun, markOtherValues } from '../run-days/record-days.js';
 
 /**
@@ -42,6 +43,23 @@ export function keepsItems(spec: JobSpec, corrected: JobSpec, index: number): bo
 }
 
 /**
+ * Returns a copy of a workflow's children without what the corrected spec outdates. `stamp` makes new key scopes unique,
+ * and is undefined in a cluster that keeps no journals.
+ */
+export function correctedChildren(
+  workflow: Pick<JobRecord, 'jobId' | 'spec'>,
+  children: ChildrenEntry,
+  corrected: JobSpec,
+  stamp: string | undefined,
+): ChildrenEntry {
+  const parts = new ChildrenEntry(corrected, children.toRecord());
+  const keeps = (index: number): boolean => keepsItems(workflow.spec, corrected, index);
+  if (stamp !== undefined) dropOutdatedJournals(workflow, corrected, parts, { stamp, keepsItems: keeps });
+  for (const index of parts.notedIndexes()) if (!keeps(index)) parts.forgetTasks(index);
+  return parts;
+}
+
+/**
  * Replaces the spec of a finished workflow with one for which {@link isCorrectionOf} holds. The author of the new spec
  * becomes the workflow's submitter, so that no command runs under the name of someone who didn't write it.
  */
@@ -50,10 +68,10 @@ export function correctWorkflow(
   workflow: ParentEntry,
   corrected: JobSpec,
   { principal, source }: Pick<JobOrigin, 'principal' | 'source'>,
+  stamp: string | undefined,
 ): void {
   const shared = state.specs.share(corrected);
-  const parts = new ChildrenEntry(shared.spec, workflow.parts.toRecord());
-  for (const index of parts.notedIndexes()) if (!keepsItems(workflow.spec, corrected, index)) parts.forgetTasks(index);
+  const parts = correctedChildren(workflow, workflow.parts, shared.spec, stamp);
   const hasSameValues = JSON.stringify(workflow.spec.inputs?.params) === JSON.stringify(corrected.inputs?.params);
   const firing = hasSameValues
     ? workflow.firing

@@ -9,6 +9,7 @@ import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { beginJob, failJob } from '../../life-cycle/transitions.js';
+import { inheritJournal } from './inherit-journal.js';
 import { workerFits } from '../placement/worker-fit.js';
 import { isSchedulable } from '../../model/records/worker.js';
 import { beginWait } from '../signals/wait-step.js';
@@ -216,6 +217,7 @@ function createChild(
   const part = Object.assign({}, place, previous && { previous }, scheduleId ? { scheduleId } : undefined);
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
+  inheritJournal(state, parent, place.index, job);
   childBudgetOf(state, entry).spendOn(job);
   parts.states.set(part.index, 'ready');
   parts.live.set(part.index, job);

@@ -1,3 +1,4 @@
+import { journal } from '../records/journal.js';
 import { accessMode, commandCaller, newToken } from '../records/tokens.js';
 import { commitBundleCommand, stageBundleCommand } from '../records/bundle.js';
 import { confirmPurgeCommand, deleteJobCommand, forgetDeletionsCommand } from '../records/deletion.js';
@@ -136,6 +137,16 @@ const retryJob = record({
    * named these steps, or the `corrected` spec has outdated them.
    */
   extraSteps: optional(since(13, list(count))),
+  /** Removes this entry and all later ones from the journal of the job, or of the child job that the command names. */
+  fromEntry: optional(since(13, text)),
+  /** If set, the job and its retried child jobs start with empty journals. */
+  fresh: optional(since(13, only(true))),
+  /** The journal of the named child's last job. It is used if the parent hasn't kept that journal. */
+  childJournal: optional(since(13, journal)),
+  /** The records of the called jobs that the retry concerns, read from the job history like `ended`. */
+  calledJobs: optional(since(13, fromCluster(list(jobRecord)))),
+  /** The ids of the called jobs that the retry concerns, and that are no longer kept anywhere. */
+  missingCalledJobs: optional(since(13, list(text))),
 });
 /**
  * Runs a finished job again under the same job id. Attempt numbers continue from the job's last attempt. If the job is

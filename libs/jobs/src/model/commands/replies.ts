@@ -10,6 +10,18 @@ import { duplicateJobs, handlerConflict } from '../records/unique-job.js';
 import type { HandlerConflict } from '../records/unique-job.js';
 import { journalWriteResult } from './journal-commands.js';
 
+const retryRefusalCause = word(
+  'unfinished',
+  'entryUnknown',
+  'noOwnJournal',
+  'journalLost',
+  'calledJobStopping',
+  'calledJobsTooLarge',
+  'calledJobsChanged',
+);
+/** Why a retry can't cut or continue a journal. */
+export type RetryRefusalCause = ValueOf<typeof retryRefusalCause>;
+
 const assignmentRefusal = word(
   'jobChanged',
   'jobUnknown',
@@ -78,6 +90,14 @@ const commandRefusal = choice('code', {
   }),
   /** The job's handler waits for the jobs of its call `name`. Available since feature level 13. */
   jobAwaitsCall: record({ code: only('jobAwaitsCall'), jobId: text, name: text }),
+  /** `names` has the first of `nameCount` entries, steps or called jobs that the cause refers to. */
+  retryRefused: record({
+    code: only('retryRefused'),
+    jobId: text,
+    cause: retryRefusalCause,
+    names: texts,
+    nameCount: count,
+  }),
   /** A job can't be retried or moved, because the unfinished job `jobId` has the same unique key in `queue`. */
   uniqueKeyTaken: record({ code: only('uniqueKeyTaken'), jobId: text, queue: text }),
   /** Applying or pruning the definition would overwrite somebody else's work. */
@@ -257,6 +277,8 @@ export const storedReply = choice('type', {
     more: flag,
     filesExpired: added(count),
     duplicates: added(count),
+    /** How many jobs were left out because of their journals or called jobs. Available since feature level 13. */
+    needOwnRetry: added(count, 'needOwnRetry'),
   }),
   scheduleChanged: record({ type: only('scheduleChanged'), revision: count, change: scheduleChange }),
   scheduleTriggered: record({

@@ -55,7 +55,9 @@ export function failedItemIndexes({ allowedFailures, outcomes }: ChildNote): Rea
  */
 export function withoutListedResults(tasks: TasksRecord, note: ChildNote): TasksRecord {
   if (!listsTaskResults(note)) return tasks;
-  const notes = tasks.notes.filter(({ lastRun }) => lastRun !== undefined).map((task) => ({ ...task, result: '' }));
+  const notes = tasks.notes
+    .filter(({ lastRun, journal, journalScope }) => (lastRun ?? journal ?? journalScope) !== undefined)
+    .map((task) => ({ ...task, result: '' }));
   return { ...tasks, notes };
 }
 

@@ -1,5 +1,9 @@
 import type { JobSpec } from './job.js';
 import type { CalledJob, Journal, JournalEntry, JournalError } from './journal.js';
+import { journalsOfNote } from './kept-journals.js';
+import { withoutSecretResults } from './secret-results.js';
+import { stepsOf } from './step-graph.js';
+import type { ChildNote, ChildrenRecord } from './workflow.js';
 
 /** Whether users may not see the values in the job's journal. A handler's results may repeat its secret payload. */
 export function hidesJournal({ task }: Pick<JobSpec, 'task'>): boolean {
@@ -13,6 +17,22 @@ export function journalWithoutValues(journal: Journal): Journal {
     entries: journal.entries.map(entryWithoutValues),
     keptSignals: journal.keptSignals.map((kept) => ({ ...kept, signal: { ...kept.signal, data: '' } })),
   };
+}
+
+/**
+ * Returns the children of a workflow or array without the secret values in the journals that it keeps for them. Children
+ * without journals are returned unchanged.
+ */
+export function childrenWithoutValues(spec: JobSpec, children: ChildrenRecord): ChildrenRecord {
+  if (children.notes.every((note) => journalsOfNote(note).length === 0)) return children;
+  const steps = stepsOf(spec);
+  const notes = children.notes.map((note) => {
+    const mask = hidesJournal(steps[note.index]?.job ?? spec) ? journalWithoutValues : withoutSecretResults;
+    const masked = (it: ChildNote): ChildNote => (it.journal === undefined ? it : { ...it, journal: mask(it.journal) });
+    const { tasks } = note;
+    return tasks ? { ...note, tasks: { ...tasks, notes: tasks.notes.map(masked) } } : masked(note);
+  });
+  return { ...children, notes };
 }
 
 function entryWithoutValues(entry: JournalEntry): JournalEntry {

@@ -74,7 +74,7 @@ export const journal = record({
   entries: list(journalEntry),
   /** The early signals, in the order of their arrival. Their names and sizes are independent of the entries. */
   keptSignals: list(keptSignal),
-  /** The text from which the keys of the job's steps are derived. Defaults to the job's id. */
+  /** The text from which the keys of the job's steps are derived. See `journalScopeOf`. */
   scope: optional(text),
   /** The name of the entry that the job waits for. Set only while the job is suspended. */
   waitsFor: optional(text),
@@ -103,6 +103,7 @@ export const EMPTY_JOURNAL: Journal = { entries: [], keptSignals: [] };
 interface JobWithJournal {
   readonly jobId: string;
   readonly journal?: Journal | undefined;
+  readonly part?: { readonly parent: string; readonly index: number } | undefined;
 }
 
 export function findEntry(journal: Journal | undefined, name: string): JournalEntry | undefined {
@@ -128,13 +129,19 @@ export function isSuspensionConsistent(job: {
   return wait?.state === 'waiting' && wait.kind !== 'step' && SUSPENSION_REASONS[wait.kind] === waitReason;
 }
 
+/** Whether the entry is a call that is not over. */
+export function isOpenCall({ state, children }: JournalEntry): boolean {
+  return state === 'waiting' && children !== undefined;
+}
+
 /** Whether the handler has recorded a step or a wait. Kept signals don't count. */
 export function hasEntries(journal: Journal | undefined): boolean {
   return journal !== undefined && journal.entries.length > 0;
 }
 
-export function journalScopeOf(job: JobWithJournal): string {
-  return job.journal?.scope ?? job.jobId;
+/** A retry gives a step or an array task a new id, so its default scope names its place in its parent instead. */
+export function journalScopeOf({ jobId, journal, part }: JobWithJournal): string {
+  return journal?.scope ?? (part === undefined ? jobId : `${part.parent}.${part.index}`);
 }
 
 /**

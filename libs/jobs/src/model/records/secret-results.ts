@@ -7,7 +7,7 @@ import { SECRET_MASK, SECRET_MASK_BASE64 } from './secret-mask.js';
 export function withoutSecretResults(journal: Journal): Journal {
   if (!journal.entries.some(hasSecretJob)) return journal;
   const entries = journal.entries.map((entry) =>
-    hasSecretJob(entry) ? { ...entry, children: entry.children?.map(masked) } : entry,
+    hasSecretJob(entry) ? { ...entry, children: (entry.children ?? []).map(masked) } : entry,
   );
   return { ...journal, entries };
 }

@@ -1,4 +1,4 @@
-import { hidesJournal, journalWithoutValues } from './hidden-journals.js';
+import { childrenWithoutValues, hidesJournal, journalWithoutValues } from './hidden-journals.js';
 import type { Base64, JobRecord, JobSpec, Task } from './job.js';
 import { SECRET_MASK, SECRET_MASK_BASE64 } from './secret-mask.js';
 import { secretNameOf, secretNamesIn } from './secret-references.js';
@@ -31,6 +31,10 @@ export function withoutSecrets<Spec extends JobSpec>(spec: Spec): Spec {
  */
 export function jobWithoutSecrets(job: JobRecord): JobRecord {
   const spec = withoutSecrets(job.spec);
+  if (job.parts !== undefined) {
+    const parts = childrenWithoutValues(spec, job.parts);
+    return spec === job.spec && parts === job.parts ? job : { ...job, spec, parts };
+  }
   const journal = job.journal && (hidesJournal(spec) ? journalWithoutValues : withoutSecretResults)(job.journal);
   return spec === job.spec && journal === job.journal ? job : { ...job, spec, ...(journal && { journal }) };
 }

@@ -1,8 +1,9 @@
-import { added, count, only, optional, text, texts } from '../../record-declarations/cells.js';
+import { added, count, only, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { signalRecord } from './signal.js';
 import { awaitedRun } from './awaited-run.js';
+import { journal } from './journal.js';
 import { turnState } from './run-lanes.js';
 
 // Workflows, arrays and broadcasts are parents: jobs that no worker runs. Their children (steps and array tasks) are
@@ -71,6 +72,21 @@ export const childPlace = record({
 /** Says which workflow or array a child job belongs to, and which step or task it is. */
 export type ChildPlace = ValueOf<typeof childPlace>;
 
+const missingJournal = word('dropped', 'lost');
+/**
+ * Why a parent doesn't have a journal that a child job wrote. It was `dropped` because the child succeeded or has got
+ * other input. It was `lost` for lack of room, and a retry is then refused unless it is `fresh`.
+ */
+export type MissingJournal = ValueOf<typeof missingJournal>;
+
+/** The fields of a note with which a child's next job continues the journal. Available since feature level 13. */
+const journalFields = {
+  /** The journal of a child that didn't succeed, without its scope. Absent while the child has an unfinished job. */
+  journal: added(hashedOnce(journal), 'journal'),
+  /** The scope of the child's keys, if it isn't the default. For a step with items, it starts the scope of each item. */
+  journalScope: added(text, 'journalScope'),
+};
+
 const taskNote = record({
   index: count,
   /** The id of the step's job, once the job has been created. */
@@ -87,9 +103,11 @@ const tasksRecord = record({
   size: count,
   /** The state of each task, in the encoding of the class `ChildStates`. */
   states: texts,
-  notes: list(taskNote),
+  notes: list(record({ ...taskNote.fields, ...journalFields })),
   /** For a broadcast, the worker of each task. Other items are not stored, because the step's spec determines them. */
   workerIds: texts,
+  /** As in `ChildrenRecord`. */
+  missingJournal: added(missingJournal, 'missingJournal'),
 });
 /** The progress of a step that runs several tasks: one for each item, array index or worker. */
 export type TasksRecord = ValueOf<typeof tasksRecord>;
@@ -117,6 +135,9 @@ const childNote = record({
   allowedFailures: added(count, 'allowedFailures'),
   /** How each item of a step with `allowFailure` ended, as later steps receive it. See `outcomesText`. */
   outcomes: added(text, 'outcomes'),
+  ...journalFields,
+  /** Set only for a step. Available since feature level 13. */
+  missingJournal: added(missingJournal, 'missingJournal'),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 
@@ -159,6 +180,10 @@ export const childrenRecord = record({
   startedAtMs: added(count),
   /** Set once an unfinished run has given up its turn. Available since feature level 13. */
   turn: added(turnState, 'turn'),
+  /** Starts the key scope of each task, in place of this job's id. Available since feature level 13. */
+  journalScope: added(text, 'journalScope'),
+  /** Set if any task's journal is missing, where `lost` takes precedence. Available since feature level 13. */
+  missingJournal: added(missingJournal, 'missingJournal'),
 });
 /** The progress of the child jobs of one workflow, array or broadcast. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;

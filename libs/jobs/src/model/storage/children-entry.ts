@@ -4,7 +4,8 @@ import type { JobEntry } from './job-entry.js';
 import type { SharedSpec } from './shared-specs.js';
 import { hasEnded, ChildStates } from '../records/child-states.js';
 import type { PartState } from '../records/child-states.js';
-import type { ChildNote, ChildrenRecord, TasksRecord } from '../records/workflow.js';
+import type { ChildNote, ChildrenRecord, MissingJournal, TasksRecord } from '../records/workflow.js';
+import { journalBytesOfNote, journalFieldsOf } from '../records/kept-journals.js';
 import { graphOf, stepsOf } from '../records/step-graph.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
 import type { TurnState } from '../records/run-lanes.js';
@@ -57,6 +58,8 @@ export class ChildrenEntry {
   stoppedAtMs: number;
   startedAtMs: number | undefined;
   turn: TurnState | undefined;
+  journalScope: string | undefined;
+  missingJournal: MissingJournal | undefined;
   /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
   /** The indexes of the live child jobs whose handlers are suspended. Their state in `states` is `ready`. */
@@ -64,6 +67,8 @@ export class ChildrenEntry {
   resultUnits = 0;
   /** The total size of the notes' `tasks`. See {@link unitsOfTasks}. */
   taskUnits = 0;
+  /** The total size of the journals in the notes, including those of the steps' items. */
+  journalBytes = 0;
   /** How many notes have a `lastRun`. */
   rememberedRuns = 0;
   /** The spec that all tasks of an array share, cached when the first task is created. */
@@ -84,12 +89,14 @@ export class ChildrenEntry {
     this.stoppedAtMs = record?.stoppedAtMs ?? 0;
     this.startedAtMs = record?.startedAtMs;
     this.turn = record?.turn;
+    this.journalScope = record?.journalScope;
+    this.missingJournal = record?.missingJournal;
     for (const note of record?.notes ?? []) this.note(note.index, note);
   }
 
-  /** The size of the results and the progress that are kept for later steps, in UTF-16 code units. */
+  /** The size of the results, the progress and the journals that are kept for later jobs, in UTF-16 code units. */
   get keptUnits(): number {
-    return this.resultUnits + this.taskUnits;
+    return this.resultUnits + this.taskUnits + this.journalBytes;
   }
 
   /** How many steps and items of a workflow have failed with `allowFailure`. */
@@ -201,11 +208,14 @@ export class ChildrenEntry {
 
   /**
    * Sets a finished child back to `waiting`. Everything about it is forgotten, including its signal, except which job
-   * last ran it and the keys of its signals.
+   * last ran it, the keys of its signals, and its journal, about which `carryJournals` decides.
    */
   resetChild(index: number): void {
-    const { lastRun, signalKeys } = this.noteOf(index);
-    const kept = lastRun ? { lastRun } : signalKeys && { signalKeys };
+    const note = this.noteOf(index);
+    const { lastRun, signalKeys } = note;
+    const ofRun = lastRun ? { lastRun } : signalKeys && { signalKeys };
+    const ofJournal = journalFieldsOf(note);
+    const kept = ofJournal ? { ...ofRun, ...ofJournal } : ofRun;
     this.states.set(index, 'waiting');
     this.replaceNote(index, kept && { index, jobId: '', reason: '', result: '', ...kept });
   }
@@ -216,7 +226,8 @@ export class ChildrenEntry {
   }
 
   /** Continues from the progress that an earlier job of the same step made. Call it before any task is created. */
-  resume({ size, states, notes, workerIds }: TasksRecord): void {
+  resume({ size, states, notes, workerIds, missingJournal }: TasksRecord): void {
+    this.missingJournal = missingJournal;
     if (workerIds.length > 0) this.items = workerIds;
     this.states = new ChildStates(size, states);
     for (const note of notes) this.note(note.index, note);
@@ -225,8 +236,8 @@ export class ChildrenEntry {
 
   /** Returns the progress of a step's tasks, in the form that {@link resume} takes. */
   toTasks({ broadcast }: JobSpec): TasksRecord {
-    const { size, states, notes, items } = this.toRecord();
-    return { size, states, notes, workerIds: broadcast ? items : [] };
+    const { size, states, notes, items, missingJournal } = this.toRecord();
+    return { size, states, notes, workerIds: broadcast ? items : [], ...(missingJournal && { missingJournal }) };
   }
 
   toRecord(): ChildrenRecord {
@@ -244,10 +255,12 @@ export class ChildrenEntry {
       ...(stoppedAtMs > 0 && { stoppedAtMs }),
       ...(startedAtMs === undefined ? {} : { startedAtMs }),
       ...(this.turn && { turn: this.turn }),
+      ...(this.journalScope !== undefined && { journalScope: this.journalScope }),
+      ...(this.missingJournal && { missingJournal: this.missingJournal }),
     };
   }
 
-  private replaceNote(index: number, note: ChildNote | undefined): void {
+  replaceNote(index: number, note: ChildNote | undefined): void {
     const unitsBefore = this.keptUnits;
     this.countNote(this.notes.get(index), -1);
     this.countNote(note, 1);
@@ -260,6 +273,7 @@ export class ChildrenEntry {
     if (note === undefined) return;
     this.resultUnits += sign * (note.result.length + (note.outcomes?.length ?? 0));
     if (note.tasks !== undefined) this.taskUnits += sign * unitsOfTasks(note.tasks);
+    this.journalBytes += sign * journalBytesOfNote(note);
     if (note.lastRun !== undefined) this.rememberedRuns += sign;
   }
 

@@ -207,6 +207,12 @@ export class JobEntry implements Summed {
     if (part !== undefined) this.origin = { ...this.origin, part: { ...part, awaited } };
   }
 
+  /** Makes a called job report to another job of its caller. Record the change in the job table afterwards. */
+  setCaller(jobId: JobId): void {
+    const { calledBy } = this;
+    if (calledBy !== undefined) this.origin = { ...this.origin, calledBy: { ...calledBy, jobId } };
+  }
+
   /** Records that this object was made from a packed job, whose spec lacks `payload`. */
   markPacked(payload: ByteRange | undefined): void {
     this.isPacked = true;
@@ -249,7 +255,7 @@ export class JobEntry implements Summed {
    * the task succeeded.
    */
   get leavesNoRecord(): boolean {
-    if (this.journal !== undefined) return false;
+    if (hasEntries(this.journal)) return false;
     const end = this.part?.quiet && this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
     return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
   }

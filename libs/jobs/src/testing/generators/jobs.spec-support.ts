@@ -6,6 +6,7 @@ import type { RetryJob, SubmitJobs } from '../../model/commands/commands.js';
 import { withInputs } from '../../features/parameters/run-inputs.js';
 import { correctionOf, someSpec, submittedSpec } from './job-specs.spec-support.js';
 import { idOf, QUEUES, SCHEDULES, seenRevision, someJob, someSource, uses } from './situation.spec-support.js';
+import { retryOfJournal } from './journal-retries.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
 export const JOB_GENERATORS: Generators<
@@ -58,6 +59,7 @@ export const JOB_GENERATORS: Generators<
       ...(ended !== undefined && { ended }),
       ...(ended !== undefined && uses(situation, 13, 0.9) && { lastDeletion: situation.view.deletions.lastOrder }),
       ...(job?.parts !== undefined && retryOfChildren(situation, job)),
+      ...retryOfJournal(situation, job),
     };
   },
 

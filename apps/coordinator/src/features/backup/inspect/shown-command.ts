@@ -9,9 +9,12 @@ export function commandWithoutSecrets(command: Command): Command {
     case 'stageJobs':
       return { ...command, specs: command.specs.map(withoutSecrets) };
     case 'retryJob': {
-      const { ended, corrected } = command;
+      // Nothing in the command says whether the child's payload is secret, so its journal is left out.
+      const { childJournal: _, ...shown } = command;
+      const { ended, corrected, calledJobs } = command;
       return {
-        ...command,
+        ...shown,
+        ...(calledJobs && { calledJobs: calledJobs.map(jobWithoutSecrets) }),
         ...(ended && { ended: jobWithoutSecrets(ended) }),
         ...(corrected && { corrected: withoutSecrets(corrected) }),
       };

@@ -142,6 +142,11 @@ export class JobTable {
     return visitSlice(this.jobs, this.store.handles, range, limit, visit);
   }
 
+  /** Whether this Paxos group may have issued the id. */
+  isOwnId(jobId: JobId): boolean {
+    return parseJobId(jobId)?.groupId === this.groupId;
+  }
+
   private handleOf(jobId: JobId): JobHandle | undefined {
     const id = parseJobId(jobId);
     return id?.groupId === this.groupId ? this.jobs.find(keyOfId(id)) : undefined;

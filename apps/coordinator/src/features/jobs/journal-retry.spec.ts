@@ -1,0 +1,110 @@
+import { describeError } from '@synod/contracts';
+import type { Command, CommandReply, JobId, JobSpec, JournalWrite, RetryJob, Step } from '@synod/jobs';
+import { aSpec, aWorker } from '../../testing/basics.spec-support.js';
+import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
+import { BulkRetry } from './bulk-retry.js';
+import { retryJob } from './ended-jobs.js';
+import { journalRetryModules, prepareJournalRetry } from './journal-retry.js';
+
+const HANDLER = aSpec({ task: { kind: 'handler', handler: 'work', payload: '' } });
+
+function step(name: string): JournalWrite['entry'] {
+  return { kind: 'step', name, durationMs: 1, value: '1', isCaught: false };
+}
+
+/** A cluster with one submitted job, and a worker `w2` that keeps journals. */
+class Cluster extends TestParent {
+  readonly journals = journalRetryModules({ view: this.machine, findJob: this.findJob });
+  readonly changing = {
+    findJob: this.findJob,
+    propose: (command: Command) => Promise.resolve(this.apply(command).replies[0] as CommandReply),
+  };
+
+  constructor(spec: Partial<JobSpec>, level?: number) {
+    super(spec, level);
+    const worker = aWorker('w2', { handlers: ['work'], labels: { '!parts': '', '!supports.journals': '' } });
+    this.apply({ type: 'openAgentSession', worker, held: [] });
+  }
+
+  attempt(jobId: JobId, outcome: 'succeeded' | 'failed', ...entries: readonly JournalWrite['entry'][]): void {
+    this.assign(jobId, 'w2');
+    const active = this.machine.job(jobId)?.attempts.at(-1);
+    if (active === undefined) throw new Error(`${jobId} has no attempt`);
+    const writes = entries.map((entry) => ({
+      jobId,
+      attempt: active.attempt,
+      fencingToken: active.fencingToken,
+      entry,
+    }));
+    this.apply({ type: 'writeJournal', workerId: 'w2', incarnation: 1, writes });
+    this.finish(jobId, 'w2', { outcome });
+  }
+
+  async prepare(fields: Partial<RetryJob> = {}) {
+    const asked = { type: 'retryJob', jobId: this.jobId, ifRevision: undefined, ...fields } as const;
+    return prepareJournalRetry(this.journals, await this.job(), asked);
+  }
+}
+
+/** Returns a caller that has failed during its call, so that the called job was cancelled and is in the history. */
+async function failedCaller() {
+  const cluster = new Cluster(HANDLER);
+  cluster.attempt(cluster.jobId, 'failed', step('charge'), {
+    kind: 'call',
+    name: 'label',
+    specs: [HANDLER],
+    isList: false,
+  });
+  const child = (await cluster.job()).journal?.entries[1]?.children?.[0]?.jobId ?? '';
+  return { cluster, child };
+}
+
+it('a retry brings a called job back from the history, and says what it keeps', async () => {
+  const { cluster, child } = await failedCaller();
+  const { command, journal } = await cluster.prepare();
+  expect(journal).toMatchObject({ kept: ['charge'], removed: ['label'], retriedCalledJobs: 1, recreatedCalledJobs: 0 });
+  await retryJob(cluster.changing, command);
+  expect(cluster.machine.job(child)?.state).toBe('ready');
+});
+
+it('a retry reports a called job that is no longer kept, and a bulk retry skips its caller', async () => {
+  const { cluster, child } = await failedCaller();
+  cluster.history.delete(child);
+  const bulkRetry = new BulkRetry(cluster.findJob, cluster.journals);
+  await expect(bulkRetry.retry(cluster.changing, await cluster.job())).resolves.toContain('synod job retry');
+  const { command, journal } = await cluster.prepare();
+  expect(journal).toMatchObject({ retriedCalledJobs: 0, recreatedCalledJobs: 1 });
+  await retryJob(cluster.changing, command);
+  expect((await cluster.job()).state).toBe('ready');
+});
+
+it('a step that has succeeded runs again from an entry of the journal in the history', async () => {
+  const cluster = new Cluster(aWorkflow(aStep('order', [], { job: HANDLER as Step['job'] })));
+  cluster.attempt((await cluster.job('order')).jobId, 'succeeded', step('charge'), step('ship'));
+  const { command, journal } = await cluster.prepare({ part: 0, fromEntry: 'ship' });
+  expect(journal).toMatchObject({ kept: ['charge'], removed: ['ship'] });
+  await retryJob(cluster.changing, command);
+  expect((await cluster.job('order')).journal?.entries).toMatchObject([{ name: 'charge' }]);
+});
+
+it('a command that cuts a journal takes effect only once', async () => {
+  const cluster = new Cluster(HANDLER);
+  cluster.attempt(cluster.jobId, 'failed', step('charge'));
+  const { command } = await cluster.prepare({ fresh: true });
+  await retryJob(cluster.changing, command);
+  cluster.attempt(cluster.jobId, 'failed', step('charge'));
+  await expect(retryJob(cluster.changing, command)).rejects.toMatchObject({ facts: { code: 'revisionMismatch' } });
+});
+
+it('the refusal of an unknown name lists the names in the journal', async () => {
+  const { cluster } = await failedCaller();
+  await expect(cluster.prepare({ fromEntry: 'chrage' }).catch(describeError)).resolves.toMatchObject({
+    status: 'FAILED_PRECONDITION',
+    message: expect.stringContaining('charge, label') as string,
+  });
+});
+
+it('even the dry run of a cut is refused below feature level 13', async () => {
+  const cluster = new Cluster(HANDLER, 12);
+  await expect(cluster.prepare({ fresh: true })).rejects.toMatchObject({ facts: { code: 'featureLevelTooLow' } });
+});

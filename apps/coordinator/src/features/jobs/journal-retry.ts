@@ -1,0 +1,139 @@
+import { CommandRefusedError } from '@synod/contracts';
+import {
+  cutsJournal,
+  DURABLE_STEPS_LEVEL,
+  EMPTY_JOURNAL,
+  findCalledJobs,
+  hasHandlers,
+  lacksSecretResults,
+  lacksSecrets,
+  planJournalRetry,
+  refusalOfCalledJobs,
+  retryRefusal,
+  stepsOf,
+} from '@synod/jobs';
+import type { Journal, JobId, JobRecord, JobsView, RetryJob } from '@synod/jobs';
+import { isFinal } from '../../kernel/state/job-lookup.js';
+import type { FindJob } from '../../kernel/state/job-lookup.js';
+import { secretResultsNotKept } from './ended-jobs.js';
+
+/** The most that the records of called jobs may add to a retry command, which must fit into one log entry. */
+const MAX_CALLED_JOBS_BYTES = 2 * 2 ** 20;
+
+export interface JournalRetryModules {
+  /** Finds a job in any queue. A caller's retry includes the jobs that it has called, wherever they ran. */
+  readonly findAnyJob: FindJob;
+  /** Whether the replicated state has the job, so that a command needs no copy of its record. */
+  readonly isInState: (jobId: JobId) => boolean;
+  readonly featureLevel: () => number;
+}
+
+export function journalRetryModules({
+  view,
+  findJob,
+}: {
+  readonly view: Pick<JobsView, 'job' | 'featureLevel'>;
+  readonly findJob: FindJob;
+}): JournalRetryModules {
+  return {
+    findAnyJob: findJob,
+    isInState: (jobId) => view.job(jobId) !== undefined,
+    featureLevel: () => view.featureLevel,
+  };
+}
+
+/** What a retry does with journals. The API's message JournalRetry describes the fields. */
+export interface JournalSummary {
+  readonly kept: string[];
+  readonly removed: string[];
+  readonly resumedChildren: number;
+  readonly restartedChildren: number;
+  readonly retriedCalledJobs: number;
+  readonly recreatedCalledJobs: number;
+}
+
+/**
+ * Adds to a retry command what the state machine needs from the history in order to continue journals, and says what
+ * the command will do with them. The summary is absent if no journal is concerned. Throws if the retry would be refused.
+ */
+export async function prepareJournalRetry(
+  modules: JournalRetryModules,
+  job: JobRecord,
+  asked: RetryJob,
+): Promise<{ readonly command: RetryJob; readonly journal?: JournalSummary }> {
+  const level = modules.featureLevel();
+  if (level < DURABLE_STEPS_LEVEL) {
+    if (!cutsJournal(asked)) return { command: asked };
+    throw new CommandRefusedError({ code: 'featureLevelTooLow', needed: DURABLE_STEPS_LEVEL, level });
+  }
+  if (asked.ifRevision !== undefined && asked.ifRevision !== job.revision && isFinal(job)) {
+    throw new CommandRefusedError({ code: 'revisionMismatch', revision: job.revision });
+  }
+  const childJournal = await journalOfNamedChild(modules, job, asked);
+  const wanted = { ...asked, ...(childJournal && { childJournal }) };
+  const plan = planJournalRetry(job, wanted);
+  if ('code' in plan) throw new CommandRefusedError(plan);
+  const { journals, ...ofJournals } = plan;
+  if (journals.some(lacksSecretResults)) throw secretResultsNotKept(job.jobId);
+  const { kept, removed, resumedChildren, restartedChildren } = plan;
+  const isConcerned = kept.length + removed.length + resumedChildren + restartedChildren > 0;
+  if (!isConcerned && !cutsJournal(asked)) return { command: wanted };
+  const { fields, retriedCalledJobs, recreatedCalledJobs } = await readCalledJobs(modules, job.jobId, journals);
+  return {
+    // The summary holds only for this revision of the job.
+    command: { ...wanted, ...fields, ifRevision: job.revision },
+    journal: { ...ofJournals, retriedCalledJobs, recreatedCalledJobs },
+  };
+}
+
+/** Reads the journal of the child job that the command names. Its parent doesn't keep every child's journal. */
+async function journalOfNamedChild(
+  { findAnyJob }: JournalRetryModules,
+  { jobId, spec }: JobRecord,
+  { part, item }: RetryJob,
+): Promise<Journal | undefined> {
+  if (part === undefined || !hasHandlers(spec)) return undefined;
+  const name = `${jobId}.${stepsOf(spec)[part]?.name ?? part}${item === undefined ? '' : `.${item}`}`;
+  const child = await findAnyJob(name);
+  if (child === undefined || child.parts !== undefined || child.spec.task.kind !== 'handler') return undefined;
+  const isPlaceholder = child.jobId.includes('.');
+  if (isPlaceholder || lacksSecrets(child.spec)) return undefined;
+  return child.journal ?? (child.state === 'succeeded' ? undefined : EMPTY_JOURNAL);
+}
+
+async function readCalledJobs(
+  { findAnyJob, isInState }: JournalRetryModules,
+  jobId: JobId,
+  journals: readonly Journal[],
+) {
+  const calledJobs: JobRecord[] = [];
+  const missingCalledJobs: JobId[] = [];
+  let bytes = 0;
+  const search = findCalledJobs(journals);
+  let step = search.next();
+  while (!step.done) {
+    const found = await findAnyJob(step.value);
+    const needsCopy = !isInState(step.value);
+    // A job from the task store has lost its secrets, so its caller has to create it again.
+    const isMasked = found !== undefined && (lacksSecrets(found.spec) || lacksSecretResults(found.journal));
+    const job = needsCopy && isMasked ? undefined : found;
+    if (job === undefined) {
+      missingCalledJobs.push(step.value);
+    } else if (needsCopy) {
+      calledJobs.push(job);
+      bytes += Buffer.byteLength(JSON.stringify(job));
+      if (bytes > MAX_CALLED_JOBS_BYTES) throw new CommandRefusedError(retryRefusal(jobId, 'calledJobsTooLarge'));
+    }
+    step = search.next(job);
+  }
+  const refusal = refusalOfCalledJobs(jobId, step.value);
+  if (refusal !== undefined) throw new CommandRefusedError(refusal);
+  return {
+    fields: {
+      ...(calledJobs.length > 0 && { calledJobs }),
+      ...(missingCalledJobs.length > 0 && { missingCalledJobs }),
+    },
+    retriedCalledJobs: step.value.retried.length,
+    recreatedCalledJobs: step.value.recreated,
+  };
+}

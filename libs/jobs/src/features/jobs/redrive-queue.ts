@@ -1,0 +1,97 @@
+import { coversQueue } from '../../model/records/tokens.js';
+import { refuseExpiredBundles } from '../bundles/check-bundles.js';
+import { queuesOfSpec } from '../../model/records/step-graph.js';
+import type { JobEntry } from '../../model/storage/job-entry.js';
+import { refuseOverCaps } from '../queues/unfinished-cap.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
+import { needsOwnRetry, prepareRetry } from '../journal-retry/prepare-retry.js';
+import { reopenWithJournals } from '../journal-retry/reopen-with-journals.js';
+import { maxUnfinishedJobs, refuseReopening } from '../backlog/limits.js';
+import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
+import type { RedriveQueue } from '../../model/commands/commands.js';
+import type { StoredReply } from '../../model/commands/replies.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+
+/**
+ * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
+ * nor are jobs whose bundles have expired, whose unique key is taken, or that need a retry of their own because of
+ * their journals. A redrive stops at the first job that a queue's cap or the backlog has no room for, and is refused if
+ * it has retried nothing by then.
+ */
+export function redriveQueue(
+  state: JobsState,
+  entry: EntryContext,
+  { queue, limit }: RedriveQueue,
+  tokenId = '',
+): StoredReply {
+  const token = state.access.token(tokenId);
+  // Below feature level 12, a redrive in a full cluster retries nothing, but is not refused.
+  const free = state.featureLevel < LARGE_BACKLOG_LEVEL ? maxUnfinishedJobs(state) - state.unfinishedCount : Infinity;
+  const room = Math.min(limit, free, state.options.maxDeadLetters);
+  const found: JobEntry[] = [];
+  let more = false;
+  let filesExpired = 0;
+  let duplicates = 0;
+  let needOwnRetry = 0;
+  const budget = new WorkBudget(state);
+  const foundKeys = new Set<string>();
+  for (const job of state.jobs.finishedJobs.deadLetters.values()) {
+    if (job.spec.queue !== queue || job.part !== undefined) continue;
+    // Skip workflows that have steps in queues that the caller's token does not cover.
+    if (token !== undefined && !queuesOfSpec(job.spec).every((its) => coversQueue(token, its))) continue;
+    if (refuseExpiredBundles(state, job.spec) !== undefined) {
+      filesExpired += 1;
+      continue;
+    }
+    const { uniqueKey } = job.terms;
+    if (uniqueKey !== undefined && (foundKeys.has(uniqueKey) || state.jobs.unique.holder(job.terms) !== undefined)) {
+      duplicates += 1;
+      continue;
+    }
+    if (found.length >= room) {
+      more = true;
+      break;
+    }
+    if (needsOwnRetry(state, job)) {
+      needOwnRetry += 1;
+      continue;
+    }
+    found.push(job);
+    if (uniqueKey !== undefined) foundKeys.add(uniqueKey);
+  }
+  let redriven = 0;
+  for (const job of found) {
+    // A called job may have been retried with its caller.
+    if (!FINAL_JOB_STATES.has(job.state)) {
+      redriven += 1;
+      continue;
+    }
+    if (budget.isSpent) {
+      more = true;
+      break;
+    }
+    const record = job.toRecord();
+    const prepared =
+      refuseOverCaps(state, [job.spec]) ??
+      refuseReopening(state, record) ??
+      prepareRetry(state, record, { type: 'retryJob', jobId: job.jobId, ifRevision: undefined });
+    if ('type' in prepared) {
+      if (redriven === 0) return prepared;
+      more = true;
+      break;
+    }
+    reopenWithJournals(state, entry, job, {}, prepared);
+    for (const { jobId } of prepared.retried) budget.spendOn(state.jobs.find(jobId) as JobEntry);
+    redriven += 1;
+  }
+  return {
+    type: 'queueRedriven',
+    redriven,
+    more,
+    ...(filesExpired > 0 && { filesExpired }),
+    ...(duplicates > 0 && { duplicates }),
+    ...(needOwnRetry > 0 && { needOwnRetry }),
+  };
+}

@@ -1,0 +1,39 @@
+import type { JobRecord, JobSpec, Step } from '../../model/records/job.js';
+import { journalsOfNote, withoutJournalFields } from '../../model/records/kept-journals.js';
+import { stepsOf } from '../../model/records/step-graph.js';
+import type { ChildNote } from '../../model/records/workflow.js';
+import type { ChildrenEntry } from '../../model/storage/children-entry.js';
+
+/**
+ * Drops the journals and renews the keys of the steps whose input a corrected definition changes: their handler, payload
+ * or items, or the run's parameters. The next retry of such a step reports that it repeats its durable steps.
+ */
+export function dropOutdatedJournals(
+  { jobId, spec }: Pick<JobRecord, 'jobId' | 'spec'>,
+  corrected: JobSpec,
+  parts: ChildrenEntry,
+  { stamp, keepsItems }: { readonly stamp: string; readonly keepsItems: (index: number) => boolean },
+): void {
+  const hasSameValues = JSON.stringify(spec.inputs?.params) === JSON.stringify(corrected.inputs?.params);
+  for (const index of parts.notedIndexes()) {
+    const before = (stepsOf(spec)[index] as Step).job.task;
+    const after = (stepsOf(corrected)[index] as Step).job.task;
+    if (before.kind !== 'handler') continue;
+    const isSameTask = after.kind === 'handler' && after.handler === before.handler && after.payload === before.payload;
+    if (isSameTask && hasSameValues && keepsItems(index)) continue;
+    const note = parts.noteOf(index);
+    const hadJournal =
+      journalsOfNote(note).length > 0 || (note.missingJournal ?? note.tasks?.missingJournal) !== undefined;
+    parts.replaceNote(index, {
+      ...withoutJournals(note),
+      ...(after.kind === 'handler' && { journalScope: `${jobId}.${index}@${stamp}` }),
+      ...(after.kind === 'handler' && hadJournal && { missingJournal: 'dropped' }),
+    });
+  }
+}
+
+function withoutJournals(note: ChildNote): ChildNote {
+  if (note.tasks === undefined) return withoutJournalFields(note);
+  const { missingJournal: _, ...tasks } = note.tasks;
+  return { ...withoutJournalFields(note), tasks: { ...tasks, notes: tasks.notes.map(withoutJournalFields) } };
+}

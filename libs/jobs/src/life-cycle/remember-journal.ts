@@ -1,0 +1,50 @@
+import type { JobState } from '../model/records/job.js';
+import { hasEntries, withoutWaitsFor } from '../model/records/journal.js';
+import { journalBytesOfNote, keptJournalBytes, MAX_KEPT_JOURNAL_BYTES } from '../model/records/kept-journals.js';
+import type { MissingJournal, TasksRecord } from '../model/records/workflow.js';
+import type { ChildrenEntry } from '../model/storage/children-entry.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+
+/**
+ * Keeps in a workflow or array the journal of its child job at `index`, which is finishing. Call it after `rememberRun`.
+ * The note still has the scope with which the child job started.
+ */
+export function rememberJournal(parts: ChildrenEntry, index: number, child: JobEntry, final: JobState): void {
+  if (child.parts !== undefined) {
+    if (child.specWithoutPackedPayload.task.kind === 'handler') rememberItems(parts, index, child, child.parts);
+    return;
+  }
+  if (child.journal === undefined) return;
+  const { scope: _, ...journal } = withoutWaitsFor(child.journal);
+  const isWanted = final !== 'succeeded' && journal.entries.length + journal.keptSignals.length > 0;
+  if (isWanted && parts.journalBytes + keptJournalBytes(journal) <= MAX_KEPT_JOURNAL_BYTES) {
+    parts.note(index, { journal });
+  } else if (hasEntries(journal)) {
+    noteMissingJournal(parts, index, isWanted ? 'lost' : 'dropped');
+  }
+}
+
+/** An array may have millions of tasks, so it has one mark for all of them. */
+function noteMissingJournal(parts: ChildrenEntry, index: number, missingJournal: MissingJournal): void {
+  if (parts.steps.length > 0) parts.note(index, { missingJournal });
+  else if (parts.missingJournal !== 'lost') parts.missingJournal = missingJournal;
+}
+
+function rememberItems(parts: ChildrenEntry, index: number, step: JobEntry, items: ChildrenEntry): void {
+  // A step that was cancelled before it had any items has nothing newer to say than its note.
+  if (items.states.size === 0) return;
+  parts.note(index, { journalScope: items.journalScope ?? step.jobId });
+  const note = parts.noteOf(index);
+  if (note.tasks !== undefined) {
+    const exceedsBudget = parts.journalBytes > MAX_KEPT_JOURNAL_BYTES && journalBytesOfNote(note) > 0;
+    if (exceedsBudget) parts.note(index, { tasks: withLostJournals(note.tasks) });
+  } else if (items.journalBytes > 0 || items.missingJournal !== undefined) {
+    // Without the items' states, a retry would also repeat the steps of the items that have succeeded.
+    const hasWhollySucceeded = items.states.counts.succeeded === items.states.size;
+    parts.note(index, { missingJournal: hasWhollySucceeded ? 'dropped' : 'lost' });
+  }
+}
+
+function withLostJournals(tasks: TasksRecord): TasksRecord {
+  return { ...tasks, notes: tasks.notes.map(({ journal: _, ...note }) => note), missingJournal: 'lost' };
+}
