@@ -21,7 +21,7 @@ export function finishWait(state: JobsState, entry: EntryContext, job: JobEntry,
   replaceJournal(state, job, withEntry(job.journal, { ...wait, finishedAtMs: entry.timeMs }));
   if (!isAwaited) return;
   if (wait.kind === 'signal') noteHandlerWaitEnd(state, job, wait);
-  state.parents.childMoved(job, 'ready');
+  state.parents.childResumed(job);
   endWait(state, entry, job);
 }
 

@@ -192,6 +192,15 @@ describe('suspension', () => {
     expect(driver.states(jobId)).toBe('running: succeeded ready');
   });
 
+  it('a step of a workflow is ready again when the job that it has called succeeds', () => {
+    const { driver, jobId } = submitted(aWorkflow(aStep('a', {}, { job: aSpec(HANDLER) as InnerSpec })));
+    const step = driver.part(jobId, 0);
+    runUntil(driver, step, { kind: 'call', name: 'label', specs: [aSpec(HANDLER)], isList: false });
+    const called = driver.job(step).journal?.entries[0]?.children?.[0]?.jobId as JobId;
+    driver.finish('w1', driver.assign(called, 'w1'));
+    expect(driver.job(step).state).toBe('ready');
+  });
+
   it('an array keeps starting tasks while its earlier tasks sleep', () => {
     const size = 300;
     const driver = new Driver();

@@ -54,13 +54,17 @@ export class Parents {
     if (part === undefined) return;
     const parent = this.of(part);
     parent.parts.states.set(part.index, state);
-    parent.parts.suspended.delete(part.index);
     this.changed.add(parent);
   }
 
-  /** Records that a child job waits for an entry of its journal. The next `childMoved` takes that back. */
+  /** Records that a child job waits for an entry of its journal. */
   childSuspended({ part }: JobEntry): void {
     if (part !== undefined) this.of(part).parts.suspended.add(part.index);
+  }
+
+  /** Records that a suspended child job is ready again. That gives its parent nothing to do. */
+  childResumed({ part }: JobEntry): void {
+    if (part !== undefined) this.of(part).parts.suspended.delete(part.index);
   }
 
   /** Records that a child job was assigned to a worker. The first assignment starts the parent, and its parent too. */
