@@ -3,11 +3,12 @@
 import importlib
 from typing import TYPE_CHECKING
 
-from synod._current_context import current_context
+from synod._current_context import current_async_context, current_context
 from synod._default_client import default_client, set_default_client
 from synod._retries import Retry, RetryRefused, SoftTimeout
 from synod._warnings import SynodWarning
-from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
+from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, Suspended, WebhookDelivery
+from synod.durable.errors import CallFailed, CallOutcome, DurableStepError, SignalRejected, SignalTimedOut
 from synod.errors import (
     ClientClosedError,
     ConflictError,
@@ -67,6 +68,14 @@ else:
 
 __all__ = [
     "ITEM",
+    "AsyncContext",
+    "Suspended",
+    "CallFailed",
+    "CallOutcome",
+    "DurableStepError",
+    "SignalRejected",
+    "SignalTimedOut",
+    "current_async_context",
     "AsyncClient",
     "AsyncStream",
     "AttemptEvent",

@@ -1,9 +1,10 @@
 """Gives code that has no `context` parameter the context of the attempt in which it runs."""
 
 from contextvars import ContextVar
+from typing import cast
 
 from synod._variable_scope import VariableScope
-from synod.context import Context
+from synod.context import AsyncContext, Context
 
 running_context: ContextVar[Context | None] = ContextVar("synod_context", default=None)
 
@@ -21,6 +22,11 @@ def current_context() -> Context:
             "A new thread doesn't inherit the context: pass it as an argument"
         )
     return context
+
+
+def current_async_context() -> AsyncContext:
+    """Returns `current_context()` with the type that it has in an `async def`, where durable calls are awaited."""
+    return cast(AsyncContext, current_context())
 
 
 def running_in(context: Context) -> VariableScope[Context | None]:

@@ -8,16 +8,17 @@ import math
 import re
 import sys
 import threading
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Iterable, Mapping, Sequence
 from dataclasses import dataclass, field
-from functools import cached_property
-from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, overload
+from functools import cached_property, partial
+from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, cast, overload
 
 from synod._retries import JobTries, Retry, RetryRefused, RetryRules
 from synod.serialization import parse_result
 
 if TYPE_CHECKING:
-    from synod.handlers import HandlerDefinition
+    from synod.durable.journal import Journal
+    from synod.handlers import HandlerDefinition, HandlerJob
     from synod.models import JobSpec
 
 Result = TypeVar("Result")
@@ -41,6 +42,15 @@ class Snoozed(BaseException):
     def __init__(self, delay: datetime.timedelta) -> None:
         super().__init__(delay)
         self.delay = delay
+
+
+class Suspended(Snoozed):
+    """Raised by a durable wait to leave the handler. The job runs again when the wait `name` is over."""
+
+    def __init__(self, name: str) -> None:
+        super().__init__(datetime.timedelta(0))
+        self.args = (name,)
+        self.name = name
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -109,6 +119,8 @@ class Context:
         self._was_retry_refused = False
         self._is_watched = False
         """Whether the handler has looked for its cancellation. The worker then doesn't interrupt it at a timeout."""
+        self._journal: Journal | None = None
+        """Set by the worker and the test clients. Any other context gets a journal that stores nothing."""
         self._lock = threading.RLock()
 
     @cached_property
@@ -144,7 +156,8 @@ class Context:
 
     def log(self, message: object) -> None:
         """Appends a line to the attempt's log, which `synod job logs` and the console show."""
-        self.write_log(str(message))
+        held_log = self._journal and self._journal.held_log
+        (held_log.write if held_log else self.write_log)(str(message))
 
     def progress(self, fraction: float, text: str = "") -> None:
         """Reports how much of the work is done, from 0 to 1."""
@@ -153,6 +166,74 @@ class Context:
         percent = round(min(1, max(0, fraction)) * 100, 1)
         one_line = re.sub(r"[\r\n]+", " ", text)
         self.log(f"[progress {percent:g}%] {one_line}".rstrip())
+
+    def step(self, name: str, function: Callable[[], Result] | Callable[[str], Result]) -> Result:
+        """Runs `function`, and returns its result once the cluster has stored it. Later attempts get that result.
+
+        A step that was interrupted runs again. If `function` takes an argument, it gets a key that stays the same
+        then, for the systems that it calls. The result passes through JSON, and is decoded by the function's return
+        annotation. In an `async def`, await this and the other durable calls: see `AsyncContext`.
+        """
+        result: Result = self._perform("step", name, function)
+        return result
+
+    def sleep(self, name: str, duration: datetime.timedelta) -> None:
+        """Suspends the job for `duration` (at most 366 days), without holding a worker.
+
+        Like the other waits, it leaves the handler by raising `Suspended`. The handler later runs again from its
+        start, and this call then returns.
+        """
+        return cast(None, self._perform("sleep", name, duration))
+
+    def wait_for_signal(self, name: str, *, timeout: datetime.timedelta | None = None, prompt: str = "") -> Any:
+        """Suspends the job until `synod job signal ID.NAME`, and returns the signal's data. An early signal counts.
+
+        `prompt` is shown to the person who gives the signal. Raises SignalRejected or SignalTimedOut.
+        """
+        return self._perform("wait_for_signal", name, timeout, prompt)
+
+    @overload
+    def call(self, name: str, job: HandlerJob[Result]) -> Result: ...
+
+    @overload
+    def call(self, name: str, job: JobSpec) -> Any: ...
+
+    def call(self, name: str, job: Any) -> Any:
+        """Creates a child job exactly once, suspends this job until it has finished, and returns its result.
+
+        Raises CallFailed if the child doesn't succeed.
+        """
+        return self._perform("call", name, job, False)
+
+    @overload
+    def call_all(self, name: str, jobs: Iterable[HandlerJob[Result]]) -> list[Result]: ...
+
+    @overload
+    def call_all(self, name: str, jobs: Iterable[HandlerJob[Any] | JobSpec]) -> list[Any]: ...
+
+    def call_all(self, name: str, jobs: Any) -> Any:
+        """Like `call`, for jobs that run in parallel. It waits for all of them, even if one fails."""
+        return self._perform("call", name, jobs, True)
+
+    @property
+    def suspended_on(self) -> str | None:
+        """The name of the wait that has suspended the job, or None. `snoozed_for` is then set too, to zero."""
+        return self._journal.suspended_on if self._journal else None
+
+    def _perform(self, operation: str, name: str, *arguments: object) -> Any:
+        # That module imports this one.
+        from synod.durable import operations
+
+        return self._open_journal().perform(name, partial(getattr(operations, operation), name, *arguments))
+
+    def _open_journal(self) -> Journal:
+        with self._lock:
+            if self._journal is None:
+                from synod.durable.journal import Journal
+                from synod.durable.local_store import LocalStore
+
+                self._journal = Journal(self, LocalStore(self.job_id))
+            return self._journal
 
     def snooze(self, delay: datetime.timedelta) -> NoReturn:
         """Ends the attempt, and runs the job again after `delay` (at most 366 days) without using up a try.
@@ -194,6 +275,8 @@ class Context:
 
     def will_retry(self, error: BaseException) -> bool:
         """Whether the job runs again if the handler raises `error`. Middleware can report only final failures."""
+        if self._journal is not None and self._journal.misuse is not None:
+            return False
         if self._snoozed_for is not None and not self._rules().job.is_at_most_once:
             return True
         return self._retry_request is not None or self._rules().retries(error)
@@ -270,6 +353,42 @@ class Context:
                 callback()
             except Exception as error:
                 self.log(f"an on_cancel callback raised {error!r}")
+
+
+class AsyncContext(Context):
+    """The context of an `async def` handler. It only tells type checkers that the durable calls are awaited there."""
+
+    if TYPE_CHECKING:
+
+        @overload  # type: ignore[override]
+        def step(
+            self, name: str, function: Callable[[], Awaitable[Result]] | Callable[[str], Awaitable[Result]]
+        ) -> Coroutine[Any, Any, Result]: ...
+
+        @overload
+        def step(self, name: str, function: Callable[[], Result] | Callable[[str], Result]) -> Coroutine[Any, Any, Result]: ...
+
+        def step(self, name: str, function: Any) -> Any: ...
+
+        async def sleep(self, name: str, duration: datetime.timedelta) -> None: ...  # type: ignore[override]
+
+        async def wait_for_signal(self, name: str, *, timeout: datetime.timedelta | None = None, prompt: str = "") -> Any: ...
+
+        @overload  # type: ignore[override]
+        async def call(self, name: str, job: HandlerJob[Result]) -> Result: ...
+
+        @overload
+        async def call(self, name: str, job: JobSpec) -> Any: ...
+
+        async def call(self, name: str, job: Any) -> Any: ...
+
+        @overload  # type: ignore[override]
+        async def call_all(self, name: str, jobs: Iterable[HandlerJob[Result]]) -> list[Result]: ...
+
+        @overload
+        async def call_all(self, name: str, jobs: Iterable[HandlerJob[Any] | JobSpec]) -> list[Any]: ...
+
+        async def call_all(self, name: str, jobs: Any) -> Any: ...
 
 
 def _checked_delay(delay: object) -> datetime.timedelta:

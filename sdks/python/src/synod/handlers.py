@@ -14,7 +14,7 @@ from synod._retries import checked_retry_for, checked_soft_timeout
 from synod._signature import HandlerSignature
 from synod._warnings import warn_once
 from synod._wrappers import call_on_event_loop, layers_of, runs_on_event_loop
-from synod.context import Context
+from synod.context import AsyncContext, Context
 from synod.serialization import (
     Difference,
     InvalidPayload,
@@ -229,7 +229,7 @@ class _HandlerDecorator:
     @overload
     def __call__(
         self,
-        function: Callable[[Payload, Context], Coroutine[Any, Any, Result]]
+        function: Callable[[Payload, AsyncContext], Coroutine[Any, Any, Result]]
         | Callable[[Payload], Coroutine[Any, Any, Result]],
     ) -> Handler[Payload, Result]: ...
 

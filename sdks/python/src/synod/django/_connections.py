@@ -14,6 +14,8 @@ from django.utils import timezone, translation
 
 import synod
 from synod import hooks
+from synod._warnings import warn_once
+from synod.durable.operations import step_checks
 
 _this_thread = threading.local()
 _other_connections: WeakSet[Any] = WeakSet()
@@ -25,6 +27,16 @@ def install() -> None:
     """Call it only in a worker's process. Elsewhere it would close the connections of a request or a test."""
     synod.on_process_start(_prepare_process)
     hooks.add_outermost(hooks.Dual(_around_attempt, _around_async_attempt))
+    step_checks.append(_warn_of_step_in_transaction)
+
+
+def _warn_of_step_in_transaction(name: str) -> None:
+    if any(connection.in_atomic_block for connection in connections.all(initialized_only=True)):
+        warn_once(
+            "step in transaction",
+            f"the step {name!r} runs inside transaction.atomic, so a later wait or error rolls back its writes, but "
+            "the step stays recorded as done: put transaction.atomic inside the step's function",
+        )
 
 
 def _around_attempt(context: synod.Context, next: Callable[[], Any]) -> Any:

@@ -6,6 +6,7 @@ import asyncio
 import inspect
 from collections.abc import Callable, Iterator
 from contextvars import ContextVar
+from functools import partial
 from typing import TYPE_CHECKING, Any
 
 from synod._variable_scope import VariableScope
@@ -33,6 +34,9 @@ def run_attempt(
 
     Like `Handler.invoke`, it may return an awaitable, and it always does for an async handler on an event loop.
     """
+    # A test may pass a stand-in of its own, which has no journal.
+    if issubclass(type(context), Context):
+        invoke = partial(context._open_journal().run_handler, invoke, is_async=handler.is_async)
     if not around_attempts.entries:
         return invoke()
     attempt = _Attempt(handler, context, invoke)

@@ -18,6 +18,7 @@ from pathlib import Path
 
 from synod.worker import messages, outcome, process_tree, shared_state
 from synod.worker.attempt import Attempt, StopCause
+from synod.worker.cluster.journal_outbox import OnAnswer
 from synod.worker.cluster.lease import Lease
 from synod.worker.events import Events, Recipient
 from synod.worker.generated import wire
@@ -61,6 +62,7 @@ class ChildProcess:
         on_sources: Callable[[list[str]], None],
         on_ready: Callable[[messages.Ready], None],
         on_wait: Callable[[Attempt, messages.Waiting], None],
+        on_write: Callable[[Attempt, wire.JournalWrite, OnAnswer], None],
         on_end: Callable[[Attempt, wire.AttemptEnd], None],
     ) -> None:
         self.attempts: dict[int, Attempt] = {}
@@ -91,6 +93,7 @@ class ChildProcess:
         self._on_sources = on_sources
         self._on_ready = on_ready
         self._on_wait = on_wait
+        self._on_write = on_write
         self._on_end = on_end
         self._last_key = 0
         self._received = bytearray()
@@ -273,6 +276,8 @@ class ChildProcess:
             match message:
                 case messages.Finished():
                     self._finished(message)
+                case messages.JournalWrite():
+                    self._write_journal(message)
                 case messages.Cleared():
                     self._cleared(message.key)
                 case messages.Retire():
@@ -307,6 +312,17 @@ class ChildProcess:
                     self._has_sync_handlers = len(message.async_handlers) < len(message.queue_by_handler)
                     self._events.add_recipient(self._recipient, message.observed_outcomes)
                     self._on_ready(message)
+
+    def _write_journal(self, message: messages.JournalWrite) -> None:
+        def pass_on(answer: wire.JournalAnswer) -> None:
+            # The socket of a process that has ended is closed.
+            if not self._is_killed:
+                self._stops.write(messages.encode(messages.JournalAnswer(message.number, answer.SerializeToString())))
+
+        if attempt := self.attempts.get(message.key):
+            self._on_write(attempt, wire.JournalWrite.FromString(message.write), pass_on)
+        else:
+            pass_on(wire.JournalAnswer(outcome=wire.JOURNAL_OUTCOME_STALE))
 
     def _finished(self, finished: messages.Finished) -> None:
         self._read_output()

@@ -12,7 +12,7 @@ from collections.abc import Callable
 from dataclasses import dataclass
 from typing import Any
 
-from synod.worker import messages
+from synod.worker import messages, outcome
 from synod.worker.attempt import Attempt
 from synod.worker.generated import wire
 from synod.worker.output_relay import Author
@@ -151,7 +151,7 @@ def _fields_of(attempt: Attempt, end: wire.AttemptEnd, started_at_ms: int) -> di
         "payload_text": spec.handler.payload.decode(errors="replace"),
         "result_text": end.result.decode(errors="replace"),
     }
-    if end.HasField("snooze_ms"):
+    if outcome.is_snooze(end):
         if spec.mode == wire.EXECUTION_MODE_AT_MOST_ONCE:
             fields.update(message="it asked to snooze, but mode atMostOnce forbids running it again")
         else:

@@ -56,6 +56,26 @@ class Run(NamedTuple):
     """The fields of `JobTries`."""
     timeout_grace_seconds: float | None
     """How long the handler may run on after its timeout. None if the job has no timeout."""
+    journal_scope: str = ""
+    """Empty if the cluster keeps no journals."""
+    journal: tuple[bytes, ...] = ()
+    """Each item is an encoded `JournalEntry`."""
+
+
+class JournalWrite(NamedTuple):
+    key: int
+    number: int
+    """Identifies the write among those of its child."""
+    write: bytes
+    """An encoded `JournalWrite` of the cluster's protocol."""
+
+
+class JournalAnswer(NamedTuple):
+    """Travels with `Stop`."""
+
+    number: int
+    answer: bytes
+    """An encoded `JournalAnswer` of the cluster's protocol."""
 
 
 class Stop(NamedTuple):
@@ -105,7 +125,9 @@ class Finished(NamedTuple):
     is_disturbed: bool = False
     """The error is probably due to the cancellation of a task that another attempt had left."""
     retry_advice: bytes | None = None
-    """An encoded `RetryAdvice`, if the handler wants its failure to be retried."""
+    """An encoded `RetryAdvice`, if the handler wants its failure to be retried, or to be final."""
+    suspended_on: str | None = None
+    """The name of the wait for which the job is suspended. `snooze_ms` is set too."""
 
 
 class Cleared(NamedTuple):
@@ -159,6 +181,8 @@ Message = (
     | Exit
     | Notify
     | Notified
+    | JournalWrite
+    | JournalAnswer
 )
 
 _TYPES = (
@@ -176,6 +200,8 @@ _TYPES = (
     Exit,
     Notify,
     Notified,
+    JournalWrite,
+    JournalAnswer,
 )
 _HEADER = struct.Struct("<BI")
 READ_BYTES = 64 * 1024

@@ -44,7 +44,11 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
     """A handler that was asked to stop may return half a result. Only a cancelled job keeps that result."""
     if finished.snooze_ms is not None:
         # A snooze frees the worker, which is all that a drain or a shutdown asks for.
-        return _of_snooze(finished.snooze_ms) if cause is None or cause in ("evicted", "stopped") else of_stop(cause)
+        if cause is not None and cause not in ("evicted", "stopped"):
+            return of_stop(cause)
+        if finished.suspended_on is not None:
+            return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, suspended_on=finished.suspended_on)
+        return _of_snooze(finished.snooze_ms)
     has_failed = finished.error_type is not None
     if cause == "timed_out" or (cause and finished.saw_stop and (has_failed or cause != "cancelled")):
         return of_stop(cause)
@@ -60,10 +64,15 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
     return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_SUCCEEDED, result=finished.result)
 
 
+def is_snooze(end: wire.AttemptEnd) -> bool:
+    """Whether the attempt asks to run again later. It is reported with the outcome FAILED, but is no failure."""
+    return end.HasField("snooze_ms") or bool(end.suspended_on)
+
+
 def apply_retry_for(end: wire.AttemptEnd, assignment: wire.Assignment) -> None:
     """Makes a failure final unless the child has advised a retry. So a timeout or a crash is always final."""
     has_failed = end.outcome in (wire.ATTEMPT_STATE_FAILED, wire.ATTEMPT_STATE_TIMED_OUT)
-    if not has_failed or end.HasField("snooze_ms") or end.HasField("retry_advice"):
+    if not has_failed or is_snooze(end) or end.HasField("retry_advice"):
         return
     if assignment.accepts_retry_advice:
         end.retry_advice.is_final = True

@@ -10,6 +10,7 @@ from collections.abc import Callable, Collection, Iterator, Sequence
 from synod.worker import outcome
 from synod.worker.attempt import Attempt, StopCause, fill_in_array_task
 from synod.worker.attempt_log import AttemptLog, RecentLogs
+from synod.worker.cluster.journal_outbox import OnAnswer
 from synod.worker.cluster.lease import Lease
 from synod.worker.cluster.outbox import Outbox
 from synod.worker.events import Events
@@ -146,6 +147,21 @@ class Runner:
                 if attempt.assignment.fencing_token in tokens:
                     child.stop(key, cause, grace=grace)
 
+    def write_journal(self, attempt: Attempt, write: wire.JournalWrite, on_answer: OnAnswer) -> None:
+        assignment = attempt.assignment
+        ref = wire.AttemptRef(job_id=assignment.job_id, attempt=assignment.attempt, fencing_token=assignment.fencing_token)
+        write.attempt.CopyFrom(ref)
+
+        def answered(answer: wire.JournalAnswer) -> None:
+            if answer.outcome == wire.JOURNAL_OUTCOME_STALE:
+                self.stop([ref], "outdated")
+            elif answer.outcome == wire.JOURNAL_OUTCOME_ACCEPTED and answer.tries_left:
+                assignment.failed_attempts = answer.failed_attempts
+                assignment.tries_left = answer.tries_left
+            on_answer(answer)
+
+        self._outbox.journal.add(write, answered)
+
     def worker_signalled(self) -> None:
         self._suspects.is_worker_signalled = True
 
@@ -223,6 +239,8 @@ def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:
         _logger.log(level, "Attempt %d of job %s was lost: %s. It had not started.", number, job_id, end.message)
     elif end.outcome == wire.ATTEMPT_STATE_LOST:
         _logger.warning("Attempt %d of job %s was lost: %s", number, job_id, end.message)
+    elif end.suspended_on:
+        _logger.debug("Attempt %d of job %s is suspended until %r is over.", number, job_id, end.suspended_on)
     elif end.HasField("snooze_ms"):
         # The message of a snooze is meant only for a cluster that refuses it.
         _logger.debug("Attempt %d of job %s asked to snooze for %d ms.", number, job_id, end.snooze_ms)

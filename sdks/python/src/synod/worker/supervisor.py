@@ -123,7 +123,7 @@ class Supervisor:
     def hello(self) -> wire.Hello:
         self._lease.hello_sent(time.monotonic())
         extra = self._extra_slots
-        features = ["params", "webhooks"]
+        features = ["params", "webhooks", "journals"]
         if extra:
             features.append("moreHandlers")
         # Prefetched attempts would start in the added processes, beyond the capacity. While a process is replaced,
@@ -209,6 +209,7 @@ class Supervisor:
             on_sources=self._watcher.watch,
             on_ready=self._child_ready,
             on_wait=self._waiting_handlers.record,
+            on_write=self._runner.write_journal,
             on_end=self._runner.ended,
         )
 

@@ -38,7 +38,7 @@ class SuspectFailures:
     def hold(self, attempt: Attempt, end: wire.AttemptEnd, now: float) -> bool:
         """Returns False if the end is not suspect, and can be reported at once."""
         is_handlers_outcome = end.outcome in (wire.ATTEMPT_STATE_FAILED, wire.ATTEMPT_STATE_SUCCEEDED)
-        if not attempt.is_exposed or not is_handlers_outcome or end.HasField("snooze_ms"):
+        if not attempt.is_exposed or not is_handlers_outcome or outcome.is_snooze(end):
             return False
         self._failures.append(_Failure(attempt, end, now))
         return True

@@ -20,22 +20,24 @@ from synod import _wait_observer
 from synod._current_context import running_context
 from synod._retries import JobTries, Retry, RetryRules
 from synod._wrappers import layers_of
-from synod.context import Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
+from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
+from synod.durable.journal import Journal
 from synod.handlers import Handler
 from synod.hooks import registry
 from synod.hooks.attempts import needs_no_thread, run_attempt
 from synod.hooks.bridge import Bridge
 from synod.worker.child import errors, event_loop
 from synod.worker.child.interrupts import Interrupts
+from synod.worker.child.journal_store import ClusterStore, JournalWrites
 from synod.worker.child.leftovers import Leftovers
 from synod.worker.child.lifecycle import Listeners, run_stop_hooks
 from synod.worker.child.link import Link
 from synod.worker.child.output import Output, current_key
 from synod.worker.child.process_state import ProcessState
-from synod.worker.child.retry_advice import with_retry_advice
+from synod.worker.child.retry_advice import as_final, with_note, with_retry_advice
 from synod.worker.child.signals import StopSignals
 from synod.worker.child.work import Tracker, Work
-from synod.worker.messages import Exit, Finished, Message, Notify, Retire, Run, Stop, Waiting
+from synod.worker.messages import Exit, Finished, JournalAnswer, Message, Notify, Retire, Run, Stop, Waiting
 from synod.worker.shared_state import SharedState
 
 if TYPE_CHECKING:
@@ -73,6 +75,7 @@ class Executor:
         self._signals = signals
         self._loop = tracker.loop
         self._listeners = Listeners(link)
+        self._journal_writes = JournalWrites(link)
         middleware = [*registry.around_attempts.hooks(), *registry.around_attempts.hooks(around_async=True)]
         functions = [handler.function for handler in handlers.values()] + [hook.function for hook in middleware]
         layers = (layer for function in functions for layer in layers_of(function))
@@ -162,7 +165,10 @@ class Executor:
             event_loop.run_until_done(self._loop, self._loop.create_task(coroutine))
 
     def _receive_stops(self, stops: Link) -> None:
-        while isinstance(stop := stops.receive(), Stop | Notify):
+        while isinstance(stop := stops.receive(), Stop | Notify | JournalAnswer):
+            if isinstance(stop, JournalAnswer):
+                self._journal_writes.receive(stop)
+                continue
             if isinstance(stop, Notify):
                 self._listeners.add(stop)
                 continue
@@ -196,7 +202,8 @@ class Executor:
         nominal_ms = run.context.pop("nominal_ms", None)
         handler = self._handlers.get(run.handler)
         rules = _retry_rules(handler, run.tries)
-        context = Context(
+        context_class = AsyncContext if handler is not None and handler.is_async else Context
+        context = context_class(
             **run.context,
             handler=run.handler,
             is_last_try=rules.is_last_try,
@@ -207,6 +214,8 @@ class Executor:
             write_log=partial(self._output.write_line, run.key),
             load_spec=partial(_load_spec, run.spec),
         )
+        store = ClusterStore(run, self._journal_writes, is_at_most_once=rules.job.is_at_most_once)
+        context._journal = Journal(context, store)
         work = self._tracker.begin(run.key, _package_of(handler))
         with self._lock:
             if not self._contexts and self._may_change_while_idle:
@@ -306,10 +315,16 @@ class Executor:
 
     def _outcome_of(self, call: _Call, result: bytes | None, error: BaseException | None) -> Finished:
         key, context = call.run.key, call.context
+        journal = context._open_journal()
+        if misuse := journal.misuse:
+            self._log_traceback(key, misuse)
+            failure = Finished(key, error_type=errors.type_of(misuse), error_message=errors.message_of(misuse))
+            return as_final(failure, context)
         if error is not None and not _is_requested_exit(error, context):
             self._log_traceback(key, error)
         if context.snoozed_for is not None:
-            return Finished(key, snooze_ms=math.ceil(context.snoozed_for / timedelta(milliseconds=1)))
+            snooze_ms = math.ceil(context.snoozed_for / timedelta(milliseconds=1))
+            return Finished(key, snooze_ms=snooze_ms, suspended_on=journal.suspended_on)
         if request := context.retry_request:
             error = request if request.error is None else request.error
             if error is not request:
@@ -322,6 +337,8 @@ class Executor:
             error_message=errors.message_of(error),
             is_disturbed=call.work.is_disturbed and isinstance(error, asyncio.CancelledError),
         )
+        if note := journal.note_on(error):
+            failure = with_note(failure, note)
         return with_retry_advice(failure, context, error)
 
     def _is_exposed_to_signals(self, work: Work) -> bool:

@@ -8,14 +8,16 @@ from typing import TYPE_CHECKING
 
 from synod._retries import NO_TRY_LEFT, Retry, RetryRules
 from synod.context import Context
+from synod.durable.limits import characters_in, shortened
 from synod.worker.messages import Finished
 
 if TYPE_CHECKING:
     from synod.models import RetryPolicy
     from synod.worker.generated import wire
 
-# Leaves room for a note within the cluster's limit on a message.
-_MAX_ANNOTATED_CHARACTERS = 1_700
+# The cluster's limit on a message, and how much of it a note may take.
+_MAX_MESSAGE_CHARACTERS = 2_000
+_MAX_NOTE_CHARACTERS = 600
 
 
 def with_retry_advice(failure: Finished, context: Context, error: BaseException) -> Finished:
@@ -23,7 +25,7 @@ def with_retry_advice(failure: Finished, context: Context, error: BaseException)
     rules, request = context.retry_rules, context.retry_request
     assert rules is not None, "the worker gives every context its rules"
     if context._was_retry_refused and rules.refusal != NO_TRY_LEFT:
-        return _with_note(failure, f"the handler asked for a retry, but {rules.refusal}")
+        return with_note(failure, f"the handler asked for a retry, but {rules.refusal}")
     if request is None and rules.retry_for is None:
         return failure
     if request is None and not (rules.job.accepts_advice and rules.retries(error)):
@@ -32,7 +34,16 @@ def with_retry_advice(failure: Finished, context: Context, error: BaseException)
     try:
         return failure._replace(retry_advice=_encode_advice(rules, request))
     except (AttributeError, KeyError, TypeError, ValueError) as problem:
-        return _with_note(failure, f"it is not retried, because the handler's option retry is invalid: {problem!r}")
+        return with_note(failure, f"it is not retried, because the handler's option retry is invalid: {problem!r}")
+
+
+def as_final(failure: Finished, context: Context) -> Finished:
+    """Advises against any retry, if the cluster takes advice."""
+    from synod.worker.generated import wire
+
+    if context.retry_rules is None or not context.retry_rules.job.accepts_advice:
+        return failure
+    return failure._replace(retry_advice=wire.RetryAdvice(is_final=True).SerializeToString())
 
 
 def _encode_advice(rules: RetryRules, request: Retry | None) -> bytes:
@@ -65,5 +76,7 @@ def _milliseconds(duration: timedelta | None) -> int | None:
     return None if duration is None else math.ceil(duration / timedelta(milliseconds=1))
 
 
-def _with_note(failure: Finished, note: str) -> Finished:
-    return failure._replace(error_message=f"{failure.error_message[:_MAX_ANNOTATED_CHARACTERS]} ({note})")
+def with_note(failure: Finished, note: str) -> Finished:
+    note = shortened(note, _MAX_NOTE_CHARACTERS)
+    message = shortened(failure.error_message, _MAX_MESSAGE_CHARACTERS - characters_in(f" ({note})"))
+    return failure._replace(error_message=f"{message} ({note})")

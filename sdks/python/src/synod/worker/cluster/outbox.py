@@ -2,6 +2,7 @@
 
 import asyncio
 
+from synod.worker.cluster.journal_outbox import JournalOutbox
 from synod.worker.generated import wire
 
 _MAX_BATCH_REPORTS = 2_000
@@ -15,6 +16,7 @@ class Outbox:
     def __init__(self) -> None:
         self.due = asyncio.Event()
         """Set when the session should look for something to send."""
+        self.journal = JournalOutbox(self.due)
         self._waiting: dict[int, wire.AttemptReport] = {}
         self._in_flight: dict[int, list[wire.AttemptReport]] = {}
         self._sequence = 0
@@ -57,7 +59,8 @@ class Outbox:
         self._in_flight.pop(sequence, None)
 
     def requeue(self) -> None:
-        """Queues the unacknowledged reports again, for the next session."""
+        """Queues the unacknowledged reports and journal writes again, for the next session."""
+        self.journal.requeue()
         self._waiting = self.unacknowledged()
         self._in_flight.clear()
 

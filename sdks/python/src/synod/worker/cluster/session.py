@@ -159,6 +159,9 @@ class Session:
                 request = wire.SessionRequest(output_written=wire.OutputWritten(attempts=unannounced))
                 unannounced.clear()
                 await stream.write(request)
+            elif writes := self._outbox.journal.next_batch():
+                # These precede the reports, because the cluster takes no write from an attempt that has ended.
+                await stream.write(wire.SessionRequest(journal_writes=writes))
             elif batch := self._outbox.next_batch():
                 await stream.write(wire.SessionRequest(reports=batch))
             elif is_ready_due and self._pause_reason is None and not draining_sent:
@@ -189,6 +192,8 @@ class Session:
                 case "reports_acknowledged":
                     for sequence in response.reports_acknowledged.sequences:
                         self._outbox.acknowledge(sequence)
+                case "journal_answers":
+                    self._outbox.journal.answer(response.journal_answers.answers)
                 case _:
                     if assignments := response.assignments.assignments:
                         self._leaving = False
@@ -212,6 +217,9 @@ class Session:
             raise CallError("it did not welcome the worker in time")
         while True:
             oldest = self._outbox.oldest_in_flight
+            oldest_write = self._outbox.journal.oldest_in_flight
             await asyncio.sleep(_ACKNOWLEDGE_TIMEOUT_SECONDS)
             if oldest is not None and oldest == self._outbox.oldest_in_flight:
                 raise CallError("it acknowledges no reports")
+            if oldest_write is not None and oldest_write == self._outbox.journal.oldest_in_flight:
+                raise CallError("it answers no journal writes")

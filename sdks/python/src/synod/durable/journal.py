@@ -1,0 +1,435 @@
+"""The state that the durable calls of one attempt share. Any thread and any task may use it."""
+
+from __future__ import annotations
+
+import asyncio
+import hashlib
+import inspect
+import itertools
+import threading
+import time
+import weakref
+from collections.abc import Awaitable, Callable, Coroutine
+from concurrent.futures import Future
+from contextvars import ContextVar
+from dataclasses import dataclass, field, replace
+from datetime import timedelta
+from functools import partial
+from typing import Any
+
+from synod._current_context import running_context
+from synod._retries import Retry, is_group
+from synod._warnings import warn_once
+from synod.context import Cancelled, Context, Snoozed, Suspended
+from synod.durable import limits, stored_errors, thread_pools
+from synod.durable.entries import METHODS, Answer, Entry, Kind, StepWrite, Store, StoredError, Write
+from synod.durable.errors import DurableStepError, HandlerEnded
+from synod.durable.held_log import HeldLog
+from synod.durable.runtimes import BLOCKING, OnLoop, PendingCall, Runtime, current_task, run_blocking
+
+_NO_ROOM_SNOOZE = timedelta(seconds=5)
+# A thread doesn't inherit context variables, so nothing shows whether a running step has started it. If a step has, and
+# waits for that thread, a wait in the thread would never start. So such a wait gives up after this long.
+_UNKNOWN_CALLER_SECONDS = 30.0
+
+
+@dataclass(eq=False)
+class RunningStep:
+    """A step from the call of its function until its result is stored, or its error is held."""
+
+    name: str
+    loop: asyncio.AbstractEventLoop | None
+    started_at: float = field(default_factory=time.monotonic)
+    has_nested_call: bool = False
+
+    @property
+    def duration_ms(self) -> int:
+        return round((time.monotonic() - self.started_at) * 1000)
+
+
+@dataclass(eq=False)
+class _HeldError:
+    error: BaseException
+    write: StepWrite
+
+
+@dataclass(frozen=True)
+class Thrown:
+    """An operation returns this to raise an error in the handler. A coroutine would replace a `StopIteration`."""
+
+    error: BaseException
+
+
+Operation = Callable[["Journal", Runtime], Coroutine[Any, Any, Any]]
+
+current_step: ContextVar[RunningStep | None] = ContextVar("synod_step", default=None)
+
+
+class Journal:
+    def __init__(self, context: Context, store: Store) -> None:
+        self.store = store
+        self.misuse: DurableStepError | None = None
+        self.suspended_on: str | None = None
+        self._context = context
+        self._stored = {entry.name: entry for entry in store.entries}
+        self._has_stored_errors = any(entry.state == "failed" for entry in store.entries)
+        self._entry_count = len(self._stored)
+        self._replayed_count = 0
+        self.held_log = HeldLog(context.write_log) if self._stored else None
+        self._lock = threading.RLock()
+        self._names: set[str] = set()
+        self._running: set[RunningStep] = set()
+        self._step_ended: Future[None] | None = None
+        self._wait_name: str | None = None
+        self._held_errors: list[_HeldError] = []
+        """The errors of steps, until it is known whether the handler goes on after them."""
+        self._error_writes: list[Future[Answer]] = []
+        self._replayed_errors: list[tuple[str, BaseException]] = []
+        self._unawaited: dict[int, tuple[str, weakref.ref[PendingCall]]] = {}
+        self._call_numbers = itertools.count()
+        self._handler_thread_id: int | None = None
+        self._blocked_task: asyncio.Task[Any] | None = None
+        """The task of a test that runs a `def` handler in its own thread."""
+        self._has_ended = False
+
+    def run_handler(self, invoke: Callable[[], Any], *, is_async: bool) -> Any:
+        """Calls `invoke`, and lets the running steps settle afterwards. May return an awaitable, as `invoke` may.
+
+        A suspension or a misuse is raised here again, whatever the handler has done with the exception.
+        """
+        if is_async:
+            return self._await_handler(invoke)
+        self._handler_thread_id = threading.get_ident()
+        self._blocked_task = current_task()
+        try:
+            value = invoke()
+        except BaseException as error:
+            run_blocking(self._end(BLOCKING, error))
+            raise
+        if inspect.isawaitable(value):
+            # A lambda or a decorator has hidden an `async def`.
+            return self._await_handler(lambda: value)
+        run_blocking(self._end(BLOCKING, None))
+        return value
+
+    def perform(self, name: str, operation: Operation) -> Any:
+        """Runs a durable call. A caller that is a coroutine gets an awaitable, and any other caller is blocked."""
+        task = current_task()
+        if task is None or task is self._blocked_task:
+            return self._unwrap(run_blocking(operation(self, BLOCKING)))
+        number = next(self._call_numbers)
+        call = PendingCall(partial(self._perform_async, operation), partial(self._unawaited.pop, number, None))
+        self._unawaited[number] = (name, weakref.ref(call))
+        return call
+
+    def claim(self, name: str, kind: Kind) -> Entry | None:
+        """Checks a durable call, and returns its entry if an earlier attempt has recorded one."""
+        with self._lock:
+            self.raise_if_left()
+            if problem := self.store.refusal() or limits.name_problem(name, kind):
+                raise self.fail(problem)
+            if (outer := self._enclosing_step()) is not None:
+                outer.has_nested_call = True
+                raise self.fail(f"{name!r} is nested inside the step {outer.name!r}: call it from the handler itself")
+            if name in self._names:
+                raise self.fail(f"the name {name!r} is used twice: give each call its own name, in a loop with an index")
+            self._names.add(name)
+            entry = self._stored.get(name)
+            if entry is None:
+                self._count_new_entry(name)
+            elif entry.kind != kind:
+                raise self.fail(
+                    f"{name!r} was recorded by {METHODS.get(entry.kind, entry.kind)}(), but the handler now calls "
+                    f"{METHODS[kind]}(): give the new call another name"
+                )
+            else:
+                self._count_replay()
+            return entry
+
+    async def prepare(self, runtime: Runtime) -> None:
+        """Stores the errors that the handler has caught. Call it before a new step or wait starts."""
+        if self._has_stored_errors:
+            # A replayed error of a sibling may be about to cancel this task, as it did the first time.
+            await runtime.let_other_tasks_run()
+        while True:
+            caught = await self._find_caught_errors(runtime)
+            with self._lock:
+                self.raise_if_left()
+                self._fail_if_unawaited(is_final=False)
+                for held in caught:
+                    if held in self._held_errors:
+                        self._held_errors.remove(held)
+                        _warn_unless_restorable(held.write)
+                        self._error_writes.append(self.write(held.write._replace(is_caught=True)))
+                pending = self._error_writes = [write for write in self._error_writes if not write.done()]
+            if not pending:
+                break
+            await runtime.wait(pending[0])
+        self.raise_if_left()
+        if self.held_log is not None:
+            self.held_log.release()
+
+    def start_step(self, name: str, runtime: Runtime) -> RunningStep:
+        with self._lock:
+            self.raise_if_left()
+            step = RunningStep(name, runtime.loop)
+            self._running.add(step)
+            return step
+
+    def end_step(self, step: RunningStep) -> None:
+        with self._lock:
+            self._running.discard(step)
+            ended, self._step_ended = self._step_ended, None
+        if ended is not None:
+            ended.set_result(None)
+
+    def hold_error(self, step: RunningStep, error: BaseException) -> None:
+        """An error after a request to stop is probably due to that request, so it is not stored."""
+        if self._context._cancel_reason is not None or step.has_nested_call:
+            return
+        is_cancelled = isinstance(error, asyncio.CancelledError)
+        stored = stored_errors.store_cancellation(step.duration_ms) if is_cancelled else stored_errors.store(error)
+        with self._lock:
+            self._held_errors.append(_HeldError(error, StepWrite(step.name, step.duration_ms, error=stored)))
+
+    def restore_error(self, name: str, stored: StoredError) -> Thrown:
+        try:
+            error = stored_errors.restore(stored)
+        except stored_errors.NotRestorable as problem:
+            raise self.fail(
+                f"the step {name!r} raised {stored.type} in an earlier attempt, and the handler must get that error "
+                f"again, but {problem}. Otherwise, {self.retry_advice(name)}"
+            ) from None
+        self._replayed_errors.append((name, error))
+        return Thrown(error)
+
+    def start_wait(self, name: str) -> None:
+        with self._lock:
+            if self._wait_name is not None:
+                raise self.fail(
+                    f"{name!r} and {self._wait_name!r} wait at the same time, but a job has one wait at a time: "
+                    "use call_all for several jobs, and the option timeout to limit the wait for a signal"
+                )
+            self._wait_name = name
+
+    def end_wait(self) -> None:
+        self._wait_name = None
+
+    async def settle_before_wait(self, name: str, runtime: Runtime) -> None:
+        if not await self._settle(runtime, self._patience_of_caller(runtime)):
+            raise self.fail(
+                f"{name!r} was called in another thread, and steps still ran {_UNKNOWN_CALLER_SECONDS:g} s later, so it "
+                "may be nested inside one of them: call it from the handler itself"
+            )
+
+    def write(self, write: Write) -> Future[Answer]:
+        """Returns a future that completes when the answer has taken effect on the attempt."""
+        applied: Future[Answer] = Future()
+
+        def apply(answer: Future[Answer]) -> None:
+            self._apply(write.name, answer.result())
+            applied.set_result(answer.result())
+
+        self.store.write(write).add_done_callback(apply)
+        return applied
+
+    async def accepted(self, write: Future[Answer], runtime: Runtime) -> Answer:
+        """Waits for the answer to a write, and leaves the handler unless it may go on."""
+        await runtime.wait(write)
+        if write.result().outcome != "accepted":
+            self.raise_if_left()
+        return write.result()
+
+    def suspend(self, name: str) -> None:
+        """Suspends the job, unless the attempt is already ending in another way."""
+        with self._lock, self._context._lock:
+            if self._exit() is None:
+                self.suspended_on = str.__str__(name)
+                self._context._snoozed_for = timedelta(0)
+
+    def fail(self, message: str) -> DurableStepError:
+        """Makes the job fail for good. Returns the exception to raise, which is that of the attempt's first misuse."""
+        with self._lock:
+            if self.misuse is None:
+                self.misuse = DurableStepError(message)
+                # Whatever was being handled is not the cause, and may quote a secret.
+                self.misuse.__suppress_context__ = True
+            return self.misuse
+
+    def raise_if_left(self) -> None:
+        """Raises the exception that ends the attempt, if there is one."""
+        if (error := self._exit()) is not None:
+            raise error
+
+    def key_of(self, name: str) -> str:
+        return hashlib.sha256("\n".join([self.store.scope, name]).encode()).hexdigest()[:32]
+
+    def retry_advice(self, name: str) -> str:
+        # Most processes never need this module.
+        from shlex import quote
+
+        return f"`synod job retry {self._context.job_id} --from {quote(name)}` runs the step again"
+
+    def note_on(self, failure: BaseException) -> str | None:
+        """Explains an attempt's failure that is due to a replayed error, which no plain retry can change."""
+        causes = [failure] if self._replayed_errors else []
+        for cause in causes:
+            for name, error in self._replayed_errors:
+                if error is cause:
+                    return f"the error of step {name!r} is replayed from the journal: {self.retry_advice(name)}"
+            related = [cause.__cause__, cause.__context__, *(getattr(cause, "exceptions", ()) if is_group(cause) else ())]
+            causes += [it for it in related if it is not None and not any(it is seen for seen in causes)]
+        return None
+
+    async def _await_handler(self, invoke: Callable[[], Awaitable[Any]]) -> Any:
+        try:
+            value = await invoke()
+        except BaseException as error:
+            if not isinstance(error, GeneratorExit):
+                await self._end(OnLoop(asyncio.get_running_loop()), error)
+            raise
+        await self._end(OnLoop(asyncio.get_running_loop()), None)
+        return value
+
+    async def _end(self, runtime: Runtime, error: BaseException | None) -> None:
+        with self._lock:
+            has_succeeded = error is None and self._exit() is None
+            caught = list(self._held_errors) if has_succeeded else []
+            self._has_ended = True
+        try:
+            if self._running:
+                await self._settle(runtime)
+        finally:
+            if self.held_log is not None:
+                self.held_log.release()
+            held_errors, self._held_errors = self._held_errors, []
+            for held in held_errors:
+                # These writes only inform people, so their answers don't matter.
+                self.store.write(held.write._replace(is_caught=held in caught))
+        if has_succeeded:
+            self._fail_if_unawaited(is_final=True)
+        if self.misuse is not None:
+            raise self.misuse
+        if self.suspended_on is not None and error is None:
+            raise Suspended(self.suspended_on)
+
+    async def _perform_async(self, operation: Operation) -> Any:
+        runtime = OnLoop(asyncio.get_running_loop())
+        try:
+            outcome = await operation(self, runtime)
+        except (Snoozed, Retry, DurableStepError):
+            # A task group would cancel the running steps as soon as it got this exception.
+            if self._enclosing_step() is None:
+                await self._settle(runtime, self._patience_of_caller(runtime))
+            raise
+        return self._unwrap(outcome)
+
+    def _unwrap(self, outcome: Any) -> Any:
+        if isinstance(outcome, Thrown):
+            # The error may make the handler skip calls that it has prepared.
+            self._unawaited.clear()
+            raise outcome.error
+        return outcome
+
+    def _exit(self) -> BaseException | None:
+        context = self._context
+        if self.misuse is not None:
+            return self.misuse
+        if self.suspended_on is not None:
+            return Suspended(self.suspended_on)
+        if context.snoozed_for is not None:
+            return Snoozed(context.snoozed_for)
+        if context.retry_request is not None:
+            return context.retry_request
+        # Reading `cancel_reason` would tell the worker that the handler watches for its timeout itself.
+        if context._cancel_reason is not None:
+            return Cancelled(context._cancel_reason)
+        return HandlerEnded("a durable call was made after the handler had ended") if self._has_ended else None
+
+    def _apply(self, name: str, answer: Answer) -> None:
+        context = self._context
+        if answer.tries is not None and context.retry_rules is not None:
+            failures, tries_left = answer.tries
+            tries = context.retry_rules.job._replace(failures=failures, tries_left=tries_left)
+            context.retry_rules = replace(context.retry_rules, job=tries)
+            context.failures = failures
+            context.is_last_try = context.retry_rules.is_last_try
+        match answer.outcome:
+            case "stale":
+                context.request_cancel("outdated")
+            case "refused":
+                self.fail(f"{name!r} was refused: {answer.message}")
+            case "interrupted":
+                self.suspend(name)
+            case "no_room":
+                context.log(f"{name!r} is tried again in {_NO_ROOM_SNOOZE.seconds} s: {answer.message}")
+                with self._lock, context._lock:
+                    if self._exit() is None:
+                        context._snoozed_for = _NO_ROOM_SNOOZE
+
+    def _count_new_entry(self, name: str) -> None:
+        self._entry_count += 1
+        if self._entry_count > limits.MAX_ENTRIES:
+            raise self.fail(
+                f"{name!r} would pass the limit of {limits.MAX_ENTRIES} entries in a journal: "
+                "do more in each step, or go on in a new job"
+            )
+
+    def _count_replay(self) -> None:
+        assert self.held_log is not None, "a journal with entries holds the log"
+        self.held_log.drop()
+        self._replayed_count += 1
+        if self._replayed_count == len(self._stored):
+            self.held_log.release()
+
+    def _enclosing_step(self) -> RunningStep | None:
+        step = current_step.get()
+        return step if step in self._running else None
+
+    def _fail_if_unawaited(self, *, is_final: bool) -> None:
+        """Until the handler has ended, it may still await a call to which it has kept a reference."""
+        for name, call in self._unawaited.copy().values():
+            if is_final or call() is None:
+                raise self.fail(f"{name!r} was never awaited: in an `async def`, put `await` before each durable call")
+
+    async def _find_caught_errors(self, runtime: Runtime) -> list[_HeldError]:
+        """Gives the held errors time to end the handler. Returns those after which the caller is going on."""
+        held_errors = list(self._held_errors)
+        if not held_errors:
+            return []
+        await runtime.let_other_tasks_run()
+        if runtime.loop is not None or threading.get_ident() == self._handler_thread_id:
+            return held_errors
+        time.sleep(thread_pools.PROPAGATION_SECONDS)
+        return [held for held in held_errors if not thread_pools.is_on_its_way(held.error, self._handler_thread_id)]
+
+    def _patience_of_caller(self, runtime: Runtime) -> float | None:
+        if runtime.loop is None:
+            is_known = threading.get_ident() == self._handler_thread_id
+        else:
+            is_known = running_context.get() is self._context
+        return None if is_known else _UNKNOWN_CALLER_SECONDS
+
+    async def _settle(self, runtime: Runtime, timeout_seconds: float | None = None) -> bool:
+        """Waits until no step runs. Returns False if the timeout has passed first."""
+        deadline = None if timeout_seconds is None else time.monotonic() + timeout_seconds
+        while True:
+            with self._lock:
+                # A step on an event loop that the handler has stopped will never end.
+                if all(step.loop is not None and not step.loop.is_running() for step in self._running):
+                    return True
+                ended = self._step_ended = self._step_ended or Future()
+            if deadline is not None and time.monotonic() >= deadline:
+                return False
+            await runtime.wait(ended, None if deadline is None else deadline - time.monotonic())
+
+
+def _warn_unless_restorable(write: StepWrite) -> None:
+    assert write.error is not None, "only errors are held"
+    if stored_errors.cancelled_after_ms(write.error) is not None:
+        return
+    try:
+        stored_errors.restore(write.error)
+    except stored_errors.NotRestorable as problem:
+        message = f"the job fails if it has to replay the {write.error.type} of step {write.name!r}, because {problem}"
+        warn_once((write.error.type, "not restorable"), message)

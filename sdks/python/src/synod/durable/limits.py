@@ -1,0 +1,50 @@
+"""The cluster's rules for durable calls, as far as a worker can check them before anything runs."""
+
+import re
+from datetime import timedelta
+
+MAX_NAME_CHARACTERS = 128
+MAX_VALUE_BYTES = 64 * 1024
+MAX_ERROR_MESSAGE_CHARACTERS = 2_000
+MAX_ERROR_DETAILS_BYTES = 4 * 1024
+MAX_ENTRIES = 1_000
+MAX_JOURNAL_BYTES = 256 * 1024
+MAX_CALLED_JOBS = 1_000
+MAX_CALL_DEPTH = 8
+MAX_PROMPT_CHARACTERS = 1_000
+MAX_WAIT = timedelta(days=366)
+
+AT_MOST_ONCE = "a job in the mode atMostOnce can't make durable calls, because its handler may never run again"
+
+_CONTROL_OR_SURROGATE = re.compile(r"[\x00-\x1f\x7f\ud800-\udfff]")
+_SIGNAL_NAME = re.compile(r"[A-Za-z0-9_-]{1,64}")
+
+
+def name_problem(name: object, kind: str) -> str | None:
+    if not isinstance(name, str):
+        return f"the first argument of a durable call is its name, which must be a str, not {type(name).__name__}"
+    shown = repr(name[:MAX_NAME_CHARACTERS])
+    if kind == "signal" and not _SIGNAL_NAME.fullmatch(name):
+        return f'{shown} can\'t name a signal: use 1 to 64 letters, digits, "_" and "-"'
+    if not 0 < characters_in(name) <= MAX_NAME_CHARACTERS or _CONTROL_OR_SURROGATE.search(name):
+        return f"{shown} can't name a durable call: use 1 to {MAX_NAME_CHARACTERS} characters, without control characters"
+    return None
+
+
+def duration_problem(duration: object, role: str) -> str | None:
+    if not isinstance(duration, timedelta):
+        return f"{role} must be a timedelta, such as timedelta(seconds=5), not {type(duration).__name__}"
+    if duration > MAX_WAIT:
+        return f"{role} can be at most {MAX_WAIT.days} days, not {duration}"
+    return None
+
+
+def characters_in(text: str) -> int:
+    """The cluster counts UTF-16 code units."""
+    return len(text.encode("utf-16-le", "replace")) // 2
+
+
+def shortened(text: str, max_characters: int) -> str:
+    """Also replaces unpaired surrogates, which protobuf refuses."""
+    units = text[:max_characters].encode("utf-16-le", "replace")
+    return units[: 2 * max_characters].decode("utf-16-le", "ignore")

@@ -1,0 +1,30 @@
+"""The store of a context that belongs to no job."""
+
+from collections.abc import Sequence
+from concurrent.futures import Future
+
+from synod._warnings import warn_once
+from synod.durable.entries import Answer, Entry, SleepWrite, StepWrite, Write, answered
+
+
+class LocalStore:
+    """Serves a context that a test has built, and a task that is called directly. Steps run, and sleeps are skipped."""
+
+    entries: Sequence[Entry] = ()
+    is_secret = False
+
+    def __init__(self, job_id: str) -> None:
+        self.scope = job_id
+
+    def refusal(self) -> str | None:
+        return None
+
+    def write(self, write: Write) -> Future[Answer]:
+        if isinstance(write, StepWrite):
+            return answered(Answer("accepted"))
+        if isinstance(write, SleepWrite):
+            if self.scope.startswith("direct-"):
+                warn_once("direct sleep", f"a task that is called directly skips its sleep {write.name!r}: use `delay`")
+            return answered(Answer("accepted", entry=Entry(write.name, "sleep", "succeeded")))
+        advice = "signals and calls need a job: submit one, in a test to synod.testing.TestClient"
+        return answered(Answer("refused", advice))

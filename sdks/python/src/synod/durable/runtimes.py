@@ -1,0 +1,109 @@
+"""The two ways in which a durable call waits: by blocking its thread, or on an event loop.
+
+Each call is written once, as a coroutine that awaits only the methods of its runtime. The methods of `Blocking` never
+yield, so `run_blocking` can take such a coroutine to its end without an event loop.
+"""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+from collections.abc import Callable, Coroutine, Generator
+from concurrent.futures import Future
+from contextlib import suppress
+from typing import Any, TypeVar
+
+Value = TypeVar("Value")
+
+# An exception needs about three turns to pass one `gather` or task group, and those may be nested.
+_TURNS_FOR_OTHER_TASKS = 20
+
+
+class Blocking:
+    loop = None
+
+    async def wait(self, future: Future[Any], timeout_seconds: float | None = None) -> None:
+        """Returns when the future is done, or when the timeout has passed."""
+        if not future.done():
+            done = threading.Event()
+            future.add_done_callback(lambda _: done.set())
+            done.wait(timeout_seconds)
+
+    async def let_other_tasks_run(self) -> None:
+        """A blocking caller shares its thread with no task."""
+
+
+class OnLoop:
+    def __init__(self, loop: asyncio.AbstractEventLoop) -> None:
+        self.loop = loop
+
+    async def wait(self, future: Future[Any], timeout_seconds: float | None = None) -> None:
+        """Like `Blocking.wait`. Cancelling the caller doesn't cancel the future, which others may be waiting for."""
+        if future.done():
+            return
+        done = self.loop.create_future()
+
+        def wake(_: object) -> None:
+            # The loop may have been closed meanwhile.
+            with suppress(RuntimeError):
+                self.loop.call_soon_threadsafe(done.set_result, None)
+
+        future.add_done_callback(wake)
+        await asyncio.wait([done], timeout=timeout_seconds)
+
+    async def let_other_tasks_run(self) -> None:
+        for _ in range(_TURNS_FOR_OTHER_TASKS):
+            await asyncio.sleep(0)
+
+
+Runtime = Blocking | OnLoop
+BLOCKING = Blocking()
+
+
+def run_blocking(coroutine: Coroutine[Any, Any, Value]) -> Value:
+    try:
+        coroutine.send(None)
+    except StopIteration as stop:
+        value: Value = stop.value
+        return value
+    raise AssertionError("a blocking call awaits only its runtime")
+
+
+def current_task() -> asyncio.Task[Any] | None:
+    try:
+        return asyncio.current_task()
+    except RuntimeError:
+        return None
+
+
+class PendingCall(Coroutine[Any, Any, Any]):
+    """What a durable call returns to a coroutine. Unlike a native coroutine, it reports when it is first used.
+
+    A task that is cancelled before its first step never enters its coroutine, but has not forgotten to await it.
+    """
+
+    def __init__(self, create: Callable[[], Coroutine[Any, Any, Any]], on_use: Callable[[], object]) -> None:
+        self._create = create
+        self._on_use = on_use
+        self._coroutine: Coroutine[Any, Any, Any] | None = None
+
+    def __repr__(self) -> str:
+        return "<a durable call, which must be awaited>"
+
+    def __await__(self) -> Generator[Any, None, Any]:
+        return self._used().__await__()
+
+    def send(self, value: Any) -> Any:
+        return self._used().send(value)
+
+    def throw(self, *error: Any) -> Any:
+        return self._used().throw(*error)
+
+    def close(self) -> None:
+        self._used().close()
+
+    def _used(self) -> Coroutine[Any, Any, Any]:
+        if self._coroutine is None:
+            self._on_use()
+            self._coroutine = self._create()
+        return self._coroutine

@@ -1,0 +1,158 @@
+"""Stores a step's exception as JSON, and restores it so that the same `except` clause catches it.
+
+A journal is data from the cluster, so restoring imports no module and calls no constructor of the application.
+"""
+
+from __future__ import annotations
+
+import json
+import math
+import sys
+from collections.abc import Iterator
+from contextlib import suppress
+from typing import Any
+
+from synod._retries import is_group
+from synod.durable.entries import StoredError
+from synod.durable.limits import MAX_ERROR_DETAILS_BYTES, MAX_ERROR_MESSAGE_CHARACTERS, MAX_NAME_CHARACTERS, shortened
+
+_MAX_DEPTH = 8
+# Built-in exceptions keep these attributes outside `__dict__` and `args`.
+_BUILT_IN_ATTRIBUTES = ("filename", "filename2", "name", "path")
+# If the details are too large, the values that are longer than each of these limits are left out in turn.
+_VALUE_LIMITS = (MAX_ERROR_DETAILS_BYTES, 1_000, 200, 40, 0)
+
+
+class NotRestorable(Exception):
+    """The message says why, and what to do about it."""
+
+
+def store(error: BaseException) -> StoredError:
+    for limit in _VALUE_LIMITS:
+        details = json.dumps(_describe(error, limit), separators=(",", ":"))
+        if len(details) <= MAX_ERROR_DETAILS_BYTES:
+            break
+    else:
+        details = ""
+    return StoredError(shortened(type(error).__name__, MAX_NAME_CHARACTERS), _message_of(error), details)
+
+
+def store_cancellation(duration_ms: int) -> StoredError:
+    """Describes a step whose task the handler itself has cancelled, as a task group or `asyncio.wait_for` does."""
+    return StoredError("CancelledError", "the handler cancelled the step", json.dumps({"cancelledMs": duration_ms}))
+
+
+def cancelled_after_ms(stored: StoredError) -> int | None:
+    duration_ms = _details_of(stored).get("cancelledMs")
+    return duration_ms if isinstance(duration_ms, int) else None
+
+
+def restore(stored: StoredError) -> Exception:
+    """Raises NotRestorable."""
+    try:
+        return _create(_details_of(stored), stored.message)
+    except NotRestorable:
+        raise
+    except Exception:
+        raise NotRestorable("it can't be created again: inside the step, raise a simpler exception instead") from None
+
+
+def _details_of(stored: StoredError) -> dict[str, Any]:
+    with suppress(ValueError):
+        if isinstance(details := json.loads(stored.details), dict):
+            return details
+    return {}
+
+
+def _message_of(error: BaseException) -> str:
+    try:
+        return shortened(str(error), MAX_ERROR_MESSAGE_CHARACTERS)
+    except Exception:
+        return ""
+
+
+def _describe(error: BaseException, limit: int) -> dict[str, Any]:
+    def fits(value: object) -> bool:
+        # Python refuses to write an integer with thousands of digits.
+        with suppress(ValueError):
+            return _is_json(value) and len(json.dumps(value)) <= limit
+        return False
+
+    attributes = dict(vars(error))
+    if isinstance(error, OSError | ImportError):
+        attributes |= {name: value for name in _BUILT_IN_ATTRIBUTES if (value := getattr(error, name, None))}
+    details: dict[str, Any] = {"module": type(error).__module__, "class": type(error).__qualname__}
+    if kept := {name: value for name, value in attributes.items() if fits(value)}:
+        details["attributes"] = kept
+    if is_group(error):
+        group: Any = error
+        details["args"] = [group.message[:limit]]
+        details["errors"] = [{**_describe(it, limit), "message": _message_of(it)[:limit]} for it in group.exceptions]
+    elif fits(list(error.args)):
+        details["args"] = error.args
+    return details
+
+
+def _is_json(value: Any, depth: int = 0) -> bool:
+    """Whether JSON returns an equal value of the same class."""
+    if depth > _MAX_DEPTH:
+        return False
+    if type(value) is list:
+        return all(_is_json(item, depth + 1) for item in value)
+    if type(value) is dict:
+        return all(type(key) is str and _is_json(item, depth + 1) for key, item in value.items())
+    return value is None or type(value) in (str, int, bool) or (type(value) is float and math.isfinite(value))
+
+
+def _create(details: dict[str, Any], message: str) -> Exception:
+    cls = _find_class(details["module"], details["class"])
+    error = _instantiate(cls, details, message)
+    if _message_of(error) == message or "errors" in details:
+        return error
+    # The message depends on something that JSON doesn't hold.
+    namespace = {"__str__": lambda _: message, "__module__": cls.__module__, "__qualname__": cls.__qualname__}
+    with suppress(Exception):
+        return _instantiate(type(cls.__name__, (cls,), namespace), details, message)
+    return error
+
+
+def _instantiate(cls: type[Exception], details: dict[str, Any], message: str) -> Exception:
+    args = details.get("args", [message])
+    if "errors" in details:
+        args = [*args, [_create(inner, inner["message"]) for inner in details["errors"]]]
+    # The application's constructor may take other arguments than those that end up in `args`.
+    base: Any = next(base for base in cls.__mro__ if base.__module__ in ("builtins", "exceptiongroup"))
+    error: Exception = base.__new__(cls, *args)
+    try:
+        base.__init__(error, *args)
+    except TypeError:
+        error.args = tuple(args)
+    for name, value in details.get("attributes", {}).items():
+        # Plain assignment would fail for a frozen dataclass.
+        with suppress(AttributeError):
+            object.__setattr__(error, name, value)
+    return error
+
+
+def _find_class(module: str, qualified_name: str) -> type[Exception]:
+    path = f"{module}.{qualified_name}"
+    if "<locals>" in qualified_name:
+        raise NotRestorable(f"the class {path} is defined inside a function: move it to the top level of its module")
+    found: Any = sys.modules.get(module)
+    for name in qualified_name.split("."):
+        found = getattr(found, "__dict__", {}).get(name)
+    if isinstance(found, type) and issubclass(found, Exception):
+        return found
+    # Some libraries create their classes at run time, and put them into no module. A class that has its base's name is
+    # one that `_create` has derived.
+    matches = {cls for cls in _subclasses_of(Exception) if f"{cls.__module__}.{cls.__qualname__}" == path}
+    matches = {cls for cls in matches if matches.isdisjoint(cls.__bases__)}
+    if len(matches) == 1:
+        return matches.pop()
+    raise NotRestorable(f"the class {path} is not loaded: keep it under that name, and import it before the step")
+
+
+def _subclasses_of(cls: type[Exception]) -> Iterator[type[Exception]]:
+    for subclass in type.__subclasses__(cls):
+        yield subclass
+        yield from _subclasses_of(subclass)
