@@ -4,7 +4,6 @@ from __future__ import annotations
 
 import functools
 from collections.abc import Iterable
-from datetime import timedelta
 from typing import Any
 
 from asgiref.sync import async_to_sync
@@ -19,7 +18,7 @@ from synod.django._handlers import project_handlers
 from synod.errors import JobFailedError
 from synod.handlers import Handler, HandlerJob, find_handlers
 from synod.hooks.bridge import is_loop_running
-from synod.models import Job
+from synod.models import Job, RetryResult, SignalResult
 from synod.testing.clients import TestClient
 from synod.testing.jobs import RunningAttempt
 from synod.testing.run import run_encoded_async
@@ -55,9 +54,27 @@ class EagerClient(TestClient):
         self._prepare([job], options.get("idempotency_key"))
         return super().submit(job, **options)
 
-    def wait(self, job_id: str, *, timeout: timedelta | None = None) -> Job:
+    def signal(self, step_id: str, data: object = None, **options: Any) -> SignalResult:
+        """Also runs the job that was waiting for the signal, and the jobs that have called it."""
+        result = super().signal(step_id, data, **options)
+        if result.outcome == "delivered":
+            self._run_now(self._outermost(str(step_id).rpartition(".")[0]))
+        return result
+
+    def retry(self, job_id: str, **options: Any) -> RetryResult:
+        result = super().retry(job_id, **options)
+        if not options.get("dry_run"):
+            self._run_now(job_id)
+        return result
+
+    def _run(self, job_id: str, *, until_signal: bool) -> None:
         self._learn_project_handlers()
-        return super().wait(job_id, timeout=timeout)
+        super()._run(job_id, until_signal=until_signal)
+
+    def _outermost(self, job_id: str) -> str:
+        job = self.get(job_id)
+        outer_id = job.called_by.job_id if job.called_by else job.parent
+        return job_id if outer_id is None else self._outermost(outer_id)
 
     def _prepare(self, jobs: Iterable[Any], idempotency_key: str | None) -> None:
         if is_loop_running():
@@ -86,7 +103,8 @@ class EagerClient(TestClient):
     def _run_now(self, job_id: str) -> None:
         if not self._can_run(self.get(job_id)):
             return
-        job = self.wait(job_id)
+        self._run(job_id, until_signal=True)
+        job = self.get(job_id)
         errors = {key: self._errors.pop(key) for key in list(self._errors) if key.partition(".")[0] == job_id}
         if "on_failure" in job.spec or "unique_key" in job.spec:
             for other in self.list(states=["ready"]):
@@ -98,7 +116,7 @@ class EagerClient(TestClient):
 
     def _can_run(self, job: Job) -> bool:
         """Commands, requests and the handlers of other programs are only stored."""
-        if job.wait_reason == "uniqueKey" or job.state == "running":
+        if job.wait_reason == "uniqueKey" or job.job_id in self._jobs._running:
             return False
         return "workflow" in job.spec or (
             "handler" in job.spec and job.spec["handler"]["handler"] in self._jobs._handlers

@@ -132,7 +132,9 @@ class Journal:
                 outer.has_nested_call = True
                 raise self.fail(f"{name!r} is nested inside the step {outer.name!r}: call it from the handler itself")
             if name in self._names:
-                raise self.fail(f"the name {name!r} is used twice: give each call its own name, in a loop with an index")
+                raise self.fail(
+                    f"the name {name!r} is used twice: give each call its own name, in a loop with an index"
+                )
             self._names.add(name)
             entry = self._stored.get(name)
             if entry is None:
@@ -218,8 +220,8 @@ class Journal:
     async def settle_before_wait(self, name: str, runtime: Runtime) -> None:
         if not await self._settle(runtime, self._patience_of_caller(runtime)):
             raise self.fail(
-                f"{name!r} was called in another thread, and steps still ran {_UNKNOWN_CALLER_SECONDS:g} s later, so it "
-                "may be nested inside one of them: call it from the handler itself"
+                f"{name!r} was called in another thread, and steps still ran {_UNKNOWN_CALLER_SECONDS:g} s later, "
+                "so it may be nested inside one of them: call it from the handler itself"
             )
 
     def write(self, write: Write) -> Future[Answer]:
@@ -277,7 +279,11 @@ class Journal:
             for name, error in self._replayed_errors:
                 if error is cause:
                     return f"the error of step {name!r} is replayed from the journal: {self.retry_advice(name)}"
-            related = [cause.__cause__, cause.__context__, *(getattr(cause, "exceptions", ()) if is_group(cause) else ())]
+            related = [
+                cause.__cause__,
+                cause.__context__,
+                *(getattr(cause, "exceptions", ()) if is_group(cause) else ()),
+            ]
             causes += [it for it in related if it is not None and not any(it is seen for seen in causes)]
         return None
 

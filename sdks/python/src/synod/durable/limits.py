@@ -27,7 +27,9 @@ def name_problem(name: object, kind: str) -> str | None:
     if kind == "signal" and not _SIGNAL_NAME.fullmatch(name):
         return f'{shown} can\'t name a signal: use 1 to 64 letters, digits, "_" and "-"'
     if not 0 < characters_in(name) <= MAX_NAME_CHARACTERS or _CONTROL_OR_SURROGATE.search(name):
-        return f"{shown} can't name a durable call: use 1 to {MAX_NAME_CHARACTERS} characters, without control characters"
+        return (
+            f"{shown} can't name a durable call: use 1 to {MAX_NAME_CHARACTERS} characters, without control characters"
+        )
     return None
 
 

@@ -197,7 +197,9 @@ async def _send_call(write: CallWrite, stored: Entry | None, journal: Journal, r
     from synod.client._job_id import JobId
 
     try:
-        specs = [encode("JobSpec", job, f"jobs[{index}]" if write.is_list else "") for index, job in enumerate(write.jobs)]
+        specs = [
+            encode("JobSpec", job, f"jobs[{index}]" if write.is_list else "") for index, job in enumerate(write.jobs)
+        ]
     except InvalidArgumentError as error:
         raise journal.fail(f"{write.name!r} has an invalid job: {error}") from None
     if not all("handler" in spec for spec in specs):

@@ -30,7 +30,7 @@ from synod.testing.jobs import RunningAttempt, needs_cluster
 from synod.testing.queries import cancel_jobs, count_jobs, progress_of
 from synod.testing.run import run_encoded, run_encoded_async
 from synod.testing.schedules import AsyncRecordedSchedules, InMemorySchedules, RecordedSchedules
-from synod.testing.workflows import InMemoryWorkflows
+from synod.testing.waits import InMemoryWaits
 
 Result = TypeVar("Result", default=Any)
 
@@ -44,12 +44,16 @@ class TestClient(Client):
     idempotency keys behave as with a cluster. So do groups, workflows and arrays of handler jobs. Delays, timeouts and
     queue limits have no effect, and a schedule fires only when it is triggered. Jobs of other kinds are stored for
     `get` and `list`. Whatever needs a cluster raises NotImplementedError.
+
+    A durable sleep is skipped, and a called job runs with its caller. `drain` leaves a job that waits for a signal.
+    When such a job is waited for, the signal times out, or `WaitTimeoutError` is raised if it has no timeout. With
+    `interrupt_steps`, a handler starts again after each durable step, which shows whether it can be replayed.
     """
 
     __test__ = False  # Keeps pytest from collecting this class.
 
-    def __init__(self, *handlers: str | ModuleType | Handler[Any, Any]) -> None:
-        self._jobs = InMemoryWorkflows(find_handlers(handlers))
+    def __init__(self, *handlers: str | ModuleType | Handler[Any, Any], interrupt_steps: bool = False) -> None:
+        self._jobs = InMemoryWaits(find_handlers(handlers), interrupt_steps=interrupt_steps)
         self._calls = _NoCalls(InMemorySchedules(self._jobs))
         self._submitter = ""
         self.schedules = RecordedSchedules(self._calls, self._jobs)
@@ -78,15 +82,16 @@ class TestClient(Client):
         return self._jobs.submit(jobs, idempotency_key)
 
     def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
-        for next_id in self._jobs.to_finish(job_id):
-            with self._jobs.attempt(next_id) as attempt, submitting_to(self):
-                attempt.result = self._run_attempt(attempt)
+        self._run(job_id, until_signal=False)
         return self._jobs.get(job_id)
 
     def drain(self) -> None:
-        """Runs all pending handler jobs, and those that they submit. Then raises JobFailedError if one has failed."""
+        """Runs all pending handler jobs, and those that they submit. Then raises JobFailedError if one has failed.
+
+        A job that waits for a signal is left waiting.
+        """
         for job_id in self._jobs.to_drain():
-            self.wait(job_id)
+            self._run(job_id, until_signal=True)
 
     def get(self, job_id: str) -> models.Job:
         return self._jobs.get(job_id)
@@ -98,6 +103,12 @@ class TestClient(Client):
 
     def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
         return self._jobs.cancel(job_id, options.get("reason") or "")
+
+    def signal(self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]) -> models.SignalResult:
+        return self._jobs.signal(step_id, data, options)
+
+    def retry(self, job_id: str, **options: Unpack[models.RetryOptions]) -> models.RetryResult:
+        return self._jobs.retry(job_id, options)
 
     def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
         return self._jobs.delete(job_id)
@@ -133,6 +144,11 @@ class TestClient(Client):
             self.wait(job_id)
         yield from progress_of(self._jobs, job_id, all_attempts=follow)
 
+    def _run(self, job_id: str, *, until_signal: bool) -> None:
+        for next_id in self._jobs.to_finish(job_id, until_signal=until_signal):
+            with self._jobs.attempt(next_id) as attempt, submitting_to(self):
+                attempt.result = self._run_attempt(attempt)
+
     def _run_attempt(self, attempt: RunningAttempt) -> bytes:
         return run_encoded(attempt.handler, attempt.payload, attempt.context)
 
@@ -142,8 +158,8 @@ class AsyncTestClient(AsyncClient):
 
     __test__ = False  # Keeps pytest from collecting this class.
 
-    def __init__(self, *handlers: str | ModuleType | Handler[Any, Any]) -> None:
-        self._jobs = InMemoryWorkflows(find_handlers(handlers))
+    def __init__(self, *handlers: str | ModuleType | Handler[Any, Any], interrupt_steps: bool = False) -> None:
+        self._jobs = InMemoryWaits(find_handlers(handlers), interrupt_steps=interrupt_steps)
         self._stored_schedules = InMemorySchedules(self._jobs)
         self._calls = _AsyncNoCalls(self._stored_schedules)
         self._submitter = ""
@@ -173,15 +189,16 @@ class AsyncTestClient(AsyncClient):
         return self._jobs.submit(jobs, idempotency_key)
 
     async def wait(self, job_id: str, *, timeout: timedelta | None = None) -> models.Job:
-        for next_id in self._jobs.to_finish(job_id):
-            with self._jobs.attempt(next_id) as attempt, submitting_to(self):
-                attempt.result = await run_encoded_async(attempt.handler, attempt.payload, attempt.context)
+        await self._run(job_id, until_signal=False)
         return self._jobs.get(job_id)
 
     async def drain(self) -> None:
-        """Runs all pending handler jobs, and those that they submit. Then raises JobFailedError if one has failed."""
+        """Runs all pending handler jobs, and those that they submit. Then raises JobFailedError if one has failed.
+
+        A job that waits for a signal is left waiting.
+        """
         for job_id in self._jobs.to_drain():
-            await self.wait(job_id)
+            await self._run(job_id, until_signal=True)
 
     async def get(self, job_id: str) -> models.Job:
         return self._jobs.get(job_id)
@@ -195,6 +212,14 @@ class AsyncTestClient(AsyncClient):
     async def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
         return self._jobs.cancel(job_id, options.get("reason") or "")
 
+    async def signal(
+        self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]
+    ) -> models.SignalResult:
+        return self._jobs.signal(step_id, data, options)
+
+    async def retry(self, job_id: str, **options: Unpack[models.RetryOptions]) -> models.RetryResult:
+        return self._jobs.retry(job_id, options)
+
     async def delete(self, job_id: str, **options: Unpack[models.DeleteOptions]) -> models.DeleteResult:
         return self._jobs.delete(job_id)
 
@@ -207,6 +232,11 @@ class AsyncTestClient(AsyncClient):
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
         return self._jobs.delete_many(id_list(job_ids), conditions, dry_run=dry_run)
+
+    async def _run(self, job_id: str, *, until_signal: bool) -> None:
+        for next_id in self._jobs.to_finish(job_id, until_signal=until_signal):
+            with self._jobs.attempt(next_id) as attempt, submitting_to(self):
+                attempt.result = await run_encoded_async(attempt.handler, attempt.payload, attempt.context)
 
     def _blocking_twin(self) -> TestClient:
         """Returns a client with the same jobs, for `.delay`."""

@@ -16,7 +16,7 @@ from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder
-from synod.context import Cancelled, Context, Snoozed
+from synod.context import AsyncContext, Cancelled, Context, Snoozed
 from synod.errors import ConflictError, InvalidArgumentError, NotFoundError
 from synod.handlers import Handler
 from synod.models import (
@@ -167,18 +167,22 @@ class InMemoryJobs:
         except BaseException as error:
             # A task group wraps `Snoozed` and `Retry` in a BaseExceptionGroup.
             request = running.context.retry_request
-            has_left = request is not None or running.context.snoozed_for is not None
+            journal = running.context._open_journal()
+            has_left = request is not None or journal.misuse is not None or running.context.snoozed_for is not None
             is_outcome = has_left or isinstance(error, Exception | Cancelled | Snoozed | Retry | SystemExit)
             if not is_outcome or isinstance(error, KeyboardInterrupt):
                 raise
-            if request is not None:
+            if journal.misuse is not None:
+                error = journal.misuse
+            elif request is not None:
                 error = request if request.error is None else request.error
             is_retried = running.context.will_retry(error)
+            note = journal.note_on(error)
             record = replace(
                 record,
                 state="cancelled" if running.context.cancelled else "failed",
                 error_type=errors.type_of(error),
-                message=errors.message_of(error),
+                message=errors.message_of(error) + (f" ({note})" if note else ""),
                 stderr_tail=f"{errors.traceback_of(error)}\n".encode(errors="replace"),
             )
         finally:
@@ -206,8 +210,8 @@ class InMemoryJobs:
         with self._lock:
             context = self._running.pop(job_id)
             job = self.get(job_id)
-            if context.snoozed_for is not None:
-                attempt = with_snooze(job, attempt, context.snoozed_for)
+            if context.snoozed_for is not None and context._open_journal().misuse is None:
+                attempt = with_snooze(job, attempt, None if context.suspended_on else context.snoozed_for)
                 # A refused snooze is an ordinary failure.
                 is_retried = _is_retried(job.spec, job.failed_attempts + 1, attempt.error_type)
             if attempt.state == "snoozed":
@@ -336,7 +340,7 @@ def _context_of(job: Job, handler: Handler[Any, Any], write_log: Callable[[str],
             values[name] = _PARAMETER_TYPES.get(parameter.get("type", "string"), str)(texts[name])
     number = len(job.attempts) + 1
     rules = retry_rules_of(handler, job.spec, job.failed_attempts)
-    return Context(
+    return (AsyncContext if handler.is_async else Context)(
         job_id=job.job_id,
         attempt=number,
         failures=job.failed_attempts,

@@ -38,7 +38,7 @@ def run_handler(handler: Any, payload: Any = None, context: Context | None = Non
     """
     handler, spec = _handler_and_spec(handler, payload)
     data = spec["handler"]["payload"]
-    return handler.decode_result(run_encoded(handler, data, context or _first_context(handler, spec)))
+    return handler.decode_result(run_encoded(handler, data, _context_for(handler, spec, context)))
 
 
 @overload
@@ -55,7 +55,7 @@ async def run_handler_async(handler: Any, payload: Any = None, context: Context 
     """Like `run_handler`, for async tests. An `async def` handler runs in the test's event loop."""
     handler, spec = _handler_and_spec(handler, payload)
     data = spec["handler"]["payload"]
-    return handler.decode_result(await run_encoded_async(handler, data, context or _first_context(handler, spec)))
+    return handler.decode_result(await run_encoded_async(handler, data, _context_for(handler, spec, context)))
 
 
 def _handler_and_spec(subject: Any, payload: Any) -> tuple[Any, JobSpec]:
@@ -106,7 +106,12 @@ def _warn_of_soft_timeout(handler: Handler[Any, Any], started_at: float) -> None
         )
 
 
-def _first_context(handler: Handler[Any, Any], spec: JobSpec) -> Context:
+def _context_for(handler: Handler[Any, Any], spec: JobSpec, given: Context | None) -> Context:
+    if isinstance(given, Context):
+        # A test may use one context for several runs, whose durable calls have the same names.
+        given._journal = None
+    if given is not None:
+        return given
     rules = retry_rules_of(handler, spec, failures=0)
     return Context(job_id="test", is_last_try=rules.is_last_try, retry_rules=rules, load_spec=lambda: spec)
 

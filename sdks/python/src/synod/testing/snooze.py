@@ -9,14 +9,17 @@ _MAX_SNOOZES = 100
 """A test client skips the waits, so a handler that always snoozes would otherwise never let its test end."""
 
 
-def with_snooze(job: Job, attempt: Attempt, delay: timedelta) -> Attempt:
-    """Replaces the attempt's outcome, whatever the handler returned or raised after its call."""
+def with_snooze(job: Job, attempt: Attempt, delay: timedelta | None) -> Attempt:
+    """Replaces the attempt's outcome, whatever the handler returned or raised after its call.
+
+    There is no `delay` if a durable wait has suspended the job. The size of a journal limits such attempts.
+    """
     attempt = replace(attempt, snooze=delay, result=b"", error_type="", message="", stderr_tail=b"")
     if job.cancel_requested:
         return replace(attempt, state="cancelled")
     if job.spec.get("mode") == "atMostOnce":
         return _refused(attempt, "mode atMostOnce forbids running it again")
-    if (job.snoozed_attempts or 0) >= _MAX_SNOOZES:
+    if delay is not None and sum(it.snooze is not None for it in job.attempts) >= _MAX_SNOOZES:
         return _refused(attempt, f"a test client allows a job only {_MAX_SNOOZES} snoozes")
     return replace(attempt, state="snoozed", message="snoozed")
 

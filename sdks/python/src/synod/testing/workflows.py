@@ -122,20 +122,6 @@ class InMemoryWorkflows(InMemoryJobs):
             raise needs_cluster("deleting a child job")
         return super().delete(job_id)
 
-    def to_finish(self, job_id: str) -> Iterator[str]:
-        """Yields the id of the job that gets the next attempt, until the job `job_id` has finished."""
-        root = _root_of(job_id)
-        while True:
-            with self._lock:
-                self._begin(root)
-                if root not in self._ready and self._jobs[root].finished_at is None:
-                    next_id = root
-                elif super().get(job_id).finished_at is None:
-                    next_id = self._next_ready(root)
-                else:
-                    return
-            yield next_id
-
     def to_drain(self) -> Iterator[str]:
         """Yields the ids of runnable jobs, oldest first, until none is left. Then raises the first failure."""
         drained: list[str] = []
@@ -163,14 +149,17 @@ class InMemoryWorkflows(InMemoryJobs):
         failed = [job for job in self.matching({"parent": job_id, "states": ["failed"]}) if job.part not in allowed]
         return self._failed_descendant(failed[0].job_id) or failed[0] if failed else None
 
-    def _next_ready(self, root: str) -> str:
-        ready = self._ready[root]
-        while ready and self._jobs[ready[0]].finished_at is not None:
-            ready.popleft()
-        for job_id in ready:
-            if self._jobs[job_id].state == "ready":
-                return job_id
-        raise needs_cluster("waiting for one job in two places at once")
+    def _unfinished_handler_jobs(self, job_id: str) -> Iterator[Job]:
+        """Yields the job itself, or the children that have had their turn, until the job `job_id` has finished."""
+        root = _root_of(job_id)
+        self._begin(root)
+        if root not in self._ready and self._jobs[root].finished_at is None:
+            yield self._jobs[root]
+        elif super().get(job_id).finished_at is None:
+            ready = self._ready[root]
+            while ready and self._jobs[ready[0]].finished_at is not None:
+                ready.popleft()
+            yield from (self._jobs[it] for it in ready if self._jobs[it].finished_at is None)
 
     def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
         with self._lock:

@@ -97,8 +97,16 @@ class Attempt:
         tries = tuple(_tries_of(self.assignment))
         encoded_spec = spec.SerializeToString()
         return Run(
-            key, task.handler, task.payload, task.secret_payload, encoded_spec, context, tries, timeout_grace_seconds,
-            self.assignment.journal_scope, tuple(entry.SerializeToString() for entry in self.assignment.journal),
+            key,
+            task.handler,
+            task.payload,
+            task.secret_payload,
+            encoded_spec,
+            context,
+            tries,
+            timeout_grace_seconds,
+            self.assignment.journal_scope,
+            tuple(entry.SerializeToString() for entry in self.assignment.journal),
         )
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:

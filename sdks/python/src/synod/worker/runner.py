@@ -149,7 +149,9 @@ class Runner:
 
     def write_journal(self, attempt: Attempt, write: wire.JournalWrite, on_answer: OnAnswer) -> None:
         assignment = attempt.assignment
-        ref = wire.AttemptRef(job_id=assignment.job_id, attempt=assignment.attempt, fencing_token=assignment.fencing_token)
+        ref = wire.AttemptRef(
+            job_id=assignment.job_id, attempt=assignment.attempt, fencing_token=assignment.fencing_token
+        )
         write.attempt.CopyFrom(ref)
 
         def answered(answer: wire.JournalAnswer) -> None:

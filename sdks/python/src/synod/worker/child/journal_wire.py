@@ -16,8 +16,8 @@ from synod.durable.entries import (
 from synod.worker.cluster.enum_words import enum_word
 from synod.worker.generated import wire
 
-# A larger message would end the session. This leaves room for what surrounds the jobs.
-_MAX_CALL_BYTES = 4 * 1024 * 1024 - 16 * 1024
+# The cluster's limit. A much larger message would not be refused, but end the session.
+_MAX_CALL_BYTES = 4 * 1024 * 1024
 
 _OUTCOMES: dict[int, Literal["accepted", "stale", "refused", "no_room"]] = {
     wire.JOURNAL_OUTCOME_ACCEPTED: "accepted",

@@ -1,0 +1,35 @@
+"""The handler `durable` as a coroutine, which performs concurrent operations with `gather`."""
+
+import asyncio
+from datetime import timedelta
+from typing import Any
+
+import synod
+from durable_common import POLL_SECONDS, describe_error, has_started, perform_wait, record_start
+
+
+@synod.handler("durable")
+async def durable(payload: dict[str, Any], context: synod.AsyncContext) -> list[Any]:
+    async def run_step(operation: dict[str, Any], key: str) -> dict[str, int]:
+        record_start(payload["file"], operation, key, context)
+        while "meets" in operation and not has_started(payload["file"], operation["meets"]):
+            await asyncio.sleep(POLL_SECONDS)
+        if "inside" in operation:
+            await perform(operation["inside"])
+        return {"attempt": context.attempt}
+
+    async def perform(operation: dict[str, Any]) -> Any:
+        if "step" in operation:
+            return await context.step(operation["step"], lambda key: run_step(operation, key))
+        if "all" in operation:
+            return await asyncio.gather(*map(perform, operation["all"]))
+        if "try" in operation:
+            try:
+                return await perform(operation["try"])
+            except Exception as error:
+                return describe_error(error)
+        if "snoozeIn" in operation:
+            return context.snooze(timedelta(0)) if context.attempt == operation["snoozeIn"] else None
+        return await perform_wait(operation, context)
+
+    return [await perform(operation) for operation in payload["script"]]

@@ -1,0 +1,37 @@
+"""The handler `durable` as a plain function, which performs concurrent operations in threads."""
+
+import time
+from concurrent.futures import ThreadPoolExecutor
+from datetime import timedelta
+from typing import Any
+
+import synod
+from durable_common import POLL_SECONDS, describe_error, has_started, perform_wait, record_start
+
+
+@synod.handler("durable")
+def durable(payload: dict[str, Any], context: synod.Context) -> list[Any]:
+    def run_step(operation: dict[str, Any], key: str) -> dict[str, int]:
+        record_start(payload["file"], operation, key, context)
+        while "meets" in operation and not has_started(payload["file"], operation["meets"]):
+            time.sleep(POLL_SECONDS)
+        if "inside" in operation:
+            perform(operation["inside"])
+        return {"attempt": context.attempt}
+
+    def perform(operation: dict[str, Any]) -> Any:
+        if "step" in operation:
+            return context.step(operation["step"], lambda key: run_step(operation, key))
+        if "all" in operation:
+            with ThreadPoolExecutor(len(operation["all"])) as pool:
+                return list(pool.map(perform, operation["all"]))
+        if "try" in operation:
+            try:
+                return perform(operation["try"])
+            except Exception as error:
+                return describe_error(error)
+        if "snoozeIn" in operation:
+            return context.snooze(timedelta(0)) if context.attempt == operation["snoozeIn"] else None
+        return perform_wait(operation, context)
+
+    return [perform(operation) for operation in payload["script"]]

@@ -1,0 +1,232 @@
+"""Adds durable steps and waits to the jobs of a test client."""
+
+from __future__ import annotations
+
+from collections.abc import Callable, Mapping, Sequence
+from concurrent.futures import Future
+from dataclasses import dataclass, replace
+from datetime import timedelta
+from functools import partial
+from typing import Any, cast
+
+from synod._options import snapshot
+from synod.client._payload_size import payload_size_problem
+from synod.durable import limits
+from synod.durable.entries import Answer, CallWrite, Entry, SignalWrite, SleepWrite, StepWrite, Write, answered
+from synod.durable.journal import Journal
+from synod.handlers import Handler, HandlerJob
+from synod.models import Attempt, CalledBy, CalledJob, Job, JobSpec, JobState, JournalEntry, JournalError, ListOptions
+from synod.testing.jobs import RunningAttempt, _checked_spec, max_tries_of
+from synod.testing.journal_record import JournalRecord, entry_of_step, for_handler, now
+from synod.testing.workflows import InMemoryWorkflows
+
+_OPTIONS_REFUSED_IN_CALLS = ("on_failure", "array", "broadcast", "unique_key")
+
+
+class _Refused(Exception):
+    """A cluster would refuse the write."""
+
+
+@dataclass
+class _Store:
+    """The `Store` of one attempt."""
+
+    scope: str
+    entries: Sequence[Entry]
+    is_secret: bool
+    is_at_most_once: bool
+    answer: Callable[[Write], Answer]
+
+    def refusal(self) -> str | None:
+        return limits.AT_MOST_ONCE if self.is_at_most_once else None
+
+    def write(self, write: Write) -> Future[Answer]:
+        return answered(self.answer(write))
+
+
+class InMemoryJournals(InMemoryWorkflows):
+    """Stores what handlers write to their journals, suspends their jobs, and creates the jobs that they call."""
+
+    def __init__(self, handlers: Mapping[str, Handler[Any, Any]], *, interrupt_steps: bool = False) -> None:
+        super().__init__(handlers)
+        self._interrupt_steps = interrupt_steps
+        self._records: dict[str, JournalRecord] = {}
+
+    def matching(self, options: ListOptions) -> list[Job]:
+        """As in a cluster, called jobs are listed only by their caller."""
+        with self._lock:
+            parent = options.get("parent")
+            is_caller = parent in self._records and parent not in self._children
+            others = {**options, "awaiting_signal": None, "parent": None if is_caller else parent}
+            found = super().matching(cast(ListOptions, others))
+        if options.get("awaiting_signal"):
+            return [job for job in found if job.wait_reason == "signal"]
+        if is_caller:
+            return [job for job in reversed(found) if job.called_by and job.called_by.job_id == parent]
+        return [job for job in found if job.called_by is None]
+
+    def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
+        with self._lock:
+            running = super()._start(job_id, write_log)
+            spec = self._jobs[job_id].spec
+            record = self._records.setdefault(job_id, JournalRecord())
+            store = _Store(
+                scope=record.scope,
+                entries=[for_handler(entry) for entry in record.entries.values() if entry.state != "interrupted"],
+                is_secret=bool(spec["handler"].get("secret_payload")),
+                is_at_most_once=spec.get("mode") == "atMostOnce",
+                answer=partial(self._answer, job_id, running.context.attempt),
+            )
+            running.context._journal = Journal(running.context, store)
+            return running
+
+    def _end(self, job_id: str, attempt: Attempt, *, is_retried: bool) -> Attempt:
+        with self._lock:
+            name = self._running[job_id].suspended_on
+            attempt = super()._end(job_id, attempt, is_retried=is_retried)
+            record = self._records[job_id]
+            if name and self._jobs[job_id].state == "ready" and record.entries[name].state == "waiting":
+                record.waits_for = name
+                entry = record.entries[name]
+                reason = "call" if entry.children else entry.kind
+                self._update(job_id, state="waiting", wait_reason=reason, waits_until=entry.until)
+                self._publish(job_id)
+            return attempt
+
+    def _record_end(self, job_id: str, state: JobState) -> None:
+        super()._record_end(job_id, state)
+        if record := self._records.get(job_id):
+            record.waits_for = None
+            self._update(job_id, waits_until=None)
+            self._publish(job_id)
+            for entry in list(record.entries.values()):
+                for child in entry.children:
+                    if child.state == "unknown":
+                        self.cancel(child.job_id, f"its caller {job_id} has ended")
+        if (call := self._jobs[job_id].called_by) and call.job_id in self._jobs:
+            self._child_ended(self._jobs[job_id], call)
+
+    def _publish(self, job_id: str) -> None:
+        """Shows the journal in the job's record, and makes the job ready if its wait is over."""
+        record, job = self._records[job_id], self._jobs[job_id]
+        self._update(job_id, journal=record.view())
+        if record.waits_for is None and job.wait_reason in ("sleep", "signal", "call"):
+            self._update(job_id, state="ready", wait_reason=None, waits_until=None)
+
+    def _answer(self, job_id: str, attempt: int, write: Write) -> Answer:
+        with self._lock:
+            context = self._running.get(job_id)
+            if context is None or context.attempt != attempt:
+                return Answer("stale")
+            record = self._records[job_id]
+            is_new = write.name not in record.entries or record.entries[write.name].state == "interrupted"
+            try:
+                if is_new:
+                    self._add_entry(job_id, attempt, write)
+                elif isinstance(write, CallWrite):
+                    self._create_children(job_id, write)
+            except _Refused as refusal:
+                return Answer("refused", str(refusal))
+            entry = record.entries[write.name]
+            if is_new and entry.state != "interrupted":
+                self._update(job_id, failed_attempts=0)
+            self._publish(job_id)
+            job = self._jobs[job_id]
+            tries = (job.failed_attempts, max(1, max_tries_of(job.spec) - job.failed_attempts))
+            is_interrupted = self._interrupt_steps and isinstance(write, StepWrite)
+            return Answer("interrupted" if is_interrupted else "accepted", entry=for_handler(entry), tries=tries)
+
+    def _add_entry(self, job_id: str, attempt: int, write: Write) -> None:
+        record = self._records[job_id]
+        entry = _entry_of(write, attempt)
+        if not record.has_room_for(entry):
+            raise _Refused(f"the journal would pass {limits.MAX_JOURNAL_BYTES} bytes: store large values elsewhere")
+        if isinstance(write, CallWrite):
+            self._check_call(job_id, write)
+        record.entries.pop(write.name, None)
+        record.entries[write.name] = entry
+        if isinstance(write, CallWrite):
+            self._create_children(job_id, write)
+        elif isinstance(write, SignalWrite) and write.name in record.kept_signals:
+            record.deliver(entry, record.kept_signals.pop(write.name))
+        elif isinstance(write, SleepWrite) and write.duration_ms == 0:
+            record.end_wait(entry)
+
+    def _check_call(self, job_id: str, write: CallWrite) -> None:
+        called = sum(len(entry.children) for entry in self._records[job_id].entries.values())
+        if called + len(write.jobs) > limits.MAX_CALLED_JOBS:
+            raise _Refused(f"a job can call at most {limits.MAX_CALLED_JOBS} jobs: do more in each job")
+        depth, call = 1, self._jobs[job_id].called_by
+        while call is not None:
+            depth, call = depth + 1, self._jobs[call.job_id].called_by if call.job_id in self._jobs else None
+        if depth > limits.MAX_CALL_DEPTH:
+            raise _Refused(f"calls can be nested at most {limits.MAX_CALL_DEPTH} levels deep")
+        for spec in map(_checked_spec, write.jobs):
+            if option := next(filter(spec.get, _OPTIONS_REFUSED_IN_CALLS), None):
+                raise _Refused(f"a called job can't have the option {option}: submit such a job in a step")
+            if problem := payload_size_problem(spec):
+                raise _Refused(problem)
+
+    def _create_children(self, job_id: str, write: CallWrite) -> None:
+        """Creates the jobs that the call's entry lacks."""
+        record = self._records[job_id]
+        children = list(record.entries[write.name].children)
+        for index, job in enumerate(write.jobs):
+            if children[index].job_id:
+                continue
+            if isinstance(job, HandlerJob) and isinstance(job.handler, Handler):
+                self._handlers.setdefault(job.handler.name, job.handler)
+            spec = dict(snapshot(getattr(job, "spec", job)))
+            spec["queue"] = spec.get("queue") or self._jobs[job_id].spec["queue"]
+            children[index] = CalledJob(job_id=self._add(_checked_spec(cast(JobSpec, spec))))
+            self._update(children[index].job_id, called_by=CalledBy(job_id=job_id, name=write.name, index=index))
+        record.entries[write.name] = replace(record.entries[write.name], children=children)
+
+    def _child_ended(self, child: Job, call: CalledBy) -> None:
+        record = self._records[call.job_id]
+        entry = record.entries.get(call.name)
+        if entry is None or entry.state != "waiting":
+            return
+        children = list(entry.children)
+        if call.index >= len(children) or children[call.index].job_id != child.job_id:
+            return
+        children[call.index] = _outcome_of(child)
+        if not record.has_room_for(replace(entry, children=children)):
+            message = f"its result doesn't fit into its caller's journal of {limits.MAX_JOURNAL_BYTES} bytes"
+            error = JournalError(type="ResultTooLarge", message=message)
+            children[call.index] = CalledJob(job_id=child.job_id, state=child.state, error=error)
+        entry = record.entries[call.name] = replace(entry, children=children)
+        if all(it.state != "unknown" for it in children):
+            record.end_wait(entry, _failure_of_call(entry))
+        self._publish(call.job_id)
+
+
+def _entry_of(write: Write, attempt: int) -> JournalEntry:
+    if isinstance(write, StepWrite):
+        return entry_of_step(write, attempt)
+    entry = JournalEntry(name=write.name, state="waiting", attempt=attempt, started_at=now())
+    if isinstance(write, SleepWrite):
+        return replace(entry, kind="sleep", until=entry.started_at + timedelta(milliseconds=write.duration_ms))
+    if isinstance(write, SignalWrite):
+        until = entry.started_at + timedelta(milliseconds=write.timeout_ms) if write.timeout_ms else None
+        return replace(entry, kind="signal", until=until, prompt=write.prompt)
+    return replace(entry, kind="callAll" if write.is_list else "call", children=[CalledJob()] * len(write.jobs))
+
+
+def _outcome_of(job: Job) -> CalledJob:
+    if job.state == "succeeded":
+        return CalledJob(job_id=job.job_id, state=job.state, result=job.attempts[-1].result)
+    if job.state == "failed":
+        error = JournalError(type=job.attempts[-1].error_type, message=job.attempts[-1].message)
+    else:
+        error = JournalError(type=job.state, message=job.cancel_reason)
+    return CalledJob(job_id=job.job_id, state=job.state, error=error)
+
+
+def _failure_of_call(entry: JournalEntry) -> JournalError | None:
+    errors = [(child.job_id, child.error) for child in entry.children if child.error is not None]
+    if not errors:
+        return None
+    job_id, first = errors[0]
+    message = f"{len(errors)} of {len(entry.children)} called jobs didn't succeed, such as {job_id}: {first.message}"
+    return JournalError(type="CallFailed", message=message)
