@@ -29,5 +29,5 @@ it('a TestClient has no step that waits', async () => {
   await client.submit({ exec: { command: 'true' } });
   expect(await client.list({ awaitingSignal: true }).next()).toMatchObject({ done: true });
   await expect(client.submit(waitForSignal())).rejects.toMatchObject({ code: 'invalidArgument' });
-  await expect(client.signal('j1.approve')).rejects.toMatchObject({ code: 'unimplemented' });
+  await expect(client.signal('j1.approve')).rejects.toMatchObject({ code: 'notFound' });
 });

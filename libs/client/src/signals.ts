@@ -20,12 +20,37 @@ export interface SignalOptions extends CallOptions {
   readonly idempotencyKey?: string | undefined;
 }
 
+/** @internal A checked signal, as a coordinator receives it. */
+export interface SignalRequest {
+  readonly jobId: string;
+  readonly data: string;
+  readonly reject: boolean;
+  readonly reason: string;
+  readonly sender: string;
+  readonly idempotencyKey: string;
+}
+
 export async function signalJob(
   calls: Calls,
   jobId: string,
   sender: string,
-  { data, dataText, reject = false, reason = '', idempotencyKey = randomUUID(), ...options }: SignalOptions,
+  options: SignalOptions,
 ): Promise<SignalResult> {
+  const request = signalRequest(jobId, sender, options);
+  return readSignalJobResponse(
+    await calls.withFailover(({ jobs }, once) => callUnary(jobs, 'signalJob', request, once), options),
+  );
+}
+
+/**
+ * @internal
+ * @throws SynodClientError `invalidArgument`
+ */
+export function signalRequest(
+  jobId: string,
+  sender: string,
+  { data, dataText, reject = false, reason = '', idempotencyKey = randomUUID(), ...options }: SignalOptions,
+): SignalRequest {
   // A misspelt `reject` would approve the step, so an unknown option is an error.
   const { deadlineMs: _deadlineMs, signal: _signal, ...unknown } = options;
   const [unknownName] = Object.keys(unknown);
@@ -33,9 +58,7 @@ export async function signalJob(
   if (typeof reject !== 'boolean') throw invalid('reject', 'must be true or false');
   const request = { jobId, data: jsonOf(jobId, data, dataText), reject, reason, sender, idempotencyKey };
   checked('SignalJobRequest', request);
-  return readSignalJobResponse(
-    await calls.withFailover(({ jobs }, once) => callUnary(jobs, 'signalJob', request, once), options),
-  );
+  return request;
 }
 
 function jsonOf(jobId: string, data: unknown, dataText: string | undefined): string {

@@ -1,11 +1,22 @@
 import type { CallOptions } from './calls.js';
 import { SynodClient } from './client.js';
-import type { SubmitOptions } from './client.js';
+import type { RetryOptions, SubmitOptions } from './client.js';
 import { warnOfJobSettings } from './convert/field-hints.js';
-import type { Bundle, DeleteResult, Job, JobFilter, LogChunk } from './generated/api-types.js';
+import { clientError } from './errors.js';
+import type {
+  Bundle,
+  DeleteResult,
+  Job,
+  JobFilter,
+  LogChunk,
+  RetryResult,
+  SignalResult,
+} from './generated/api-types.js';
 import { packFiles, type UploadFilesOptions } from './local-files.js';
-import { withMiddleware, type Middleware } from './middleware/attempts.js';
+import { withMiddleware, type DurableMiddleware } from './middleware/attempts.js';
+import { checkedMiddleware } from './middleware/chain.js';
 import type { SubmitMiddleware } from './middleware/submissions.js';
+import { signalRequest, type SignalOptions } from './signals.js';
 import type { SubmitResult } from './submit/submit-results.js';
 import type { Submitter } from './submitter.js';
 import { NoChannels } from './testing/no-channels.js';
@@ -20,9 +31,14 @@ import { handlersByName, type WorkerHandlers } from './worker/handlers.js';
 export interface TestClientOptions {
   readonly handlers?: WorkerHandlers;
   /** Runs around each attempt, as in a `SynodWorker`. */
-  readonly middleware?: readonly Middleware[] | undefined;
+  readonly middleware?: readonly DurableMiddleware[] | undefined;
   /** Runs around each submission, as in a `SynodClient`. */
   readonly submitMiddleware?: readonly SubmitMiddleware[] | undefined;
+  /**
+   * If true, a handler is interrupted after each durable step, and replayed in a new attempt. That shows whether it
+   * depends on anything that its journal doesn't hold. The interrupted attempts count as snoozed.
+   */
+  readonly interruptSteps?: boolean | undefined;
 }
 
 /**
@@ -31,13 +47,19 @@ export interface TestClientOptions {
  * `exec` and `http` jobs are stored for `get` and `list`, but are not run. Workflows and arrays of handlers run, unless
  * a step has `when`. Schedules are recorded, and run only by `trigger`. Methods that need a cluster reject with
  * `unimplemented`.
+ *
+ * Durable sleeps end at once. A wait for a signal times out only while `wait` or `run` waits for its job and no handler
+ * is running, so send the signal before you wait.
  */
 export class TestClient extends SynodClient {
   private readonly jobs: TestJobs;
 
-  constructor({ handlers = {}, middleware, submitMiddleware }: TestClientOptions = {}) {
+  constructor({ handlers = {}, middleware, submitMiddleware, interruptSteps = false }: TestClientOptions = {}) {
     super({ submitMiddleware }, { channels: new NoChannels() });
-    this.jobs = new TestJobs(withMiddleware(handlersByName(handlers), middleware));
+    this.jobs = new TestJobs(withMiddleware(handlersByName(handlers), middleware), {
+      submitMiddleware: checkedMiddleware('submitMiddleware', submitMiddleware),
+      interruptSteps,
+    });
     new TestSchedules(this.jobs).replace(this.schedules);
     const bulk = new TestBulk(this.jobs);
     this.bulk.count = async (filter = {}, { groupBy } = {}) => bulk.count(filter, groupBy);
@@ -98,6 +120,18 @@ export class TestClient extends SynodClient {
     { reason = '' }: CallOptions & { readonly reason?: string } = {},
   ): Promise<{ readonly alreadyFinal: boolean }> {
     return { alreadyFinal: this.jobs.cancel(jobId, reason) };
+  }
+
+  override async signal(jobId: string, options: SignalOptions = {}): Promise<SignalResult> {
+    return this.jobs.signal(signalRequest(jobId, '', options));
+  }
+
+  /** Runs a finished handler job again. It takes the options `fromEntry`, `fresh` and `dryRun`. */
+  override async retry(jobId: string, options: RetryOptions = {}): Promise<RetryResult> {
+    const { fromEntry, fresh, dryRun = false, signal: _signal, deadlineMs: _deadlineMs, ...others } = options;
+    const [other] = Object.keys(others);
+    if (other !== undefined) throw clientError('unimplemented', `the retry of a TestClient has no option ${other}`);
+    return this.jobs.retry(jobId, { fromEntry, fresh }, dryRun);
   }
 
   override async delete(jobId: string, _options?: CallOptions): Promise<DeleteResult> {

@@ -1,4 +1,8 @@
 import type { WireAttemptInput, WireJobInput, WireJobSpec, WireRunInputs, WireStep } from '@synod/wire';
+import type { TestJournal } from './journals/test-journal.js';
+
+/** The default for a retry policy that doesn't set `maxAttempts`. */
+const DEFAULT_MAX_ATTEMPTS = 3;
 
 export type FinalState = 'JOB_STATE_SUCCEEDED' | 'JOB_STATE_CANCELLED' | 'JOB_STATE_FAILED';
 
@@ -7,8 +11,16 @@ export interface TestJob {
   spec: WireJobSpec;
   /** The job's record, as a coordinator would send it. */
   readonly job: WireJobInput & { jobId: string; attempts: WireAttemptInput[] };
-  readonly ended: Promise<void>;
-  readonly end: () => void;
+  ended: Promise<void>;
+  end: () => void;
+  readonly journal: TestJournal;
+  /** The idempotency keys of the signals that the job has accepted. */
+  readonly signalKeys: Set<string>;
+  /** How many attempts have failed, and how many have snoozed, since the last new journal entry or manual retry. */
+  failedAttempts: number;
+  snoozes: number;
+  /** Set for a job that a handler has called. */
+  caller?: TestJob;
   /** Set for a step or an array task. */
   place?: ChildPlace;
   /** Set for an `onFailure` job. */
@@ -35,6 +47,23 @@ export function hasStarted({ job, children }: TestJob): boolean {
 
 export function hasFinished({ job }: TestJob): boolean {
   return job.finishedAtMs !== undefined;
+}
+
+/** Returns the fields with which a job, or its retry, announces its end. */
+export function pendingEnd(): Pick<TestJob, 'ended' | 'end'> {
+  let end = (): void => undefined;
+  const ended = new Promise<void>((resolve) => (end = resolve));
+  return { ended, end };
+}
+
+export function maxTriesOf({ retry, mode }: WireJobSpec): number {
+  if (!retry || mode === 'EXECUTION_MODE_AT_MOST_ONCE') return 1;
+  return retry.maxAttempts || DEFAULT_MAX_ATTEMPTS;
+}
+
+/** Returns how many tries the job has, the current one included. */
+export function triesLeftOf({ spec, failedAttempts }: TestJob): number {
+  return Math.max(1, maxTriesOf(spec) - failedAttempts);
 }
 
 /** Whether a test client runs such a job. It only stores commands and requests. */

@@ -15,7 +15,9 @@ import { checkKeyFilter, invalid } from '../convert/checks.js';
 import { jobFromWire } from '../convert/job.js';
 import { specsToWire, specToWire } from '../convert/spec.js';
 import { clientError } from '../errors.js';
-import type { Job, JobFilter, LogChunk } from '../generated/api-types.js';
+import type { Job, JobFilter, LogChunk, RetryResult, SignalResult } from '../generated/api-types.js';
+import type { SubmitMiddleware } from '../middleware/submissions.js';
+import type { SignalRequest } from '../signals.js';
 import { warnOfHandlerConflict } from '../submit/handler-conflict.js';
 import type { SubmitResult } from '../submit/submit-results.js';
 import { systemTime } from '../system-time.js';
@@ -25,25 +27,35 @@ import { AttemptEvents } from '../worker/attempt-events.js';
 import { AttemptRunner, type Handler } from '../worker/runner.js';
 import { checkChildJobs } from './check-workflow.js';
 import { nameOf, partInputOf } from './child-inputs.js';
+import { planRetry, type JournalCut } from './journals/plan-retry.js';
+import { SkippedTimeouts } from './journals/skipped-timeouts.js';
+import { TestJournal } from './journals/test-journal.js';
+import { TestJournals } from './journals/test-journals.js';
 import {
   hasFinished,
   hasStarted,
   inputsOf,
   isRunnable,
+  maxTriesOf,
+  pendingEnd,
+  triesLeftOf,
   type FinalState,
   type Firing,
   type TestJob,
 } from './test-job.js';
 import { partsOf, TestParents } from './test-parents.js';
-import { snoozeOutcome } from './test-snooze.js';
+import { snoozeOutcome, suspensionOutcome } from './test-snooze.js';
 
-/** The default for a retry policy that doesn't set `maxAttempts`. */
-const DEFAULT_MAX_ATTEMPTS = 3;
 const SWEEP_INTERVAL_MS = 100;
 const MAX_CHUNK_BYTES = 64 * 1024;
 
 /** The job service's serializers. They are loaded lazily, because loading is slow. */
 const methods = () => services.JobService.service;
+
+export interface TestJobsOptions {
+  readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
+  readonly interruptSteps: boolean;
+}
 
 /** Stores jobs in memory and runs their handlers. All data is serialized and parsed, as it would be with a cluster. */
 export class TestJobs {
@@ -57,17 +69,38 @@ export class TestJobs {
     cancel: (jobId, reason) => this.cancel(jobId, reason),
     finish: (jobId, state) => this.finish(jobId, state),
   });
+  private readonly journals = new TestJournals({
+    lookUp: (jobId) => this.lookUp(jobId),
+    add: (spec) => this.find(this.add(receivedSpec(spec))),
+    start: (jobId) => this.start(jobId),
+    cancel: (jobId, reason) => this.cancel(jobId, reason),
+    stepStored: (fencingToken) => {
+      if (this.options.interruptSteps) this.runner.interrupt(fencingToken);
+    },
+  });
+  private readonly timeouts = new SkippedTimeouts({
+    runningJobIds: () => this.runner.refs().map(({ jobId = '' }) => jobId),
+    dependenciesOf: (found) => this.dependenciesOf(found),
+    timeOut: (found, wait) => this.journals.timeOut(found, wait),
+  });
   private nextToken = 1;
   private nextJobNumber = 1;
   private stopSweep: (() => void) | undefined;
 
-  constructor(handlers: ReadonlyMap<string, Handler>) {
+  constructor(
+    handlers: ReadonlyMap<string, Handler>,
+    private readonly options: TestJobsOptions,
+  ) {
     this.runner = new AttemptRunner(handlers, {
       events: this.events,
       clock: systemTime,
       lease: { isSure: () => true, hasLapsed: () => false },
       report: (_, report) => this.reported(report),
       onDoubt: () => undefined,
+      journal: {
+        submitMiddleware: options.submitMiddleware,
+        write: (write, onAnswer) => this.journals.write(write, onAnswer),
+      },
     });
   }
 
@@ -96,11 +129,10 @@ export class TestJobs {
   *list(filter: JobFilter): Generator<Job, void, undefined> {
     checkKeyFilter(filter);
     const { states, queue, labels = {}, uniqueKey, awaitingSignal, date, schedule } = filter;
-    // A test client refuses the steps that wait for signals.
-    if (awaitingSignal) return;
     for (const listed of this.listed(filter)) {
       if (!this.jobs.has(listed.job.jobId)) continue;
       const job = recordOf(listed);
+      if (awaitingSignal && !awaitsSignal(listed)) continue;
       if (schedule && job.scheduleId !== schedule) continue;
       if (states !== undefined && !states.includes(job.state)) continue;
       if (queue !== undefined && job.spec.queue !== queue) continue;
@@ -124,9 +156,50 @@ export class TestJobs {
     Object.assign(job, { cancelRequested: true, cancelReason: reason });
     const attempt = job.attempts.at(-1);
     if (found.children !== undefined) this.parents.advance(found);
-    else if (attempt === undefined) this.finish(job.jobId, 'JOB_STATE_CANCELLED');
+    else if (attempt?.state !== 'ATTEMPT_STATE_RUNNING') this.finish(job.jobId, 'JOB_STATE_CANCELLED');
     else this.runner.cancel({ jobId: job.jobId, ...attempt });
     return false;
+  }
+
+  /** `request.jobId` is the id of a handler job, followed by the name of the signal. */
+  signal(request: SignalRequest): SignalResult {
+    const dotAt = request.jobId.lastIndexOf('.');
+    if (dotAt < 0) throw invalid('jobId', `must end with the name of a signal, as in ${request.jobId}.approve`);
+    const found = this.find(request.jobId.slice(0, dotAt));
+    if (!found.spec.handler || found.spec.array || found.children) {
+      const message = `job ${found.job.jobId} has no handler of its own that could wait for a signal`;
+      throw clientError('notFound', message, { reason: 'JOB_UNKNOWN' });
+    }
+    return this.journals.signal(found, request.jobId.slice(dotAt + 1), request);
+  }
+
+  /** Runs a finished handler job again. */
+  retry(jobId: string, cut: JournalCut, dryRun: boolean): RetryResult {
+    const found = this.find(jobId);
+    const { spec, job, place, children } = found;
+    if (!spec.handler || spec.array || children || place) {
+      throw clientError('unimplemented', 'a TestClient retries only single handler jobs, and no workflows or arrays');
+    }
+    if (!hasFinished(found)) {
+      const message = `job ${jobId} has not finished, so it can't be retried yet: wait for it, or cancel it`;
+      throw clientError('failedPrecondition', message, { reason: 'JOB_STATE_UNFIT' });
+    }
+    const plan = planRetry(found, cut);
+    const called = plan.retriedJobIds.map((childId) => this.find(childId));
+    if (!dryRun) {
+      plan.apply();
+      Object.assign(found, pendingEnd(), { failedAttempts: 0, snoozes: 0 });
+      Object.assign(job, { finishedAtMs: undefined, cancelRequested: false, cancelReason: '' });
+      job.revision = Number(job.revision) + 1;
+      for (const child of called) this.resumeCalledJob(child);
+      this.start(job.jobId);
+    }
+    return { revision: Number(job.revision), scheduleChanged: false, journal: plan.summary };
+  }
+
+  private resumeCalledJob(child: TestJob): void {
+    if (child.job.state === 'JOB_STATE_SUCCEEDED') this.journals.reportToCaller(child);
+    else if (hasFinished(child)) this.retry(child.job.jobId, {}, false);
   }
 
   delete(jobId: string): void {
@@ -150,7 +223,7 @@ export class TestJobs {
     if (!isRunnable(awaited.spec) && !hasFinished(awaited))
       throw clientError('unimplemented', `job ${jobId} has no handler: a TestClient runs nothing else`);
     return withWaitLimits(systemTime, jobId, options, async (signal) => {
-      await unlessAborted(awaited.ended, signal);
+      await unlessAborted(awaited.ended, signal).finally(this.timeouts.startWait(awaited));
       return awaited.job.jobId === jobId ? recordOf(awaited) : this.get(jobId);
     });
   }
@@ -199,6 +272,13 @@ export class TestJobs {
     return found;
   }
 
+  /** Lists the jobs that may have to finish before this one can. */
+  private dependenciesOf(found: TestJob): readonly TestJob[] {
+    const { children = [], place, spec } = found;
+    const ofParent = place !== undefined && !hasStarted(found) ? [place.parent] : [];
+    return [...children, ...ofParent, ...this.journals.awaitedChildren(found), ...this.withKeyOf(spec)];
+  }
+
   /** Returns the unfinished jobs that have the spec's queue and unique key. */
   private withKeyOf({ queue, uniqueKey }: WireJobSpec): readonly TestJob[] {
     if (uniqueKey === '') return [];
@@ -243,9 +323,8 @@ export class TestJobs {
       submittedAtMs: Date.now(),
       attempts: [],
     };
-    let end = (): void => undefined;
-    const ended = new Promise<void>((resolve) => (end = resolve));
-    this.jobs.set(jobId, { spec, job, ended, end });
+    const journal = new TestJournal();
+    this.jobs.set(jobId, { spec, job, journal, signalKeys: new Set(), failedAttempts: 0, snoozes: 0, ...pendingEnd() });
     return jobId;
   }
 
@@ -275,10 +354,11 @@ export class TestJobs {
 
   private start(jobId: string): void {
     const found = this.find(jobId);
-    const { spec, job } = found;
+    const { spec, job, journal, failedAttempts } = found;
+    // One job of a call can cancel its caller, and so the jobs that have not started yet.
+    if (hasFinished(found)) return;
     const fencingToken = String(this.nextToken++);
     const attempt = job.attempts.length + 1;
-    const failedAttempts = job.attempts.length - (job.snoozedAttempts ?? 0);
     const state = 'ATTEMPT_STATE_RUNNING';
     job.state = 'JOB_STATE_RUNNING';
     job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: Date.now() });
@@ -293,43 +373,52 @@ export class TestJobs {
       prefetched: false,
       inputs: inputsOf(found),
       failedAttempts,
-      triesLeft: Math.max(1, maxTriesOf(spec) - failedAttempts),
+      triesLeft: triesLeftOf(found),
       acceptsRetryAdvice: true,
       hasRetryPolicy: Boolean(spec.retry),
       notRetriedErrors: spec.retry?.notRetriedErrors ?? [],
-      journalScope: '',
-      journal: [],
+      journalScope: journal.scope,
+      journal: journal.binding.map((entry) => ({ ...entry, children: [...entry.children] })),
     });
   }
 
   private reported({ jobId = '', fencingToken, startedAtMs, finishedAtMs, end }: WireAttemptReportInput): void {
-    const { spec, job } = this.find(jobId);
+    const found = this.find(jobId);
+    const { spec, job } = found;
     const attempt = job.attempts.at(-1);
     if (!end || attempt === undefined) return;
-    const { outcome, retryAdvice, ...rest } = end;
+    const { outcome, retryAdvice, suspendedOn, ...rest } = end;
     Object.assign(attempt, { ...rest, state: outcome, startedAtMs, finishedAtMs });
     this.runner.acknowledged(String(fencingToken));
-    const snoozes = job.snoozedAttempts ?? 0;
-    if (end.snoozeMs !== undefined) Object.assign(attempt, snoozeOutcome(spec, snoozes));
+    this.attemptEnded();
+    if (end.snoozeMs !== undefined) Object.assign(attempt, snoozeOutcome(spec, found.snoozes++));
+    if (suspendedOn !== undefined) Object.assign(attempt, suspensionOutcome(suspendedOn));
     if (attempt.state === 'ATTEMPT_STATE_SNOOZED') {
-      job.snoozedAttempts = snoozes + 1;
-      return this.start(jobId);
+      job.snoozedAttempts = (job.snoozedAttempts ?? 0) + 1;
+      return suspendedOn === undefined ? this.start(jobId) : this.journals.suspend(found, suspendedOn);
     }
-    if (outcome === 'ATTEMPT_STATE_SUCCEEDED') this.finish(jobId, 'JOB_STATE_SUCCEEDED');
-    else if (outcome === 'ATTEMPT_STATE_CANCELLED') this.finish(jobId, 'JOB_STATE_CANCELLED');
-    else if (retryAdvice?.isFinal) this.finish(jobId, 'JOB_STATE_FAILED');
-    else if (retryAdvice?.isRequested || isTriedAgain(spec, attempt, job.attempts.length - snoozes)) this.start(jobId);
+    if (outcome === 'ATTEMPT_STATE_SUCCEEDED') return this.finish(jobId, 'JOB_STATE_SUCCEEDED');
+    if (outcome === 'ATTEMPT_STATE_CANCELLED') return this.finish(jobId, 'JOB_STATE_CANCELLED');
+    found.failedAttempts += 1;
+    if (retryAdvice?.isFinal) this.finish(jobId, 'JOB_STATE_FAILED');
+    else if (retryAdvice?.isRequested || isTriedAgain(spec, attempt, found.failedAttempts)) this.start(jobId);
     else this.finish(jobId, 'JOB_STATE_FAILED');
   }
 
+  private attemptEnded(): void {
+    this.timeouts.checkSoon();
+    // The timer would keep the process alive while a job is suspended.
+    if (!this.runner.isEmpty) return;
+    this.stopSweep?.();
+    this.stopSweep = undefined;
+  }
+
   private finish(jobId: string, state: FinalState): void {
-    const { spec, job, end, place } = this.find(jobId);
+    const found = this.find(jobId);
+    const { spec, job, end, place } = found;
     Object.assign(job, { state, finishedAtMs: Date.now(), waitReason: undefined });
     end();
-    if (this.runner.isEmpty) {
-      this.stopSweep?.();
-      this.stopSweep = undefined;
-    }
+    this.journals.jobFinished(found);
     const next = state === 'JOB_STATE_FAILED' && spec.onFailure;
     if (next) {
       const labels = { ...next.labels, 'synod.failed-job': jobId };
@@ -362,14 +451,14 @@ function receivedSpec(given: WireJobSpecInput): WireJobSpec {
 }
 
 function recordOf(found: TestJob): Job {
-  const stored = found.children === undefined ? found.job : { ...found.job, parts: partsOf(found) };
+  const journal = found.journal.shown(found.spec.handler?.secretPayload === true);
+  const stored = { ...found.job, journal, parts: found.children === undefined ? null : partsOf(found) };
   const { GetJob } = methods();
   return jobFromWire(GetJob.responseDeserialize(GetJob.responseSerialize({ job: stored })).job);
 }
 
-function maxTriesOf({ retry, mode }: WireJobSpec): number {
-  if (!retry || mode === 'EXECUTION_MODE_AT_MOST_ONCE') return 1;
-  return retry.maxAttempts || DEFAULT_MAX_ATTEMPTS;
+function awaitsSignal({ job, children = [] }: TestJob): boolean {
+  return job.waitReason === 'WAIT_REASON_SIGNAL' || children.some(awaitsSignal);
 }
 
 function isTriedAgain(spec: WireJobSpec, { state, errorType = '' }: WireAttemptInput, tries: number): boolean {

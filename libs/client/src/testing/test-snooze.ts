@@ -10,6 +10,10 @@ export function snoozeOutcome({ mode }: WireJobSpec, snoozes: number): WireAttem
   return { state: 'ATTEMPT_STATE_SNOOZED', errorType: '', message: 'snoozed' };
 }
 
+export function suspensionOutcome(waitName: string): WireAttemptInput {
+  return { state: 'ATTEMPT_STATE_SNOOZED', message: `suspended for "${waitName}"` };
+}
+
 function refused(reason: string): WireAttemptInput {
   return { state: 'ATTEMPT_STATE_FAILED', errorType: 'SnoozeRefused', message: `it asked to snooze, but ${reason}` };
 }

@@ -3,6 +3,7 @@ import timers from 'node:timers';
 import type { WireJournalAnswer, WireJournalEntry, WireStepOutcomeInput } from '@synod/wire';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
+import { textOf } from '../../values/text-of.js';
 import { EntryNames, type Method, type StoredEntry } from './entry-names.js';
 import { DurableStepError } from './errors.js';
 import type { DurableHost, EntryWrite, Exit } from './host.js';
@@ -128,15 +129,16 @@ export class DurableRun {
     work: (stored: StoredEntry | undefined) => Promise<Value>,
   ): Promise<Value> {
     try {
+      this.checkNotNested(method, name);
       this.haltUnlessActive();
       this.checkUsable(method);
       const stored = this.checked(() => this.names.claim(method, name));
-      this.checkNotNested(method, name);
       if (stored !== undefined) this.host.replayLog?.entryReplayed();
       return await work(stored);
     } catch (error) {
-      if (error instanceof Halt) return new Promise<never>(() => undefined);
-      throw error;
+      if (!(error instanceof Halt)) throw error;
+      this.steps.endWhenAbandoned();
+      return new Promise<never>(() => undefined);
     }
   }
 
@@ -148,10 +150,12 @@ export class DurableRun {
   }
 
   private checkNotNested(method: Method, name: string): void {
-    const outer = this.steps.enclosingName;
+    const outer = this.steps.enclosing;
     if (outer === undefined) return;
+    // The outer step would wait for ever for this call.
+    this.steps.end(outer);
     this.fail(
-      `${method}("${name}") is called inside the step "${outer}", which a replay skips: move it out of the step`,
+      `${method}("${textOf(name)}") is called inside the step "${outer.name}", which a replay skips: move it out of the step`,
     );
   }
 
@@ -187,6 +191,8 @@ export class DurableRun {
         this.haltAfterExit();
         throw error;
       }
+      // A step that has contained another one is not stored.
+      if (!this.steps.has(step)) throw new Halt();
       const value = this.checked(() => encodeStepValue(name, result, host));
       this.checkAccepted(await this.send({ name, step: { durationMs: durationMs(), value } }));
       return decodeValue(value);

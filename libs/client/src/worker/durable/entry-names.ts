@@ -13,8 +13,6 @@ export const ENTRY_KINDS: Readonly<Record<Method, WireJournalEntryKind>> = {
   callAll: 'JOURNAL_ENTRY_KIND_CALL_ALL',
 };
 
-const SIGNAL_NAME = /^[\w-]{1,64}$/;
-
 /** An entry that an earlier attempt has recorded. */
 export interface StoredEntry {
   readonly entry: WireJournalEntry;
@@ -60,10 +58,14 @@ export class EntryNames {
   }
 }
 
+export function isSignalName(name: string): boolean {
+  return /^[\w-]{1,64}$/.test(name);
+}
+
 function checkName(method: Method, name: unknown): void {
   if (typeof name !== 'string') throw new DurableStepError(`the first argument of ${method} must be a name`);
   const shown = JSON.stringify(name.slice(0, JOURNAL_NAME_MAX_CHARACTERS));
-  if (method === 'waitForSignal' && !SIGNAL_NAME.test(name)) {
+  if (method === 'waitForSignal' && !isSignalName(name)) {
     throw new DurableStepError(`the name of a signal must have 1 to 64 letters, digits, "_" and "-", unlike ${shown}`);
   }
   if (name === '' || name.length > JOURNAL_NAME_MAX_CHARACTERS || /[\p{Cc}\p{Surrogate}]/u.test(name)) {

@@ -20,10 +20,14 @@ export class RunningSteps {
     return this.steps.size === 0;
   }
 
-  /** The name of the running step whose function is calling this getter, directly or not. */
-  get enclosingName(): string | undefined {
+  /** The running step whose function is calling this getter, directly or not. */
+  get enclosing(): RunningStep | undefined {
     const step = currentStep.getStore();
-    return step !== undefined && this.steps.has(step) ? step.name : undefined;
+    return step !== undefined && this.steps.has(step) ? step : undefined;
+  }
+
+  has(step: RunningStep): boolean {
+    return this.steps.has(step);
   }
 
   /** Calls the step's function. The step counts as running until {@link end}. */
@@ -39,7 +43,10 @@ export class RunningSteps {
     this.onEnded();
   }
 
-  /** After an uncaught error, a step may wait for the very callback that has thrown. Such a step ends once that is certain. */
+  /**
+   * Ends each running step once it is certain that its function will never settle. A function may be waiting for a
+   * callback that has thrown, or for another step whose promise never settles.
+   */
   endWhenAbandoned(): void {
     for (const step of this.steps) {
       if (step.promise !== undefined) whenAbandoned(step.promise, () => this.end(step));

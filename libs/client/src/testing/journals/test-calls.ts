@@ -1,0 +1,78 @@
+import { CALL_DEPTH_MAX, CALLED_JOBS_MAX, JOURNAL_MAX_BYTES } from '@synod/wire';
+import type { WireCalledJob, WireJobSpec, WireJournalEntry } from '@synod/wire';
+import { validStart } from '../../values/text-of.js';
+import type { TestJob } from '../test-job.js';
+import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES, finishEntry, journalError } from './test-journal.js';
+
+/** The errors of one call's jobs share this much beyond their reserves, as in a cluster. */
+const ERRORS_BYTES = 32 * 1024;
+
+export function pendingChild(jobId: string): WireCalledJob {
+  return { jobId, state: 'JOB_STATE_UNSPECIFIED', result: Buffer.alloc(0), error: null };
+}
+
+export function isPending({ state }: WireCalledJob): boolean {
+  return state === 'JOB_STATE_UNSPECIFIED';
+}
+
+/** Says why a cluster would refuse a new call. Returns undefined if it would not. */
+export function problemOfCall(caller: TestJob, name: string, specs: readonly WireJobSpec[]): string | undefined {
+  if (depthOf(caller) >= CALL_DEPTH_MAX) {
+    return `the call "${name}" would nest calls more than ${CALL_DEPTH_MAX} levels deep: submit the job instead of calling it`;
+  }
+  const total = caller.journal.entries.reduce((sum, { children }) => sum + children.length, specs.length);
+  if (total > CALLED_JOBS_MAX) {
+    return `with "${name}", the job would have called ${total} jobs, and the limit is ${CALLED_JOBS_MAX}: give each job more work, or let called jobs call further jobs`;
+  }
+  const problem = specs.map(problemOfSpec).find((found) => found !== undefined);
+  return problem && `a job of the call "${name}" ${problem}`;
+}
+
+function depthOf({ caller }: TestJob): number {
+  return caller === undefined ? 0 : depthOf(caller) + 1;
+}
+
+function problemOfSpec({ array, broadcast, onFailure, uniqueKey }: WireJobSpec): string | undefined {
+  if (array) return 'is an array: call a list of jobs instead';
+  if (broadcast) return 'is a broadcast, which has no single result: submit it in a step';
+  if (onFailure) return 'has onFailure: catch CallFailed in the handler instead';
+  if (uniqueKey !== '') return 'has a uniqueKey, but a call creates its own jobs exactly once: remove the key';
+  return undefined;
+}
+
+/** Records the outcome of a finished job in its caller's entry, and finishes that entry after its last job. */
+export function recordOutcome(caller: TestJob, call: WireJournalEntry, index: number, finished: TestJob): void {
+  const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, JOURNAL_MAX_BYTES - caller.journal.bytes);
+  call.children[index] = outcomeOf(finished, roomBytes, call.children.length);
+  if (call.children.some(isPending)) return;
+  const failures = call.children.filter(({ error }) => error !== null);
+  const [first] = failures;
+  if (first === undefined) return finishEntry(call);
+  const isList = call.kind === 'JOURNAL_ENTRY_KIND_CALL_ALL';
+  const count = isList ? ` in ${failures.length} of its ${call.children.length} jobs` : '';
+  const message = `the call "${call.name}" failed${count}: ${describeFailure(first)}`;
+  finishEntry(call, journalError('CallFailed', validStart(message, CALL_RESERVE_BYTES)));
+}
+
+function outcomeOf({ job }: TestJob, roomBytes: number, callSize: number): WireCalledJob {
+  const last = job.attempts.at(-1);
+  const child = { ...pendingChild(job.jobId), state: job.state as WireCalledJob['state'] };
+  if (job.state === 'JOB_STATE_SUCCEEDED') {
+    const result = Buffer.from(last?.result ?? '');
+    if (result.length <= roomBytes) return { ...child, result };
+    const message = `its result of ${result.length} bytes doesn't fit into the caller's journal: keep large data in a store`;
+    return { ...child, error: journalError('ResultTooLarge', message) };
+  }
+  if (job.state === 'JOB_STATE_CANCELLED') {
+    return { ...child, error: journalError('cancelled', job.cancelReason || 'no reason was given') };
+  }
+  const type = last?.errorType || (last?.state === 'ATTEMPT_STATE_TIMED_OUT' ? 'timedOut' : 'failed');
+  const maxBytes = Math.min(roomBytes, CALLED_JOB_RESERVE_BYTES + Math.floor(ERRORS_BYTES / callSize));
+  return { ...child, error: journalError(type, validStart(last?.message ?? '', maxBytes)) };
+}
+
+function describeFailure({ jobId, state, error }: WireCalledJob): string {
+  if (state === 'JOB_STATE_SUCCEEDED') return `job ${jobId} succeeded, but ${error?.message}`;
+  const ending = `job ${jobId} ${state === 'JOB_STATE_CANCELLED' ? 'was cancelled' : 'failed'}`;
+  return error?.message ? `${ending}: ${error.message}` : ending;
+}

@@ -1,0 +1,104 @@
+import { randomUUID } from 'node:crypto';
+import { JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES } from '@synod/wire';
+import type { WireCalledJob, WireJournalEntry, WireJournalError, WireJournalInput } from '@synod/wire';
+
+/** The room that a cluster reserves for a called job's outcome, and for the error of a call. */
+export const CALLED_JOB_RESERVE_BYTES = 128;
+export const CALL_RESERVE_BYTES = 512;
+
+/** The journal of one job of a test client. */
+export class TestJournal {
+  /** The text from which the keys of steps are derived. */
+  scope: string = randomUUID();
+  entries: WireJournalEntry[] = [];
+  /** The signals that have come before the handler waited for them. */
+  readonly keptSignals = new Map<string, WireJournalEntry>();
+  /** The name of the entry that the job is suspended on. */
+  waitsFor: string | undefined;
+
+  get bytes(): number {
+    return this.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
+  }
+
+  /** The entries that have an outcome or are waiting. An interrupted step is only for display. */
+  get binding(): WireJournalEntry[] {
+    return this.entries.filter(({ state }) => state !== 'JOURNAL_ENTRY_STATE_INTERRUPTED');
+  }
+
+  find(name: string): WireJournalEntry | undefined {
+    return this.entries.find((entry) => entry.name === name && entry.state !== 'JOURNAL_ENTRY_STATE_INTERRUPTED');
+  }
+
+  /** Appends an entry, in place of an interrupted step with its name. Returns why it doesn't fit, if it doesn't. */
+  add(entry: WireJournalEntry): string | undefined {
+    const entries = [...this.entries.filter(({ name }) => name !== entry.name), entry];
+    if (entries.length > JOURNAL_MAX_ENTRIES) {
+      return `"${entry.name}" doesn't fit into the job's journal, which holds at most ${JOURNAL_MAX_ENTRIES} steps and waits: do more in each step, or continue in another job`;
+    }
+    const bytes = entries.reduce((sum, other) => sum + entryBytes(other), 0);
+    if (bytes > JOURNAL_MAX_BYTES) {
+      return `with "${entry.name}", the job's journal would take ${bytes} bytes, and the limit is ${JOURNAL_MAX_BYTES}: keep large data in a store, and return its address`;
+    }
+    this.entries = entries;
+    return undefined;
+  }
+
+  /** Returns the journal as a job's record shows it, or null if it is empty. */
+  shown(hidden: boolean): WireJournalInput | null {
+    const entries = [...this.entries, ...this.keptSignals.values()];
+    if (entries.length === 0) return null;
+    return { entries: hidden ? entries.map(withoutValues) : entries, waitsFor: this.waitsFor, hidden };
+  }
+}
+
+/** Creates an entry that starts now. By default, it is waiting. */
+export function newEntry(
+  fields: Pick<WireJournalEntry, 'name' | 'kind' | 'attempt'> & Partial<WireJournalEntry>,
+): WireJournalEntry {
+  return {
+    state: 'JOURNAL_ENTRY_STATE_WAITING',
+    startedAtMs: String(Date.now()),
+    value: '',
+    error: null,
+    prompt: '',
+    signal: null,
+    children: [],
+    ...fields,
+  };
+}
+
+export function isWaiting({ state }: WireJournalEntry): boolean {
+  return state === 'JOURNAL_ENTRY_STATE_WAITING';
+}
+
+/** Gives a wait its outcome: a failure if there is an error. */
+export function finishEntry(entry: WireJournalEntry, error: WireJournalError | null = null): void {
+  entry.state = error === null ? 'JOURNAL_ENTRY_STATE_SUCCEEDED' : 'JOURNAL_ENTRY_STATE_FAILED';
+  entry.error = error;
+  entry.finishedAtMs = String(Date.now());
+}
+
+export function journalError(type: string, message: string): WireJournalError {
+  return { type, message, details: '' };
+}
+
+function entryBytes({ name, value, state, error, children }: WireJournalEntry): number {
+  const reserveBytes = children.length > 0 && state !== 'JOURNAL_ENTRY_STATE_SUCCEEDED' ? CALL_RESERVE_BYTES : 0;
+  const ownBytes = Buffer.byteLength(name) + Buffer.byteLength(value) + Math.max(reserveBytes, errorBytes(error));
+  return children.reduce((sum, child) => sum + calledJobBytes(child), ownBytes);
+}
+
+function calledJobBytes({ state, result, error }: WireCalledJob): number {
+  if (state === 'JOB_STATE_SUCCEEDED' && error === null) return result.length;
+  return Math.max(CALLED_JOB_RESERVE_BYTES, errorBytes(error));
+}
+
+function errorBytes(error: WireJournalError | null): number {
+  return error === null ? 0 : Buffer.byteLength(error.type + error.message + error.details);
+}
+
+function withoutValues(entry: WireJournalEntry): WireJournalEntry {
+  const typeOnly = (error: WireJournalError | null) => error && journalError(error.type, '');
+  const children = entry.children.map((child) => ({ ...child, result: Buffer.alloc(0), error: typeOnly(child.error) }));
+  return { ...entry, value: '', error: typeOnly(entry.error), children };
+}

@@ -1,0 +1,180 @@
+import { services } from '@synod/wire';
+import type {
+  WireJobSpec,
+  WireJournalAnswer,
+  WireJournalEntry,
+  WireJournalOutcome,
+  WireJournalWrite,
+  WireJournalWriteInput,
+} from '@synod/wire';
+import type { SignalResult } from '../../generated/api-types.js';
+import type { SignalRequest } from '../../signals.js';
+import { hasFinished, triesLeftOf, type TestJob } from '../test-job.js';
+import { isPending, pendingChild, problemOfCall, recordOutcome } from './test-calls.js';
+import { finishEntry, isWaiting, journalError, newEntry } from './test-journal.js';
+import { deliverSignal, giveSignal } from './test-signals.js';
+
+/** What journals need from the store of jobs. */
+export interface JournalJobs {
+  lookUp(jobId: string): TestJob | undefined;
+  add(spec: WireJobSpec): TestJob;
+  /** Starts an attempt of a handler job. */
+  start(jobId: string): void;
+  cancel(jobId: string, reason: string): void;
+  /** Called when a step's outcome was stored, before its attempt is told. */
+  stepStored(fencingToken: string): void;
+}
+
+/** Keeps the journals of a test client's jobs, and suspends and resumes those jobs, by the rules of a cluster. */
+export class TestJournals {
+  constructor(private readonly jobs: JournalJobs) {}
+
+  write(given: WireJournalWriteInput, onAnswer: (answer: WireJournalAnswer) => void): void {
+    const write = receivedWrite(given);
+    const { jobId = '', fencingToken = '' } = write.attempt ?? {};
+    const found = this.jobs.lookUp(jobId);
+    const attempt = found?.job.attempts.at(-1);
+    if (found === undefined || attempt?.fencingToken !== fencingToken || attempt.state !== 'ATTEMPT_STATE_RUNNING') {
+      return onAnswer(answerOf('JOURNAL_OUTCOME_STALE'));
+    }
+    const isNew = found.journal.find(write.name) === undefined;
+    const refusal = isNew ? this.record(found, write) : undefined;
+    if (refusal !== undefined) return onAnswer({ ...answerOf('JOURNAL_OUTCOME_REFUSED'), message: refusal });
+    const entry = found.journal.find(write.name);
+    if (isNew && entry !== undefined) Object.assign(found, { failedAttempts: 0, snoozes: 0 });
+    if (write.step && entry !== undefined) this.jobs.stepStored(fencingToken);
+    onAnswer({
+      ...answerOf('JOURNAL_OUTCOME_ACCEPTED'),
+      // The answer is a copy, so that a caller suspends even if its jobs finish at once.
+      entry: write.step || entry === undefined ? null : { ...entry, children: [...entry.children] },
+      failedAttempts: found.failedAttempts,
+      triesLeft: triesLeftOf(found),
+    });
+    if (isNew) for (const child of entry?.children ?? []) this.jobs.start(child.jobId);
+  }
+
+  /** Makes a job wait for the entry `name`, or starts its next attempt if that wait is over. A sleep ends at once. */
+  suspend(found: TestJob, name: string): void {
+    const { job, journal } = found;
+    const wait = journal.find(name) as WireJournalEntry;
+    if (wait.kind === 'JOURNAL_ENTRY_KIND_SLEEP') finishEntry(wait);
+    if (!isWaiting(wait)) return this.jobs.start(job.jobId);
+    journal.waitsFor = name;
+    job.state = 'JOB_STATE_WAITING';
+    job.waitReason = wait.kind === 'JOURNAL_ENTRY_KIND_SIGNAL' ? 'WAIT_REASON_SIGNAL' : 'WAIT_REASON_CALL';
+  }
+
+  signal(found: TestJob, name: string, request: SignalRequest): SignalResult {
+    const result = giveSignal(found, name, request);
+    this.resumeIfDue(found);
+    return result;
+  }
+
+  /** Ends the wait for a signal that a job is suspended on, as if its timeout had passed. */
+  timeOut(found: TestJob, wait: WireJournalEntry): void {
+    const timeoutMs = Number(wait.untilMs) - Number(wait.startedAtMs);
+    finishEntry(wait, journalError('SignalTimedOut', `the signal "${wait.name}" did not come within ${timeoutMs} ms`));
+    this.resumeIfDue(found);
+  }
+
+  /** Cancels the jobs that a finished job has called, and reports to the job's own caller. */
+  jobFinished(found: TestJob): void {
+    found.journal.waitsFor = undefined;
+    for (const child of this.awaitedChildren(found)) {
+      this.jobs.cancel(child.job.jobId, `its caller ${found.job.jobId} has ended`);
+    }
+    this.reportToCaller(found);
+  }
+
+  reportToCaller(found: TestJob): void {
+    const { caller, job } = found;
+    if (caller === undefined || hasFinished(caller)) return;
+    const { name = '', index = 0 } = job.calledBy ?? {};
+    const call = caller.journal.find(name);
+    const child = call?.children[index];
+    if (call === undefined || child?.jobId !== job.jobId || !isPending(child)) return;
+    recordOutcome(caller, call, index, found);
+    this.resumeIfDue(caller);
+  }
+
+  /** Lists the called jobs whose outcomes the job's journal lacks. */
+  awaitedChildren({ journal }: TestJob): TestJob[] {
+    const pending = journal.entries.flatMap(({ children }) => children.filter(isPending));
+    return pending.flatMap(({ jobId }) => this.jobs.lookUp(jobId) ?? []);
+  }
+
+  private resumeIfDue({ job, journal }: TestJob): void {
+    const wait = journal.waitsFor === undefined ? undefined : journal.find(journal.waitsFor);
+    if (wait === undefined || isWaiting(wait)) return;
+    journal.waitsFor = undefined;
+    delete job.waitReason;
+    this.jobs.start(job.jobId);
+  }
+
+  /** Stores a new entry. Returns why it is refused, if it is. */
+  private record(found: TestJob, write: WireJournalWrite): string | undefined {
+    if (write.step) return recordStep(found, write.name, write.step);
+    if (write.signal) return recordSignalWait(found, write.name, write.signal);
+    if (write.call) return this.recordCall(found, write.name, write.call);
+    const untilMs = String(Date.now() + Number(write.sleepMs));
+    const attempt = found.job.attempts.length;
+    return found.journal.add(newEntry({ name: write.name, kind: 'JOURNAL_ENTRY_KIND_SLEEP', attempt, untilMs }));
+  }
+
+  private recordCall(caller: TestJob, name: string, { specs, isList }: Written<'call'>): string | undefined {
+    const kind = isList ? 'JOURNAL_ENTRY_KIND_CALL_ALL' : 'JOURNAL_ENTRY_KIND_CALL';
+    const children = specs.map(() => pendingChild(''));
+    const call = newEntry({ name, kind, attempt: caller.job.attempts.length, children });
+    const refusal = problemOfCall(caller, name, specs) ?? caller.journal.add(call);
+    if (refusal !== undefined) return refusal;
+    for (const [index, spec] of specs.entries()) {
+      const child = this.jobs.add({ ...spec, queue: spec.queue || caller.spec.queue });
+      child.caller = caller;
+      child.job.calledBy = { jobId: caller.job.jobId, name, index };
+      children[index] = pendingChild(child.job.jobId);
+    }
+    return undefined;
+  }
+}
+
+type Written<Field extends keyof WireJournalWrite> = NonNullable<WireJournalWrite[Field]>;
+
+function recordStep({ job, journal }: TestJob, name: string, step: Written<'step'>): string | undefined {
+  const { value, error, isCaught, durationMs } = step;
+  const startedAtMs = String(Date.now() - Number(durationMs));
+  const entry = newEntry({ name, kind: 'JOURNAL_ENTRY_KIND_STEP', attempt: job.attempts.length, startedAtMs, value });
+  finishEntry(entry, error);
+  if (error === null || isCaught) return journal.add(entry);
+  // An interrupted step is only for display, so it is left out if it doesn't fit.
+  journal.add({ ...entry, state: 'JOURNAL_ENTRY_STATE_INTERRUPTED' });
+  return undefined;
+}
+
+function recordSignalWait({ job, journal }: TestJob, name: string, signal: Written<'signal'>): string | undefined {
+  const wait = newEntry({
+    name,
+    kind: 'JOURNAL_ENTRY_KIND_SIGNAL',
+    attempt: job.attempts.length,
+    prompt: signal.prompt,
+  });
+  if (signal.timeoutMs !== '0') wait.untilMs = String(Number(wait.startedAtMs) + Number(signal.timeoutMs));
+  const refusal = journal.add(wait);
+  const kept = journal.keptSignals.get(name);
+  if (refusal !== undefined || kept === undefined) return refusal;
+  journal.keptSignals.delete(name);
+  deliverSignal(wait, kept);
+  return undefined;
+}
+
+/** Converts a write to protobuf bytes and back, so that it looks exactly like one that a coordinator receives. */
+function receivedWrite(write: WireJournalWriteInput): WireJournalWrite {
+  const { Session } = services.AgentService.service;
+  const { journalWrites } = Session.requestDeserialize(
+    Session.requestSerialize({ journalWrites: { writes: [write] } }),
+  );
+  return journalWrites?.writes[0] as WireJournalWrite;
+}
+
+function answerOf(outcome: WireJournalOutcome): WireJournalAnswer {
+  return { sequence: '0', outcome, message: '', entry: null, failedAttempts: 0, triesLeft: 0 };
+}

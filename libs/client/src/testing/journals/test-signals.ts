@@ -1,0 +1,76 @@
+import { JOURNAL_MAX_BYTES, JOURNAL_VALUE_MAX_BYTES, type WireJournalEntry } from '@synod/wire';
+import { invalid } from '../../convert/checks.js';
+import { clientError, type SynodClientError } from '../../errors.js';
+import type { SignalResult } from '../../generated/api-types.js';
+import type { SignalRequest } from '../../signals.js';
+import { unlessThrown } from '../../values/text-of.js';
+import { isSignalName } from '../../worker/durable/entry-names.js';
+import { hasFinished, type TestJob } from '../test-job.js';
+import { finishEntry, isWaiting, journalError, newEntry } from './test-journal.js';
+
+/**
+ * Gives a signal to a job's handler, or keeps it until the handler waits for it.
+ * @throws SynodClientError `invalidArgument` or `failedPrecondition`
+ */
+export function giveSignal(found: TestJob, name: string, request: SignalRequest): SignalResult {
+  const { journal, job } = found;
+  checkSignal(name, request);
+  if (found.signalKeys.has(request.idempotencyKey)) return resultOf(found, name, 'repeated');
+  const wait = journal.find(name);
+  const earlier = wait?.signal ? wait : journal.keptSignals.get(name);
+  if (hasFinished(found) || job.cancelRequested) throw tooLate(`job ${job.jobId} has ended`);
+  if (wait !== undefined && wait.kind !== 'JOURNAL_ENTRY_KIND_SIGNAL') {
+    throw clientError('failedPrecondition', `"${name}" is not a wait for a signal in job ${job.jobId}: check the name`);
+  }
+  if (earlier !== undefined) {
+    const isSame = earlier.value === request.data && earlier.signal?.rejected === request.reject;
+    if (isSame) return resultOf(found, name, 'repeated');
+    const message = `job ${job.jobId} already has a different signal "${name}"`;
+    throw clientError('failedPrecondition', message, { reason: 'SIGNAL_CONFLICT' });
+  }
+  if (wait !== undefined && !isWaiting(wait)) throw tooLate(`the wait "${name}" has timed out`);
+  if (request.data !== '' && journal.bytes + Buffer.byteLength(request.data) > JOURNAL_MAX_BYTES) {
+    throw invalid('data', "doesn't fit into the job's journal: keep large data in a store, and send its address");
+  }
+  found.signalKeys.add(request.idempotencyKey);
+  const kept = keptSignal(name, request);
+  if (wait === undefined) journal.keptSignals.set(name, kept);
+  else deliverSignal(wait, kept);
+  return resultOf(found, name, wait === undefined ? 'kept' : 'delivered');
+}
+
+/** Ends a wait with the signal that `kept` holds. */
+export function deliverSignal(wait: WireJournalEntry, { value, signal }: WireJournalEntry): void {
+  Object.assign(wait, { value, signal });
+  if (!signal?.rejected) return finishEntry(wait);
+  const reason = signal.reason === '' ? '' : `: ${signal.reason}`;
+  finishEntry(wait, journalError('SignalRejected', `the signal "${wait.name}" was rejected${reason}`));
+}
+
+function checkSignal(name: string, { data }: SignalRequest): void {
+  if (!isSignalName(name)) throw invalid('jobId', 'must end with the name of a signal, as in ID.approve');
+  const isJson = data === '' || unlessThrown((): unknown => JSON.parse(data)) !== undefined;
+  if (!isJson || Buffer.byteLength(data) > JOURNAL_VALUE_MAX_BYTES) {
+    throw invalid('data', `must be JSON of at most ${JOURNAL_VALUE_MAX_BYTES} bytes`);
+  }
+}
+
+function keptSignal(name: string, { data, reject, reason, sender }: SignalRequest): WireJournalEntry {
+  return newEntry({
+    name,
+    kind: 'JOURNAL_ENTRY_KIND_SIGNAL',
+    state: 'JOURNAL_ENTRY_STATE_KEPT',
+    attempt: 0,
+    value: data,
+    signal: { rejected: reject, data: '', reason, principal: '', sender, atMs: String(Date.now()) },
+  });
+}
+
+function resultOf({ journal }: TestJob, name: string, outcome: SignalResult['outcome']): SignalResult {
+  const other = journal.entries.find((entry) => entry.kind === 'JOURNAL_ENTRY_KIND_SIGNAL' && isWaiting(entry));
+  return { outcome, name, waitsFor: journal.keptSignals.has(name) ? other?.name : undefined };
+}
+
+function tooLate(why: string): SynodClientError {
+  return clientError('failedPrecondition', `the signal comes too late: ${why}`, { reason: 'SIGNAL_TOO_LATE' });
+}

@@ -1,0 +1,234 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { createHash } from 'node:crypto';
+import { VirtualClock } from '@synod/testkit';
+import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
+import { withMiddleware, type DurableMiddleware } from '../../middleware/attempts.js';
+import { newEntry } from '../../testing/journals/test-journal.js';
+import type { HandlerContext, RetryMethods } from '../attempt.js';
+import { currentScope } from '../attempt-scope.js';
+import { AttemptRunner, type Handler } from '../runner.js';
+import type { DurableMethods } from './methods.js';
+
+type Context = HandlerContext & RetryMethods & DurableMethods;
+
+const REF = { jobId: 'j1', attempt: 1, fencingToken: '1' };
+
+/** Lets everything happen that needs no answer and no timer. */
+async function turns(): Promise<void> {
+  for (let turn = 0; turn < 10; turn += 1) await new Promise(setImmediate);
+}
+
+/** One attempt on a virtual clock, whose journal writes the test answers by hand. */
+class Bench {
+  readonly clock = new VirtualClock();
+  readonly writes: WireJournalWriteInput[] = [];
+  readonly runner: AttemptRunner;
+  end: WireAttemptEndInput | undefined;
+  isSure = true;
+  doubts = 0;
+  onReport = (): void => undefined;
+  private readonly answers = new Map<string, (answer: WireJournalAnswer) => void>();
+
+  constructor(handler: (context: Context) => unknown, fields: object = {}, middleware?: DurableMiddleware[]) {
+    this.runner = new AttemptRunner(withMiddleware(new Map([['work', handler as Handler]]), middleware), {
+      clock: this.clock,
+      lease: { isSure: (leaseMs) => this.isSure || leaseMs === Infinity, hasLapsed: () => false },
+      report: (_token, { end }) => {
+        this.end ??= end ?? undefined;
+        this.onReport();
+      },
+      onDoubt: () => {
+        this.doubts += 1;
+      },
+      journal: {
+        write: (write, onAnswer) => {
+          this.writes.push(write);
+          this.answers.set(write.name ?? '', onAnswer);
+        },
+      },
+    });
+    const spec = { handler: { handler: 'work' }, mode: 'EXECUTION_MODE_AT_LEAST_ONCE' };
+    const defaults = { spec, journal: [], journalScope: 'scope', triesLeft: 1, acceptsRetryAdvice: true };
+    this.runner.assign({ ...REF, ...defaults, notRetriedErrors: [], ...fields } as unknown as WireAssignment);
+  }
+
+  get names(): unknown[] {
+    return this.writes.map(({ name }) => name);
+  }
+
+  async answer(name: string, fields: Partial<WireJournalAnswer> = {}): Promise<void> {
+    await turns();
+    const onAnswer = this.answers.get(name) as (answer: object) => void;
+    onAnswer({ outcome: 'JOURNAL_OUTCOME_ACCEPTED', message: '', entry: null, ...fields });
+    await turns();
+  }
+}
+
+function gate(): { readonly opened: Promise<void>; open(): void } {
+  let open = (): void => undefined;
+  const opened = new Promise<void>((resolve) => (open = resolve));
+  return { opened, open };
+}
+
+function decline(): never {
+  throw new Error('declined');
+}
+
+it('a step returns only after its answer, and its key comes from the scope and its name', async () => {
+  const bench = new Bench(({ step }) => step('charge', ({ key }) => [key]));
+  await turns();
+  const key = createHash('sha256').update('scope\ncharge').digest('hex').slice(0, 32);
+  expect(bench.writes).toMatchObject([{ attempt: REF, name: 'charge', step: { value: `["${key}"]` } }]);
+  expect(bench.end).toBeUndefined();
+  await bench.answer('charge');
+  expect(bench.end?.outcome).toBe('ATTEMPT_STATE_SUCCEEDED');
+});
+
+it('after a stale answer, no step starts, no catch or finally block runs, and the attempt is forgotten', async () => {
+  const reached = jest.fn();
+  const bench = new Bench(async ({ step }) => {
+    await step('first', () => 1).then(reached, reached);
+  });
+  await bench.answer('first', { outcome: 'JOURNAL_OUTCOME_STALE' });
+  expect(reached).not.toHaveBeenCalled();
+  expect(bench.runner.isEmpty).toBe(true);
+});
+
+it('after a long silence, a step starts only when a new session has confirmed the attempt', async () => {
+  const second = jest.fn();
+  const bench = new Bench(({ step }) => step('first', () => 1).then(() => step('second', second)));
+  bench.isSure = false;
+  await bench.answer('first');
+  expect(second).not.toHaveBeenCalled();
+  expect(bench.doubts).toBe(1);
+  bench.isSure = true;
+  bench.runner.welcomed();
+  bench.runner.sweep();
+  await turns();
+  expect(second).toHaveBeenCalledTimes(1);
+});
+
+it('a caught error is acknowledged before the next step starts', async () => {
+  const refund = jest.fn();
+  const bench = new Bench(({ step }) => step('charge', decline).catch(() => step('refund', refund)));
+  await turns();
+  expect(bench.writes).toMatchObject([{ step: { isCaught: true, error: { message: 'declined' } } }]);
+  expect(refund).not.toHaveBeenCalled();
+  await bench.answer('charge');
+  expect(refund).toHaveBeenCalledTimes(1);
+});
+
+it('an error that ends Promise.all is not stored as caught, and running steps are stored first', async () => {
+  const slow = gate();
+  const bench = new Bench(({ step }) => {
+    const charge = step('charge', decline);
+    const sibling = charge.catch(() => step('never', () => 1));
+    return Promise.all([charge, sibling, step('slow', () => slow.opened)]);
+  });
+  await turns();
+  expect(bench.end).toBeUndefined();
+  slow.open();
+  await bench.answer('slow');
+  expect(bench.writes).toMatchObject([{ name: 'slow' }, { name: 'charge', step: { isCaught: false } }]);
+  expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_FAILED', message: 'declined' });
+});
+
+it('a wait starts after the steps of another branch, and then suspends the attempt', async () => {
+  const bench = new Bench(({ step, sleep }) =>
+    Promise.all([sleep('nap', 5), step('first', () => 1).then(() => step('second', () => 2))]),
+  );
+  for (const name of ['first', 'second', 'nap']) await bench.answer(name);
+  expect(bench.names).toEqual(['first', 'second', 'nap']);
+  expect(bench.end).toEqual({ outcome: 'ATTEMPT_STATE_FAILED', suspendedOn: 'nap' });
+});
+
+it('a drained attempt sends the result of its running step, and starts no other', async () => {
+  const slow = gate();
+  const bench = new Bench(({ step }) => step('slow', () => slow.opened).then(() => step('never', () => 1)));
+  bench.runner.evict(REF);
+  slow.open();
+  await turns();
+  expect(bench.names).toEqual(['slow']);
+  expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_LOST', message: 'drained' });
+});
+
+it('an error that a cancellation causes in a step is not stored', async () => {
+  const bench = new Bench(({ step }) =>
+    step('slow', ({ signal }) => new Promise((_, reject) => (signal.onabort = reject))).catch(() => step('x', decline)),
+  );
+  bench.runner.cancel(REF);
+  await turns();
+  expect(bench.writes).toEqual([]);
+  expect(bench.end?.outcome).toBe('ATTEMPT_STATE_CANCELLED');
+});
+
+it('a step that ignores a cancellation makes its attempt end after the grace period', async () => {
+  const bench = new Bench(({ step }) => step('stuck', () => gate().opened));
+  bench.runner.cancel(REF);
+  bench.clock.advance(60_000);
+  bench.runner.sweep();
+  expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_CANCELLED', message: expect.stringContaining('grace') });
+});
+
+it.each([
+  ['without middleware', undefined],
+  ['with middleware', [(_context, next) => next()] satisfies DurableMiddleware[]],
+])('a step that an uncaught error has abandoned ends its attempt %s', async (_how, middleware) => {
+  const abandon = () =>
+    new Promise(() => {
+      const scope = currentScope();
+      setImmediate(() => scope?.onUncaughtError(new Error('in a callback')));
+    });
+  const bench = new Bench(({ step }) => step('lost', abandon), {}, middleware);
+  await new Promise<void>((resolve) => (bench.onReport = resolve));
+  expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_FAILED', message: 'in a callback' });
+});
+
+it('a step that waits for a refused step does not keep its attempt from ending', async () => {
+  const bench = new Bench(({ step }) => {
+    const first = step('first', () => 1);
+    return step('second', () => first);
+  });
+  const reported = new Promise<void>((resolve) => (bench.onReport = resolve));
+  await bench.answer('first', { outcome: 'JOURNAL_OUTCOME_REFUSED', message: 'too large' });
+  await reported;
+  expect(bench.end).toMatchObject({ errorType: 'DurableStepError', message: 'too large' });
+});
+
+it('a call for which the cluster has no room snoozes the job', async () => {
+  const bench = new Bench(({ call }) => call('child', { handler: { handler: 'work' } }));
+  await bench.answer('child', { outcome: 'JOURNAL_OUTCOME_NO_ROOM', message: 'the backlog is full' });
+  expect(bench.end?.snoozeMs).toBe(5_000);
+});
+
+it('a cluster without journals fails the job before the step runs', async () => {
+  const run = jest.fn();
+  const bench = new Bench(({ step }) => step('first', run), { journalScope: '' });
+  await turns();
+  expect(run).not.toHaveBeenCalled();
+  expect(bench.end).toMatchObject({ errorType: 'DurableStepError', message: expect.stringContaining('level 13') });
+});
+
+it('a name that the journal has with another kind fails the job for good', async () => {
+  const journal = [newEntry({ name: 'pause', kind: 'JOURNAL_ENTRY_KIND_SLEEP', attempt: 1 })];
+  const bench = new Bench(({ step }) => step('pause', () => 1), { journal });
+  await turns();
+  expect(bench.end).toMatchObject({ errorType: 'DurableStepError', retryAdvice: { isFinal: true } });
+});
+
+it('a replayed race between steps has its first winner', async () => {
+  const done = { kind: 'JOURNAL_ENTRY_KIND_STEP', state: 'JOURNAL_ENTRY_STATE_SUCCEEDED', attempt: 1 } as const;
+  const journal = [newEntry({ name: 'fast', value: '2', ...done }), newEntry({ name: 'slow', value: '1', ...done })];
+  const bench = new Bench(({ step }) => Promise.race([step('slow', decline), step('fast', decline)]), { journal });
+  await turns();
+  expect(String(bench.end?.result)).toBe('2');
+});
+
+it("a suspension doesn't pass the handler's asynchronous context on to the worker", async () => {
+  const tenant = new AsyncLocalStorage<string>();
+  const bench = new Bench(({ sleep }) => tenant.run('acme', () => sleep('nap', 5)));
+  const seen: unknown[] = [];
+  bench.onReport = () => seen.push(tenant.getStore(), currentScope());
+  await bench.answer('nap');
+  expect(seen).toEqual([undefined, undefined]);
+});
