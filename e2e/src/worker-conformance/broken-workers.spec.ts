@@ -1,3 +1,4 @@
+import { JOURNAL_CASES } from './cases/journals.spec-support.js';
 import { LEASE_CASES } from './cases/leases.spec-support.js';
 import { RESULT_CASES } from './cases/results.spec-support.js';
 import { SESSION_CASES } from './cases/sessions.spec-support.js';
@@ -22,6 +23,7 @@ it.each<[defect: Defect, failedAssertion: string, testCase: ConformanceCase]>([
   ['startsLateAssignments', 'lostAttemptStarted', LEASE_CASES.delayedAssignment],
   ['sendsReportsOnce', 'stateAfterReconnecting', SESSION_CASES.lostReport],
   ['forgetsTokens', 'handlerCalls', SESSION_CASES.repeatedAssignment],
+  ['ignoresStaleAnswers', 'stepsAfterStale', JOURNAL_CASES.staleAnswer],
 ])('the suite catches a worker with the defect %s', async (defect, failedAssertion, testCase) => {
   await expect(runCase(testbed, `${command} ${defect}`, testCase)).rejects.toThrow(failedAssertion);
 });

@@ -19,6 +19,11 @@ const DEFECTS = {
       response.leader = { round: '1', priority: 0, nodeId: 'any' };
     });
   },
+  ignoresStaleAnswers() {
+    misread('session', ({ journalAnswers }: WireSessionResponse) => {
+      for (const answer of journalAnswers?.answers ?? []) answer.outcome = 'JOURNAL_OUTCOME_ACCEPTED';
+    });
+  },
   forgetsTokens() {
     // Each assignment gets one more leading zero. Its token keeps its value, but the worker takes it for a higher one.
     let padding = '';

@@ -4,10 +4,8 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { promisify } from 'node:util';
 import { defineHandler, SynodWorker, UnrecoverableError } from '@synod/client';
-
-class ConformanceError extends Error {
-  override readonly name = 'ConformanceError';
-}
+import { ConformanceError } from './conformance-error.js';
+import { durable } from './durable.js';
 
 const echo = defineHandler('echo').handler(({ payload }) => payload);
 
@@ -89,7 +87,7 @@ const program = defineHandler<{ command: string[]; action: string }>('program').
 const worker = new SynodWorker({
   workerId: process.env['WORKER_ID'] ?? '',
   capacity: 2,
-  handlers: [echo, fail, throwing, tries, snooze, retry, describe, hold, program],
+  handlers: [echo, fail, throwing, tries, snooze, retry, describe, hold, program, durable],
 });
 process.once('SIGTERM', () => {
   process.once('SIGTERM', () => void worker.stop({ graceMs: 0 }));

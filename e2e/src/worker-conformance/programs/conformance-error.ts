@@ -1,0 +1,3 @@
+export class ConformanceError extends Error {
+  override readonly name = 'ConformanceError';
+}

@@ -1,0 +1,74 @@
+// The handler `durable` of docs/internals/worker-conformance.md.
+import { appendFileSync, readFileSync } from 'node:fs';
+import { setTimeout } from 'node:timers/promises';
+import { defineHandler, type DurableMethods, type TypedContext } from '@synod/client';
+import { ConformanceError } from './conformance-error.js';
+
+const POLL_INTERVAL_MS = 10;
+
+interface StepOperation {
+  readonly step: string;
+  readonly failsIn?: number;
+  readonly meets?: string;
+  readonly inside?: Operation;
+}
+
+export type Operation =
+  | StepOperation
+  | { readonly sleep: string; readonly ms: number }
+  | { readonly signal: string; readonly timeoutMs?: number }
+  | { readonly call: string; readonly handler: string; readonly payload: unknown }
+  | { readonly callAll: string; readonly handler: string; readonly payloads: readonly unknown[] }
+  | { readonly all: readonly Operation[] }
+  | { readonly try: Operation }
+  | { readonly snoozeIn: number };
+
+interface Payload {
+  readonly file: string;
+  readonly script: readonly Operation[];
+}
+
+type Context = TypedContext<Payload> & DurableMethods;
+
+export const durable = defineHandler<Payload>('durable').handler(async (context) => {
+  const outcomes: unknown[] = [];
+  for (const operation of context.payload.script) outcomes.push(await perform(context, operation));
+  return outcomes;
+});
+
+async function perform(context: Context, operation: Operation): Promise<unknown> {
+  if ('step' in operation) return context.step(operation.step, ({ key }) => runStep(context, operation, key));
+  if ('all' in operation) return Promise.all(operation.all.map((inner) => perform(context, inner)));
+  if ('try' in operation) return perform(context, operation.try).catch(describeError);
+  if ('call' in operation) return context.call(operation.call, defineHandler(operation.handler).job(operation.payload));
+  if ('callAll' in operation) {
+    const jobs = operation.payloads.map((payload) => defineHandler(operation.handler).job(payload));
+    return context.callAll(operation.callAll, jobs);
+  }
+  if ('signal' in operation) {
+    return (await context.waitForSignal(operation.signal, { timeoutMs: operation.timeoutMs })) ?? null;
+  }
+  if ('sleep' in operation) await context.sleep(operation.sleep, operation.ms);
+  else if (context.attempt === operation.snoozeIn) context.snooze(0);
+  return null;
+}
+
+async function runStep(context: Context, { step, failsIn, meets, inside }: StepOperation, key: string) {
+  const { file } = context.payload;
+  appendFileSync(file, `${step} ${key}\n`);
+  if (context.attempt === failsIn) throw new ConformanceError(`${step} failed`);
+  while (meets !== undefined && !hasRun(file, meets)) {
+    await setTimeout(POLL_INTERVAL_MS, undefined, { signal: context.signal });
+  }
+  if (inside !== undefined) await perform(context, inside);
+  return { attempt: context.attempt };
+}
+
+function hasRun(file: string, step: string): boolean {
+  const lines = readFileSync(file, 'utf8').split('\n');
+  return lines.some((line) => line.startsWith(`${step} `));
+}
+
+function describeError({ name, message }: Error): object {
+  return name === 'ConformanceError' ? { error: name, message } : { error: name };
+}
