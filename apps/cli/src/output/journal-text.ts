@@ -38,8 +38,8 @@ export function suspensionText(job: Job): string | undefined {
 }
 
 /** Whether the attempt ended because its handler reached a durable wait. The API reports that as a snooze. */
-export function isSuspension({ journal }: Job, { state, snoozeMs }: Attempt): boolean {
-  return journal !== undefined && state === 'snoozed' && snoozeMs === undefined;
+export function isSuspension({ spec }: Job, { state, snoozeMs }: Attempt): boolean {
+  return spec.handler !== undefined && spec.poll === undefined && state === 'snoozed' && snoozeMs === undefined;
 }
 
 /** Formats a job's journal for `job show`, with a row for each entry. Empty if the job has no journal. */

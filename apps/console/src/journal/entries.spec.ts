@@ -1,4 +1,4 @@
-import type { CalledJob, Job, JournalEntry } from '../api/types.js';
+import type { CalledJob, JournalEntry } from '../api/types.js';
 import { timeScale } from '../workflow/time-scale.js';
 import { byUrgency, entryStateOf, keptSignalText, spanOf, suspensionOf } from './entries.js';
 
@@ -6,7 +6,7 @@ const DAY_MS = 86_400_000;
 
 const entry = (fields: Partial<JournalEntry>) => ({ name: 'approve', startedAtMs: '0', ...fields }) as JournalEntry;
 const approve = entry({ kind: 'signal', state: 'waiting' });
-const waitingFor = (...entries: JournalEntry[]) => ({ journal: { entries, waitsFor: 'approve' } }) as Job;
+const waitingFor = (...entries: JournalEntry[]) => ({ journal: { entries, waitsFor: 'approve', hidden: false } });
 
 it('a wait counts as open only while its job is unfinished', () => {
   expect(entryStateOf({}, approve)).toBe('awaitsApproval');

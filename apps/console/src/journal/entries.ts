@@ -15,8 +15,8 @@ export function suspensionOf(job: Pick<Job, 'journal'>): string | undefined {
 }
 
 /** Whether the attempt ended because its handler reached a durable wait. The API reports that as a snooze. */
-export function isSuspension({ journal }: Job, { state, snoozeMs }: Attempt): boolean {
-  return journal !== undefined && state === 'snoozed' && snoozeMs === undefined;
+export function isSuspension({ spec }: Job, { state, snoozeMs }: Attempt): boolean {
+  return spec?.handler !== undefined && !spec.poll && state === 'snoozed' && snoozeMs === undefined;
 }
 
 /** An entry's state as it is shown. A wait stays open in the journal if its job ends first. */
