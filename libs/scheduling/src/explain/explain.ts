@@ -70,7 +70,7 @@ function explainParent(
   ];
   const progress = progressText(parts) + cleanUpText(job.jobId, parts);
   const explanation = { state: job.state, jobsBefore: undefined, summary: progress, hindrances };
-  const main = headline(hindrances);
+  const main = headlineBeyondCalls(hindrances) ?? headline(hindrances);
   if (main === undefined) return explanation;
   const more = hindrances.length > 1 ? `; and ${hindrances.length - 1} more` : '';
   const reason = `${main.childJob === undefined ? '' : `${main.childJob}: `}${main.message}${more}`;
@@ -151,6 +151,11 @@ function headline(hindrances: readonly PendingReason[]): PendingReason | undefin
   return paused ?? hindrances.find(({ code }) => code !== 'ahead') ?? first;
 }
 
+/** The wait for a call says little by itself, so this picks among the other reasons, such as those of its jobs. */
+function headlineBeyondCalls(hindrances: readonly PendingReason[]): PendingReason | undefined {
+  return headline(hindrances.filter(({ code }) => code !== 'call'));
+}
+
 const WAITS: ReadonlySet<PendingReason['code']> = new Set([
   'delay',
   'backOff',
@@ -166,8 +171,7 @@ const WAITS: ReadonlySet<PendingReason['code']> = new Set([
 function summaryOf({ state, spec, attempts, parts }: JobRecord, hindrances: readonly PendingReason[]): string {
   const first = headline(hindrances);
   if (first !== undefined) {
-    // The wait for a call says little without the reason that follows it.
-    const cause = first.code === 'call' ? headline(hindrances.filter(({ code }) => code !== 'call')) : undefined;
+    const cause = first.code === 'call' ? headlineBeyondCalls(hindrances) : undefined;
     const shown = cause === undefined ? [first.message] : [first.message, cause.message];
     const more = hindrances.length - shown.length;
     return [...shown, ...(more === 0 ? [] : [`and ${more} more`])].join('; ');
