@@ -140,6 +140,7 @@ export type {
 } from './model/records/journal.js';
 export { lacksSecretResults, withoutSecretResults } from './model/records/secret-results.js';
 export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
+export { hasItems } from './model/storage/children-entry.js';
 export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journal-signals.js';
 export { findCalledJobs } from './features/journal-retry/called-jobs.js';
 export { cutsJournal } from './features/journal-retry/cut-journal.js';

@@ -1,5 +1,5 @@
 import type { JobState } from '../model/records/job.js';
-import { hasEntries, withoutWaitsFor } from '../model/records/journal.js';
+import { hasEntries, isEmptyJournal, withoutWaitsFor } from '../model/records/journal.js';
 import { journalBytesOfNote, keptJournalBytes, MAX_KEPT_JOURNAL_BYTES } from '../model/records/kept-journals.js';
 import type { MissingJournal, TasksRecord } from '../model/records/workflow.js';
 import type { ChildrenEntry } from '../model/storage/children-entry.js';
@@ -16,7 +16,7 @@ export function rememberJournal(parts: ChildrenEntry, index: number, child: JobE
   }
   if (child.journal === undefined) return;
   const { scope: _, ...journal } = withoutWaitsFor(child.journal);
-  const isWanted = final !== 'succeeded' && journal.entries.length + journal.keptSignals.length > 0;
+  const isWanted = final !== 'succeeded' && !isEmptyJournal(journal);
   if (isWanted && parts.journalBytes + keptJournalBytes(journal) <= MAX_KEPT_JOURNAL_BYTES) {
     parts.note(index, { journal });
   } else if (hasEntries(journal)) {

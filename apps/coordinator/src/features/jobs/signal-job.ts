@@ -1,7 +1,7 @@
 import { createHash } from 'node:crypto';
 import { checkSignalName } from '@synod/contracts';
 import type { SignalRequest } from '@synod/contracts';
-import { findSignal, isSameSignal } from '@synod/jobs';
+import { findSignal, hasItems, isSameSignal, stepsOf } from '@synod/jobs';
 import type { JobRecord, SignalHandler } from '@synod/jobs';
 import { expectReply } from '../../api/rpc-context.js';
 import { isChildName, signalStep } from '../workflows/index.js';
@@ -19,6 +19,8 @@ interface SignalResult {
   readonly name?: string;
   readonly waitsFor?: string;
 }
+
+const ENDED = { outcome: 'ended', waitsFor: undefined } as const;
 
 /** Gives a `wait` step or a job's handler its signal. Throws unless the signal was accepted, now or earlier. */
 export async function signalJob(modules: SignalModules, request: SignalRequest): Promise<SignalResult> {
@@ -38,7 +40,7 @@ async function signalHandler(
   name: string,
   request: SignalRequest,
 ): Promise<SignalResult> {
-  checkTakesSignals(job, name);
+  checkTakesSignals(job, await hasTasks(findJob, job), name);
   checkSignalName(name);
   const reply = await propose(commandFor(job, name, request));
   // The state machine doesn't know a job that has finished and moved to the job history.
@@ -55,7 +57,13 @@ async function signalHandler(
   throw signalRefusal(outcome, latest, name, request);
 }
 
-const ENDED = { outcome: 'ended', waitsFor: undefined } as const;
+/** Before its turn, only the workflow's definition shows that a step has items. */
+async function hasTasks(findJob: SignalModules['findJob'], { jobId, part, parts }: JobRecord): Promise<boolean> {
+  if (part?.step === undefined || !isChildName(jobId)) return parts !== undefined;
+  const workflow = await findJob(part.parent);
+  const step = workflow && stepsOf(workflow.spec)[part.index];
+  return step !== undefined && hasItems(step);
+}
 
 function commandFor(
   { jobId, part }: JobRecord,

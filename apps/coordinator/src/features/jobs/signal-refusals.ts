@@ -30,15 +30,15 @@ export function missingNameError(written: string, job: JobRecord): Error {
   return failedPrecondition('NOT_A_WAIT_STEP', `${written} is a handler job, whose signals have names. ${advice}`);
 }
 
-/** Throws if the job can never wait for a signal. */
-export function checkTakesSignals({ jobId, spec, parts }: JobRecord, name: string): void {
+/** Throws if the job can never wait for a signal. `hasTasks` is true for an array, and for a step with items. */
+export function checkTakesSignals({ jobId, spec }: JobRecord, hasTasks: boolean, name: string): void {
   const refuse = (why: string) => failedPrecondition('NOT_A_WAIT_STEP', `${jobId} takes no signal ${name}: ${why}.`);
   if (spec.task.kind === 'wait') throw refuse(`it is a wait step, so leave out ".${name}"`);
   if (spec.task.kind !== 'handler') {
     throw refuse('only a workflow step with wait:, or a handler that calls waitForSignal, takes one');
   }
   if (spec.mode === 'atMostOnce') throw refuse('a handler in the mode atMostOnce cannot wait for signals');
-  if (parts !== undefined) throw refuse(`its tasks run the handler, so signal one of them, as in ${jobId}.0.${name}`);
+  if (hasTasks) throw refuse(`its tasks run the handler, so signal one of them, as in ${jobId}.0.${name}`);
 }
 
 /** Explains why the state machine has not accepted a signal. `job` was read after that decision. */
@@ -65,7 +65,7 @@ export function signalRefusal(outcome: SignalOutcome, job: JobRecord, name: stri
     );
   }
   if (outcome === 'noRoom') {
-    const limits = `at most ${MAX_KEPT_SIGNALS} early signals, of ${MAX_KEPT_SIGNAL_BYTES} bytes together`;
+    const limits = `at most ${MAX_KEPT_SIGNALS} early signals, of ${MAX_KEPT_SIGNAL_BYTES} bytes together, and a workflow or array 1 MiB for its child jobs`;
     return failedPrecondition(
       'TOO_MANY_SIGNALS',
       `There is no room to keep this signal (a job keeps ${limits}): give it when ${jobId} waits for it.`,

@@ -184,6 +184,7 @@ export class ChildReader {
     const step = stepsOf(spec)[index];
     const previous = this.notes.get(index)?.lastRun;
     const signal = this.notes.get(index)?.signal;
+    const journal = this.notes.get(index)?.journal;
     const awaited = this.notes.get(index)?.awaited;
     const scheduleId = scheduleIdOf(this.parent);
     const part = {
@@ -214,6 +215,7 @@ export class ChildReader {
       drainedAttempts: 0,
       attempts: [],
       ...(signal && { signal }),
+      ...(journal && { journal }),
       ...(state === 'skipped' ? { skipped: true } : {}),
       ...(isNotKept ? { attemptsNotKept: true } : {}),
     };

@@ -5,7 +5,7 @@ import type { RetryJob } from '../../model/commands/commands.js';
 import { stepSpec } from '../../model/records/child-specs.js';
 import { ChildStates } from '../../model/records/child-states.js';
 import type { JobRecord, JobSpec, Step } from '../../model/records/job.js';
-import { hasEntries } from '../../model/records/journal.js';
+import { hasEntries, isEmptyJournal } from '../../model/records/journal.js';
 import type { Journal } from '../../model/records/journal.js';
 import { journalsOfNote, withoutJournalFields } from '../../model/records/kept-journals.js';
 import type { ChildNote, ChildrenRecord, TasksRecord } from '../../model/records/workflow.js';
@@ -120,7 +120,8 @@ function restartStep({ result }: Carrying, parts: ChildrenEntry, before: ChildNo
   const { index, missingJournal, tasks, lastRun, journalScope } = before;
   const hasMissing = (missingJournal ?? tasks?.missingJournal) !== undefined;
   result.restarted += journalsOfNote(before).filter(hasEntries).length + (hasMissing ? 1 : 0);
-  if (lastRun === undefined && journalScope === undefined) return;
+  // A step that has never run may have a journal with early signals.
+  if ((lastRun ?? journalScope ?? before.journal) === undefined) return;
   parts.replaceNote(index, { ...withoutJournalFields(parts.noteOf(index)), journalScope: newScope });
 }
 
@@ -192,7 +193,7 @@ function carryChild({ retry, result }: Carrying, child: Child): void {
   else if (hasEntries(after)) result.resumed.push(after);
   else if (retry.fresh && (before === undefined ? isLost : hasEntries(before) && !isNamed)) result.restarted += 1;
   const journalScope = keepsScope(hadSucceeded, retry) ? note.journalScope : child.newScope;
-  const isEmpty = after.entries.length + after.keptSignals.length === 0;
+  const isEmpty = isEmptyJournal(after);
   if (isEmpty && (journalScope ?? note.journal ?? note.missingJournal) === undefined) return;
   parts.replaceNote(index, {
     ...withoutJournalFields(note),

@@ -20,13 +20,16 @@ export function keepsScope(hadSucceeded: boolean, cut: JournalCut): boolean {
  */
 export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, cut: JournalCut): Journal {
   const { fromEntry, fresh } = cut;
-  if (journal === undefined || fresh || (hadSucceeded && fromEntry === undefined)) return EMPTY_JOURNAL;
+  // A request that is sent again must not answer the question of a later run.
+  const empty =
+    journal?.signalKeys === undefined ? EMPTY_JOURNAL : { ...EMPTY_JOURNAL, signalKeys: journal.signalKeys };
+  if (journal === undefined || fresh || (hadSucceeded && fromEntry === undefined)) return empty;
   const { entries, keptSignals } = journal;
   const end = entries.findIndex(({ name }) => name === fromEntry);
   // A failed wait before the cut stays failed, because the handler has gone on after it.
   const kept = end < 0 ? withLastWaitReopened(entries) : entries.slice(0, end);
   // Without its entry, a signal is awaited again with a new timeout.
-  return { entries: kept.filter(({ kind, state }) => kind !== 'signal' || state !== 'waiting'), keptSignals };
+  return { ...empty, entries: kept.filter(({ kind, state }) => kind !== 'signal' || state !== 'waiting'), keptSignals };
 }
 
 /** A failed wait after which the handler has recorded nothing would only fail the job again. */

@@ -5,6 +5,7 @@ import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { DURABLE_STEPS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobRecord } from '../../model/records/job.js';
+import { isEmptyJournal } from '../../model/records/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { withCalledJobs } from './called-jobs.js';
 import { carryJournals } from './carry-journals.js';
@@ -54,6 +55,6 @@ function reopenOne(state: JobsState, entry: EntryContext, job: JobEntry, retry: 
   const scope = keepsScope(hadSucceeded, retry) ? before?.scope : `${job.jobId}@${retry.stamp}`;
   if (before === undefined && scope === undefined) return;
   const journal = withCalledJobs(cutJournal(before, hadSucceeded, retry), retry.calledJobs);
-  const isEmpty = scope === undefined && journal.entries.length + journal.keptSignals.length === 0;
+  const isEmpty = scope === undefined && isEmptyJournal(journal);
   replaceJournal(state, job, isEmpty ? undefined : { ...journal, ...(scope !== undefined && { scope }) });
 }

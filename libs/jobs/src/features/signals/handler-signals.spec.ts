@@ -1,5 +1,5 @@
 import { MAX_KEPT_SIGNALS } from '../../model/records/journal-signals.js';
-import { aSpec } from '../../testing/machine.spec-support.js';
+import { anEnd, aSpec } from '../../testing/machine.spec-support.js';
 import { aHandlerJob } from '../calls/calls.spec-support.js';
 import { aSignal, HandlerSignalDriver, jsonOfSize } from './handler-signals.spec-support.js';
 
@@ -129,6 +129,14 @@ describe('early signals', () => {
     expect(driver.signal(jobId, { data: '3' })).toBe('delivered');
   });
 
+  it('a duplicate that replaces a unique job does not inherit the signals that were given to the earlier payload', () => {
+    const unique = { uniqueKey: 'order', onDuplicate: 'replace' } as const;
+    const jobId = driver.submitOne(aHandlerJob(unique));
+    driver.signal(jobId, { data: '1' });
+    driver.submitOne(aHandlerJob(unique, 'Mg=='));
+    expect(driver.signal(jobId, { data: '2' })).toBe('kept');
+  });
+
   it('the reply to a misspelt signal names the one that the job waits for', () => {
     const jobId = driver.waitingJob();
     expect(driver.command(aSignal(jobId, { name: 'aprove' }))).toMatchObject({ outcome: 'kept', waitsFor: 'approve' });
@@ -161,5 +169,16 @@ describe('approvals', () => {
       { phase: 'began', incident: { subject, facts: { wait: { prompt: 'Ship it?', signalName: 'approve' } } } },
       { phase: 'over', incident: { subject, facts: { wait: { outcome } } } },
     ]);
+  });
+});
+
+describe('idempotency keys', () => {
+  it.each([{}, { fresh: true }])('a repeated rejection does not reach the retry %j of its job', (cut) => {
+    const jobId = driver.waitingJob();
+    driver.signal(jobId, { rejected: true, key: 'k' });
+    driver.run([jobId], anEnd('failed'));
+    driver.command({ type: 'retryJob', jobId, ifRevision: undefined, ...cut });
+    expect(driver.signal(jobId, { rejected: true, key: 'k' })).toBe('repeated');
+    expect(driver.signal(jobId, { key: 'other' })).toBe('kept');
   });
 });

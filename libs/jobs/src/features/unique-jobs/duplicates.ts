@@ -2,6 +2,7 @@ import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { createJob } from '../../life-cycle/create-job.js';
+import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import { notBeforeMs } from '../../model/records/job-times.js';
 import type { JobId, JobSpec } from '../../model/records/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -76,6 +77,8 @@ function replaceJob(state: JobsState, entry: EntryContext, job: JobEntry, given:
   state.bundles.release(job.spec);
   // A workflow or array is never `ready`, because no worker runs it.
   if (job.state === 'ready' && isParent(spec)) state.jobs.move(job, 'waiting');
+  // Early signals were given to the earlier definition.
+  if (job.journal !== undefined) replaceJournal(state, job, undefined);
   state.backlog.remove(job);
   state.jobs.replace(job, shared, origin, isParent(spec) ? new ChildrenEntry(spec) : undefined);
   state.backlog.add(job);

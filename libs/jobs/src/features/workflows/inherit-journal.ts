@@ -7,8 +7,8 @@ import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 
 /** Hands the journal and the key scope that a workflow or array has kept for its child `index` to the child's new job. */
 export function inheritJournal(state: JobsState, parent: ParentEntry, index: number, job: JobEntry): void {
-  // Only a retry gives a note a journal or a scope before the child's job exists.
-  if (parent.retriedAtMs === 0 && parent.part === undefined) return;
+  // Only a retry or an early signal gives a note a journal or a scope before the child's job exists.
+  if (parent.retriedAtMs === 0 && parent.part === undefined && parent.parts.journalBytes === 0) return;
   const { parts } = parent;
   const { journal, ...note } = parts.noteOf(index);
   if (job.parts !== undefined) {

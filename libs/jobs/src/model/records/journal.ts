@@ -78,7 +78,7 @@ export const journal = record({
   scope: optional(text),
   /** The name of the entry that the job waits for. Set only while the job is suspended. */
   waitsFor: optional(text),
-  /** The idempotency keys of the latest signals. They outlast every retry. */
+  /** The idempotency keys of the latest signals. They outlast a retry. For a step, its workflow keeps them instead. */
   signalKeys: optional(texts),
 });
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
@@ -132,6 +132,11 @@ export function isSuspensionConsistent(job: {
 /** Whether the entry is a call that is not over. */
 export function isOpenCall({ state, children }: JournalEntry): boolean {
   return state === 'waiting' && children !== undefined;
+}
+
+/** Whether a journal holds nothing that a later job needs, apart from its scope. */
+export function isEmptyJournal({ entries, keptSignals, signalKeys }: Journal): boolean {
+  return entries.length + keptSignals.length === 0 && signalKeys === undefined;
 }
 
 /** Whether the handler has recorded a step or a wait. Kept signals don't count. */

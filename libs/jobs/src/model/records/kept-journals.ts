@@ -15,13 +15,14 @@ export const MAX_KEPT_JOURNAL_BYTES = 2 ** 20;
 const ITEM_BYTES = 128;
 
 /** Returns the size that counts towards {@link MAX_KEPT_JOURNAL_BYTES}. */
-export function keptJournalBytes({ entries, keptSignals }: Journal): number {
+export function keptJournalBytes({ entries, keptSignals, signalKeys = [] }: Journal): number {
   let bytes = ITEM_BYTES;
   for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0);
     bytes += items * ITEM_BYTES + entryBytes(entry) + (entry.prompt?.length ?? 0) + (entry.signal?.reason.length ?? 0);
   }
   for (const { signal } of keptSignals) bytes += ITEM_BYTES + signal.data.length + signal.reason.length;
+  for (const key of signalKeys) bytes += key.length;
   return bytes;
 }
 

@@ -138,6 +138,8 @@ const childNote = record({
   ...journalFields,
   /** Set only for a step. Available since feature level 13. */
   missingJournal: added(missingJournal, 'missingJournal'),
+  /** The keys of the last signals for a step's handler. Kept through a retry. Available since feature level 13. */
+  handlerSignalKeys: added(texts, 'handlerSignalKeys'),
 });
 export type ChildNote = ValueOf<typeof childNote>;
 

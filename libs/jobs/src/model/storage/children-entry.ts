@@ -212,10 +212,11 @@ export class ChildrenEntry {
    */
   resetChild(index: number): void {
     const note = this.noteOf(index);
-    const { lastRun, signalKeys } = note;
+    const { lastRun, signalKeys, handlerSignalKeys } = note;
     const ofRun = lastRun ? { lastRun } : signalKeys && { signalKeys };
     const ofJournal = journalFieldsOf(note);
-    const kept = ofJournal ? { ...ofRun, ...ofJournal } : ofRun;
+    const ofHandler = handlerSignalKeys ? { ...ofJournal, handlerSignalKeys } : ofJournal;
+    const kept = ofHandler ? { ...ofRun, ...ofHandler } : ofRun;
     this.states.set(index, 'waiting');
     this.replaceNote(index, kept && { index, jobId: '', reason: '', result: '', ...kept });
   }

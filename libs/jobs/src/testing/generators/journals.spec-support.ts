@@ -1,3 +1,4 @@
+import { hasHandlers } from '../../features/journal-retry/has-handlers.js';
 import type { JournalWrite } from '../../model/commands/journal-commands.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { AttemptEnd, JobSpec } from '../../model/records/job.js';
@@ -14,10 +15,11 @@ const ERROR = { type: 'Declined', message: 'kärte', details: '' };
 export const JOURNAL_GENERATORS: Generators<'writeJournal' | 'signalHandler'> = {
   signalHandler: (situation) => {
     const { dice } = situation;
-    const job = someJob(situation, ({ state, spec }) => !FINAL_JOB_STATES.has(state) && spec.task.kind === 'handler');
+    const job = someJob(situation, ({ state, spec }) => !FINAL_JOB_STATES.has(state) && hasHandlers(spec));
     return {
       type: 'signalHandler',
       jobId: idOf(situation, job),
+      ...(job?.parts !== undefined && { part: dice.integer(0, job.parts.size) }),
       name: (dice.chance(0.7) ? job?.journal?.waitsFor : undefined) ?? dice.pick(ENTRY_NAMES),
       ...(dice.chance(0.3) && { key: dice.pick(['first', 'second']) }),
       rejected: dice.chance(0.25),
