@@ -140,7 +140,11 @@ export class FakeCluster {
         this.changes.push({ change: jobId, priority, queue, delayMs, ifRevision });
         return { revision: 2 };
       }),
-      signalJob: unary(async () => ({ outcome: 'SIGNAL_OUTCOME_DELIVERED' as const })),
+      signalJob: unary(async ({ jobId }) =>
+        jobId.endsWith('.misspelt')
+          ? { outcome: 'SIGNAL_OUTCOME_KEPT' as const, name: 'misspelt', waitsFor: 'approve' }
+          : { outcome: 'SIGNAL_OUTCOME_DELIVERED' as const },
+      ),
       getJobTimeline: unary(async () => ({})),
       getTaskMap: unary(async () => ({})),
       listStuckJobs: unary(async () => ({})),

@@ -99,6 +99,7 @@ describe('the log of all basic commands', () => {
       'stageJobs',
       'release',
       'signalJob',
+      'signalHandler',
       'setWorkerHolds',
       'setBacklogBudget',
       'setMemoryLimits',

@@ -114,7 +114,7 @@ describe('a signal for a handler job', () => {
   it('the notification names the job, its signal and the command, and links to the job', async () => {
     const job = new SignalledJob();
     const notification = { to: ['mailto:ops'], on: ['signal'], queue: '', schedule: '', labels: {} } as const;
-    job.apply({ type: 'setNotification', name: 'ops', notification });
+    job.apply({ type: 'setNotification', name: 'ops', notification, keepsKey: false });
     await job.suspend();
     const source = { clusterId: 'c', consoleUrl: () => 'https://synod' };
     expect(job.machine.notifications.outbox().map((message) => messageOf(message, source))).toMatchObject([

@@ -160,7 +160,7 @@ describe('approvals', () => {
     ['timed out', () => driver.apply(driver.envelope({ type: 'advanceTime' }))],
   ])('an alert begins with the suspension, and ends with the outcome "%s"', (outcome, endWait) => {
     const notification = { to: ['mailto:ops'], on: ['signal'], queue: '', schedule: '', labels: {} } as const;
-    driver.command({ type: 'setNotification', name: 'ops', notification });
+    driver.command({ type: 'setNotification', name: 'ops', notification, keepsKey: false });
     const jobId = driver.waitingJob(HOUR_MS);
     if (outcome === 'timed out') driver.nowMs += 2 * HOUR_MS;
     endWait(jobId);
