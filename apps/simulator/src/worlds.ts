@@ -2,6 +2,7 @@ import type { World } from './common/world.js';
 import { consensusWorld } from './consensus/world.js';
 import { mixedWorld } from './mixed-world.js';
 import { allFeaturesWorld } from './scheduler/all-features/all-features-world.js';
+import { durableStepsWorld } from './scheduler/durable/durable-steps-world.js';
 import { parametersWorld } from './scheduler/parameters-world.js';
 import { prefetchWorld } from './scheduler/prefetch-world.js';
 import { rollingRestartWorld } from './scheduler/rolling-restart.js';
@@ -32,6 +33,7 @@ export const WORLDS: readonly World[] = [
   largeJobsWorld(),
   keyLimitsWorld(),
   turnsWorld(),
+  durableStepsWorld(),
   allFeaturesWorld(),
   mixedWorld('all', [
     { world: consensus, share: 3 },

@@ -395,7 +395,7 @@ export class SchedulerChecker {
       () => `${report.jobId} with ${token}`,
     );
     if (outcome !== 'applied' || report.end?.outcome !== 'succeeded') return;
-    if (this.job(report.jobId).spec.task.kind === 'http') return;
+    if (this.job(report.jobId).spec.task.kind !== 'exec') return;
     const end = this.byToken.get(token)?.end;
     this.expect(
       end?.code === 0,
@@ -504,6 +504,8 @@ export class SchedulerChecker {
     this.expect(!FINAL_JOB_STATES.has(job.state as never), 'a job ends once', at);
     this.setState(job, state);
     if (state === 'cancelled') this.expect(job.cancelRequested, 'a job is cancelled because somebody asked', at);
+    // The checks of durable steps know why a handler may fail.
+    if (spec.task.kind === 'handler') return;
     if (state !== 'failed' || spec.task.kind === 'wait' || this.mayFailWithoutProcess(job)) return;
     const mayLose = spec.mode === 'atMostOnce' ? 1 : spec.maxLostAttempts;
     const exitedBadly = processes.some(({ end }) => end !== undefined && end.code !== 0);

@@ -3,6 +3,9 @@ import type { VirtualClock } from '@synod/testkit';
 import type { Counts } from '../common/counts.js';
 import type { Injection } from '../common/world.js';
 import type { SimulatedCoordinator } from './coordinator.js';
+import { isHandlerFault } from './durable/handler-faults.js';
+import type { HandlerFault } from './durable/handler-faults.js';
+import type { HandlerMachine } from './durable/handler-machine.js';
 import type { SchedulerFault } from './kinds.js';
 import type { Links } from './links.js';
 import type { SchedulerPlan } from './plan.js';
@@ -13,6 +16,7 @@ export interface SchedulerFaultModules {
   readonly time: VirtualClock;
   readonly coordinators: readonly SimulatedCoordinator[];
   readonly workers: readonly WorkerMachine[];
+  readonly handlerWorkers: readonly HandlerMachine[];
   readonly links: Links<unknown>;
   readonly struck: Counts;
   readonly crash: (node: SimulatedCoordinator) => void;
@@ -55,7 +59,7 @@ export class SchedulerFaults {
   private strike({ kind, durationMs, salt }: Injection): void {
     if (this.healed) return;
     const random = new SeededRandom(salt);
-    const repair = this.begin(kind as SchedulerFault, random);
+    const repair = isHandlerFault(kind) ? this.strikeHandlers(kind) : this.begin(kind as SchedulerFault, random);
     if (repair === undefined) return;
     this.modules.struck.add(kind);
     const once = (): void => {
@@ -163,13 +167,38 @@ export class SchedulerFaults {
     }
   }
 
+  /** Strikes the library worker that holds the most attempts, among those that have no fault in progress. */
+  private strikeHandlers(kind: HandlerFault): Repair | undefined {
+    const { handlerWorkers, coordinators } = this.modules;
+    const fit = handlerWorkers.filter((worker) => worker.hasJournals && this.isFit(worker));
+    const [worker] = fit.sort((left, right) => right.unsettled - left.unsettled);
+    const process = worker?.process;
+    if (worker === undefined || process === undefined) return undefined;
+    const nodes = nodeNames(coordinators);
+    switch (kind) {
+      case 'handlersCrash':
+        worker.crash();
+        return this.reserve(worker, () => worker.start(), 0);
+      case 'handlersStopped':
+        process.stop();
+        return this.reserve(worker, () => process.resume(), 0);
+      case 'handlersIsolated':
+        return this.reserve(worker, this.cut(both([worker.workerId], nodes), false), 0);
+      default:
+        return this.reserve(worker, this.cut(pairs(nodes, [worker.workerId]), false), 0);
+    }
+  }
+
+  private isFit({ workerId }: Pick<WorkerMachine, 'workerId'>): boolean {
+    return (this.busy.get(workerId) ?? 0) <= this.modules.time.nowMs;
+  }
+
   /**
    * Picks a random worker that has no fault in progress. Two faults on one worker could kill both the agent and its
    * watchdog process (the guard). Nothing in the simulation would then be left to kill that worker's jobs.
    */
   private pickWorker(random: SeededRandom): WorkerMachine | undefined {
-    const now = this.modules.time.nowMs;
-    const fit = this.modules.workers.filter(({ workerId }) => (this.busy.get(workerId) ?? 0) <= now);
+    const fit = this.modules.workers.filter((worker) => this.isFit(worker));
     return fit.length === 0 ? undefined : random.pick(fit);
   }
 
@@ -177,7 +206,7 @@ export class SchedulerFaults {
    * Protects the worker from further faults while the current fault lasts, and for `cooldownMs` after `repair` has
    * ended that fault.
    */
-  private reserve(worker: WorkerMachine, repair: Repair, cooldownMs = ORPHAN_CLEANUP_MS): Repair {
+  private reserve(worker: Pick<WorkerMachine, 'workerId'>, repair: Repair, cooldownMs = ORPHAN_CLEANUP_MS): Repair {
     this.busy.set(worker.workerId, Number.POSITIVE_INFINITY);
     return () => {
       repair();
@@ -270,7 +299,7 @@ export class SchedulerFaults {
   }
 
   private workerNames(): string[] {
-    return this.modules.workers.map(({ workerId }) => workerId);
+    return [...this.modules.workers, ...this.modules.handlerWorkers].map(({ workerId }) => workerId);
   }
 
   private cut(links: readonly (readonly [string, string])[], clog: boolean): Repair {

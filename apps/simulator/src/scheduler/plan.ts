@@ -69,6 +69,8 @@ export interface SchedulerPlan extends BasePlan {
   readonly hasAllFeatures?: true;
   /** Set if workers report some failures with advice on a retry, or as losses that their host caused. */
   readonly variesFailures?: true;
+  /** The ids of the library workers that run handlers with durable steps. */
+  readonly handlerWorkers?: readonly string[];
   /** The memory of each coordinator. If undefined, they have plenty. Set only in the all-features simulation. */
   readonly memories?: readonly ProcessMemory[];
 }

@@ -13,6 +13,7 @@ import { SchedulerChecker } from './checker.js';
 import { SchedulerClients } from './clients.js';
 import { SimulatedCoordinator } from './coordinator.js';
 import type { CoordinatorObserver, CoordinatorComponents } from './coordinator.js';
+import { HandlerMachine } from './durable/handler-machine.js';
 import { SchedulerFaults } from './faults.js';
 import { Links } from './links.js';
 import { CoordinatorDisk } from './memory-log.js';
@@ -48,6 +49,7 @@ const SAMPLE_MS = 100;
 const SETTLING_ROUNDS = 50;
 const AMPLE_MEMORY = { memoryBytes: 16 * 2 ** 30, heapLimitBytes: 4 * 2 ** 30 };
 const COORDINATORS_SALT = 0xc00d;
+const HANDLERS_SALT = 0x4a9d;
 
 const { requestSerialize, requestDeserialize } = services.PaxosService.service.Exchange;
 
@@ -72,6 +74,7 @@ export class SchedulerRun {
   readonly checker: SchedulerChecker;
   readonly coordinators: readonly SimulatedCoordinator[];
   readonly workers: readonly WorkerMachine[];
+  private readonly handlerWorkers: readonly HandlerMachine[];
   private readonly workersById: ReadonlyMap<string, WorkerMachine>;
   readonly clients: SchedulerClients;
   private readonly links: Links<Message>;
@@ -129,6 +132,7 @@ export class SchedulerRun {
     this.coordinators = ids.map((nodeId, index) => this.createCoordinator(nodeId, index, ids));
     this.workers = plan.workers.map((_, index) => this.createWorker(index, ids, event));
     this.workersById = new Map(this.workers.map((worker) => [worker.workerId, worker]));
+    this.handlerWorkers = this.createHandlerWorkers(ids);
     this.clients = new SchedulerClients({
       workload: this.workload,
       plan,
@@ -155,6 +159,7 @@ export class SchedulerRun {
       time,
       coordinators: this.coordinators,
       workers: this.workers,
+      handlerWorkers: this.handlerWorkers,
       links: this.links,
       struck: this.struck,
       crash: (node) => this.crash(node),
@@ -179,6 +184,7 @@ export class SchedulerRun {
   private async runThrough(): Promise<void> {
     for (const node of this.coordinators) node.start();
     for (const worker of this.workers) worker.startAgent();
+    for (const worker of this.handlerWorkers) worker.start();
     this.time.every(SAMPLE_MS, () => this.sample());
     this.clients.start();
     this.watchers.start();
@@ -277,7 +283,7 @@ export class SchedulerRun {
     if (openJobs > (this.workload?.abandonedJobs ?? 0)) return false;
     if (!this.coordinators.every(({ appliedSlot }) => appliedSlot === highestSlot)) return false;
     if (this.coordinators.filter(({ serving }) => serving).length !== 1) return false;
-    return this.workers.every(({ unsettled }) => unsettled === 0);
+    return [...this.workers, ...this.handlerWorkers].every(({ unsettled }) => unsettled === 0);
   }
 
   private checkEnd(): void {
@@ -399,6 +405,16 @@ export class SchedulerRun {
     );
   }
 
+  private createHandlerWorkers(coordinators: readonly string[]): HandlerMachine[] {
+    const { time, streams, plan } = this;
+    const observer = this.workload?.durable;
+    if (observer === undefined) return [];
+    const random = new SeededRandom(plan.seed ^ HANDLERS_SALT);
+    const checked = (check: () => void): void => this.checked(check);
+    const modules = { time, random, streams, coordinators, observer, checked };
+    return (plan.handlerWorkers ?? []).map((workerId) => new HandlerMachine(workerId, modules));
+  }
+
   private crash(node: SimulatedCoordinator): void {
     node.crash();
     this.notice(node);
@@ -440,7 +456,8 @@ export class SchedulerRun {
     const open = [...this.checker.jobs.values()].filter(({ state }) => !FINAL_JOB_STATES.has(state as never));
     const some = open.slice(0, 5).map(({ jobId, state, activeWorker }) => `${jobId} ${state} ${activeWorker ?? ''}`);
     const nodes = this.coordinators.map((it) => `${it.nodeId} ${it.appliedSlot}${it.serving ? ' serves' : ''}`);
-    const workers = this.workers.map(({ workerId, unsettled }) => `${workerId} holds ${unsettled}`);
+    const machines = [...this.workers, ...this.handlerWorkers];
+    const workers = machines.map(({ workerId, unsettled }) => `${workerId} holds ${unsettled}`);
     const facts = `${open.length} open (${some.join(', ')}), ${this.clients.unanswered} unanswered`;
     return `${facts}, ${this.checker.liveProcesses} live, slot ${this.checker.highestSlot}, ${nodes.join(', ')}, ${workers.join(', ')}, ${this.watchers.describe()}`;
   }

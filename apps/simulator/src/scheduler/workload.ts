@@ -2,6 +2,7 @@ import type { AppliedEntry, CommandEnvelope, JobSpec } from '@synod/jobs';
 import type { SeededRandom } from '@synod/testkit';
 import type { WireSubmitJobsResponse } from '@synod/wire';
 import type { MethodCodec } from './calls.js';
+import type { DurableObserver } from './durable/handler-machine.js';
 import type { METHODS } from './methods.js';
 import type { JobProcess } from './process-table.js';
 
@@ -13,6 +14,8 @@ export interface Workload {
   learn(entry: LearnedEntry): void;
   /** Checks a job's process when it starts. */
   processStarted?(process: JobProcess): void;
+  /** Checks what the plan's `handlerWorkers` do. They run only if this is set. */
+  readonly durable?: DurableObserver;
   /** The number of jobs that the clients have left in paused queues. The run doesn't wait for these jobs. */
   readonly abandonedJobs?: number;
 }

@@ -1,6 +1,7 @@
 import type { ProcessMemory } from '@synod/coordinator';
 import { SeededRandom } from '@synod/testkit';
 import type { Injection, World } from '../../common/world.js';
+import { HANDLER_FAULTS, withHandlerWorkers } from '../durable/handler-faults.js';
 import type { SchedulerPlan } from '../plan.js';
 import { SchedulerRun } from '../run.js';
 import type { SchedulerModules } from '../run.js';
@@ -18,10 +19,12 @@ export function allFeaturesWorld(modules: SchedulerModules = {}): World<Schedule
   return {
     ...scheduler,
     name: NAME,
+    faultKinds: [...scheduler.faultKinds, ...Object.keys(HANDLER_FAULTS)],
+    faultDescriptions: { ...scheduler.faultDescriptions, ...HANDLER_FAULTS },
     mustReach: MUST_REACH,
     plan: (seed) => {
       const plan = scheduler.plan(seed);
-      return {
+      return withHandlerWorkers({
         ...plan,
         world: NAME,
         hasAllFeatures: true,
@@ -35,7 +38,7 @@ export function allFeaturesWorld(modules: SchedulerModules = {}): World<Schedule
         workers: plan.workers.slice(0, 4),
         keptSlots: Math.min(plan.keptSlots, 60),
         injections: [...plan.injections, ...restarts(plan)].sort((left, right) => left.atMs - right.atMs),
-      };
+      });
     },
     simulate: (plan) => new SchedulerRun(plan, modules, (event) => allFeaturesWorkload(plan, event)).execute(),
   };

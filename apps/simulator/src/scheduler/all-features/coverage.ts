@@ -1,5 +1,6 @@
 import { COMMAND_TYPES } from '@synod/jobs';
 import type { Command, CommandType } from '@synod/jobs';
+import { DURABLE_MUST_REACH } from '../durable/must-reach.js';
 import { PIPELINES_MUST_REACH } from '../pipelines/must-reach.js';
 import type { CountEvent, LearnedEntry } from '../workload.js';
 
@@ -36,6 +37,7 @@ const REQUIRED = [...COMMAND_TYPES.filter((type) => !(type in IMPOSSIBLE_COMMAND
 export const MUST_REACH: Readonly<Record<string, string>> = {
   ...Object.fromEntries(REQUIRED.map((name) => [`applied ${name}`, `the state machine accepted ${name}`])),
   ...PIPELINES_MUST_REACH,
+  ...DURABLE_MUST_REACH,
   'answered CancelJobs': 'jobs were cancelled in bulk',
   'answered RetryJobs': 'jobs were retried in bulk',
   'answered ChangeJobs': 'jobs were changed in bulk',

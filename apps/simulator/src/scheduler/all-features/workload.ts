@@ -1,3 +1,4 @@
+import { durableWorkload } from '../durable/durable-workload.js';
 import { PipelineChecks } from '../pipelines/pipeline-checks.js';
 import { policiesOf } from '../pipelines/pipelines.js';
 import type { SchedulerPlan } from '../plan.js';
@@ -49,13 +50,16 @@ export function allFeaturesWorkload(plan: SchedulerPlan, event: CountEvent): Wor
   const createdJobIds: string[] = [];
   const policies = policiesOf(plan.seed);
   const checks = new PipelineChecks(policies, event);
+  const durableJobs = durableWorkload(plan, event);
   let timeMs = 0;
   let numbers = 0;
   return {
+    durable: durableJobs.durable,
     learn: (entry) => {
       timeMs = entry.timeMs;
       countCommands(entry, event);
       checks.learn(entry);
+      durableJobs.learn(entry);
       for (const it of entry.events) if (it.type === 'jobSubmitted') createdJobIds.push(it.jobId);
     },
     processStarted: (process) => checks.processStarted(process),
@@ -81,15 +85,18 @@ export function allFeaturesWorkload(plan: SchedulerPlan, event: CountEvent): Wor
       // A large batch doubles the real time that a run takes, so only some runs have one.
       if (plan.seed % 3 === 0)
         users.push(wait(random.between(0, plan.faultPhaseMs)).then(() => submitLargeBatch(scene)));
-      await Promise.all(users);
-      await cleanUp(scene);
-      await wait(FORGOTTEN_MS);
-      await cleanUp(scene);
+      await Promise.all([Promise.all(users).then(() => cleanUpForGood(scene)), durableJobs.run(clients)]);
       await untilFinished(scene.jobIds);
       // The jobs that schedules, parents and failures have created must be found on every coordinator too.
       await untilFinished(createdJobIds);
     },
   };
+}
+
+async function cleanUpForGood(scene: Scene): Promise<void> {
+  await cleanUp(scene);
+  await scene.wait(FORGOTTEN_MS);
+  await cleanUp(scene);
 }
 
 async function keepActing({ actions, meanPauseMs }: User, scene: Scene, { isStopped }: WorkloadClients): Promise<void> {

@@ -1,0 +1,49 @@
+import { SeededRandom } from '@synod/testkit';
+import type { Injection } from '../../common/world.js';
+import type { SchedulerPlan } from '../plan.js';
+
+/** The faults of the workers that run handlers, with their descriptions. */
+export const HANDLER_FAULTS = {
+  handlersCrash: 'a worker that runs handlers is killed and started again',
+  handlersStopped: 'a worker that runs handlers is stopped for a while',
+  handlersIsolated: 'a worker that runs handlers reaches no coordinator, and keeps running',
+  handlersUnanswered: 'a worker that runs handlers receives nothing, although what it sends arrives',
+} as const;
+
+export type HandlerFault = keyof typeof HANDLER_FAULTS;
+
+/** The worker without the feature `journals`. */
+export const OLD_HANDLER_WORKER = 'h-old';
+
+const HANDLER_WORKERS = ['h1', 'h2', 'h3', OLD_HANDLER_WORKER];
+const SALT = 0xd07ab1e;
+
+export function isHandlerFault(kind: string): kind is HandlerFault {
+  return kind in HANDLER_FAULTS;
+}
+
+/** Adds workers that run handlers to a plan, and their faults. The rest of the plan stays as it is. */
+export function withHandlerWorkers(plan: SchedulerPlan): SchedulerPlan {
+  const random = new SeededRandom(plan.seed ^ SALT);
+  const fault = (kind: HandlerFault, fraction: number, minMs: number, maxMs: number): Injection => ({
+    kind,
+    atMs: Math.round((fraction + random.between(-0.03, 0.03)) * plan.faultPhaseMs),
+    durationMs: random.integer(minMs, maxMs),
+    salt: random.nextUint32(),
+  });
+  // The long faults outlast the jobs' `lostAfterMs`, but not the connections. They fall into the period with a stable
+  // leader, which has the time to declare attempts lost.
+  const faults = [
+    fault('handlersCrash', 0.2, 200, 1_500),
+    fault('handlersUnanswered', 0.3, 1_000, 4_000),
+    fault('handlersStopped', 0.44, 4_000, 5_500),
+    fault('handlersIsolated', 0.52, 4_000, 5_500),
+    fault('handlersCrash', 0.75, 200, 1_500),
+    fault('handlersUnanswered', 0.85, 1_000, 4_000),
+  ];
+  return {
+    ...plan,
+    handlerWorkers: HANDLER_WORKERS,
+    injections: [...plan.injections, ...faults].sort((left, right) => left.atMs - right.atMs),
+  };
+}

@@ -1,0 +1,164 @@
+import type { Handler } from '@synod/client';
+import { AttemptRunner } from '@synod/client/runner';
+import {
+  CoordinatorAddresses,
+  FollowedCluster,
+  Heartbeats,
+  JournalOutbox,
+  ReportOutbox,
+  WorkerLease,
+  WorkerSession,
+} from '@synod/rpc';
+import type { SeededRandom } from '@synod/testkit';
+import type {
+  WireHelloInput,
+  WireJournalAnswer,
+  WireJournalWriteInput,
+  WireSessionResponse,
+  WireWelcome,
+} from '@synod/wire';
+import { ClientCall } from '../calls.js';
+import type { Caller } from '../calls.js';
+import { METHODS } from '../methods.js';
+import { SCRIPTED_HANDLER } from './scripts.js';
+
+export interface HandlerProcessOptions {
+  readonly workerId: string;
+  readonly incarnation: number;
+  readonly hasJournals: boolean;
+  readonly handler: Handler;
+}
+
+export interface HandlerProcessModules {
+  readonly caller: Caller;
+  readonly coordinators: readonly string[];
+  readonly random: SeededRandom;
+  /** Called when the answer to a write arrives, before the worker acts on it. */
+  readonly answered: (write: WireJournalWriteInput, answer: WireJournalAnswer) => void;
+}
+
+const SWEEP_INTERVAL_MS = 100;
+const CAPACITY = 6;
+
+/**
+ * One process of a library worker. It connects the product's real session, heartbeats, runner and engine of durable
+ * steps as `SynodWorker` does. It has no standby thread and no start queue, which serve handlers that block.
+ */
+export class HandlerProcess {
+  private readonly lease = new WorkerLease();
+  private readonly runner: AttemptRunner;
+  private readonly heartbeats: Heartbeats;
+  private readonly session: WorkerSession;
+  /** When the latest Hello was sent. */
+  private helloSentAtMs = 0;
+  private wasWelcomed = false;
+
+  constructor(
+    private readonly options: HandlerProcessOptions,
+    private readonly modules: HandlerProcessModules,
+  ) {
+    const { workerId, incarnation, handler } = options;
+    const { caller, random } = modules;
+    const { clock } = caller.process;
+    const coordinators = new CoordinatorAddresses();
+    coordinators.set('options', modules.coordinators);
+    const base = { clock, timers: caller.process, coordinators };
+    const outbox = new ReportOutbox((token) => this.runner.acknowledged(token));
+    const journalOutbox = new JournalOutbox();
+    this.runner = new AttemptRunner(new Map([[SCRIPTED_HANDLER, handler]]), {
+      clock,
+      lease: this.lease,
+      journal: {
+        write: (write, onAnswer) => {
+          journalOutbox.add(write, (answer) => {
+            modules.answered(write, answer);
+            onAnswer(answer);
+          });
+          this.session.flush();
+        },
+      },
+      report: (token, report) => {
+        outbox.add(token, report);
+        this.session.flush();
+      },
+      onDoubt: () => this.session.renew(),
+    });
+    this.heartbeats = new Heartbeats(
+      { workerId, incarnation },
+      {
+        ...base,
+        shortestLeaseMs: () => this.runner.shortestLeaseMs,
+        onAcknowledged: (sentAtMs) => void this.lease.heard(sentAtMs, clock.monotonicMs()),
+        onStranded: (silent, answering) => this.session.leave(silent, answering),
+        connect: (address) => ({
+          heartbeat: () => new ClientCall(caller, address, 'heartbeat', METHODS.heartbeat),
+          close: () => undefined,
+        }),
+      },
+    );
+    this.session = new WorkerSession(
+      workerId,
+      {
+        ...base,
+        random,
+        outbox,
+        journalOutbox,
+        followed: new FollowedCluster(),
+        connect: (address) => ({
+          session: () => new ClientCall(caller, address, 'session', METHODS.session),
+          close: () => undefined,
+        }),
+      },
+      {
+        hello: () => this.hello(),
+        welcomed: (welcome, address) => this.welcomed(welcome, address),
+        received: (message) => this.receive(message),
+        closed: () => undefined,
+      },
+    );
+  }
+
+  /** The number of attempts that the worker holds, including finished ones whose reports are unacknowledged. */
+  get heldAttempts(): number {
+    return this.runner.refs().length;
+  }
+
+  start(): void {
+    this.modules.caller.process.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
+    this.session.start();
+  }
+
+  private hello(): WireHelloInput {
+    const { workerId, incarnation, hasJournals } = this.options;
+    this.helloSentAtMs = this.modules.caller.process.clock.monotonicMs();
+    this.lease.helloSent(this.helloSentAtMs);
+    return {
+      workerId,
+      incarnation,
+      capacity: hasJournals ? CAPACITY : 1,
+      runsExec: false,
+      runsParts: true,
+      features: hasJournals ? ['journals'] : [],
+      handlers: [SCRIPTED_HANDLER],
+      version: 'simulated',
+      host: workerId,
+      held: this.runner.refs(),
+    };
+  }
+
+  private welcomed(welcome: WireWelcome, address: string): void {
+    if (!this.wasWelcomed) this.lease.heard(this.helloSentAtMs, this.modules.caller.process.clock.monotonicMs());
+    this.wasWelcomed = true;
+    this.lease.welcomed();
+    this.runner.welcomed();
+    this.heartbeats.start(welcome, address);
+    for (const ref of welcome.outdated) this.runner.dropOutdated(ref);
+  }
+
+  private receive({ assignments, cancellations, evictions }: WireSessionResponse): void {
+    for (const assignment of assignments?.assignments ?? []) this.runner.assign(assignment);
+    if (assignments) this.heartbeats.assigned();
+    for (const ref of cancellations?.attempts ?? []) this.runner.cancel(ref);
+    for (const ref of evictions?.attempts ?? []) this.runner.evict(ref);
+  }
+}

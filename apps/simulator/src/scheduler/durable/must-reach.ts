@@ -1,0 +1,22 @@
+/** The situations without which the checks of durable steps would prove little. */
+export const DURABLE_MUST_REACH: Readonly<Record<string, string>> = {
+  stepReplayedAfterLoss: 'a step returned its stored value after an attempt was lost',
+  interruptedStepRanAgain: 'a step without a stored outcome ran again, with the same key',
+  caughtErrorReplayed: 'a step threw the stored error that an earlier attempt had caught',
+  'staleWriteAnswered atLeastOnce': 'a holder without a lease learned from a rejected write that it was replaced',
+  staleWriteBesideNewHolder: 'a write was rejected while another attempt of its job was active',
+  repeatedWriteAccepted: 'a write was resent after the log had accepted it',
+  retryKeptJournal: 'a user’s retry kept a journal',
+  retryCutJournal: 'a user’s retry cut or emptied a journal',
+  'suspended sleep': 'a job was suspended for a sleep',
+  'suspended signal': 'a job was suspended for a signal',
+  'suspended call': 'a job was suspended for the jobs that it had called',
+  waitEndedBeforeSuspension: 'a wait ended between its write and the end of the attempt',
+  earlySignalReceived: 'a handler got a signal that had come before it waited',
+  lateSignalReceived: 'a handler got a signal that came while it waited',
+  signalTimedOut: 'a handler’s wait for a signal timed out',
+  callSucceeded: 'a handler got the results of the jobs that it had called',
+  callFailed: 'a handler learned that a called job had not succeeded',
+  childCancelledWithCaller: 'a called job was cancelled because its caller had ended',
+  oldWorkerGotJobWithoutJournal: 'a worker without journals got a job that had none yet',
+};
