@@ -34,7 +34,8 @@ export class CallChecker {
 
   follow(job: DurableJob, event: JobEvent, { slot }: LearnedEntry): void {
     if (event.type === 'jobSubmitted') this.addChild(job);
-    if (event.type === 'cancelRequested' && this.cancellations.remove(job.jobId)) this.count('childCancelledWithCaller');
+    if (event.type === 'cancelRequested' && this.cancellations.remove(job.jobId))
+      this.count('childCancelledWithCaller');
     if (event.type !== 'jobFinished') return;
     this.cancellations.remove(job.jobId);
     const call = this.callOf.get(job);

@@ -6,12 +6,15 @@ import { DurableChecks } from './durable-checks.js';
 import { JobOwner } from './job-owner.js';
 
 const SALT = 0x57e95;
-const MEAN_PAUSE_MS = 400;
+const MEAN_PAUSE_MS = 650;
 /** How long a submission whose answer was lost may still take effect. */
 const FORGOTTEN_MS = 5_000;
 
 /** Users who run jobs with durable steps. They have their own random numbers, so they can join any other workload. */
-export function durableWorkload(plan: SchedulerPlan, event: CountEvent): Required<Pick<Workload, 'durable'>> & Workload {
+export function durableWorkload(
+  plan: SchedulerPlan,
+  event: CountEvent,
+): Required<Pick<Workload, 'durable'>> & Workload {
   const checks = new DurableChecks(event);
   let hasJournals = false;
   return {

@@ -32,13 +32,14 @@ export function withHandlerWorkers(plan: SchedulerPlan): SchedulerPlan {
     salt: random.nextUint32(),
   });
   // The long faults outlast the jobs' `lostAfterMs`, but not the connections. They fall into the period with a stable
-  // leader, which has the time to declare attempts lost.
+  // leader, which has the time to declare attempts lost, and they end while the next attempts are likely to run.
   const faults = [
     fault('handlersCrash', 0.2, 200, 1_500),
     fault('handlersUnanswered', 0.3, 1_000, 4_000),
-    fault('handlersStopped', 0.44, 4_000, 5_500),
-    fault('handlersIsolated', 0.52, 4_000, 5_500),
-    fault('handlersCrash', 0.75, 200, 1_500),
+    fault('handlersStopped', 0.42, 3_500, 4_200),
+    fault('handlersIsolated', 0.5, 3_500, 4_200),
+    fault('handlersStopped', 0.62, 3_500, 4_200),
+    fault('handlersCrash', 0.8, 200, 1_500),
     fault('handlersUnanswered', 0.85, 1_000, 4_000),
   ];
   return {
