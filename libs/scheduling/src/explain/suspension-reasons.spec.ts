@@ -63,7 +63,8 @@ describe('the explanation of a suspended job', () => {
     expect(scene.explain(jobId)?.hindrances).toEqual([
       {
         code: 'signal',
-        message: 'it waits for the signal approve, for up to 7d: "Ship it?" (signals with other names are kept: aprove)',
+        message:
+          'it waits for the signal approve, for up to 7d: "Ship it?" (signals with other names are kept: aprove)',
         remedy: `synod job signal ${jobId}.approve [--data JSON] [--reject]`,
         untilMs: scene.nowMs + 7 * DAY_MS,
       },

@@ -137,7 +137,8 @@ describe('a signal for a handler job', () => {
 
 describe('a signal for a child job', () => {
   it('a step is signalled through its workflow, even with the longest names', async () => {
-    const [step, name] = ['s'.repeat(64), 'n'.repeat(64)];
+    const step = 's'.repeat(64);
+    const name = 'n'.repeat(64);
     const workflow = new SignalledJob(aWorkflow(handlerStep(step)));
     await workflow.suspend({ ...APPROVAL, name }, step);
     expect(await workflow.signal(`.${step}.${name}`)).toMatchObject({ outcome: 'delivered' });

@@ -146,7 +146,9 @@ describe('early signals', () => {
 
 describe('approvals', () => {
   it('the filter lists the jobs that wait for a signal, also after a restart, until their waits end', () => {
-    const [signalled, cancelled, left] = [driver.waitingJob(), driver.waitingJob(), driver.waitingJob()];
+    const signalled = driver.waitingJob();
+    const cancelled = driver.waitingJob();
+    const left = driver.waitingJob();
     driver.submitOne(aHandlerJob({ delayMs: HOUR_MS }));
     expect(driver.awaiting(driver.restarted())).toEqual([left, cancelled, signalled]);
     driver.signal(signalled);
