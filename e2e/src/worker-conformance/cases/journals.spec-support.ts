@@ -7,7 +7,7 @@ import type { ConformanceCase, Fixture } from '../fixture.js';
 import type { Operation } from '../programs/durable.js';
 import type { Message } from '../relay.js';
 
-const RETRIED: JobOptions = { retry: { maxAttempts: 3, initialBackoffMs: 1 } };
+const RETRIED: JobOptions = { retry: { maxAttempts: 3, initialMs: 1 } };
 const TWO_STEPS: readonly Operation[] = [{ step: 'first' }, { step: 'second' }];
 
 const isWrite = ({ request }: Message) => request?.journalWrites;

@@ -41,13 +41,6 @@ export class JournalOutbox {
     this.#unsent.push(this.#sequence);
   }
 
-  /** Discards an attempt's writes without answering them, because the cluster no longer knows the attempt. */
-  drop(fencingToken: string): void {
-    for (const [sequence, { write }] of this.#pending) {
-      if (String(write.attempt?.fencingToken) === fencingToken) this.#pending.delete(sequence);
-    }
-  }
-
   /** Takes all writes that have not been sent, in batches that each fit into one message. */
   takeBatches(): WireJournalWriteInput[][] {
     const batches: WireJournalWriteInput[][] = [];
@@ -68,7 +61,7 @@ export class JournalOutbox {
     return batches;
   }
 
-  /** Passes each answer to its writer. An answer to a write that was dropped or already answered is ignored. */
+  /** Passes each answer to its writer. An answer to a write that was already answered is ignored. */
   answered(answers: readonly WireJournalAnswer[]): void {
     for (const answer of answers) {
       const sequence = Number(answer.sequence);

@@ -1,6 +1,7 @@
 import { VirtualClock } from '@synod/testkit';
 import { CoordinatorAddresses } from './coordinators.js';
 import { FollowedCluster } from './followed-cluster.js';
+import { JournalOutbox } from './journal-writes.js';
 import { ReportOutbox } from './reports.js';
 import { WorkerSession, type SessionStream } from './session.js';
 
@@ -11,6 +12,9 @@ import { WorkerSession, type SessionStream } from './session.js';
 class Scene {
   readonly clock = new VirtualClock();
   readonly opened: string[] = [];
+  readonly written: object[] = [];
+  readonly outbox = new ReportOutbox(() => undefined);
+  readonly journalOutbox = new JournalOutbox();
   readonly session: WorkerSession;
   breakStream: () => void = () => undefined;
   receive: (message: object) => void = () => undefined;
@@ -25,7 +29,8 @@ class Scene {
         timers: this.clock,
         random: { nextUint32: () => 0 },
         coordinators,
-        outbox: new ReportOutbox(nothing),
+        outbox: this.outbox,
+        journalOutbox: this.journalOutbox,
         followed: new FollowedCluster(),
         leaderSeeker: { follow: () => Promise.resolve('three') },
         connect: (address) => ({ session: () => this.open(address), close: nothing }),
@@ -42,6 +47,14 @@ class Scene {
     this.receive({ reportsAcknowledged: { sequences: [], leaderHint } });
   }
 
+  /** Opens the session, and returns what the worker sends in response. */
+  async welcome(): Promise<object[]> {
+    this.written.length = 0;
+    this.receive({ welcome: { clusterId: 'k1', base: '0' } });
+    await new Promise((resolve) => setImmediate(resolve));
+    return this.written;
+  }
+
   private open(address: string): SessionStream {
     this.opened.push(address);
     return {
@@ -49,7 +62,7 @@ class Scene {
         if (event === 'status') this.breakStream = listener as () => void;
         if (event === 'data') this.receive = listener as (message: object) => void;
       },
-      write: () => undefined,
+      write: (message) => this.written.push(message),
       end: () => undefined,
       cancel: () => this.breakStream(),
     };
@@ -86,5 +99,42 @@ describe('the session of a worker', () => {
     await new Promise((resolve) => setImmediate(resolve));
     scene.clock.advance(1_000);
     expect(scene.opened).toEqual(opened);
+  });
+});
+
+describe('the journal writes of a worker', () => {
+  it('share a message, go out before reports, and are repeated in a new session until they are answered', async () => {
+    const scene = new Scene();
+    const onAnswer = jest.fn();
+    scene.journalOutbox.add({ name: 'first' }, onAnswer);
+    scene.journalOutbox.add({ name: 'second' }, onAnswer);
+    scene.outbox.add('1', { jobId: 'j1' });
+    const reports = { reports: { reports: [{ jobId: 'j1' }] } };
+    const second = { sequence: 2, name: 'second' };
+    expect(await scene.welcome()).toMatchObject([{ journalWrites: { writes: [{ sequence: 1 }, second] } }, reports]);
+    scene.receive({ journalAnswers: { answers: [{ sequence: '1' }, { sequence: '1' }] } });
+    expect(onAnswer).toHaveBeenCalledTimes(1);
+    scene.breakStream();
+    scene.clock.advance(1_000);
+    expect(await scene.welcome()).toMatchObject([{ journalWrites: { writes: [second] } }, reports]);
+  });
+
+  it('make the worker leave a coordinator that answers none of them', async () => {
+    const scene = new Scene();
+    scene.journalOutbox.add({ name: 'first' }, jest.fn());
+    await scene.welcome();
+    scene.clock.advance(11_000);
+    expect(scene.opened).toEqual(['one', 'two']);
+  });
+
+  it('are split into messages of at most 1,000 writes and 2 MiB, and a call has its own', () => {
+    const outbox = new JournalOutbox();
+    const sizesOf = (writes: readonly object[]): number[] => {
+      for (const write of writes) outbox.add(write, jest.fn());
+      return outbox.takeBatches().map(({ length }) => length);
+    };
+    expect(sizesOf(Array.from({ length: 1_001 }, () => ({})))).toEqual([1_000, 1]);
+    expect(sizesOf(Array.from({ length: 11 }, () => ({ step: { value: '€'.repeat(65_000) } })))).toEqual([10, 1]);
+    expect(sizesOf([{}, { call: {} }, {}])).toEqual([1, 1, 1]);
   });
 });

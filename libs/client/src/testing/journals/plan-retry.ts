@@ -27,13 +27,14 @@ export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false 
   const isCut = fresh || fromEntry !== undefined || job.state === 'JOB_STATE_SUCCEEDED';
   const cutAt = fromEntry === undefined ? 0 : entries.findIndex(({ name }) => name === fromEntry);
   if (cutAt < 0) throw invalid('fromEntry', `names no entry in the journal of job ${job.jobId}`);
-  const last = binding.at(-1);
+  const last = entries.at(-1);
   const reopened = !isCut && last !== undefined && isUnsuccessfulWait(last) ? last : undefined;
   const kept = (isCut ? entries.slice(0, cutAt) : entries).filter((entry) => entry !== reopened);
   const retriedJobIds = reopened?.children.filter((child) => !hasResult(child)).map(({ jobId }) => jobId) ?? [];
+  const keptNames = new Set(binding.filter((entry) => kept.includes(entry)).map(({ name }) => name));
   const summary = {
-    kept: binding.filter((entry) => kept.includes(entry)).map(({ name }) => name),
-    removed: binding.filter((entry) => !kept.includes(entry)).map(({ name }) => name),
+    kept: [...keptNames],
+    removed: entries.map(({ name }) => name).filter((name) => !keptNames.has(name)),
     resumedChildren: 0,
     restartedChildren: 0,
     retriedCalledJobs: retriedJobIds.length,
@@ -43,9 +44,8 @@ export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false 
   function apply(): void {
     // A wait for a signal starts again when the handler comes to it. A call stays, because it names its jobs.
     journal.entries = reopened !== undefined && reopened.children.length > 0 ? [...kept, reopenedCall(reopened)] : kept;
-    if (!isCut) return;
-    journal.scope = randomUUID();
-    journal.keptSignals.clear();
+    if (isCut) journal.scope = randomUUID();
+    if (isCut && fromEntry === undefined) journal.keptSignals.clear();
   }
 
   return { summary: entries.length === 0 ? undefined : summary, retriedJobIds, apply };

@@ -8,6 +8,10 @@ import { isSignalName } from '../../worker/durable/entry-names.js';
 import { hasFinished, type TestJob } from '../test-job.js';
 import { finishEntry, isWaiting, journalError, newEntry } from './test-journal.js';
 
+/** A cluster's limits on the signals that one job keeps until its handler waits for them. */
+const MAX_KEPT_SIGNALS = 100;
+const MAX_KEPT_BYTES = 128 * 1024;
+
 /**
  * Gives a signal to a job's handler, or keeps it until the handler waits for it.
  * @throws SynodClientError `invalidArgument` or `failedPrecondition`
@@ -32,8 +36,9 @@ export function giveSignal(found: TestJob, name: string, request: SignalRequest)
   if (request.data !== '' && journal.bytes + Buffer.byteLength(request.data) > JOURNAL_MAX_BYTES) {
     throw invalid('data', "doesn't fit into the job's journal: keep large data in a store, and send its address");
   }
-  found.signalKeys.add(request.idempotencyKey);
   const kept = keptSignal(name, request);
+  if (wait === undefined) checkRoom(job.jobId, [...journal.keptSignals.values(), kept]);
+  found.signalKeys.add(request.idempotencyKey);
   if (wait === undefined) journal.keptSignals.set(name, kept);
   else deliverSignal(wait, kept);
   return resultOf(found, name, wait === undefined ? 'kept' : 'delivered');
@@ -53,6 +58,16 @@ function checkSignal(name: string, { data }: SignalRequest): void {
   if (!isJson || Buffer.byteLength(data) > JOURNAL_VALUE_MAX_BYTES) {
     throw invalid('data', `must be JSON of at most ${JOURNAL_VALUE_MAX_BYTES} bytes`);
   }
+}
+
+function checkRoom(jobId: string, kept: readonly WireJournalEntry[]): void {
+  const texts = kept.map(({ name, value, signal }) => name + value + (signal?.reason ?? ''));
+  if (kept.length <= MAX_KEPT_SIGNALS && Buffer.byteLength(texts.join('')) <= MAX_KEPT_BYTES) return;
+  const limits = `${MAX_KEPT_SIGNALS} early signals of ${MAX_KEPT_BYTES} bytes together`;
+  throw clientError(
+    'failedPrecondition',
+    `job ${jobId} keeps at most ${limits}: send this one when the job waits for it`,
+  );
 }
 
 function keptSignal(name: string, { data, reject, reason, sender }: SignalRequest): WireJournalEntry {
