@@ -44,7 +44,7 @@ export const QUEUE_CAP_MUTANTS = [
   mutant({
     id: 'p22-cap-ignores-redrives',
     title: 'a redrive exceeds the cap',
-    edits: [edit(jobs('features/queues/handlers.ts'), 'refuseOverCaps(state, [job.spec])', 'undefined')],
+    edits: [edit(jobs('features/jobs/redrive-queue.ts'), 'refuseOverCaps(state, [job.spec])', 'undefined')],
     ...CAP,
   }),
   mutant({

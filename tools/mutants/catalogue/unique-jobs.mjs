@@ -83,7 +83,7 @@ export const UNIQUE_JOB_MUTANTS = [
     id: 'p22-redrive-doubles-key',
     title: 'a redrive retries two dead letters with the same key',
     quietBecause: 'no job fails',
-    edits: [edit(jobs('features/queues/handlers.ts'), 'foundKeys.has(uniqueKey) || ', '')],
+    edits: [edit(jobs('features/jobs/redrive-queue.ts'), 'foundKeys.has(uniqueKey) || ', '')],
     ...IN_STATE,
   }),
   mutant({

@@ -480,7 +480,8 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   state.backlog.remove(job);
   state.jobs.finish(job, final, entry.timeMs, state.nextOrder());
   if (job.part === undefined) state.bundles.release(job.spec);
-  if (job.calledBy !== undefined || job.journal !== undefined) (entry.finishedInCalls ??= []).push(job);
+  const hasJournals = job.journal !== undefined || (job.parts?.journalBytes ?? 0) > 0;
+  if (job.calledBy !== undefined || hasJournals) (entry.finishedInCalls ??= []).push(job);
   if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });

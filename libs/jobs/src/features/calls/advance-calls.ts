@@ -1,6 +1,7 @@
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { cancelCalledJobs } from './cancel-called-jobs.js';
+import { cancelUnclaimedJobs } from './cancel-unclaimed-jobs.js';
 import { recordOutcomes } from './record-outcomes.js';
 
 /**
@@ -12,6 +13,9 @@ export function advanceCalls(state: JobsState, entry: EntryContext): void {
     const finished = entry.finishedInCalls;
     entry.finishedInCalls = undefined;
     recordOutcomes(state, entry, finished);
-    for (const job of finished) cancelCalledJobs(state, entry, job);
+    for (const job of finished) {
+      if (job.parts === undefined) cancelCalledJobs(state, entry, job);
+      else cancelUnclaimedJobs(state, entry, job.parts);
+    }
   }
 }

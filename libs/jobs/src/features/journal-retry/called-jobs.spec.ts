@@ -1,7 +1,7 @@
 import type { InnerSpec, JobId } from '../../model/records/job.js';
 import { anEnd } from '../../testing/machine.spec-support.js';
 import { aHandlerJob, base64, handlerJobs, returning } from '../calls/calls.spec-support.js';
-import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
+import { anArray, aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
 import { causeOf, RetryDriver, step } from './journal-retry.spec-support.js';
 
 /** Makes `caller` fail, because the second of its two called jobs fails after a step. */
@@ -117,4 +117,15 @@ it('a called job reports to the new job of a retried workflow step', () => {
   replay(driver, caller, 2);
   driver.run([bad]);
   expect(driver.callOf(caller)?.state).toBe('succeeded');
+});
+
+it('a called job is cancelled if its array ends before its caller has got a new job', () => {
+  const driver = new RetryDriver();
+  const array = driver.submitOne(aHandlerJob(anArray(2, 1)));
+  driver.attempt(driver.child(array, 0), 'failed');
+  const [, bad = ''] = failCall(driver, driver.child(array, 1));
+  driver.retryWith(array);
+  expect(driver.job(bad).state).toBe('ready');
+  driver.cancel(array);
+  expect(driver.job(bad).state).toBe('cancelled');
 });
