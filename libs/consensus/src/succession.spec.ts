@@ -28,13 +28,13 @@ describe('a group that continues from the state of another', () => {
     expect(base).toBeGreaterThan(backupAfter(60 * MINUTE_MS).slot);
   });
 
-  it('has a name of its own, and knows those of all before it, as far as there is room', () => {
+  it('has a name of its own, and knows the first name and as many recent ones as there is room for', () => {
     let group = succeed(backupAfter(0), 'g0', FOUNDED_MS);
     expect(group).toMatchObject({ clusterId: 'g0', formerClusterIds: ['former'] });
     for (let life = 1; life <= 20; life += 1) {
       group = succeed({ ...group, slot: group.base, atMs: FOUNDED_MS }, `g${life}`, FOUNDED_MS);
     }
-    expect(group.formerClusterIds).toEqual(Array.from({ length: 16 }, (_, index) => `g${19 - index}`));
+    expect(group.formerClusterIds).toEqual([...Array.from({ length: 15 }, (_, index) => `g${19 - index}`), 'former']);
   });
 });
 

@@ -10,8 +10,14 @@ const HANDLER = { kind: 'handler', handler: 'noop', payload: '' } as const;
 const STEP = { name: 'charge', step: { value: '"paid"' } };
 const SLEEP = { name: 'nap', sleepMs: 5_000 };
 
+interface Setup {
+  readonly level?: number;
+  readonly features?: readonly string[];
+  readonly spec?: Partial<JobSpec>;
+}
+
 /** Opens a session with one assigned handler job. */
-async function running({ level = MAX_FEATURE_LEVEL, features = ['journals'], spec = {} as Partial<JobSpec> } = {}) {
+async function running({ level = MAX_FEATURE_LEVEL, features = ['journals'], spec = {} }: Setup = {}) {
   const coordinator = new TestCoordinator();
   coordinator.apply({ type: 'setFeatureLevel', level });
   const stream = new TestStream();

@@ -40,6 +40,9 @@ const HEAP_BYTES = {
 /** This many combinations of a queue and requirements for a worker are not charged. Few clusters have more. */
 const FREE_JOB_CLASSES = 1_000;
 
+/** The journal that was charged last. Each change to a job asks for the charge of its journal several times in a row. */
+let lastJournal: { readonly journal: Journal; readonly bytes: number } | undefined;
+
 const chargesOfSteps = new WeakMap<readonly Step[], number>();
 
 /** Returns all that an unfinished job is charged: its spec, its finished attempts and the results of its children. */
@@ -86,6 +89,11 @@ export function attemptsCharge({
 
 export function journalCharge(journal: Journal | undefined): number {
   if (journal === undefined) return 0;
+  if (lastJournal?.journal !== journal) lastJournal = { journal, bytes: measureJournal(journal) };
+  return lastJournal.bytes;
+}
+
+function measureJournal(journal: Journal): number {
   let bytes = 0;
   for (const entry of journal.entries) {
     const items = 1 + (entry.children?.length ?? 0);
