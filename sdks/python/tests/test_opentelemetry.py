@@ -25,9 +25,11 @@ def spans(own_hooks: None) -> Iterator[InMemorySpanExporter]:
 
 
 @synod.handler("traced")
-async def traced(how: str, attempt: synod.Context) -> str:
+async def traced(how: str, attempt: synod.AsyncContext) -> str:
     if how == "snooze" and attempt.attempt == 1:
         attempt.snooze(timedelta(hours=1))
+    if how == "sleep":
+        await attempt.sleep("nap", timedelta(hours=1))
     if how == "raise":
         raise KeyError(how)
     if how == "retry" and attempt.attempt == 1:
@@ -41,6 +43,11 @@ def test_a_failure_is_an_error_and_a_snooze_is_not(spans: InMemorySpanExporter) 
         client.wait(client.submit(traced.job(how)))
     attempts = [span for span in spans.get_finished_spans() if span.kind == trace.SpanKind.CONSUMER]
     assert [span.status.is_ok for span in attempts] == [True, True, False]
+
+
+def test_a_suspension_is_not_an_error(spans: InMemorySpanExporter) -> None:
+    TestClient(traced).run(traced.job("sleep"))
+    assert [span.status.is_ok for span in spans.get_finished_spans()] == [True, True, True]
 
 
 def test_a_retry_is_recorded_as_its_cause(spans: InMemorySpanExporter) -> None:

@@ -361,9 +361,10 @@ class AsyncContext(Context):
     if TYPE_CHECKING:
 
         @overload  # type: ignore[override]
-        def step(
-            self, name: str, function: Callable[[], Awaitable[Result]] | Callable[[str], Awaitable[Result]]
-        ) -> Coroutine[Any, Any, Result]: ...
+        def step(self, name: str, function: Callable[[], Awaitable[Result]]) -> Coroutine[Any, Any, Result]: ...
+
+        @overload
+        def step(self, name: str, function: Callable[[str], Awaitable[Result]]) -> Coroutine[Any, Any, Result]: ...
 
         @overload
         def step(

@@ -75,7 +75,7 @@ async def test_the_async_test_client_runs_parallel_steps_of_a_task_once_each() -
         first, second, _ = await asyncio.gather(
             context.step("one", lambda: meet(1)), context.step("two", lambda: meet(2)), context.sleep("nap", DAY)
         )
-        return assert_type(first, int) + second
+        return int(first + second)
 
     assert await AsyncTestClient(interrupt_steps=True).run(parallel.job()) == 3
     assert started == [1, 2]
@@ -89,7 +89,7 @@ def test_a_step_keeps_its_key_when_it_runs_again_and_a_loop_variable_named_key_i
         if len(keys) == 1:
             raise OSError
 
-    def handler(_: None, context: synod.Context) -> str:
+    def handler(_: None, context: synod.Context) -> object:
         context.step("flaky", flaky)
         return context.step("own", lambda key="mine": key)
 

@@ -38,6 +38,21 @@ class EagerMode(TestCase):
             writing.fail.with_options(on_failure=writing.write.job(["failed"])).delay()
         self.assertEqual([note.text for note in Note.objects.order_by("pk")], ["tried", "tried", "failed"])
 
+    def test_a_durable_task_runs_until_it_needs_a_signal_and_goes_on_when_it_gets_one(self) -> None:
+        @synod.task
+        def approve() -> None:
+            context = synod.current_context()
+            context.call("ask", writing.write.job(["asked"]))
+            context.sleep("cool-off", timedelta(days=3))
+            with transaction.atomic():
+                Note.objects.create(text="once")
+                Note.objects.create(text=context.wait_for_signal("answer", timeout=timedelta(days=7)))
+
+        job_id = approve.delay()
+        self.assertEqual([note.text for note in Note.objects.all()], ["asked"])
+        synod.default_client().signal(f"{job_id}.answer", "yes")
+        self.assertEqual([note.text for note in Note.objects.order_by("pk")], ["asked", "once", "yes"])
+
     def test_a_group_raises_the_exception_that_has_failed_it(self) -> None:
         @synod.task(retry_for=(OSError,))
         def recover() -> None:

@@ -1,0 +1,74 @@
+"""Durable tasks for a real worker. Each step appends its name to the file `ran`."""
+
+import asyncio
+import os
+from dataclasses import dataclass
+from datetime import timedelta
+
+import synod
+
+
+@dataclass
+class Charge:
+    key: str
+
+
+class Declined(Exception):
+    pass
+
+
+def note(name: str) -> None:
+    with open("ran", "a") as file:
+        file.write(f"{name}\n")
+
+
+def pay(key: str) -> Charge:
+    note("charge")
+    return Charge(key)
+
+
+def decline() -> None:
+    note("decline")
+    raise Declined(51)
+
+
+@synod.task(name="double")
+def double(number: int) -> int:
+    return 2 * number
+
+
+@synod.task(name="order", retry={"max_attempts": 2})
+def order() -> list[object]:
+    context = synod.current_context()
+    charge = context.step("charge", pay)
+    try:
+        context.step("decline", decline)
+    except Declined as error:
+        code = error.args[0]
+    context.step("refund", lambda: note("refund"))
+    if context.attempt == 1:
+        os._exit(1)
+    context.sleep("cool-off", timedelta(milliseconds=50))
+    answer = context.wait_for_signal("approve", prompt="Ship it?")
+    return [len(charge.key), code, answer, context.call_all("double", [double.job(1), double.job(2)])]
+
+
+@synod.task(name="async_order")
+async def async_order() -> int:
+    context = synod.current_async_context()
+    await asyncio.gather(
+        context.step("charge", pay),
+        context.step("mail", lambda: asyncio.to_thread(note, "mail")),
+        context.sleep("cool-off", timedelta(milliseconds=50)),
+    )
+    try:
+        await context.wait_for_signal("never", timeout=timedelta(milliseconds=50))
+    except synod.SignalTimedOut:
+        return await context.call("double", double.job(21))
+    return 0
+
+
+@synod.task(name="repeats_a_name", retry={"max_attempts": 3})
+def repeats_a_name() -> None:
+    for _ in range(2):
+        synod.current_context().step("same", lambda: note("same"))
