@@ -224,7 +224,8 @@ class Context:
         # That module imports this one.
         from synod.durable import operations
 
-        return self._open_journal().perform(name, partial(getattr(operations, operation), name, *arguments))
+        call = partial(getattr(operations, operation), name, *arguments)
+        return self._open_journal().perform(name, call, is_wait=operation != "step")
 
     def _open_journal(self) -> Journal:
         with self._lock:

@@ -10,6 +10,7 @@ from dataclasses import dataclass
 from datetime import date, timedelta
 from typing import Any
 
+import anyio
 import pytest
 from typing_extensions import assert_type
 
@@ -181,6 +182,31 @@ def test_a_forgotten_await_fails_the_job_before_the_next_step(goes_on: bool) -> 
     job = run(handler)
     assert "'nap' was never awaited" in job.attempts[-1].message
     assert states(job) == {}
+
+
+@pytest.mark.parametrize("is_tested", [True, False])
+def test_no_step_runs_after_a_wait_that_was_assigned_without_await(is_tested: bool) -> None:
+    ran: list[str] = []
+
+    async def handler(_: None, context: synod.AsyncContext) -> None:
+        answer: object = context.wait_for_signal("approve")
+        if is_tested and answer:
+            ran.append("branch")
+        await context.step("ship", lambda: ran.append("ship"))
+
+    assert "'approve' was never awaited" in run(handler).attempts[-1].message
+    assert ran == []
+
+
+def test_an_anyio_task_group_can_start_and_cancel_a_step() -> None:
+    async def handler(_: None, context: synod.AsyncContext) -> None:
+        async with anyio.create_task_group() as group:
+            group.start_soon(context.step, "endless", anyio.sleep_forever)
+            await context.step("quick", lambda: anyio.sleep(0))
+            group.cancel_scope.cancel()
+
+    job = run(handler)
+    assert (job.state, states(job)) == ("succeeded", {"quick": "succeeded", "endless": "failed"})
 
 
 def test_two_waits_at_once_are_refused() -> None:

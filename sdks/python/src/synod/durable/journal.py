@@ -5,7 +5,6 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import inspect
-import itertools
 import threading
 import time
 import weakref
@@ -25,7 +24,8 @@ from synod.durable import limits, stored_errors, thread_pools
 from synod.durable.entries import METHODS, Answer, Entry, Kind, StepWrite, Store, StoredError, Write
 from synod.durable.errors import DurableStepError, HandlerEnded
 from synod.durable.held_log import HeldLog
-from synod.durable.runtimes import BLOCKING, OnLoop, PendingCall, Runtime, current_task, run_blocking
+from synod.durable.pending_calls import PendingCall, PendingCalls
+from synod.durable.runtimes import BLOCKING, OnLoop, Runtime, current_task, run_blocking
 
 _NO_ROOM_SNOOZE = timedelta(seconds=5)
 # A thread doesn't inherit context variables, so nothing shows whether a running step has started it. If a step has, and
@@ -70,7 +70,9 @@ class Journal:
         self.store = store
         self.misuse: DurableStepError | None = None
         self.suspended_on: str | None = None
-        self._context = context
+        # Most attempts make no durable call, and a cycle would keep their payloads until the next garbage collection.
+        self._weak_context = weakref.ref(context)
+        self._context_in_use: Context | None = None
         self._stored = {entry.name: entry for entry in store.entries}
         self._has_stored_errors = any(entry.state == "failed" for entry in store.entries)
         self._entry_count = len(self._stored)
@@ -85,12 +87,17 @@ class Journal:
         """The errors of steps, until it is known whether the handler goes on after them."""
         self._error_writes: list[Future[Answer]] = []
         self._replayed_errors: list[tuple[str, BaseException]] = []
-        self._unawaited: dict[int, tuple[str, weakref.ref[PendingCall]]] = {}
-        self._call_numbers = itertools.count()
+        self._unawaited = PendingCalls()
         self._handler_thread_id: int | None = None
         self._blocked_task: asyncio.Task[Any] | None = None
         """The task of a test that runs a `def` handler in its own thread."""
         self._has_ended = False
+
+    @property
+    def _context(self) -> Context:
+        context = self._weak_context()
+        assert context is not None, "a journal is used only while its context is"
+        return context
 
     def run_handler(self, invoke: Callable[[], Any], *, is_async: bool) -> Any:
         """Calls `invoke`, and lets the running steps settle afterwards. May return an awaitable, as `invoke` may.
@@ -112,14 +119,14 @@ class Journal:
         run_blocking(self._end(BLOCKING, None))
         return value
 
-    def perform(self, name: str, operation: Operation) -> Any:
+    def perform(self, name: str, operation: Operation, *, is_wait: bool) -> Any:
         """Runs a durable call. A caller that is a coroutine gets an awaitable, and any other caller is blocked."""
+        self._context_in_use = self._context
         task = current_task()
         if task is None or task is self._blocked_task:
             return self._unwrap(run_blocking(operation(self, BLOCKING)))
-        number = next(self._call_numbers)
-        call = PendingCall(partial(self._perform_async, operation), partial(self._unawaited.pop, number, None))
-        self._unawaited[number] = (name, weakref.ref(call))
+        call = PendingCall(partial(self._perform_async, operation), partial(self._fail_unawaited, name))
+        self._unawaited.add(name, call, is_wait=is_wait)
         return call
 
     def claim(self, name: str, kind: Kind) -> Entry | None:
@@ -157,7 +164,8 @@ class Journal:
             caught = await self._find_caught_errors(runtime)
             with self._lock:
                 self.raise_if_left()
-                self._fail_if_unawaited(is_final=False)
+                if (name := self._unawaited.first_dropped()) is not None:
+                    raise self._fail_unawaited(name)
                 for held in caught:
                     if held in self._held_errors:
                         self._held_errors.remove(held)
@@ -170,6 +178,14 @@ class Journal:
         self.raise_if_left()
         if self.held_log is not None:
             self.held_log.release()
+
+    async def refuse_skipped_wait(self, runtime: Runtime) -> None:
+        """Call it before a new step, which may depend on a wait that the handler has assigned without `await`."""
+        if self._unawaited.first_own_wait() is not None:
+            # The handler may have given the wait to a task that has not started yet.
+            await runtime.let_other_tasks_run()
+            if (name := self._unawaited.first_own_wait()) is not None:
+                raise self._fail_unawaited(name)
 
     def start_step(self, name: str, runtime: Runtime) -> RunningStep:
         with self._lock:
@@ -218,6 +234,8 @@ class Journal:
         self._wait_name = None
 
     async def settle_before_wait(self, name: str, runtime: Runtime) -> None:
+        # Parallel branches start their steps first, and a second wait among them is noticed however fast the store is.
+        await self._let_siblings_run(runtime)
         if not await self._settle(runtime, self._patience_of_caller(runtime)):
             raise self.fail(
                 f"{name!r} was called in another thread, and steps still ran {_UNKNOWN_CALLER_SECONDS:g} s later, "
@@ -312,11 +330,13 @@ class Journal:
             for held in held_errors:
                 # These writes only inform people, so their answers don't matter.
                 self.store.write(held.write._replace(is_caught=held in caught))
-        if has_succeeded:
-            self._fail_if_unawaited(is_final=True)
+        if has_succeeded and (name := self._unawaited.first()) is not None:
+            self._fail_unawaited(name)
         if self.misuse is not None:
             raise self.misuse
-        if self.suspended_on is not None and error is None:
+        if self.suspended_on is not None and (error is None or isinstance(error, Exception)):
+            if error is not None:
+                self._context.log(f"The handler raised {type(error).__name__}, but the job had been suspended before.")
             raise Suspended(self.suspended_on)
 
     async def _perform_async(self, operation: Operation) -> Any:
@@ -392,21 +412,25 @@ class Journal:
         step = current_step.get()
         return step if step in self._running else None
 
-    def _fail_if_unawaited(self, *, is_final: bool) -> None:
-        """Until the handler has ended, it may still await a call to which it has kept a reference."""
-        for name, call in self._unawaited.copy().values():
-            if is_final or call() is None:
-                raise self.fail(f"{name!r} was never awaited: in an `async def`, put `await` before each durable call")
+    def _fail_unawaited(self, name: str) -> DurableStepError:
+        return self.fail(f"{name!r} was never awaited: in an `async def`, put `await` before each durable call")
+
+    def _is_other_thread(self, runtime: Runtime) -> bool:
+        return runtime.loop is None and threading.get_ident() != self._handler_thread_id
+
+    async def _let_siblings_run(self, runtime: Runtime) -> None:
+        await runtime.let_other_tasks_run()
+        if self._is_other_thread(runtime):
+            time.sleep(thread_pools.PROPAGATION_SECONDS)
 
     async def _find_caught_errors(self, runtime: Runtime) -> list[_HeldError]:
         """Gives the held errors time to end the handler. Returns those after which the caller is going on."""
         held_errors = list(self._held_errors)
         if not held_errors:
             return []
-        await runtime.let_other_tasks_run()
-        if runtime.loop is not None or threading.get_ident() == self._handler_thread_id:
+        await self._let_siblings_run(runtime)
+        if not self._is_other_thread(runtime):
             return held_errors
-        time.sleep(thread_pools.PROPAGATION_SECONDS)
         return [held for held in held_errors if not thread_pools.is_on_its_way(held.error, self._handler_thread_id)]
 
     def _patience_of_caller(self, runtime: Runtime) -> float | None:

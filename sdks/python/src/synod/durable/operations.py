@@ -44,6 +44,7 @@ async def step(name: str, given: Callable[..., Any], journal: Journal, runtime: 
 
     for check in step_checks:
         check(name)
+    await journal.refuse_skipped_wait(runtime)
     await journal.prepare(runtime)
     running = journal.start_step(name, runtime)
     write: Future[Answer] | None = None
@@ -172,8 +173,6 @@ async def _wait(
         return entry
     journal.start_wait(name)
     try:
-        # The other branches of a `gather` start their steps first, and a second wait among them is always noticed.
-        await runtime.let_other_tasks_run()
         await journal.settle_before_wait(name, runtime)
         await journal.prepare(runtime)
         entry = await send()

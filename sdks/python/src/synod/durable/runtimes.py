@@ -8,7 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import threading
-from collections.abc import Callable, Coroutine, Generator
+from collections.abc import Coroutine
 from concurrent.futures import Future
 from contextlib import suppress
 from typing import Any, TypeVar
@@ -74,36 +74,3 @@ def current_task() -> asyncio.Task[Any] | None:
         return asyncio.current_task()
     except RuntimeError:
         return None
-
-
-class PendingCall(Coroutine[Any, Any, Any]):
-    """What a durable call returns to a coroutine. Unlike a native coroutine, it reports when it is first used.
-
-    A task that is cancelled before its first step never enters its coroutine, but has not forgotten to await it.
-    """
-
-    def __init__(self, create: Callable[[], Coroutine[Any, Any, Any]], on_use: Callable[[], object]) -> None:
-        self._create = create
-        self._on_use = on_use
-        self._coroutine: Coroutine[Any, Any, Any] | None = None
-
-    def __repr__(self) -> str:
-        return "<a durable call, which must be awaited>"
-
-    def __await__(self) -> Generator[Any, None, Any]:
-        return self._used().__await__()
-
-    def send(self, value: Any) -> Any:
-        return self._used().send(value)
-
-    def throw(self, *error: Any) -> Any:
-        return self._used().throw(*error)
-
-    def close(self) -> None:
-        self._used().close()
-
-    def _used(self) -> Coroutine[Any, Any, Any]:
-        if self._coroutine is None:
-            self._on_use()
-            self._coroutine = self._create()
-        return self._coroutine

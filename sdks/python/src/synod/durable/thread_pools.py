@@ -9,7 +9,7 @@ import sys
 from types import FrameType
 
 PROPAGATION_SECONDS = 0.02
-"""How long a thread lets the error of another thread travel, before it asks `is_on_its_way`."""
+"""How long a thread lets other threads run, for example so that their errors get as far as they will."""
 
 
 def is_on_its_way(error: BaseException, handler_thread_id: int | None) -> bool:
