@@ -26,9 +26,8 @@ export async function* outputOfAllAttempts(
   options: LogOptions,
 ): AsyncGenerator<LogChunk, void, undefined> {
   const { client } = session;
-  const last = attempts.at(-1);
-  if (last === undefined) return yield* client.logs(jobId, options);
-  const dropped = last.attempt - attempts.length;
+  const lastAttempt = attempts.at(-1)?.attempt ?? 0;
+  const dropped = lastAttempt - attempts.length;
   if (dropped > 0) session.note(`the output of ${counted(dropped, 'earlier attempt', 'earlier attempts')} is not kept`);
   for (const { attempt } of attempts.slice(0, -1).filter(mayHaveOutput)) {
     try {
@@ -39,7 +38,7 @@ export async function* outputOfAllAttempts(
       session.note(`some output of attempt ${attempt} is missing: ${error.message}`);
     }
   }
-  yield* client.logs(jobId, { ...options, fromAttempt: last.attempt });
+  yield* client.logs(jobId, { ...options, fromAttempt: lastAttempt });
 }
 
 /** The record of a finished attempt holds the end of its output, unless the attempt was lost. */
