@@ -227,7 +227,7 @@ it.each<[string, Run, string]>([
   const { state, attempts } = await finish(client, order.job(undefined, { retry: { maxAttempts: 5 } }));
   expect(state).toBe('failed');
   expect(attempts.filter((attempt) => attempt.state !== 'snoozed')).toMatchObject([
-    { errorType: 'DurableStepError', message: expect.stringContaining(message) },
+    { errorType: 'DurableStepError', message: expect.stringContaining(message) as string },
   ]);
   expect(caught).not.toHaveBeenCalled();
 });

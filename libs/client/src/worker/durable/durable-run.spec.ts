@@ -167,7 +167,10 @@ it('a step that ignores a cancellation makes its attempt end after the grace per
   bench.runner.cancel(REF);
   bench.clock.advance(60_000);
   bench.runner.sweep();
-  expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_CANCELLED', message: expect.stringContaining('grace') });
+  expect(bench.end).toMatchObject({
+    outcome: 'ATTEMPT_STATE_CANCELLED',
+    message: expect.stringContaining('grace') as string,
+  });
 });
 
 it.each([
@@ -206,7 +209,10 @@ it('a cluster without journals fails the job before the step runs', async () => 
   const bench = new Bench(({ step }) => step('first', run), { journalScope: '' });
   await turns();
   expect(run).not.toHaveBeenCalled();
-  expect(bench.end).toMatchObject({ errorType: 'DurableStepError', message: expect.stringContaining('level 13') });
+  expect(bench.end).toMatchObject({
+    errorType: 'DurableStepError',
+    message: expect.stringContaining('level 13') as string,
+  });
 });
 
 it('a name that the journal has with another kind fails the job for good', async () => {
