@@ -27,9 +27,9 @@ describe('calls on the wire', () => {
   it.each<[string, WireJobSpecInput[]]>([
     ['jobs[1]: is a workflow', [JOB, { workflow: { steps: [{ name: 'only', job: JOB }] } }]],
     ['jobs[0].on_failure: is not for a called job', [{ ...JOB, onFailure: JOB }]],
-    [`${CALLED_JOBS_MAX}`, Array(CALLED_JOBS_MAX + 1).fill(JOB)],
+    [`${CALLED_JOBS_MAX}`, Array<WireJobSpecInput>(CALLED_JOBS_MAX + 1).fill(JOB)],
   ])('an impossible call is refused before it reaches the log, with a problem that says "%s"', (text, specs) => {
-    expect(readCall(specs)).toMatchObject({ write: undefined, problem: expect.stringContaining(text) });
+    expect(readCall(specs)).toMatchObject({ write: undefined, problem: expect.stringContaining(text) as string });
   });
 
   it("the result of a called job with a secret payload reaches the caller's handler, and no reader", () => {

@@ -2,7 +2,7 @@ import type { JobSpec } from '../../model/records/job.js';
 import { anEnd, anHttpTask, aSpec } from '../../testing/machine.spec-support.js';
 import { aHandlerJob, base64, CallDriver, callWrite, handlerJobs } from './calls.spec-support.js';
 
-const refusal = (text: string) => ({ outcome: 'refused', message: expect.stringContaining(text) });
+const refusal = (text: string) => ({ outcome: 'refused', message: expect.stringContaining(text) as string });
 
 describe('making a call', () => {
   it("a call creates jobs that name their caller, and inherit the caller's principal and source", () => {
@@ -101,7 +101,7 @@ describe('making a call', () => {
   it('a call whose jobs take more than 4 MiB is refused', () => {
     const driver = new CallDriver();
     const large = aHandlerJob({}, base64('x'.repeat(256 * 1024)));
-    expect(driver.call(driver.startCaller(), Array(17).fill(large))).toEqual(refusal('the limit is 4194304'));
+    expect(driver.call(driver.startCaller(), Array<JobSpec>(17).fill(large))).toEqual(refusal('the limit is 4194304'));
   });
 
   it('a call is refused if the journal has no room for the outcomes of its jobs', () => {

@@ -1,5 +1,6 @@
-import type { JobId } from '../../model/records/job.js';
-import { anEnd, aScheduleSpec, aSpec } from '../../testing/machine.spec-support.js';
+import type { InnerSpec, JobId } from '../../model/records/job.js';
+import { anEnd, aScheduleSpec } from '../../testing/machine.spec-support.js';
+import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
 import { aHandlerJob, CallDriver, handlerJobs } from './calls.spec-support.js';
 
 function unfinishedCount({ machine }: Pick<CallDriver, 'machine'>): number {
@@ -53,8 +54,8 @@ describe('the end of a caller', () => {
 
   it("a workflow's timeout cancels the jobs that its steps have called", () => {
     const driver = new CallDriver();
-    const steps = [{ name: 'load', job: aHandlerJob(), needs: {} }];
-    const workflowId = driver.submitOne(aSpec({ task: { kind: 'workflow', steps }, startToCloseTimeoutMs: 1_000 }));
+    const workflow = aWorkflow(aStep('load', {}, { job: aHandlerJob() as InnerSpec }));
+    const workflowId = driver.submitOne({ ...workflow, startToCloseTimeoutMs: 1_000 });
     const step = driver.assign(driver.machine.liveChild(workflowId, 0)?.jobId ?? '', 'w');
     const children = driver.callAndWait(step, handlerJobs(1));
 
@@ -67,7 +68,7 @@ describe('the end of a caller', () => {
   it('a schedule that terminates a suspended run stops its called jobs without a grace period', () => {
     const driver = new CallDriver();
     const spec = aScheduleSpec({ job: aHandlerJob(), overlap: 'terminateOther' });
-    driver.command({ type: 'setSchedule', scheduleId: 's', spec, ifRevision: undefined, paused: undefined });
+    driver.command({ type: 'setSchedule', scheduleId: 's', spec, paused: false });
     const trigger = () => driver.command({ type: 'triggerSchedule', scheduleId: 's' }) as { jobId: JobId };
     const [child = ''] = driver.callAndWait(driver.assign(trigger().jobId, 'w'), handlerJobs(1));
     driver.assign(child, 'w');

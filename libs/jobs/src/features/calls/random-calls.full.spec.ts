@@ -1,18 +1,20 @@
 import type { CommandType } from '../../model/commands/commands.js';
 import { MAX_FEATURE_LEVEL } from '../../model/records/feature-levels.js';
-import type { JobRecord, JobSpec } from '../../model/records/job.js';
+import type { InnerSpec, JobRecord } from '../../model/records/job.js';
 import { createJobsStateMachine, restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { Dice } from '../../testing/generators/dice.spec-support.js';
 import { aSpec } from '../../testing/machine.spec-support.js';
 import { CommandGenerator, TIGHT_OPTIONS } from '../../testing/random-log.spec-support.js';
+import { aStep, aWorkflow } from '../workflows/workflows.spec-support.js';
 
 // The random logs with all commands rarely get as far as a finished call. These logs consist of the commands that matter
 // to calls, and of jobs that can make them.
 
 const SEEDS = Number(process.env['SYNOD_RANDOM_LOGS'] ?? 2);
 const ENTRIES = 500;
+const FREQUENT_TYPES = ['assignJobs', 'writeJournal', 'reportAttempts'] as const;
 const TYPES: readonly CommandType[] = [
-  ...Array(4).fill(['assignJobs', 'writeJournal', 'reportAttempts']).flat(),
+  ...FREQUENT_TYPES.flatMap((type) => Array<CommandType>(4).fill(type)),
   'openAgentSession',
   'advanceTime',
   'cancelJob',
@@ -23,7 +25,7 @@ const TYPES: readonly CommandType[] = [
   'redriveQueue',
 ];
 const HANDLER_JOB = aSpec({ task: { kind: 'handler', handler: 'mail', payload: '' } });
-const WORKFLOW: JobSpec = aSpec({ task: { kind: 'workflow', steps: [{ name: 'only', job: HANDLER_JOB, needs: {} }] } });
+const WORKFLOW = aSpec(aWorkflow(aStep('only', {}, { job: HANDLER_JOB as InnerSpec })));
 
 /** Applies a random log to a replica whose invariants are checked, and to one that restarts. Returns the finished jobs. */
 function runRandomLog(seed: number): readonly JobRecord[] {

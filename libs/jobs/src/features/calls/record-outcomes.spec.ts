@@ -108,7 +108,7 @@ describe('the outcomes of called jobs', () => {
     driver.run(children, returning('x'.repeat(60_000)));
 
     const call = driver.callOf(callerId);
-    expect(call?.children?.map(({ error }) => error?.type)).toEqual([...Array(4), 'ResultTooLarge']);
+    expect(call?.children?.map(({ error }) => error?.type)).toEqual([...Array<undefined>(4), 'ResultTooLarge']);
     expect(call?.error?.message).toContain("succeeded, but its result of 60000 bytes doesn't fit");
   });
 

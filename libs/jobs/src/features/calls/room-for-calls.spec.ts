@@ -97,11 +97,11 @@ describe('room for called jobs', () => {
 
     expect(driver.call(caller, handlerJobs(9))).toMatchObject({
       outcome: 'refused',
-      message: expect.stringContaining('at most 8'),
+      message: expect.stringContaining('at most 8') as string,
     });
     expect(driver.call(caller, handlerJobs(7))).toMatchObject({
       outcome: 'refused',
-      message: expect.stringContaining('holds 1000'),
+      message: expect.stringContaining('holds 1000') as string,
     });
   });
 
