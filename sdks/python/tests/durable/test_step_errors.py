@@ -144,6 +144,20 @@ def test_an_error_that_ends_the_handler_is_not_caught_because_a_pool_goes_on() -
     assert TestClient().run(fan_out.job()) == [0, 1, 2]
 
 
+def test_an_error_from_a_pool_is_stored_if_the_handler_compensates_in_that_pool() -> None:
+    @synod.task
+    def order() -> str:
+        context = synod.current_context()
+        with ThreadPoolExecutor(1) as pool:
+            try:
+                pool.submit(context.step, "charge", partial(fail_in_first_attempt, context, 0)).result()
+            except ConnectionError:
+                return pool.submit(context.step, "refund", lambda: "refunded").result()
+        return "charged"
+
+    assert TestClient(interrupt_steps=True).run(order.job()) == "refunded"
+
+
 def test_an_error_that_ends_the_handler_is_not_caught_because_gather_goes_on() -> None:
     @synod.task(retry={"max_attempts": 2})
     async def fan_out() -> list[int]:
