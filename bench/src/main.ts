@@ -62,7 +62,7 @@ const OPTIONS = defineOptions({
       unit: 'calls',
     }),
     coordinators: option.integer({
-      summary: 'single, timeline: the size of the cluster',
+      summary: 'single, timeline, durable: the size of the cluster',
       defaultText: '1 and 3',
       min: 1,
       max: 5,
@@ -97,7 +97,7 @@ const OPTIONS = defineOptions({
       unit: 'seconds',
     }),
     backlogJobs: option.integer({
-      summary: 'restart, flood, disaster: separate jobs that wait',
+      summary: 'restart, flood, disaster, sleepers: separate jobs that wait',
       default: 1_000_000,
       min: 1_000,
       max: 10_000_000,

@@ -3,6 +3,8 @@ import { measureFlood } from './backlog/flood.js';
 import { measureRestart } from './backlog/restart.js';
 import { measureConsole } from './console/console.js';
 import { measureDisaster } from './disaster.js';
+import { measureDurable } from './durable/durable.js';
+import { measureSleepers } from './durable/sleepers.js';
 import { measureFailover } from './failover.js';
 import { measureFdatasync } from './fdatasync.js';
 import { measureLarge } from './large.js';
@@ -86,6 +88,16 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: "Synod's Python library beside Celery and RQ on Redis, with the same number of processes",
     byDefault: false,
     measure: measurePython,
+  },
+  durable: {
+    summary: 'handlers with 1, 3 and 9 durable steps beside DBOS and Restate, with one copy and with three',
+    byDefault: false,
+    measure: measureDurable,
+  },
+  sleepers: {
+    summary: 'a million jobs make two durable steps and sleep on one coordinator: its memory, also after a restart',
+    byDefault: false,
+    measure: measureSleepers,
   },
   large: {
     summary: 'files of 10,000 jobs beside single submissions: what they do to others and to the leader',

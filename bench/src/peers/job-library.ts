@@ -2,6 +2,8 @@
 export interface Place {
   /** The `host:port` of each server that keeps a copy of the jobs. The primary of Redis or Postgres comes first. */
   readonly addresses: readonly string[];
+  /** Where Restate accepts the registration of a service. */
+  readonly adminAddress?: string;
   /** The folder in which the library's npm package is installed. */
   readonly packages: string;
 }
