@@ -1,17 +1,19 @@
-// node tools/earlier.mjs COMMIT: builds the coordinator, the worker agent and the CLI of an earlier commit for the
-// upgrade tests, and prints their folder. If the commit is missing, as in a shallow clone, it prints the reason on
-// stderr and exits with status 3.
+// node tools/earlier.mjs COMMIT: builds the coordinator, the worker agent, the CLI and the client library of an earlier
+// commit for the upgrade tests, and prints their folder. If the commit is missing, as in a shallow clone, it prints the
+// reason on stderr and exits with status 3.
 import { execFileSync, spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, symlinkSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { buildSync } from 'esbuild';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const APPS = ['coordinator', 'worker-agent', 'cli'];
+const LIBRARY = 'client.cjs';
 const CACHE = join(ROOT, 'node_modules/.cache/synod/earlier');
 
 const [commit] = process.argv.slice(2);
 const built = join(CACHE, commit);
-if (!existsSync(built)) {
+if (!existsSync(join(built, LIBRARY))) {
   if (spawnSync('git', ['cat-file', '-e', `${commit}^{commit}`], { cwd: ROOT }).status !== 0) {
     process.stderr.write(`commit ${commit} is not in this clone: git fetch --unshallow\n`);
     process.exit(3);
@@ -28,7 +30,16 @@ function build() {
     execFileSync('tar', ['-x', '-C', sources], { input: archive, stdio: 'pipe' });
     providePackages(sources);
     for (const app of APPS) execFileSync(process.execPath, [join(sources, 'tools/bundle.mjs'), app], { stdio: 'pipe' });
+    buildSync({
+      entryPoints: [join(sources, 'libs/client/src/index.ts')],
+      outfile: join(sources, 'dist/apps', LIBRARY),
+      bundle: true,
+      platform: 'node',
+      keepNames: true,
+      logLevel: 'error',
+    });
     // Rename last, so that an interrupted run leaves no partial build in the cache.
+    rmSync(built, { recursive: true, force: true });
     renameSync(join(sources, 'dist/apps'), built);
   } finally {
     rmSync(sources, { recursive: true, force: true });

@@ -1,5 +1,7 @@
 import { spawnSync } from 'node:child_process';
+import { createRequire } from 'node:module';
 import { join } from 'node:path';
+import type * as Client from '@synod/client';
 import type { LocalCluster } from './cluster.js';
 import { ROOT } from './processes.js';
 import { until } from './until.js';
@@ -20,6 +22,11 @@ export function earlierApps(commit: string): string | undefined {
   if (built.status !== 3) throw new Error(`the earlier version can't be built: ${built.stderr}`);
   process.stderr.write(`the upgrade from an earlier version was not run: ${built.stderr}`);
   return undefined;
+}
+
+/** Loads the client library from the folder that `earlierApps` has returned. It lacks what was added since. */
+export function earlierLibrary(apps: string): typeof Client {
+  return createRequire(__filename)(join(apps, 'client.cjs')) as typeof Client;
 }
 
 /**

@@ -1,7 +1,14 @@
-import { script } from '@synod/client';
+import { defineHandler, resultOf, script, SynodWorker } from '@synod/client';
 import type { JobSpec } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
-import { earlierApps, featureLevels, KEEP_JOBS, restartAgent, restartCoordinator } from '../harness/earlier.js';
+import {
+  earlierApps,
+  earlierLibrary,
+  featureLevels,
+  KEEP_JOBS,
+  restartAgent,
+  restartCoordinator,
+} from '../harness/earlier.js';
 import { LoadUnderTest, NO_VIOLATIONS } from '../harness/load-under-test.js';
 import { Gate, LocalCluster, until, untilPasses } from '../index.js';
 
@@ -11,13 +18,33 @@ const RELEASED_LEVEL = 12;
 /** A job that survives any pause of its agent or of the cluster, so that it runs only once. */
 const patient = (text: string): JobSpec => ({ exec: script(text), lostAfterMs: HANG_LIMIT_MS });
 
+const approval = defineHandler('approval');
+const durableApproval = approval.handler(async ({ step, waitForSignal }) => [
+  await step('prepare', () => 'prepared'),
+  await waitForSignal('approve'),
+]);
+
 (released === undefined ? describe.skip : describe)('an upgrade from feature level 12', () => {
   let cluster: LocalCluster;
+  const workers: SynodWorker[] = [];
 
-  afterEach(async () => {
+  afterEach(() => {
     LoadUnderTest.abortAll();
+  });
+
+  afterAll(async () => {
+    await Promise.all(workers.map((worker) => worker.stop({ graceMs: 0 })));
     await cluster.stop();
   });
+
+  async function started(worker: SynodWorker): Promise<SynodWorker> {
+    workers.push(worker);
+    await worker.start();
+    return worker;
+  }
+
+  const startDurableWorker = () =>
+    started(new SynodWorker({ addresses: cluster.addresses, handlers: [durableApproval] }));
 
   async function expectEqualStatesAfterAWorkflow(): Promise<void> {
     const steps = [
@@ -47,6 +74,9 @@ const patient = (text: string): JobSpec => ({ exec: script(text), lostAfterMs: H
       return (await cluster.leader()) === first || undefined;
     });
     await expectEqualStatesAfterAWorkflow();
+    const earlyWorker = await startDurableWorker();
+    await expect(cluster.client.run(approval.job(null))).rejects.toThrow(/feature level 13/);
+    await earlyWorker.stop();
 
     for (const id of [second, last]) await restartCoordinator(cluster, id, undefined);
     await untilPasses('a higher feature level', async () => {
@@ -56,5 +86,23 @@ const patient = (text: string): JobSpec => ({ exec: script(text), lostAfterMs: H
     gate.open();
     expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded', attempts: [{ attempt: 1 }] });
     expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
+  });
+
+  it('a worker of the release gets no job that has a journal, although it gets later jobs of that handler', async () => {
+    const { client, addresses } = cluster;
+    const durableWorker = await startDurableWorker();
+    const { jobId } = await client.submit(approval.job(null));
+    await until('the job to wait', async () => (await client.get(jobId)).journal?.waitsFor);
+    await durableWorker.stop();
+
+    const library = earlierLibrary(released as string);
+    await started(new library.SynodWorker({ addresses, handlers: { approval: () => 'from the release' } }));
+    await client.signal(`${jobId}.approve`, { data: 'approved' });
+    expect(await client.run(approval.job(null))).toBe('from the release');
+    expect(await client.get(jobId)).toMatchObject({ state: 'ready', attempts: [{ attempt: 1 }] });
+    expect((await client.explain(jobId)).summary).toMatch(/journal|durable/);
+
+    await startDurableWorker();
+    expect(resultOf(await client.wait(jobId))).toEqual(['prepared', 'approved']);
   });
 });
