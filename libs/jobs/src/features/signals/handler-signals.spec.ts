@@ -88,6 +88,21 @@ describe('delivery', () => {
   });
 });
 
+describe('a restored cluster', () => {
+  it('a held cluster takes signals, and times out the other waits only after its release', () => {
+    const signalled = driver.waitingJob(HOUR_MS);
+    const forgotten = driver.waitingJob(HOUR_MS);
+    driver.nowMs += 2 * HOUR_MS;
+    driver.machine.beginNewGroup(1_000_000, driver.nowMs);
+    driver.nowMs += HOUR_MS;
+    expect(driver.signal(signalled)).toBe('delivered');
+    driver.command({ type: 'release', decidedAtMs: driver.nowMs });
+    driver.command({ type: 'advanceTime' });
+    expect(driver.waitOf(signalled)?.state).toBe('succeeded');
+    expect(driver.waitOf(forgotten)?.error?.type).toBe('SignalTimedOut');
+  });
+});
+
 describe('early signals', () => {
   it('a signal for a job that has not started ends the wait as soon as it is written', () => {
     const jobId = driver.submitOne(aHandlerJob());

@@ -50,6 +50,8 @@ function wasAssigned({ attempts, parts }: JobEntry): boolean {
 }
 
 function overdueReason(job: JobEntry): string {
+  if (job.waitReason === 'signal' && job.journal !== undefined)
+    return 'no signal came for an hour: give both the step and its waitForSignal a timeout if it needs longer';
   if (job.waitReason === 'signal') return 'no signal came for an hour: give the wait a timeout if it needs longer';
   if (job.waitReason === 'scheduleRun')
     return 'it waited for a run for an hour: give the wait a timeout if it needs longer';
