@@ -190,7 +190,7 @@ describe('approvals', () => {
 });
 
 describe('idempotency keys', () => {
-  it.each([{}, { fresh: true }])('a repeated rejection does not reach the retry %j of its job', (cut) => {
+  it.each([{}, { fresh: true }] as const)('a repeated rejection does not reach the retry %j of its job', (cut) => {
     const jobId = driver.waitingJob();
     driver.signal(jobId, { rejected: true, key: 'k' });
     driver.run([jobId], anEnd('failed'));
