@@ -2,6 +2,7 @@
 // fails on one of those, no other result can be trusted.
 import { CONTROLS } from './catalogue/controls.mjs';
 import { DISASTER_MUTANTS } from './catalogue/disasters.mjs';
+import { DURABLE_STEP_MUTANTS } from './catalogue/durable-steps.mjs';
 import { FAIR_SHARE_MUTANTS } from './catalogue/fair-share.mjs';
 import { FLUSH_MUTANTS } from './catalogue/flushes.mjs';
 import { LEASE_MUTANTS } from './catalogue/leases.mjs';
@@ -67,5 +68,6 @@ export const MUTANTS = Object.freeze([
     ...PREFETCH_MUTANTS,
     ...LONE_JOB_MUTANTS,
     ...PARAMETER_MUTANTS,
+    ...DURABLE_STEP_MUTANTS,
   ].sort((left, right) => number(left) - number(right)),
 ]);

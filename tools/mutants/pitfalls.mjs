@@ -34,4 +34,5 @@ export const PITFALLS = Object.freeze({
   P29: 'a job that is assigned on submission passes another, or a report waits although somebody needs it',
   P30: 'a named secret reaches a queue that it is not granted to',
   P31: 'a change of keys makes a named secret unreadable',
+  P32: 'a durable step runs again after its result was acknowledged, a replaced holder goes on, or a wait ends wrongly',
 });

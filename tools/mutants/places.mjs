@@ -11,6 +11,7 @@ export const SCHEDULER = Object.freeze({ kind: 'simulator', world: 'scheduler', 
 export const SIGNALS = Object.freeze({ kind: 'simulator', world: 'signals', share: 0.05 });
 export const PARAMETERS = Object.freeze({ kind: 'simulator', world: 'parameters', share: 0.05 });
 export const WORKFLOWS = Object.freeze({ kind: 'simulator', world: 'workflows', share: 0.05 });
+export const DURABLE_STEPS = Object.freeze({ kind: 'simulator', world: 'durable-steps', share: 0.05 });
 export const ALL_FEATURES = Object.freeze({ kind: 'simulator', world: 'all-features', share: 0.02 });
 
 /** Simulations without faults: links and clocks are perfect, and only externally visible behaviour is checked. */

@@ -182,6 +182,9 @@ export class SchedulerFaults {
       case 'handlersStopped':
         process.stop();
         return this.reserve(worker, () => process.resume(), 0);
+      case 'handlersLoseAnswer':
+        worker.loseNextAnswer();
+        return () => undefined;
       case 'handlersIsolated':
         return this.reserve(worker, this.cut(both([worker.workerId], nodes), false), 0);
       default:

@@ -8,6 +8,7 @@ export const HANDLER_FAULTS = {
   handlersStopped: 'a worker that runs handlers is stopped for a while',
   handlersIsolated: 'a worker that runs handlers reaches no coordinator, and keeps running',
   handlersUnanswered: 'a worker that runs handlers receives nothing, although what it sends arrives',
+  handlersLoseAnswer: 'the session of a worker breaks just before the answer to a journal write arrives',
 } as const;
 
 export type HandlerFault = keyof typeof HANDLER_FAULTS;
@@ -40,7 +41,9 @@ export function withHandlerWorkers(plan: SchedulerPlan): SchedulerPlan {
     fault('handlersIsolated', 0.5, 3_500, 4_200),
     fault('handlersStopped', 0.62, 3_500, 4_200),
     fault('handlersCrash', 0.8, 200, 1_500),
-    fault('handlersUnanswered', 0.85, 1_000, 4_000),
+    fault('handlersLoseAnswer', 0.12, 0, 0),
+    fault('handlersLoseAnswer', 0.38, 0, 0),
+    fault('handlersLoseAnswer', 0.88, 0, 0),
   ];
   return {
     ...plan,

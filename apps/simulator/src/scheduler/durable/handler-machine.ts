@@ -76,6 +76,10 @@ export class HandlerMachine {
     worker.start();
   }
 
+  loseNextAnswer(): void {
+    this.running?.worker.loseNextAnswer();
+  }
+
   /** Kills the worker, as SIGKILL does. */
   crash(): void {
     if (this.running === undefined) return;

@@ -9,6 +9,7 @@ import {
   WorkerLease,
   WorkerSession,
 } from '@synod/rpc';
+import type { SessionStream } from '@synod/rpc';
 import type { SeededRandom } from '@synod/testkit';
 import type {
   WireHelloInput,
@@ -52,6 +53,7 @@ export class HandlerProcess {
   /** When the latest Hello was sent. */
   private helloSentAtMs = 0;
   private wasWelcomed = false;
+  private losesNextAnswer = false;
 
   constructor(
     private readonly options: HandlerProcessOptions,
@@ -105,7 +107,7 @@ export class HandlerProcess {
         journalOutbox,
         followed: new FollowedCluster(),
         connect: (address) => ({
-          session: () => new ClientCall(caller, address, 'session', METHODS.session),
+          session: () => this.openSession(address),
           close: () => undefined,
         }),
       },
@@ -126,6 +128,22 @@ export class HandlerProcess {
   start(): void {
     this.modules.caller.process.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
     this.session.start();
+  }
+
+  /** Makes the session break in place of the next message with answers, so that the worker resends its writes. */
+  loseNextAnswer(): void {
+    this.losesNextAnswer = true;
+  }
+
+  private openSession(address: string): SessionStream {
+    const call = new ClientCall(this.modules.caller, address, 'session', METHODS.session);
+    // This listener runs before that of the session, which ignores the messages of a stream that it has given up.
+    call.on('data', ({ journalAnswers }: WireSessionResponse) => {
+      if (!journalAnswers || !this.losesNextAnswer) return;
+      this.losesNextAnswer = false;
+      this.session.renew();
+    });
+    return call;
   }
 
   private hello(): WireHelloInput {
