@@ -9,7 +9,6 @@ import {
   WorkerLease,
   WorkerSession,
 } from '@synod/rpc';
-import type { SessionStream } from '@synod/rpc';
 import type { SeededRandom } from '@synod/testkit';
 import type {
   WireHelloInput,
@@ -135,7 +134,7 @@ export class HandlerProcess {
     this.losesNextAnswer = true;
   }
 
-  private openSession(address: string): SessionStream {
+  private openSession(address: string) {
     const call = new ClientCall(this.modules.caller, address, 'session', METHODS.session);
     // This listener runs before that of the session, which ignores the messages of a stream that it has given up.
     call.on('data', ({ journalAnswers }: WireSessionResponse) => {

@@ -19,7 +19,8 @@ const OLD_HANDLER_MS = 100;
 /** Creates the handler that carries out the script in its payload. Its result is the id of its job. */
 export function scriptedHandler(wait: Wait, observer: HandlerObserver): Handler {
   return async (context) => {
-    const run = new ScriptRun(context, wait, observer);
+    // The runner always sets the durable methods.
+    const run = new ScriptRun(context as HandlerContext & DurableMethods, wait, observer);
     for (const operation of decodeScript(context.payload).operations) await run.perform(operation);
     return { jobId: context.jobId };
   };
