@@ -173,6 +173,8 @@ export interface AssignedAttempt extends AttemptRef {
   readonly failedAttempts?: number | undefined;
   /** Set only on the sending side. */
   readonly journal?: Journal | undefined;
+  /** A child job's place in its parent, from which the keys of its steps derive. Set only on the sending side. */
+  readonly part?: { readonly parent: string; readonly index: number } | undefined;
 }
 
 /**

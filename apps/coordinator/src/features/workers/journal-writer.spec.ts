@@ -22,7 +22,7 @@ async function running({ level = MAX_FEATURE_LEVEL, features = ['journals'], spe
   coordinator.apply({ type: 'setFeatureLevel', level });
   const stream = new TestStream();
   const session = coordinator.session(stream, { firstClusterId: 'k0' });
-  watched(session.receive({ hello: { ...hello().hello, features } } as WireSessionRequest));
+  watched(session.receive({ hello: { ...hello().hello, features, runsParts: true } } as WireSessionRequest));
   await coordinator.applyNext();
   const [jobId = ''] = coordinator.state.submit(1, { task: HANDLER, ...spec });
   coordinator.assign(jobId);
@@ -169,6 +169,16 @@ describe('journal writes on a session', () => {
     coordinator.assign(jobId);
     const journal = [{ name: 'charge', value: '"paid"' }];
     expect(lastAssignment()).toMatchObject({ attempt: 2, journalScope: `k0/${jobId}`, journal });
+  });
+
+  it('the scope of an array task names its place, because a retry of the array gives the task another id', async () => {
+    const { coordinator, lastAssignment } = await running();
+    const [arrayId = ''] = coordinator.state.submit(1, {
+      task: HANDLER,
+      array: { size: 1, maxRunning: 0, maxFailed: 0 },
+    });
+    coordinator.assign(coordinator.state.machine.liveChild(arrayId, 0)?.jobId ?? '');
+    expect(lastAssignment()?.journalScope).toBe(`k0/${arrayId}.0`);
   });
 
   it('a suspended job shows its whole journal, and in a summary only the entry that it waits for', async () => {

@@ -75,7 +75,8 @@ export function* assignmentMessages(
 function withInput(active: ActiveAttempt, view: Pick<JobsView, 'partInput'>): AssignedAttempt {
   const { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts, journal } = active;
   if (part === undefined) return active;
-  return { jobId, attempt, fencingToken, spec, gpus, prefetched, failedAttempts, journal, input: view.partInput(part) };
+  const input = view.partInput(part);
+  return { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts, journal, input };
 }
 
 function sizeOf(assignment: WireAssignmentInput): number {
