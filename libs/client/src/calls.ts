@@ -46,6 +46,8 @@ export interface TryOptions extends CallOptions {
   readonly enoughMs?: number;
   /** If set, the first try waits for a permit. The wait counts against the call's deadline, not the try's timeout. */
   readonly firstTries?: ConcurrencyLimiter | undefined;
+  /** If false, the call ends after a failed try that may have taken effect. Defaults to true. */
+  readonly isRepeatable?: boolean;
 }
 
 export interface CallsSettings {
@@ -83,13 +85,14 @@ export class Calls {
    */
   async withFailover<Answer>(
     once: Once<Answer>,
-    { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0, firstTries }: TryOptions = {},
+    { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0, firstTries, isRepeatable = true }: TryOptions = {},
   ): Promise<Answer> {
     const outage = this.outage(deadlineMs);
     let releasePermit = firstTries && (await this.awaitFirstTry(firstTries, deadlineMs, signal));
     while (true) {
       const tried = await this.tryOnce(once, outage, { signal, enoughMs }).finally(releasePermit);
       if ('answer' in tried) return tried.answer;
+      if (!isRepeatable && mayHaveTakenEffect(tried.fault)) throw unknownOutcomeError(tried.fault);
       await outage.handleFailure(tried.fault, tried.coordinator, signal);
       releasePermit = await this.retries.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
       if (releasePermit === undefined) await outage.handleFailure(tried.fault, tried.coordinator, signal);
@@ -109,16 +112,27 @@ export class Calls {
   }
 
   /**
+   * Like `change`, for a write that would do harm if it took effect twice. It is sent again only after a try that surely
+   * had no effect. A cheap read request first finds a coordinator that responds.
+   * @throws SynodClientError
+   */
+  async changeOnce<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
+    await this.findCoordinator(options);
+    return this.withFailover(once, {
+      ...options,
+      enoughMs: options.deadlineMs ?? this.deadlineMs,
+      isRepeatable: false,
+    });
+  }
+
+  /**
    * Runs the function `once` without retrying it. Use this for calls that are slow, or that must not be repeated
    * automatically. A cheap read request is sent first, to find a coordinator that responds. `once` then runs against
    * that coordinator, with the full deadline as its timeout.
    * @throws SynodClientError
    */
   async withoutRetry<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {
-    const coordinator = await this.withFailover(async (asked, brief) => {
-      await callUnary(asked.schedules, 'listSchedules', { pageSize: 1 }, brief);
-      return asked;
-    }, options);
+    const coordinator = await this.findCoordinator(options);
     try {
       return await unlessAborted(
         once(coordinator, { deadlineMs: options.deadlineMs ?? this.deadlineMs }),
@@ -127,6 +141,13 @@ export class Calls {
     } catch (error) {
       throw toClientError(error);
     }
+  }
+
+  private findCoordinator(options: CallOptions): Promise<Coordinator> {
+    return this.withFailover(async (asked, brief) => {
+      await callUnary(asked.schedules, 'listSchedules', { pageSize: 1 }, brief);
+      return asked;
+    }, options);
   }
 
   private async awaitFirstTry(
@@ -179,6 +200,11 @@ export class Calls {
   outage(deadlineMs: number): Outage {
     return new Outage(this.channels, this.settings, this.time, deadlineMs, () => this.everAnswered);
   }
+}
+
+function unknownOutcomeError(fault: SynodClientError): SynodClientError {
+  const message = `the call failed, but may have taken effect: check before you repeat it (${fault.message})`;
+  return clientError(fault.code, message, { reason: fault.facts.reason, cause: fault });
 }
 
 /** The time that a try needs to have a fair chance of an answer, in a call with this deadline. */

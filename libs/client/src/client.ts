@@ -382,11 +382,11 @@ export class SynodClient {
    * it reruns the child jobs that didn't succeed, or all of them if all succeeded. An id such as `ID.load` reruns the
    * step `load` and the steps that depend on it, and `ID.send.2` reruns one item of the step `send`.
    * Rejects with `failedPrecondition` if the job is in any other state or finished too long ago, and with `aborted` if
-   * `ifRevision` doesn't match. If a response is lost and the call is resent, it may reject with `failedPrecondition`
-   * even though it took effect.
+   * `ifRevision` doesn't match. If the response is lost, it rejects with `unavailable` or `deadlineExceeded`. The call
+   * is then not resent, because a second retry could run a job again that has succeeded meanwhile, or end its sleep.
    *
    * A handler resumes after its recorded durable steps, unless the job had succeeded. The result's `journal` says what
-   * is kept. A call with `fromEntry` or `fresh` is never resent, because it could remove the steps of the new run too.
+   * is kept.
    */
   async retry(
     jobId: string,
@@ -416,8 +416,7 @@ export class SynodClient {
       dryRun,
       ...corrected,
     };
-    const cutsJournal = !dryRun && (fresh || fromEntry !== undefined);
-    const send = cutsJournal ? 'withoutRetry' : 'change';
+    const send = dryRun ? 'change' : 'changeOnce';
     return readRetryJobResponse(
       await this.calls[send](({ jobs }, once) => callUnary(jobs, 'retryJob', request, once), options),
     );
