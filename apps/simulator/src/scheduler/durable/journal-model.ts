@@ -22,6 +22,8 @@ export interface RecordedWrite {
 export interface DurableJob {
   readonly jobId: string;
   readonly script: Script;
+  /** What the job's first keys depend on: its id, or its place in the call that has created it. */
+  readonly origin: string;
   /** The steps that have an outcome, and the waits that have begun, by name and in order. */
   readonly journal: Map<string, RecordedWrite>;
   active: Holder | undefined;
@@ -125,9 +127,12 @@ export class JournalModel {
   }
 
   private add(jobId: string, script: Script): void {
+    const { calledBy } = script;
+    const caller = calledBy && this.jobs.get(calledBy.jobId);
     this.jobs.set(jobId, {
       jobId,
       script,
+      origin: caller ? `${keyScope(caller, caller.cuts)}/${calledBy.name}/${calledBy.index}` : jobId,
       journal: new Map(),
       active: undefined,
       finalState: undefined,
@@ -177,4 +182,9 @@ export class JournalModel {
     job.isCancelled = false;
     job.retries += 1;
   }
+}
+
+/** Returns a text that is equal for two runs exactly if their steps must get the same keys. */
+export function keyScope({ jobId, origin }: DurableJob, cuts: number): string {
+  return cuts === 0 ? origin : `${jobId}@${cuts}`;
 }

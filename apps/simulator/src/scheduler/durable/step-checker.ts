@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from 'node:util';
 import type { WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import { Violation } from '../../common/violation.js';
 import type { CountEvent } from '../workload.js';
-import { describe, recordedFor } from './journal-model.js';
+import { describe, keyScope, recordedFor } from './journal-model.js';
 import type { Holder, JournalModel } from './journal-model.js';
 import type { Outcome } from './scripted-handler.js';
 
@@ -28,7 +28,7 @@ interface Run {
 /** Checks what handlers do and get against the log, and against the answers that have reached their workers. */
 export class StepChecker {
   private readonly runs = new Map<Holder, Run>();
-  /** The key of each step, by job id, name and number of cuts. */
+  /** The key of each step, by scope and name. */
   private readonly keys = new Map<string, string>();
   private readonly usedKeys = new Set<string>();
 
@@ -85,7 +85,7 @@ export class StepChecker {
   }
 
   private checkKey(holder: Holder, name: string, key: string): void {
-    const step = `${holder.job.jobId}/${name}/${holder.cuts}`;
+    const step = `${keyScope(holder.job, holder.cuts)}/${name}`;
     const earlier = this.keys.get(step);
     if (earlier === undefined ? this.usedKeys.has(key) : earlier !== key)
       throw new Violation(RULES.key, describe(holder, name));

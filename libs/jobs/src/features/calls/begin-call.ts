@@ -1,3 +1,4 @@
+import { createHash } from 'node:crypto';
 import { createJob } from '../../life-cycle/create-job.js';
 import { exceededLimit, recordEntry, replaceJournal } from '../../life-cycle/replace-journal.js';
 import { beginJob } from '../../life-cycle/transitions.js';
@@ -6,7 +7,7 @@ import type { CallWrite, JournalWriteResult } from '../../model/commands/journal
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobSpec } from '../../model/records/job.js';
-import { withEntry } from '../../model/records/journal.js';
+import { EMPTY_JOURNAL, journalScopeOf, withEntry } from '../../model/records/journal.js';
 import type { CalledBy, CalledJob, JournalEntry } from '../../model/records/journal.js';
 import { specsCharge } from '../../model/storage/charges.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -16,6 +17,7 @@ import { recordMissedOutcomes } from './record-outcomes.js';
 import { refuseWithoutRoom } from './room-for-calls.js';
 
 const NOT_CREATED: CalledJob = { result: '' };
+const SCOPE_CHARACTERS = 22;
 
 /**
  * Starts a handler's call of other jobs. `writeJournal` has checked the write's fencing token. `stored` is the call of
@@ -42,16 +44,28 @@ export function beginCall(
   const refusal = refuseNewJobs(state, entry, caller, name, depth, missing);
   if (refusal !== undefined) return refusal;
 
+  const scope = scopeOfCall(caller, name);
   const created = children.map((child, index) => {
     if (child.jobId !== undefined) return child;
     const calledBy = { jobId: caller.jobId, name, index, depth };
-    return createCalledJob(state, entry, caller, write.specs[index] as JobSpec, calledBy);
+    return createCalledJob(state, entry, caller, write.specs[index] as JobSpec, calledBy, `${scope}.${index}`);
   });
   const started = { ...call, children: created };
   if (stored === undefined) recordEntry(state, caller, started);
   else if (missing.length > 0) replaceJournal(state, caller, withEntry(caller.journal, started));
   recordMissedOutcomes(state, entry, caller, started);
   return WRITE_ACCEPTED;
+}
+
+/**
+ * The keys of called jobs derive from their place in the call, and not from their ids. So they stay the same if a job is
+ * created again, after a restore or because it was no longer kept. The hash keeps nested scopes short.
+ */
+function scopeOfCall(caller: JobEntry, name: string): string {
+  return createHash('sha256')
+    .update(`call\n${journalScopeOf(caller)}\n${name}`)
+    .digest('base64url')
+    .slice(0, SCOPE_CHARACTERS);
 }
 
 function newCall({ timeMs }: EntryContext, caller: JobEntry, { name, specs, isList }: CallWrite): JournalEntry {
@@ -86,10 +100,12 @@ function createCalledJob(
   caller: JobEntry,
   spec: JobSpec,
   calledBy: CalledBy,
+  scope: string,
 ): CalledJob {
   const { principal, source } = caller.submittedBy;
   const job = createJob(state, entry, state.specs.share(spec), { principal, source, firing: undefined, calledBy });
   beginJob(state, entry, job);
+  replaceJournal(state, job, { ...EMPTY_JOURNAL, scope });
   const work = callWorkOf(state, entry);
   work.createdJobs += 1;
   work.creationBudget.spendOn(job);

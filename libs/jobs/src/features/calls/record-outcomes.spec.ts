@@ -77,9 +77,9 @@ describe('the outcomes of called jobs', () => {
     expect(driver.job(callerId)).toEqual(before);
   });
 
-  it('a called job that is retried by hand or deleted after its outcome was recorded changes nothing in its caller', () => {
+  it('a called job that is retried by hand or deleted after its result was recorded changes nothing in its caller', () => {
     const { driver, callerId, first } = waitingCaller();
-    driver.run([first], DECLINED);
+    driver.run([first], returning('7'));
     const before = driver.job(callerId);
 
     driver.retry(first);

@@ -52,6 +52,21 @@ export function recordOutcomes(state: JobsState, entry: EntryContext, jobs: read
 }
 
 /**
+ * Makes a caller wait again for an unsuccessful job that is retried while the call is still open. Otherwise the call
+ * would fail on an error that has been repaired.
+ */
+export function awaitRetriedJob(state: JobsState, { jobId, calledBy }: JobEntry): void {
+  const caller = calledBy && state.jobs.find(calledBy.jobId);
+  if (calledBy === undefined || caller === undefined || FINAL_JOB_STATES.has(caller.state)) return;
+  const call = findEntry(caller.journal, calledBy.name);
+  const child = call?.children?.[calledBy.index];
+  if (call?.state !== 'waiting' || child?.jobId !== jobId || child.error === undefined) return;
+  const { state: _state, error: _error, ...awaited } = child;
+  const children = call.children?.map((other) => (other === child ? awaited : other));
+  replaceJournal(state, caller, withEntry(caller.journal, { ...call, children }));
+}
+
+/**
  * Records the outcomes of the jobs that ended while their caller was itself finished. A retry of the caller normally
  * runs those jobs again. Any that it has left would otherwise be awaited forever.
  */

@@ -129,3 +129,26 @@ it('a called job is cancelled if its array ends before its caller has got a new 
   driver.cancel(array);
   expect(driver.job(bad).state).toBe('cancelled');
 });
+
+it('a caller waits again for a failed job that is retried by hand while the call is open', () => {
+  const driver = new RetryDriver();
+  const attempt = driver.startCaller();
+  const [bad = '', slow = ''] = driver.callAndWait(attempt, handlerJobs(2));
+  driver.attempt(bad, 'failed');
+  driver.retryWith(bad);
+  driver.run([slow]);
+  expect(driver.job(attempt.jobId).state).toBe('waiting');
+  driver.run([bad]);
+  expect(driver.callOf(attempt.jobId)?.state).toBe('succeeded');
+});
+
+it('a called job that is created again keeps its keys, unless the retry removes its call', () => {
+  const { driver, caller, child } = cancelledCaller();
+  driver.retryWith(caller, { missingCalledJobs: [child] });
+  const [created = ''] = replay(driver, caller, 1);
+  expect(driver.scopeOf(created)).toBe(driver.scopeOf(child));
+  driver.cancel(caller);
+  driver.retryWith(caller, { fresh: true });
+  const scopes = [child, ...replay(driver, caller, 2)].map((jobId) => driver.scopeOf(jobId));
+  expect(new Set(scopes).size).toBe(3);
+});

@@ -7,6 +7,7 @@ import { DURABLE_STEPS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobRecord } from '../../model/records/job.js';
 import { isEmptyJournal } from '../../model/records/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
+import { awaitRetriedJob } from '../calls/record-outcomes.js';
 import { withCalledJobs } from './called-jobs.js';
 import { carryJournals } from './carry-journals.js';
 import type { JournalRetry } from './carry-journals.js';
@@ -33,6 +34,7 @@ export function reopenWithJournals(
   const stamp = retryStamp(state, entry);
   if (stamp === undefined || !hasHandlers(job.specWithoutPackedPayload)) return reopenJob(state, entry, job, choices);
   reopenOne(state, entry, job, { ...choices, stamp, calledJobs });
+  awaitRetriedJob(state, job);
   for (const record of retried) reopenOne(state, entry, bringBack(state, record), { stamp, calledJobs });
 }
 
