@@ -1,26 +1,29 @@
 import { createHash } from 'node:crypto';
-import timers from 'node:timers';
 import type { WireJournalAnswer, WireJournalEntry, WireStepOutcomeInput } from '@synod/wire';
 import { submitWithMiddleware } from '../../middleware/submissions.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
-import { textOf } from '../../values/text-of.js';
+import { isObject } from '../../values/plain.js';
+import { textOf, unlessThrown } from '../../values/text-of.js';
 import { EntryNames, type Method, type StoredEntry } from './entry-names.js';
+import { leaveUnknowableClasses } from './error-classes.js';
 import { DurableStepError } from './errors.js';
 import type { DurableHost, EntryWrite, Exit } from './host.js';
 import type { SignalWaitOptions, StepContext } from './methods.js';
+import { nextTurn } from './next-turn.js';
+import { ReplayOrder } from './replay-order.js';
 import { RunningSteps, type RunningStep } from './running-steps.js';
 import { replayedError, storedError } from './step-errors.js';
 import { decodeValue, encodeStepValue } from './step-values.js';
+import { UnawaitedWaits, warnOfUnawaitedStep } from './unawaited-waits.js';
 import { callOf, callResults, checkCalledJobs, checkedDurationMs, signalOutcome, signalWaitOf } from './waits.js';
 
 /** How many turns of the event loop a step's error gets to end the handler, before it counts as caught. */
 const TURNS_FOR_AN_ERROR = 3;
+/** How many microtasks the handler gets to start awaiting a wait. */
+const TICKS_FOR_AN_AWAIT = 5;
 /** How long a job snoozes if the cluster has no room for the jobs that it calls. */
 const NO_ROOM_SNOOZE_MS = 5_000;
 const KEY_DIGITS = 32;
-
-/** Node's own function, which stays the same when a user's test installs fake timers. */
-const { setImmediate: setRealImmediate } = timers;
 
 /** Unwinds a method of {@link DurableRun} whose caller must not go on. It never reaches the handler. */
 class Halt extends Error {}
@@ -46,8 +49,13 @@ export class DurableRun {
   private waitName: string | undefined;
   private exit: Exit | undefined;
   private hasLeft = false;
+  /** A step that still ran when the handler ended. */
+  private outlivingStep: RunningStep | undefined;
   private sleepers: (() => void)[] = [];
-  private replays: { readonly position: number; readonly resume: () => void }[] = [];
+  private readonly replayOrder = new ReplayOrder(() => this.wake());
+  private readonly unawaited = new UnawaitedWaits();
+  /** The step or wait whose result the handler got last. */
+  private lastResultName = '';
 
   constructor(private readonly host: DurableHost) {
     this.names = new EntryNames(host.journal);
@@ -58,13 +66,18 @@ export class DurableRun {
       if (typeof run !== 'function') this.fail(`the step "${name}" needs a function, as in step(name, () => work())`);
       if (stored !== undefined) return this.replayStep(stored);
       this.host.replayLog?.endReplay();
+      if (this.unawaited.first !== undefined) {
+        // `Promise.all` has not yet seen the waits that are listed before this step.
+        for (let tick = 0; tick < TICKS_FOR_AN_AWAIT; tick += 1) await Promise.resolve();
+        this.failIfUnawaited();
+      }
       while (!this.isReadyForMore()) await this.getReadyForMore();
       return this.runStep(name, run);
     });
   }
 
   sleep(name: string, durationMs: number): Promise<void> {
-    return this.perform('sleep', name, async (stored) => {
+    return this.performWait('sleep', name, async (stored) => {
       await this.wait(name, stored, () => {
         const sleepMs = this.checked(() => checkedDurationMs(`the sleep "${name}"`, durationMs));
         return this.send({ name, sleepMs });
@@ -73,18 +86,18 @@ export class DurableRun {
   }
 
   waitForSignal(name: string, options: SignalWaitOptions | undefined): Promise<unknown> {
-    return this.perform('waitForSignal', name, async (stored) => {
+    return this.performWait('waitForSignal', name, async (stored) => {
       const signal = this.checked(() => signalWaitOf(name, options));
       return signalOutcome(await this.wait(name, stored, () => this.send({ name, signal })));
     });
   }
 
   call(name: string, job: HandlerJob): Promise<unknown> {
-    return this.perform('call', name, async (stored) => (await this.callJobs(name, stored, [job], false))[0]);
+    return this.performWait('call', name, async (stored) => (await this.callJobs(name, stored, [job], false))[0]);
   }
 
   callAll(name: string, jobs: readonly HandlerJob[]): Promise<unknown[]> {
-    return this.perform('callAll', name, (stored) => this.callJobs(name, stored, jobs, true));
+    return this.performWait('callAll', name, (stored) => this.callJobs(name, stored, jobs, true));
   }
 
   /** Makes everything that waits look at the host again. */
@@ -102,6 +115,8 @@ export class DurableRun {
 
   /** Resolves when no step runs any more, and the host knows of any exit. Await this after the handler has ended. */
   async settle(): Promise<void> {
+    if (!this.host.isStopping()) this.failIfUnawaited();
+    this.outlivingStep ??= this.steps.first;
     this.wake();
     do await (this.steps.isEmpty ? undefined : this.nextWake());
     while (!this.steps.isEmpty);
@@ -112,6 +127,8 @@ export class DurableRun {
 
   /** Sends the errors that are still held, without waiting for answers. Call this before the attempt is reported. */
   flushErrors(hasSucceeded: boolean): void {
+    if (hasSucceeded && this.outlivingStep !== undefined)
+      warnOfUnawaitedStep(this.host.handlerName, this.outlivingStep.name);
     for (const [name, outcome] of this.heldErrors) {
       this.host.write({ name, step: { isCaught: hasSucceeded, ...outcome } }, () => undefined);
     }
@@ -159,21 +176,42 @@ export class DurableRun {
     );
   }
 
-  private async replayStep({ entry, position }: StoredEntry): Promise<unknown> {
-    await this.replayTurn(position);
-    if (entry.state === 'JOURNAL_ENTRY_STATE_SUCCEEDED') return decodeValue(entry.value);
-    throw replayedError(entry.name, entry.error);
+  private async replayStep(stored: StoredEntry): Promise<unknown> {
+    const { name, state, value, error } = stored.entry;
+    await this.replayOrder.turnOf(stored);
+    if (state === 'JOURNAL_ENTRY_STATE_SUCCEEDED') return this.resultOf(name, decodeValue(value));
+    throw this.checked(() => replayedError(name, error, (field) => this.refuseMissingField(name, field)));
   }
 
-  /** Lets steps that were started together end in their recorded order, so that `Promise.race` has the same winner. */
-  private replayTurn(position: number): Promise<void> {
-    if (this.replays.length === 0) {
-      void Promise.resolve().then(() => {
-        const replays = this.replays.splice(0).sort((first, second) => first.position - second.position);
-        for (const { resume } of replays) resume();
-      });
-    }
-    return new Promise((resume) => this.replays.push({ position, resume }));
+  /** Notes that the handler gets this result now. */
+  private resultOf<Value>(name: string, result: Value): Value {
+    this.lastResultName = name;
+    return result;
+  }
+
+  /** Without the field, the handler might take another branch than in its first run. */
+  private refuseMissingField(name: string, field: string): void {
+    if (this.host.hasHandlerEnded()) return;
+    const error = new DurableStepError(
+      `the handler reads \`${field}\` of the replayed error of the step "${name}", but a journal keeps only small JSON fields without credentials: read it inside the step, and return or throw what the handler needs`,
+    );
+    this.exitWith({ kind: 'failed', error });
+    throw error;
+  }
+
+  private failIfUnawaited(): void {
+    const name = this.unawaited.first;
+    if (name === undefined || this.exit !== undefined) return;
+    const message = `"${textOf(name)}" is not awaited: put \`await\` before each wait. A signal that comes before its wait is kept`;
+    this.exitWith({ kind: 'failed', error: new DurableStepError(message) });
+  }
+
+  private performWait<Value>(
+    method: Method,
+    name: string,
+    work: (stored: StoredEntry | undefined) => Promise<Value>,
+  ): Promise<Value> {
+    return this.unawaited.watch(name, this.perform(method, name, work));
   }
 
   private async runStep(name: string, run: (step: StepContext) => unknown): Promise<unknown> {
@@ -187,7 +225,10 @@ export class DurableRun {
       try {
         result = await this.steps.start(step, () => run({ key, signal: host.signal() }));
       } catch (error) {
-        if (!host.isStopping()) this.heldErrors.set(name, { durationMs: durationMs(), error: storedError(error) });
+        if (!host.isStopping()) {
+          if (isObject(error)) unlessThrown(() => leaveUnknowableClasses(error));
+          this.heldErrors.set(name, { durationMs: durationMs(), error: storedError(error, this.lastResultName) });
+        }
         this.haltAfterExit();
         throw error;
       }
@@ -195,7 +236,7 @@ export class DurableRun {
       if (!this.steps.has(step)) throw new Halt();
       const value = this.checked(() => encodeStepValue(name, result, host));
       this.checkAccepted(await this.send({ name, step: { durationMs: durationMs(), value } }));
-      return decodeValue(value);
+      return this.resultOf(name, decodeValue(value));
     } finally {
       this.steps.end(step);
     }
@@ -228,7 +269,10 @@ export class DurableRun {
     stored: StoredEntry | undefined,
     start: () => Promise<WireJournalAnswer | undefined>,
   ): Promise<WireJournalEntry> {
-    if (stored !== undefined && isOver(stored.entry)) return stored.entry;
+    if (stored !== undefined && isOver(stored.entry)) {
+      await this.replayOrder.turnOf(stored);
+      return this.resultOf(name, stored.entry);
+    }
     if (this.waitName !== undefined) {
       this.fail(
         `"${this.waitName}" and "${name}" wait at the same time: use callAll for several jobs, and the option timeoutMs to limit a wait for a signal`,
@@ -239,7 +283,7 @@ export class DurableRun {
     try {
       await this.untilQuiet();
       const { entry } = this.checkAccepted(await start());
-      if (entry !== null && isOver(entry)) return entry;
+      if (entry !== null && isOver(entry)) return this.resultOf(name, entry);
       await this.untilQuiet();
       return this.halt({ kind: 'suspended', waitName: name });
     } finally {
@@ -261,6 +305,7 @@ export class DurableRun {
   private isReadyForMore(): boolean {
     this.haltUnlessActive();
     if (this.heldErrors.size > 0 || this.unansweredErrors > 0) return false;
+    if (!this.replayOrder.isIdle) return false;
     const isOwner = this.host.confirmOwnership();
     // The host may have learned only now that the attempt must stop.
     this.haltUnlessActive();
@@ -356,8 +401,4 @@ function isOver({ state }: WireJournalEntry): boolean {
 
 function jobIdsOf(answer: WireJournalAnswer | undefined): string[] {
   return answer?.entry?.children.map(({ jobId }) => jobId) ?? [];
-}
-
-function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setRealImmediate(resolve));
 }

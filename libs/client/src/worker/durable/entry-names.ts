@@ -2,6 +2,7 @@ import { JOURNAL_MAX_ENTRIES, JOURNAL_NAME_MAX_CHARACTERS } from '@synod/wire';
 import type { WireJournalEntry, WireJournalEntryKind } from '@synod/wire';
 import { DurableStepError } from './errors.js';
 import type { DurableMethods } from './methods.js';
+import { detailsOf } from './step-errors.js';
 
 export type Method = keyof DurableMethods;
 
@@ -16,18 +17,20 @@ export const ENTRY_KINDS: Readonly<Record<Method, WireJournalEntryKind>> = {
 /** An entry that an earlier attempt has recorded. */
 export interface StoredEntry {
   readonly entry: WireJournalEntry;
-  /** The entry's position in the journal. */
+  /** Sorts the entries in the order in which the handler got their outcomes. */
   readonly position: number;
 }
 
 /** Matches the names that one attempt's handler uses with the entries of its journal. */
 export class EntryNames {
-  private readonly stored: ReadonlyMap<string, StoredEntry>;
+  private readonly stored = new Map<string, StoredEntry>();
   private readonly used = new Set<string>();
   private entryCount: number;
 
   constructor(journal: readonly WireJournalEntry[]) {
-    this.stored = new Map(journal.map((entry, position) => [entry.name, { entry, position }]));
+    for (const [index, entry] of journal.entries()) {
+      this.stored.set(entry.name, { entry, position: this.positionOf(entry, index) });
+    }
     this.entryCount = journal.length;
   }
 
@@ -47,6 +50,14 @@ export class EntryNames {
     if (stored === undefined) this.countNewEntry(name);
     else checkKind(method, stored.entry);
     return stored;
+  }
+
+  /** An error is stored only once it counts as caught, and so behind results that the handler got after it. */
+  private positionOf({ error }: WireJournalEntry, index: number): number {
+    const after = error ? detailsOf(error).after : undefined;
+    const previous = after === '' ? -1 : this.stored.get(after ?? '')?.position;
+    // The fraction keeps the order of several errors that follow the same result.
+    return previous === undefined ? index : previous + (index + 1) / (JOURNAL_MAX_ENTRIES + 1);
   }
 
   private countNewEntry(name: string): void {

@@ -66,8 +66,8 @@ export interface DurableMethods {
    * Runs `run` unless the journal has its outcome. Resolves when the cluster has stored the result, with the value that
    * the stored JSON holds. A step that is interrupted runs again, with the same `key`.
    *
-   * If `run` throws and the handler goes on to another step or wait, later attempts get an error with the same `name`,
-   * `message` and `code`. That error is not an instance of your own error class, so tell errors apart by those fields.
+   * If `run` throws and the handler goes on to another step or wait, later attempts get an equal error: it passes the
+   * same `instanceof` tests, and has the same small JSON fields. Reading another of its fields fails the job.
    */
   readonly step: <Result>(name: string, run: (step: StepContext) => Result) => Promise<AsJson<Awaited<Result>>>;
   /** Suspends the job for `durationMs`, at most 366 days. A suspended job holds no worker. */

@@ -20,6 +20,10 @@ export class RunningSteps {
     return this.steps.size === 0;
   }
 
+  get first(): RunningStep | undefined {
+    return this.steps.values().next().value;
+  }
+
   /** The running step whose function is calling this getter, directly or not. */
   get enclosing(): RunningStep | undefined {
     const step = currentStep.getStore();

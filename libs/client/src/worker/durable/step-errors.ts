@@ -1,50 +1,64 @@
-import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS } from '@synod/wire';
+import { ERROR_TYPE_MAX_CHARACTERS, JOURNAL_ERROR_DETAILS_MAX_BYTES, MESSAGE_MAX_CHARACTERS } from '@synod/wire';
 import type { WireJournalError } from '@synod/wire';
-import { isObject, type Fields } from '../../values/plain.js';
+import { isObject } from '../../values/plain.js';
 import { unlessThrown, validStart } from '../../values/text-of.js';
-import { isUnrecoverable, UnrecoverableError } from '../retries.js';
 import { describeThrown } from '../thrown.js';
+import { describe, recreate, type Description, type OnMissingField } from './error-fields.js';
+import { DurableStepError } from './errors.js';
 
-/** The fields by which programs tell errors apart. Other fields are not stored, because they may hold credentials. */
-const STORED_FIELDS = ['code', 'status', 'statusCode'];
-const FIELD_MAX_CHARACTERS = 200;
+/** If the details are too large, the fields that are longer than each of these limits are left out in turn. */
+const FIELD_LIMITS = [1_000, 200, 40, 0];
 const MAX_CAUSES = 4;
 
-const BUILT_IN_CLASSES = [EvalError, RangeError, ReferenceError, SyntaxError, TypeError, URIError];
+/** What a stored error has besides its type and its message. */
+interface Details {
+  /** Absent if the error is too large to describe. */
+  readonly thrown?: Description;
+  /** The last entry whose result the handler got before this error. Empty if there is none. */
+  readonly after?: string;
+}
 
 /** The step that each replayed error comes from. */
 const replayedSteps = new WeakMap<object, string>();
 
 /** Converts what a step has thrown to the form in which a journal stores it. */
-export function storedError(thrown: unknown): WireJournalError {
+export function storedError(thrown: unknown, after: string): WireJournalError {
   const { name = 'Error', message } = describeThrown(thrown);
-  const details: Record<string, unknown> = {};
-  for (const field of STORED_FIELDS) {
-    const value = unlessThrown(() => (thrown as Fields)[field]);
-    if (typeof value === 'string') details[field] = validStart(value, FIELD_MAX_CHARACTERS);
-    else if (Number.isFinite(value)) details[field] = value;
-  }
-  if (isUnrecoverable(thrown)) details['isUnrecoverable'] = true;
   return {
     type: validStart(name, ERROR_TYPE_MAX_CHARACTERS),
     message: validStart(message, MESSAGE_MAX_CHARACTERS),
-    details: Object.keys(details).length === 0 ? '' : JSON.stringify(details),
+    details: detailsText(thrown, after),
   };
 }
 
-/** Creates the error that a later attempt gets from a step whose error was caught. */
-export function replayedError(stepName: string, stored: WireJournalError | null): Error {
-  const parsed = unlessThrown((): unknown => JSON.parse(stored?.details ?? ''));
-  const details = isObject(parsed) ? parsed : {};
-  const type = stored?.type || 'Error';
-  const builtIn = BUILT_IN_CLASSES.find(({ name }) => name === type) ?? Error;
-  const ErrorClass = details['isUnrecoverable'] === true ? UnrecoverableError : builtIn;
-  const error = new ErrorClass(stored?.message);
-  error.name = type;
-  for (const field of STORED_FIELDS) {
-    if (details[field] !== undefined) Object.assign(error, { [field]: details[field] });
+function detailsText(thrown: unknown, after: string): string {
+  for (const limit of FIELD_LIMITS) {
+    const text = unlessThrown(() => JSON.stringify({ thrown: describe(thrown, limit), after }));
+    if (text !== undefined && Buffer.byteLength(text) <= JOURNAL_ERROR_DETAILS_MAX_BYTES) return text;
   }
-  replayedSteps.set(error, stepName);
+  return JSON.stringify({ after });
+}
+
+export function detailsOf(stored: WireJournalError | null): Details {
+  const parsed = unlessThrown((): unknown => JSON.parse(stored?.details ?? ''));
+  return isObject(parsed) ? parsed : {};
+}
+
+/**
+ * Creates what a later attempt gets from a step whose error was caught.
+ * @throws DurableStepError if the journal doesn't say enough about the error
+ */
+export function replayedError(stepName: string, stored: WireJournalError | null, onMissing: OnMissingField): unknown {
+  const { thrown } = detailsOf(stored);
+  if (!isObject(thrown)) {
+    throw new DurableStepError(
+      `the ${stored?.type} of the step "${stepName}" can't be replayed: inside the step, throw a simpler error instead`,
+    );
+  }
+  // The entry has more of a long message than the details have.
+  const hasMessage = 'message' in thrown && thrown.message !== '';
+  const error = recreate(hasMessage ? { ...thrown, message: stored?.message ?? '' } : thrown, onMissing);
+  if (isObject(error)) replayedSteps.set(error, stepName);
   return error;
 }
 
