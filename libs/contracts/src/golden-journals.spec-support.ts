@@ -1,5 +1,5 @@
-import type { Command, JobSpec, JournalWrite } from '@synod/jobs';
-import { golden } from './golden.spec-support.js';
+import type { Command, JobRecord, JobSpec, Journal, JournalWrite } from '@synod/jobs';
+import { golden, GOLDEN_RECORD } from './golden.spec-support.js';
 import type { GoldenCommand } from './golden.spec-support.js';
 
 const ref = { jobId: 'j0000000000030000', attempt: 1, fencingToken: { generation: 0, counter: 7 } };
@@ -39,6 +39,45 @@ const suspension = {
   suspendedOn: 'cool-off',
 } as const;
 
+const signal = { rejected: false, data: '', reason: 'fine', sender: 'anna@web1', principal: 'anna', atMs: 6 };
+const times = { attempt: 1, startedAtMs: 4, finishedAtMs: 6 };
+
+const journal: Journal = {
+  entries: [
+    { name: 'refund', kind: 'step', state: 'failed', ...times, value: '', error },
+    {
+      name: 'approve',
+      kind: 'signal',
+      state: 'succeeded',
+      ...times,
+      value: '3',
+      untilMs: 9,
+      prompt: 'Ship it?',
+      signal,
+    },
+    {
+      name: 'labels',
+      kind: 'callAll',
+      state: 'waiting',
+      attempt: 2,
+      startedAtMs: 7,
+      value: '',
+      children: [{ jobId: 'j2', state: 'failed', result: '', error, secret: true }, { result: '' }],
+    },
+  ],
+  keptSignals: [{ name: 'ship', signal }],
+  scope: 'j1@5-8',
+  signalKeys: ['k'],
+};
+
+const calledJob: JobRecord = {
+  ...GOLDEN_RECORD.record,
+  jobId: 'j2',
+  spec: called,
+  journal: { entries: [], keptSignals: [{ name: 'ship', signal }] },
+  calledBy: { jobId: 'j1', name: 'labels', index: 0, depth: 1 },
+};
+
 const BODIES: readonly Command[] = [
   { type: 'writeJournal', workerId: 'w1', incarnation: 2, writes: ENTRIES.map((entry) => ({ ...ref, entry })) },
   {
@@ -46,6 +85,17 @@ const BODIES: readonly Command[] = [
     workerId: 'w1',
     incarnation: 2,
     reports: [{ ...ref, startedAtMs: 1, finishedAtMs: 2, end: suspension }],
+  },
+  { type: 'retryJob', jobId: 'j1', ifRevision: 4, fresh: true },
+  {
+    type: 'retryJob',
+    jobId: 'j1',
+    ifRevision: 4,
+    part: 1,
+    fromEntry: 'approve',
+    childJournal: journal,
+    calledJobs: [calledJob],
+    missingCalledJobs: ['j3'],
   },
 ];
 
