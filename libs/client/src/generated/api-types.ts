@@ -2409,7 +2409,10 @@ export interface JournalRetry {
    * as one.
    */
   readonly restartedChildren: number;
-  /** How many called jobs that didn't succeed run again, under their own ids and with their own journals. */
+  /**
+   * How many called jobs that didn't succeed run again, under their own ids and with their own journals. In a
+   * very large retry, those that have never run get new ids.
+   */
   readonly retriedCalledJobs: number;
   /**
    * How many called jobs that didn't succeed are no longer kept. They are created again, and repeat any durable

@@ -824,7 +824,7 @@ export const comments: Readonly<Record<string, string>> = {
   "JournalRetry.removed": "The entries whose outcomes are removed, so that they run or wait again.",
   "JournalRetry.resumedChildren": "For a workflow or an array, how many child jobs resume from their journals.",
   "JournalRetry.restartedChildren": "For a workflow or an array, how many child jobs lose their journals and repeat their durable steps, because they had succeeded, their input may have changed, or the request has `fresh`. The items of a step may count as one.",
-  "JournalRetry.retriedCalledJobs": "How many called jobs that didn't succeed run again, under their own ids and with their own journals.",
+  "JournalRetry.retriedCalledJobs": "How many called jobs that didn't succeed run again, under their own ids and with their own journals. In a very large retry, those that have never run get new ids.",
   "JournalRetry.recreatedCalledJobs": "How many called jobs that didn't succeed are no longer kept. They are created again, and repeat any durable steps.",
   "RetryPlan": "What the retry of a workflow runs again and what it keeps. Steps are given by name.",
   "RetryPlan.steps": "The steps that are decided again, and run unless they are skipped. All other steps keep their outcomes and results.",

@@ -1895,7 +1895,8 @@ class JournalRetry:
     because they had succeeded, their input may have changed, or the request has `fresh`. The items of a
     step may count as one."""
     retried_called_jobs: int = 0
-    """How many called jobs that didn't succeed run again, under their own ids and with their own journals."""
+    """How many called jobs that didn't succeed run again, under their own ids and with their own journals.
+    In a very large retry, those that have never run get new ids."""
     recreated_called_jobs: int = 0
     """How many called jobs that didn't succeed are no longer kept. They are created again, and repeat any
     durable steps."""

@@ -78,6 +78,17 @@ it('a retry reports a called job that is no longer kept, and a bulk retry skips 
   expect((await cluster.job()).state).toBe('ready');
 });
 
+it('a retry has called jobs that never ran created again, if their records are too large for its command', async () => {
+  const cluster = new Cluster(HANDLER);
+  const large = aSpec({ task: { kind: 'handler', handler: 'work', payload: 'AAAA'.repeat(80_000) } });
+  const specs = Array.from({ length: 8 }, () => large);
+  cluster.attempt(cluster.jobId, 'failed', { kind: 'call', name: 'labels', specs, isList: true });
+  const { command, journal } = await cluster.prepare();
+  expect(journal).toMatchObject({ retriedCalledJobs: 8, recreatedCalledJobs: 0 });
+  await retryJob(cluster.changing, command);
+  expect((await cluster.job()).journal?.entries[0]?.children).toEqual(specs.map(() => ({ result: '' })));
+});
+
 it('a step that has succeeded runs again from an entry of the journal in the history', async () => {
   const cluster = new Cluster(aWorkflow(aStep('order', [], { job: HANDLER as Step['job'] })));
   cluster.attempt((await cluster.job('order')).jobId, 'succeeded', step('charge'), step('ship'));

@@ -78,7 +78,11 @@ export async function prepareJournalRetry(
   const { kept, removed, resumedChildren, restartedChildren } = plan;
   const isConcerned = kept.length + removed.length + resumedChildren + restartedChildren > 0;
   if (!isConcerned && !cutsJournal(asked)) return { command: wanted };
-  const { fields, retriedCalledJobs, recreatedCalledJobs } = await readCalledJobs(modules, job.jobId, journals);
+  const called =
+    (await readCalledJobs(modules, job.jobId, journals, () => false)) ??
+    (await readCalledJobs(modules, job.jobId, journals, hasNeverRun));
+  if (called === undefined) throw new CommandRefusedError(retryRefusal(job.jobId, 'calledJobsTooLarge'));
+  const { fields, retriedCalledJobs, recreatedCalledJobs } = called;
   return {
     // The summary holds only for this revision of the job.
     command: { ...wanted, ...fields, ifRevision: job.revision },
@@ -101,14 +105,25 @@ async function journalOfNamedChild(
   return child.journal ?? (child.state === 'succeeded' ? undefined : EMPTY_JOURNAL);
 }
 
+/** Such a job can be created again without repeating any work or losing a signal. Only its id changes. */
+function hasNeverRun({ attempts, journal }: JobRecord): boolean {
+  return attempts.length === 0 && journal === undefined;
+}
+
+/**
+ * Returns undefined if the records from the history don't fit into the command. The jobs that `isReplaced` selects need
+ * no record, because their callers create them again.
+ */
 async function readCalledJobs(
   { findAnyJob, isInState }: JournalRetryModules,
   jobId: JobId,
   journals: readonly Journal[],
+  isReplaced: (job: JobRecord) => boolean,
 ) {
   const calledJobs: JobRecord[] = [];
   const missingCalledJobs: JobId[] = [];
   let bytes = 0;
+  let replaced = 0;
   const search = findCalledJobs(journals);
   let step = search.next();
   while (!step.done) {
@@ -116,13 +131,15 @@ async function readCalledJobs(
     const needsCopy = !isInState(step.value);
     // A job from the task store has lost its secrets, so its caller has to create it again.
     const isMasked = found !== undefined && (lacksSecrets(found.spec) || lacksSecretResults(found.journal));
-    const job = needsCopy && isMasked ? undefined : found;
+    const replaces = needsCopy && found !== undefined && isReplaced(found);
+    if (replaces) replaced += 1;
+    const job = replaces || (needsCopy && isMasked) ? undefined : found;
     if (job === undefined) {
       missingCalledJobs.push(step.value);
     } else if (needsCopy) {
       calledJobs.push(job);
       bytes += Buffer.byteLength(JSON.stringify(job));
-      if (bytes > MAX_CALLED_JOBS_BYTES) throw new CommandRefusedError(retryRefusal(jobId, 'calledJobsTooLarge'));
+      if (bytes > MAX_CALLED_JOBS_BYTES) return undefined;
     }
     step = search.next(job);
   }
@@ -133,7 +150,7 @@ async function readCalledJobs(
       ...(calledJobs.length > 0 && { calledJobs }),
       ...(missingCalledJobs.length > 0 && { missingCalledJobs }),
     },
-    retriedCalledJobs: step.value.retried.length,
-    recreatedCalledJobs: step.value.recreated,
+    retriedCalledJobs: step.value.retried.length + replaced,
+    recreatedCalledJobs: step.value.recreated - replaced,
   };
 }
