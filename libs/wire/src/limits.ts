@@ -317,7 +317,7 @@ export const JOURNAL_NAME_MAX_CHARACTERS = 128;
 export const JOURNAL_VALUE_MAX_BYTES = 64 * KIB;
 export const JOURNAL_ERROR_DETAILS_MAX_BYTES = 4 * KIB;
 export const JOURNAL_MAX_ENTRIES = 1_000;
-/** The most that the names, values, results and errors in one job's journal may take together. */
+/** The most that the names, values, results, errors, prompts and reasons in one job's journal may take together. */
 export const JOURNAL_MAX_BYTES = 256 * KIB;
 /** The most writes in one message from a worker. */
 export const JOURNAL_WRITES_MAX = 1_000;

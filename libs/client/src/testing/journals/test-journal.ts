@@ -82,9 +82,10 @@ export function journalError(type: string, message: string): WireJournalError {
   return { type, message, details: '' };
 }
 
-function entryBytes({ name, value, state, error, children }: WireJournalEntry): number {
+function entryBytes({ name, value, state, error, prompt, signal, children }: WireJournalEntry): number {
   const reserveBytes = children.length > 0 && state !== 'JOURNAL_ENTRY_STATE_SUCCEEDED' ? CALL_RESERVE_BYTES : 0;
-  const ownBytes = Buffer.byteLength(name) + Buffer.byteLength(value) + Math.max(reserveBytes, errorBytes(error));
+  const textBytes = Buffer.byteLength(name + value + prompt + (signal?.reason ?? ''));
+  const ownBytes = textBytes + Math.max(reserveBytes, errorBytes(error));
   return children.reduce((sum, child) => sum + calledJobBytes(child), ownBytes);
 }
 

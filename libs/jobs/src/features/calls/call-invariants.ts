@@ -2,7 +2,7 @@ import { assert } from '@synod/base';
 import type { JobsState } from '../../model/jobs-state.js';
 import { MAX_CALL_DEPTH, MAX_CALLED_JOBS } from '../../model/records/call-limits.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import { journalBytes, MAX_JOURNAL_BYTES } from '../../model/records/journal-sizes.js';
+import { entryBytes, MAX_JOURNAL_BYTES } from '../../model/records/journal-sizes.js';
 import type { JournalEntry } from '../../model/records/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { CalledCharges } from '../../model/tables/backlog/called-charges.js';
@@ -42,7 +42,10 @@ function checkCaller(state: JobsState, job: JobEntry): void {
   const calls = journal?.entries.filter(({ children }) => children !== undefined) ?? [];
   if (calls.length === 0) return;
   assert(countCalledJobs(journal) <= MAX_CALLED_JOBS, 'C4 a job calls a bounded number of jobs', () => job.jobId);
-  assert(journalBytes(journal) <= MAX_JOURNAL_BYTES, 'C4 outcomes fit into the journal', () => job.jobId);
+  // A signal that was accepted, or its timeout, may take a journal beyond its limit.
+  const bounded = journal?.entries.filter(({ kind }) => kind !== 'signal') ?? [];
+  const bytes = bounded.reduce((sum, entry) => sum + entryBytes(entry), 0);
+  assert(bytes <= MAX_JOURNAL_BYTES, 'C4 outcomes fit into the journal', () => job.jobId);
   for (const call of calls) {
     if (call.state !== 'waiting') checkFinishedCall(job, call);
     else if (call.name === journal?.waitsFor) checkAwaitedCall(state, job, call);

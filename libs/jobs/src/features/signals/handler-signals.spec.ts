@@ -130,6 +130,17 @@ describe('early signals', () => {
     expect(driver.waitOf(attempt.jobId)?.value).toBe(LARGE);
   });
 
+  it('prompts and reasons count towards the journal, so that its job still fits into a log entry', () => {
+    const attempt = driver.startCaller();
+    for (const name of ['a', 'b', 'c', 'd']) driver.recordStep(attempt, name, jsonOfSize(64_500));
+    const ask = (name: string, prompt: string) =>
+      driver.write({ ...attempt, entry: { kind: 'signal', name, timeoutMs: 0, prompt } })[0]?.outcome;
+    expect(ask('first', '€'.repeat(1_000))).toBe('accepted');
+    expect(ask('second', '€'.repeat(1_000))).toBe('refused');
+    expect(driver.signal(attempt.jobId, { name: 'first', reason: '€'.repeat(500) })).toBe('delivered');
+    expect(ask('third', '')).toBe('refused');
+  });
+
   it('the awaited signal is delivered when the job keeps as many others as it may', () => {
     const jobId = driver.waitingJob();
     for (let index = 0; index < MAX_KEPT_SIGNALS; index += 1) driver.signal(jobId, { name: `s${index}` });

@@ -19,6 +19,11 @@ export function keptSignalBytes(signals: readonly KeptSignal[]): number {
   return bytes;
 }
 
+/** Returns the size of the names of whoever gave the signal. They count towards neither limit of a job. */
+export function senderBytes({ sender, principal }: Signal): number {
+  return utf8Length(sender) + utf8Length(principal);
+}
+
 /** Returns the signal that a job was given under this name, whether it is kept or was delivered. */
 export function findSignal(journal: Journal | undefined, name: string): Signal | undefined {
   const entry = findEntry(journal, name);

@@ -4,7 +4,7 @@ import type { CalledJob, Journal, JournalEntry, JournalError } from './journal.j
 // These limits decide what a command does, so changing one needs a new feature level.
 
 export const MAX_JOURNAL_ENTRIES = 1_000;
-/** The most that the names, values, results and errors of one journal's entries may take together. */
+/** The most that the names, values, results, errors, prompts and reasons of one journal's entries may take together. */
 export const MAX_JOURNAL_BYTES = 256 * 1024;
 
 const BEYOND_ASCII = /[^\0-\x7f]/;
@@ -20,12 +20,13 @@ export function journalBytes(journal: Journal | undefined): number {
   return bytes;
 }
 
-/** Returns the size of an entry's name, value, results and errors in UTF-8, with the room that a call reserves. */
+/** Returns the size of an entry's texts and results in UTF-8, with the room that a call reserves. */
 export function entryBytes(entry: JournalEntry): number {
   const known = remembered.get(entry);
   if (known !== undefined) return known;
   const reserveBytes = entry.children === undefined || entry.state === 'succeeded' ? 0 : CALL_RESERVE_BYTES;
   let bytes = utf8Length(entry.name) + utf8Length(entry.value) + Math.max(reserveBytes, errorBytes(entry.error));
+  bytes += utf8Length(entry.prompt ?? '') + utf8Length(entry.signal?.reason ?? '');
   for (const child of entry.children ?? []) bytes += calledJobBytes(child);
   if (bytes >= REMEMBERED_BYTES) remembered.set(entry, bytes);
   return bytes;

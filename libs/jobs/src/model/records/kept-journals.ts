@@ -1,3 +1,4 @@
+import { keptSignalBytes, senderBytes } from './journal-signals.js';
 import { entryBytes } from './journal-sizes.js';
 import type { Journal } from './journal.js';
 import type { ChildNote } from './workflow.js';
@@ -16,12 +17,13 @@ const ITEM_BYTES = 128;
 
 /** Returns the size that counts towards {@link MAX_KEPT_JOURNAL_BYTES}. */
 export function keptJournalBytes({ entries, keptSignals, signalKeys = [] }: Journal): number {
-  let bytes = ITEM_BYTES;
+  let bytes = ITEM_BYTES + keptSignalBytes(keptSignals);
   for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0);
-    bytes += items * ITEM_BYTES + entryBytes(entry) + (entry.prompt?.length ?? 0) + (entry.signal?.reason.length ?? 0);
+    bytes += items * ITEM_BYTES + entryBytes(entry);
+    if (entry.signal !== undefined) bytes += ITEM_BYTES + senderBytes(entry.signal);
   }
-  for (const { signal } of keptSignals) bytes += ITEM_BYTES + signal.data.length + signal.reason.length;
+  for (const { signal } of keptSignals) bytes += ITEM_BYTES + senderBytes(signal);
   for (const key of signalKeys) bytes += key.length;
   return bytes;
 }

@@ -4,7 +4,8 @@
 // A job's queue, priority and times are not part of its own charge. Changing them therefore needs no room.
 import { unreachable } from '@synod/base';
 import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../records/job.js';
-import { entryBytes, utf8Length } from '../records/journal-sizes.js';
+import { keptSignalBytes, senderBytes } from '../records/journal-signals.js';
+import { entryBytes } from '../records/journal-sizes.js';
 import type { Journal } from '../records/journal.js';
 import type { Signal } from '../records/signal.js';
 import type { JobEntry } from './job-entry.js';
@@ -93,22 +94,20 @@ export function journalCharge(journal: Journal | undefined): number {
   return lastJournal.bytes;
 }
 
-function measureJournal(journal: Journal): number {
-  let bytes = 0;
-  for (const entry of journal.entries) {
+function measureJournal({ entries, keptSignals, signalKeys = [] }: Journal): number {
+  let bytes = keptSignalBytes(keptSignals);
+  for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0);
-    bytes +=
-      items * JOURNAL_ITEM_BYTES + entryBytes(entry) + utf8Length(entry.prompt ?? '') + signalCharge(entry.signal);
+    bytes += items * JOURNAL_ITEM_BYTES + entryBytes(entry) + signalCharge(entry.signal);
   }
-  for (const { name, signal } of journal.keptSignals) bytes += name.length + signalCharge(signal);
-  for (const key of journal.signalKeys ?? []) bytes += key.length;
+  for (const { signal } of keptSignals) bytes += signalCharge(signal);
+  for (const key of signalKeys) bytes += key.length;
   return bytes;
 }
 
+/** Returns the charge of a signal without its data and reason, which the sizes of the journal include. */
 function signalCharge(signal: Signal | undefined): number {
-  if (signal === undefined) return 0;
-  const { data, reason, sender, principal } = signal;
-  return JOURNAL_ITEM_BYTES + utf8Length(data) + utf8Length(reason) + utf8Length(sender) + utf8Length(principal);
+  return signal === undefined ? 0 : JOURNAL_ITEM_BYTES + senderBytes(signal);
 }
 
 export function attemptCharge({ message, result, stdoutTail, stderrTail }: AttemptEnd): number {
