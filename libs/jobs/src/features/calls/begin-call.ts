@@ -1,4 +1,3 @@
-import { createHash } from 'node:crypto';
 import { createJob } from '../../life-cycle/create-job.js';
 import { exceededLimit, recordEntry, replaceJournal } from '../../life-cycle/replace-journal.js';
 import { beginJob } from '../../life-cycle/transitions.js';
@@ -11,13 +10,13 @@ import { EMPTY_JOURNAL, journalScopeOf, withEntry } from '../../model/records/jo
 import type { CalledBy, CalledJob, JournalEntry } from '../../model/records/journal.js';
 import { specsCharge } from '../../model/storage/charges.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
+import { formatLanes, HashLanes } from '../../record-declarations/hash-lanes.js';
 import { callWorkOf } from './call-work.js';
 import { problemOfCall, problemOfSpecs } from './check-call.js';
 import { recordMissedOutcomes } from './record-outcomes.js';
 import { refuseWithoutRoom } from './room-for-calls.js';
 
 const NOT_CREATED: CalledJob = { result: '' };
-const SCOPE_CHARACTERS = 22;
 
 /**
  * Starts a handler's call of other jobs. `writeJournal` has checked the write's fencing token. `stored` is the call of
@@ -59,13 +58,14 @@ export function beginCall(
 
 /**
  * The keys of called jobs derive from their place in the call, and not from their ids. So they stay the same if a job is
- * created again, after a restore or because it was no longer kept. The hash keeps nested scopes short.
+ * created again, after a restore or because it was no longer kept. The hash keeps nested scopes short. It has only
+ * 64 bits, so the scope of the outermost caller stays in front of it.
  */
 function scopeOfCall(caller: JobEntry, name: string): string {
-  return createHash('sha256')
-    .update(`call\n${journalScopeOf(caller)}\n${name}`)
-    .digest('base64url')
-    .slice(0, SCOPE_CHARACTERS);
+  const scope = journalScopeOf(caller);
+  const [outermost] = scope.split('/');
+  const { a, b } = new HashLanes().begin(0).text(scope).text(name).finish();
+  return `${outermost}/${formatLanes(a, b)}`;
 }
 
 function newCall({ timeMs }: EntryContext, caller: JobEntry, { name, specs, isList }: CallWrite): JournalEntry {
