@@ -44,7 +44,7 @@ export function describe(value: unknown, maxCharacters: number, depth = 0): Desc
   const missing: string[] = [];
   for (const name of fieldNamesOf(value)) {
     if (isError && (name === 'name' || name === 'message')) continue;
-    const field = unlessThrown(() => (value as Fields)[name]);
+    const field = unlessThrown(() => value[name]);
     if (field === undefined) continue;
     if (isStorable(name, field) && JSON.stringify(field).length <= maxCharacters) fields[name] = field;
     else if (INNER_FIELDS.has(name) && hasRoom(field, depth)) inner[name] = describe(field, maxCharacters, depth + 1);

@@ -25,6 +25,7 @@ from synod.durable.entries import METHODS, Answer, Entry, Kind, StepWrite, Store
 from synod.durable.errors import DurableStepError, HandlerEnded
 from synod.durable.held_log import HeldLog
 from synod.durable.pending_calls import PendingCall, PendingCalls
+from synod.durable.replay_order import ReplayOrder
 from synod.durable.runtimes import BLOCKING, OnLoop, Runtime, current_task, run_blocking
 
 _NO_ROOM_SNOOZE = timedelta(seconds=5)
@@ -51,6 +52,7 @@ class RunningStep:
 class _HeldError:
     error: BaseException
     write: StepWrite
+    pool_future: thread_pools.WatchedFuture | None
 
 
 @dataclass(frozen=True)
@@ -87,6 +89,9 @@ class Journal:
         """The errors of steps, until it is known whether the handler goes on after them."""
         self._error_writes: list[Future[Answer]] = []
         self._replayed_errors: list[tuple[str, BaseException]] = []
+        self._replay_orders: dict[asyncio.AbstractEventLoop, ReplayOrder] = {}
+        self.last_result_name = ""
+        """The step or wait whose result the handler got last."""
         self._unawaited = PendingCalls()
         self._handler_thread_id: int | None = None
         self._blocked_task: asyncio.Task[Any] | None = None
@@ -155,11 +160,24 @@ class Journal:
                 self._count_replay()
             return entry
 
+    async def replay_turn(self, name: str, runtime: Runtime) -> None:
+        """Call it before the handler gets a stored outcome."""
+        if runtime.loop is not None:
+            if runtime.loop not in self._replay_orders:
+                self._replay_orders[runtime.loop] = ReplayOrder(list(self._stored.values()))
+            await self._replay_orders[runtime.loop].turn_of(name)
+
+    async def finish_replays(self, runtime: Runtime) -> None:
+        if runtime.loop is not None and (order := self._replay_orders.get(runtime.loop)) is not None:
+            await order.until_idle()
+
     async def prepare(self, runtime: Runtime) -> None:
         """Stores the errors that the handler has caught. Call it before a new step or wait starts."""
+        await self.finish_replays(runtime)
         if self._has_stored_errors:
             # A replayed error of a sibling may be about to cancel this task, as it did the first time.
             await runtime.let_other_tasks_run()
+            await self.finish_replays(runtime)
         while True:
             caught = await self._find_caught_errors(runtime)
             with self._lock:
@@ -205,14 +223,17 @@ class Journal:
         """An error after a request to stop is probably due to that request, so it is not stored."""
         if self._context._cancel_reason is not None or step.has_nested_call:
             return
-        is_cancelled = isinstance(error, asyncio.CancelledError)
-        stored = stored_errors.store_cancellation(step.duration_ms) if is_cancelled else stored_errors.store(error)
+        if isinstance(error, asyncio.CancelledError):
+            stored = stored_errors.store_cancellation(step.duration_ms)
+        else:
+            stored = stored_errors.store(error, self.last_result_name)
+        write = StepWrite(step.name, step.duration_ms, error=stored)
         with self._lock:
-            self._held_errors.append(_HeldError(error, StepWrite(step.name, step.duration_ms, error=stored)))
+            self._held_errors.append(_HeldError(error, write, thread_pools.watch_current_future()))
 
     def restore_error(self, name: str, stored: StoredError) -> Thrown:
         try:
-            error = stored_errors.restore(stored)
+            error = stored_errors.restore(stored, partial(self._refuse_missing_attribute, name))
         except stored_errors.NotRestorable as problem:
             raise self.fail(
                 f"the step {name!r} raised {stored.type} in an earlier attempt, and the handler must get that error "
@@ -236,6 +257,7 @@ class Journal:
     async def settle_before_wait(self, name: str, runtime: Runtime) -> None:
         # Parallel branches start their steps first, and a second wait among them is noticed however fast the store is.
         await self._let_siblings_run(runtime)
+        await self.finish_replays(runtime)
         if not await self._settle(runtime, self._patience_of_caller(runtime)):
             raise self.fail(
                 f"{name!r} was called in another thread, and steps still ran {_UNKNOWN_CALLER_SECONDS:g} s later, "
@@ -415,6 +437,14 @@ class Journal:
     def _fail_unawaited(self, name: str) -> DurableStepError:
         return self.fail(f"{name!r} was never awaited: in an `async def`, put `await` before each durable call")
 
+    def _refuse_missing_attribute(self, name: str, attribute: str) -> None:
+        """Without the attribute, the handler might take another branch than in its first run."""
+        if not self._has_ended:
+            raise self.fail(
+                f"the handler reads `{attribute}` of the replayed error of step {name!r}, but a journal keeps only "
+                "small JSON values: read it inside the step, and return or raise what the handler needs"
+            )
+
     def _is_other_thread(self, runtime: Runtime) -> bool:
         return runtime.loop is None and threading.get_ident() != self._handler_thread_id
 
@@ -431,7 +461,11 @@ class Journal:
         await self._let_siblings_run(runtime)
         if not self._is_other_thread(runtime):
             return held_errors
-        return [held for held in held_errors if not thread_pools.is_on_its_way(held.error, self._handler_thread_id)]
+        return [
+            held
+            for held in held_errors
+            if not thread_pools.is_on_its_way(held.error, held.pool_future, self._handler_thread_id)
+        ]
 
     def _patience_of_caller(self, runtime: Runtime) -> float | None:
         if runtime.loop is None:

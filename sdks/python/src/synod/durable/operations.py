@@ -59,6 +59,7 @@ async def step(name: str, given: Callable[..., Any], journal: Journal, runtime: 
         else:
             write.add_done_callback(lambda _: journal.end_step(running))
     await journal.accepted(write, runtime)
+    journal.last_result_name = name
     return function.decode(data)
 
 
@@ -144,7 +145,9 @@ async def _run_step(running: RunningStep, function: StepFunction, journal: Journ
 
 async def _replay_step(entry: Entry, function: StepFunction, journal: Journal, runtime: Runtime) -> Any:
     name = entry.name
+    await journal.replay_turn(name, runtime)
     if entry.error is None:
+        journal.last_result_name = name
         try:
             return function.decode(entry.value.encode())
         except ValueError as error:
@@ -170,6 +173,8 @@ async def _wait(
 ) -> Entry:
     """Returns the entry of a wait that is over. Suspends the job if it is not."""
     if entry is not None and entry.state != "waiting":
+        await journal.replay_turn(name, runtime)
+        journal.last_result_name = name
         return entry
     journal.start_wait(name)
     try:
@@ -179,6 +184,7 @@ async def _wait(
         if entry.state == "waiting":
             journal.suspend(name)
             journal.raise_if_left()
+        journal.last_result_name = name
         return entry
     finally:
         journal.end_wait()

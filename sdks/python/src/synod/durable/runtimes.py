@@ -16,7 +16,7 @@ from typing import Any, TypeVar
 Value = TypeVar("Value")
 
 # An exception needs about three turns to pass one `gather` or task group, and those may be nested.
-_TURNS_FOR_OTHER_TASKS = 20
+TURNS_FOR_OTHER_TASKS = 20
 
 
 class Blocking:
@@ -52,7 +52,7 @@ class OnLoop:
         await asyncio.wait([done], timeout=timeout_seconds)
 
     async def let_other_tasks_run(self) -> None:
-        for _ in range(_TURNS_FOR_OTHER_TASKS):
+        for _ in range(TURNS_FOR_OTHER_TASKS):
             await asyncio.sleep(0)
 
 

@@ -8,8 +8,9 @@ from __future__ import annotations
 import json
 import math
 import sys
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from contextlib import suppress
+from types import MemberDescriptorType
 from typing import Any
 
 from synod._retries import is_group
@@ -17,19 +18,25 @@ from synod.durable.entries import StoredError
 from synod.durable.limits import MAX_ERROR_DETAILS_BYTES, MAX_ERROR_MESSAGE_CHARACTERS, MAX_NAME_CHARACTERS, shortened
 
 _MAX_DEPTH = 8
+_MAX_CAUSES = 3
 # Built-in exceptions keep these attributes outside `__dict__` and `args`.
 _BUILT_IN_ATTRIBUTES = ("filename", "filename2", "name", "path")
 # If the details are too large, the values that are longer than each of these limits are left out in turn.
 _VALUE_LIMITS = (MAX_ERROR_DETAILS_BYTES, 1_000, 200, 40, 0)
 
 
+OnMissing = Callable[[str], None]
+"""Is called when code reads an attribute that the first error had, but whose value is not stored."""
+
+
 class NotRestorable(Exception):
     """The message says why, and what to do about it."""
 
 
-def store(error: BaseException) -> StoredError:
+def store(error: BaseException, after: str = "") -> StoredError:
+    """`after` names the last entry whose result the handler got before this error."""
     for limit in _VALUE_LIMITS:
-        details = json.dumps(_describe(error, limit), separators=(",", ":"))
+        details = json.dumps({**_describe(error, limit), "after": after}, separators=(",", ":"))
         if len(details) <= MAX_ERROR_DETAILS_BYTES:
             break
     else:
@@ -47,10 +54,15 @@ def cancelled_after_ms(stored: StoredError) -> int | None:
     return duration_ms if isinstance(duration_ms, int) else None
 
 
-def restore(stored: StoredError) -> Exception:
+def previous_result_of(stored: StoredError) -> str | None:
+    after = _details_of(stored).get("after")
+    return after if isinstance(after, str) else None
+
+
+def restore(stored: StoredError, on_missing: OnMissing = lambda _: None) -> Exception:
     """Raises NotRestorable."""
     try:
-        return _create(_details_of(stored), stored.message)
+        return _create(_details_of(stored), stored.message, on_missing)
     except NotRestorable:
         raise
     except Exception:
@@ -71,7 +83,7 @@ def _message_of(error: BaseException) -> str:
         return ""
 
 
-def _describe(error: BaseException, limit: int) -> dict[str, Any]:
+def _describe(error: BaseException, limit: int, causes: int = _MAX_CAUSES) -> dict[str, Any]:
     def fits(value: object) -> bool:
         # Python refuses to write an integer with thousands of digits.
         with suppress(ValueError):
@@ -84,13 +96,35 @@ def _describe(error: BaseException, limit: int) -> dict[str, Any]:
     details: dict[str, Any] = {"module": type(error).__module__, "class": type(error).__qualname__}
     if kept := {name: value for name, value in attributes.items() if fits(value)}:
         details["attributes"] = kept
+    slots = _slots_of(error)
+    if kept_slots := {name: value for name, value in slots.items() if fits(value)}:
+        details["slots"] = kept_slots
+    missing = [name for name in (*attributes, *slots) if name not in kept | kept_slots and not name.startswith("__")]
+    if error.__cause__ is not None and causes > 0 and limit > 0:
+        cause = error.__cause__
+        details["cause"] = {**_describe(cause, limit, causes - 1), "message": _message_of(cause)[:limit]}
     if is_group(error):
         group: Any = error
         details["args"] = [group.message[:limit]]
         details["errors"] = [{**_describe(it, limit), "message": _message_of(it)[:limit]} for it in group.exceptions]
     elif fits(list(error.args)):
         details["args"] = error.args
+    elif error.args:
+        missing.append("args")
+    if missing:
+        details["missing"] = missing
     return details
+
+
+def _slots_of(error: BaseException) -> dict[str, Any]:
+    """Returns the attributes outside `__dict__`, such as the error code of a database driver that is written in C."""
+    return {
+        name: getattr(error, name)
+        for cls in type(error).__mro__
+        if cls.__module__ != "builtins"
+        for name, member in vars(cls).items()
+        if isinstance(member, MemberDescriptorType) and hasattr(error, name)
+    }
 
 
 def _is_json(value: Any, depth: int = 0) -> bool:
@@ -104,22 +138,53 @@ def _is_json(value: Any, depth: int = 0) -> bool:
     return value is None or type(value) in (str, int, bool) or (type(value) is float and math.isfinite(value))
 
 
-def _create(details: dict[str, Any], message: str) -> Exception:
+def _create(details: dict[str, Any], message: str, on_missing: OnMissing) -> Exception:
     cls = _find_class(details["module"], details["class"])
-    error = _instantiate(cls, details, message)
-    if _message_of(error) == message or "errors" in details:
+    error = _instantiate(cls, details, message, on_missing)
+    missing = {name: _MissingAttribute(name, on_missing) for name in details.get("missing", [])}
+    attributes = {**details.get("slots", {}), **missing}
+    if not attributes and (_message_of(error) == message or "errors" in details):
         return error
-    # The message depends on something that JSON doesn't hold.
-    namespace = {"__str__": lambda _: message, "__module__": cls.__module__, "__qualname__": cls.__qualname__}
-    with suppress(Exception):
-        return _instantiate(type(cls.__name__, (cls,), namespace), details, message)
-    return error
+    # The error depends on something that JSON doesn't hold, which only a subclass can stand in for.
+    namespace = {
+        "__str__": lambda _: message,
+        "__repr__": lambda _: f"{cls.__name__}({message!r})",
+        "__module__": cls.__module__,
+        "__qualname__": cls.__qualname__,
+    }
+    try:
+        return _instantiate(type(cls.__name__, (cls,), namespace | attributes), details, message, on_missing)
+    except Exception:
+        if attributes:
+            raise
+        return error
 
 
-def _instantiate(cls: type[Exception], details: dict[str, Any], message: str) -> Exception:
+class _MissingAttribute:
+    def __init__(self, name: str, on_missing: OnMissing) -> None:
+        self._name = name
+        self._on_missing = on_missing
+
+    def __get__(self, error: BaseException | None, cls: type[BaseException]) -> Any:
+        if error is None:
+            return self
+        self._on_missing(self._name)
+        # The handler has ended, and a hook or an error tracker is reading.
+        return (str(error),) if self._name == "args" else None
+
+
+def _create_cause(details: dict[str, Any], on_missing: OnMissing) -> Exception:
+    try:
+        return _create(details, details["message"], on_missing)
+    except Exception:
+        # Few handlers look at a cause, so one that can't be restored doesn't fail the job.
+        return Exception(f"{details['class']}: {details['message']}")
+
+
+def _instantiate(cls: type[Exception], details: dict[str, Any], message: str, on_missing: OnMissing) -> Exception:
     args = details.get("args", [message])
     if "errors" in details:
-        args = [*args, [_create(inner, inner["message"]) for inner in details["errors"]]]
+        args = [*args, [_create(inner, inner["message"], on_missing) for inner in details["errors"]]]
     # The application's constructor may take other arguments than those that end up in `args`.
     base: Any = next(base for base in cls.__mro__ if base.__module__ in ("builtins", "exceptiongroup"))
     error: Exception = base.__new__(cls, *args)
@@ -131,6 +196,8 @@ def _instantiate(cls: type[Exception], details: dict[str, Any], message: str) ->
         # Plain assignment would fail for a frozen dataclass.
         with suppress(AttributeError):
             object.__setattr__(error, name, value)
+    if "cause" in details:
+        object.__setattr__(error, "__cause__", _create_cause(details["cause"], on_missing))
     return error
 
 
