@@ -107,5 +107,6 @@ def _stored_error(holder: JournalEntry | CalledJob) -> StoredError | None:
 
 def _size_of(entry: JournalEntry) -> int:
     errors = [it for it in (entry.error, *(child.error for child in entry.children)) if it is not None]
-    texts = [entry.name, entry.value, entry.prompt, entry.reason, *(it.type + it.message + it.details for it in errors)]
+    reason = "" if entry.signal is None else entry.signal.reason
+    texts = [entry.name, entry.value, entry.prompt, reason, *(it.type + it.message + it.details for it in errors)]
     return sum(len(text.encode()) for text in texts) + sum(len(child.result) for child in entry.children)
