@@ -8,9 +8,8 @@ export const MAX_JOURNAL_ENTRIES = 1_000;
 export const MAX_JOURNAL_BYTES = 256 * 1024;
 
 const BEYOND_ASCII = /[^\0-\x7f]/;
-/** The size of an entry is remembered from this size on. Smaller entries are quicker to measure again. */
-const REMEMBERED_BYTES = 1_024;
 
+/** Each write adds up the sizes of all entries, so each entry is measured only once. */
 const remembered = new WeakMap<JournalEntry, number>();
 
 /** Returns the size that counts towards `MAX_JOURNAL_BYTES`. */
@@ -28,7 +27,7 @@ export function entryBytes(entry: JournalEntry): number {
   let bytes = utf8Length(entry.name) + utf8Length(entry.value) + Math.max(reserveBytes, errorBytes(entry.error));
   bytes += utf8Length(entry.prompt ?? '') + utf8Length(entry.signal?.reason ?? '');
   for (const child of entry.children ?? []) bytes += calledJobBytes(child);
-  if (bytes >= REMEMBERED_BYTES) remembered.set(entry, bytes);
+  remembered.set(entry, bytes);
   return bytes;
 }
 
