@@ -27,16 +27,22 @@ export const DURABLE_STEP_MUTANTS = [
   }),
   mutant({
     id: 'p32-rejected-holder-goes-on',
-    title: 'a worker trusts its assignment, and starts the next step after a stale write',
+    title: 'a holder goes on after a stale answer, whatever else has told it to stop',
     quietBecause: 'no attempt is replaced while it runs',
+    // A replaced holder usually gets a cancellation or a new session before the answer, so those are ignored too.
     edits: [
       edit(
         DURABLE_RUN,
-        "'JOURNAL_OUTCOME_STALE') return { kind: 'stopped' };",
-        "'JOURNAL_OUTCOME_STALE') return undefined;",
+        'if (exit !== undefined) this.exitWith(exit);',
+        "if (exit?.kind === 'stopped') this.goesOn = true; else if (exit !== undefined) this.exitWith(exit);",
       ),
-      edit(worker('durable/attempt-runs.ts'), 'this.modules.onStale(attempt);', ';'),
-      edit(DURABLE_RUN, 'const isOwner = this.host.confirmOwnership();', 'const isOwner = true;'),
+      edit(DURABLE_RUN, '&& !this.host.isGivenUp()', ''),
+      edit(
+        DURABLE_RUN,
+        'private haltUnlessActive(): void {',
+        'private haltUnlessActive(): void { if (this.goesOn) return;',
+      ),
+      edit(DURABLE_RUN, 'const isOwner = this.host', 'const isOwner = this.goesOn || this.host'),
     ],
     dies: [ALL_FEATURES],
     quiet: WORKER_QUIET,

@@ -3,7 +3,7 @@ export const DURABLE_MUST_REACH: Readonly<Record<string, string>> = {
   stepReplayedAfterLoss: 'a step returned its stored value after an attempt was lost',
   interruptedStepRanAgain: 'a step without a stored outcome ran again, with the same key',
   caughtErrorReplayed: 'a step threw the stored error that an earlier attempt had caught',
-  'staleWriteAnswered atLeastOnce': 'a holder without a lease learned from a rejected write that it was replaced',
+  'staleWriteAnswered atLeastOnce': 'the write of a replaced holder without a lease was rejected',
   staleWriteBesideNewHolder: 'a write was rejected while another attempt of its job was active',
   repeatedWriteAccepted: 'a write was resent after the log had accepted it',
   retryKeptJournal: 'a user’s retry kept a journal',
