@@ -62,7 +62,7 @@ export function awaitRetriedJob(state: JobsState, { jobId, calledBy }: JobEntry)
   const child = call?.children?.[calledBy.index];
   if (call?.state !== 'waiting' || child?.jobId !== jobId || child.error === undefined) return;
   const { state: _state, error: _error, ...awaited } = child;
-  const children = call.children?.map((other) => (other === child ? awaited : other));
+  const children = (call.children ?? []).map((other) => (other === child ? awaited : other));
   replaceJournal(state, caller, withEntry(caller.journal, { ...call, children }));
 }
 
