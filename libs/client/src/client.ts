@@ -509,6 +509,9 @@ export class SynodClient {
    * Streams a job's output: the stdout and stderr of a command, or the log of a handler function. No byte is delivered
    * twice, even after a switch to another coordinator. For a workflow or an array, streams the output of its child jobs,
    * and each chunk names its child in `part`.
+   *
+   * The stream starts at the job's latest attempt. A handler with durable steps continues in a new attempt after each
+   * wait, and doesn't repeat its earlier lines. To read those, pass the `attempt` of each of the job's `attempts`.
    */
   logs(jobId: string, options: LogOptions = {}): AsyncIterableIterator<LogChunk> {
     return readLogs(this.calls, jobId, options);
@@ -523,8 +526,9 @@ export class SynodClient {
   }
 
   /**
-   * Streams a job's progress updates across all attempts, until the job finishes. A handler reports progress by calling
-   * `progress`. A command prints a line such as `[progress 40%] 4 of 10 files` to stdout.
+   * Streams a job's progress updates from its latest attempt on, until the job finishes. A handler reports progress by
+   * calling `progress`. A command prints a line such as `[progress 40%] 4 of 10 files` to stdout. A handler with durable
+   * steps doesn't repeat the updates that it made before a wait: they are in the {@link logs} of its earlier attempts.
    */
   progress(jobId: string, { signal, quietBytes }: ProgressOptions = {}): AsyncIterableIterator<JobProgress> {
     return readProgress(this.logs(jobId, { follow: true, children: false, ...(signal && { signal }) }), quietBytes);

@@ -1,12 +1,11 @@
 import { unreachable } from '@synod/base';
-import type { JobRecord, JobSpec, RunInputs, Task } from '@synod/jobs';
+import type { JobRecord, JobSpec, RunInputs, RunTimes, Task } from '@synod/jobs';
 import {
   childName,
   countAllowedFailures,
-  durationMs,
   inputsOf,
+  runTimesOf,
   scheduleIdOf,
-  startedAtMs,
   stepsOf,
   withoutSecrets,
 } from '@synod/jobs';
@@ -21,7 +20,12 @@ import { fitsReply, withoutSteps } from './reply-sizes.js';
 import { awaitedRunToWire } from './awaited-runs.js';
 
 /** A job's record, or what stands for a child job that has none. */
-export type ShownJob = JobRecord & { readonly skipped?: true; readonly attemptsNotKept?: true };
+export type ShownJob = JobRecord & {
+  readonly skipped?: true;
+  readonly attemptsNotKept?: true;
+  /** Set in the summary of a job with a journal, which lacks the attempts and entries that its times come from. */
+  readonly runTimes?: RunTimes;
+};
 
 /**
  * Converts a job for API responses, with its secrets masked. A workflow that would not fit a reply loses the specs of
@@ -87,10 +91,9 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
     const { jobId, name, index } = record.calledBy;
     wire.calledBy = { jobId, name, index };
   }
-  const startMs = startedAtMs(record);
-  if (startMs !== undefined) wire.startedAtMs = startMs;
-  const tookMs = durationMs(record);
-  if (tookMs !== undefined) wire.durationMs = tookMs;
+  const { startedAtMs, durationMs } = record.runTimes ?? runTimesOf(record);
+  if (startedAtMs !== undefined) wire.startedAtMs = startedAtMs;
+  if (durationMs !== undefined) wire.durationMs = durationMs;
   // A child job has inputs only if its reader has added those of its run.
   const inputs = record.part === undefined ? inputsOf(record) : record.spec.inputs;
   if (inputs?.date !== undefined) wire.date = inputs.date;
@@ -143,14 +146,14 @@ const MAX_SUMMARY_PARAMETERS = 8;
 const MAX_SUMMARY_VALUE_CHARACTERS = 100;
 
 /** Reduces a job to what a table shows: only the last attempt, and no payloads, output or environment. */
-export function summaryOf(record: JobRecord): JobRecord {
+export function summaryOf(record: JobRecord): ShownJob {
   const { onFailure: _, inputs, ...spec } = record.spec;
   const attempts = record.attempts.slice(-1).map((attempt) => {
     const end = attempt.end && { ...attempt.end, result: '', stdoutTail: '', stderrTail: '' };
     return { ...attempt, end };
   });
   const signal = record.signal && { signal: { ...record.signal, data: '' } };
-  const journal = record.journal && { journal: journalSummary(record.journal) };
+  const journal = record.journal && { journal: journalSummary(record.journal), runTimes: runTimesOf(record) };
   const shownInputs = inputs && { inputs: inputsSummary(inputs) };
   return {
     ...record,

@@ -1,10 +1,9 @@
 import {
   ChildStates,
   countAllowedFailures,
-  durationMs,
   inputsOf,
   parseJobId,
-  startedAtMs,
+  runTimesOf,
   stepsOf,
   withoutSecrets,
 } from '@synod/jobs';
@@ -52,8 +51,7 @@ export function runToWire(job: JobRecord): WireScheduleRunInput {
     state: jobStates.toWire[job.state],
     nominalMs: job.firing?.nominalMs,
     date: inputsOf(job)?.date,
-    startedAtMs: startedAtMs(job),
-    durationMs: durationMs(job),
+    ...runTimesOf(job),
     failedStep: failedStepOf(job),
     allowedFailures: countAllowedFailures(job) || undefined,
     turn: job.parts?.turn === 'regained' ? undefined : job.parts?.turn,

@@ -101,8 +101,12 @@ function checkRetryFlags({ from, fresh }: RetryFlags): void {
 
 function retryOptions(job: Job, { from, ...flags }: RetryFlags): RetryOptions {
   // Without the revision, a resent request could find that the job has succeeded meanwhile, and repeat all its steps.
-  const isPinned = job.journal !== undefined && job.finishedAtMs !== undefined;
-  return { ...(isPinned && { ifRevision: job.revision }), ...flags, ...(from !== undefined && { fromEntry: from }) };
+  const needsRevision = job.journal !== undefined && job.finishedAtMs !== undefined;
+  return {
+    ...(needsRevision && { ifRevision: job.revision }),
+    ...flags,
+    ...(from !== undefined && { fromEntry: from }),
+  };
 }
 
 function isClusterTooOld(error: unknown): boolean {

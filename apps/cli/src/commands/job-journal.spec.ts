@@ -112,6 +112,14 @@ describe('job show, for a job with a journal', () => {
   });
 });
 
+it("job show prints the command that signals the handler of a workflow's step", async () => {
+  const steps = [
+    { name: 'order', state: 'PART_STATE_READY', awaitedSignal: { prompt: 'Ship?' }, awaitedSignalName: 'approve' },
+  ] as const;
+  const text = await printed({ state: 'JOB_STATE_RUNNING', parts: { size: 1, ready: 1, steps: [...steps] } });
+  expect(text).toMatch(/step order waits for the signal approve: "Ship\?"\n +synod job signal j1\.order\.approve /);
+});
+
 it('the list of jobs names the wait of a suspended job', async () => {
   const job = suspended('WAIT_REASON_SIGNAL', entry('approve', { ...SIGNAL, ...WAITING }));
   expect(await printed(job, 'jobs')).toContain('[awaits signal approve] handler order');

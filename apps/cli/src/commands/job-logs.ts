@@ -73,10 +73,10 @@ export async function printLogs(
     ...(flags.cursor === undefined ? {} : { cursor: flags.cursor }),
   };
   const { client } = session;
-  const namesPlace = [flags.attempt, flags.cursor, flags.stdoutPosition, flags.stderrPosition].some(
+  const hasStartingPoint = [flags.attempt, flags.cursor, flags.stdoutPosition, flags.stderrPosition].some(
     (flag) => flag !== undefined,
   );
-  const durableJob = namesPlace ? undefined : await findDurableJob(session, jobId);
+  const durableJob = hasStartingPoint ? undefined : await findDurableJob(session, jobId, options.follow);
   const read = (from: LogOptions) =>
     durableJob === undefined || from.fromAttempt !== undefined
       ? client.logs(jobId, from)

@@ -2,18 +2,13 @@ import { SynodClientError, type Attempt, type Job, type LogChunk, type LogOption
 import { counted } from '../text/counted.js';
 import type { CliSession } from '../session/session.js';
 
-/** How long to wait for the job's record. Output can be read without a quorum, and the record can't. */
-const LOOKUP_DEADLINE_MS = 2_000;
-
-/** Returns the job if it has a journal, and otherwise undefined. A failure is left to the call that reads the output. */
-export async function findDurableJob({ client }: CliSession, jobId: string): Promise<Job | undefined> {
-  try {
-    const job = await client.get(jobId, { deadlineMs: LOOKUP_DEADLINE_MS });
-    return job.journal === undefined ? undefined : job;
-  } catch (error) {
-    if (error instanceof SynodClientError) return undefined;
-    throw error;
-  }
+/**
+ * Returns the job if it has a journal, and otherwise undefined. With `follow`, it outlasts an outage of the cluster, as
+ * reading the output does.
+ */
+export async function findDurableJob({ client }: CliSession, jobId: string, follow = false): Promise<Job | undefined> {
+  const job = await client.get(jobId, follow ? { deadlineMs: Infinity } : {});
+  return job.journal === undefined ? undefined : job;
 }
 
 /**

@@ -10,7 +10,7 @@ import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
 import { fetchLines } from './fetch-text.js';
 import { filesLines } from './files-text.js';
 import { dataLines } from './job-data-text.js';
-import { durableLines, isSuspension, journalText, suspensionText } from './journal-text.js';
+import { callerAndWaitLines, isSuspension, journalText, suspensionText } from './journal-text.js';
 import { inputLines } from './parameter-text.js';
 import { isPolling, pollLines, withoutRepeatedChecks } from './poll-text.js';
 import { secretLines } from './secret-text.js';
@@ -79,7 +79,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     ...childJobLines(job),
     ...awaitedRunLines(job),
     ...signalLines(job),
-    ...durableLines(job),
+    ...callerAndWaitLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
@@ -142,9 +142,12 @@ function tailText(words: OutputTail | undefined): string {
     : `  the end of its ${words.stream}:\n${words.lines.map((line) => `    ${printable(line)}\n`).join('')}`;
 }
 
-/** Says when a workflow or array started and how long it ran. Other jobs show these times with their attempts. */
-function runLines({ parts, startedAtMs, durationMs }: Job): [string, string][] {
-  if (parts === undefined || startedAtMs === undefined) return [];
+/**
+ * Says when a workflow, an array or a job with durable steps started, and how long it ran. Other jobs show these times
+ * with their attempts.
+ */
+function runLines({ parts, journal, startedAtMs, durationMs }: Job): [string, string][] {
+  if ((parts === undefined && journal === undefined) || startedAtMs === undefined) return [];
   const started: [string, string] = ['started', localTime(startedAtMs)];
   return durationMs === undefined ? [started] : [started, ['duration', duration(0, durationMs)]];
 }

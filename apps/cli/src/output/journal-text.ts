@@ -16,11 +16,11 @@ const MAX_UNSUCCESSFUL_BETWEEN = 20;
 const MAX_CHILDREN = 5;
 const MAX_VALUE_CHARACTERS = 100;
 const MAX_ERROR_CHARACTERS = 300;
-/** A longer name is printed in full, because commands take it, but it doesn't widen the other rows. */
+/** A longer name doesn't widen the other rows. It is still printed in full, because `job retry --from` needs it. */
 const MAX_COLUMN_WIDTH = 32;
 
 /** Returns the lines of `job show` that name a job's caller, and say what its suspended handler waits for. */
-export function durableLines(job: Job): [string, string][] {
+export function callerAndWaitLines(job: Job): [string, string][] {
   const { calledBy } = job;
   const entry = awaitedEntry(job);
   const lines: [string, string][] = [];
@@ -94,15 +94,15 @@ function shownIndexes(entries: readonly Entry[]): Set<number> {
   ]);
 }
 
-/** A wait stays open in the journal if its job ends first, or if newer code no longer reaches it. */
-function stateOf({ finishedAtMs }: Job, { state }: Entry): string {
+/** A wait stays open in the journal if its job ends first. It is then shown as unfinished. */
+function entryStateOf({ finishedAtMs }: Job, { state }: Entry): string {
   return state === 'waiting' && finishedAtMs !== undefined ? 'unfinished' : state;
 }
 
 function cellsOf(job: Job, entry: Entry): string[] {
   const { name, kind, state, startedAtMs, finishedAtMs } = entry;
   const took = state === 'kept' ? '-' : duration(startedAtMs, finishedAtMs);
-  return [name, kind, stateOf(job, entry), localTime(startedAtMs), took];
+  return [name, kind, entryStateOf(job, entry), localTime(startedAtMs), took];
 }
 
 function columnWidths(rows: readonly (readonly string[])[]): number[] {
@@ -125,7 +125,7 @@ function rowText(job: Job, entry: Entry, widths: readonly number[], paint: Paint
 function outcomeText(job: Job, entry: Entry): string {
   const { kind, state, value, error, signal, untilMs, children } = entry;
   const texts = [
-    state === 'kept' && keptText(job),
+    state === 'kept' && keptSignalText(job),
     state === 'waiting' && untilMs !== undefined && `until ${localTime(untilMs)}`,
     kind === 'callAll' && countsText(children),
     signal !== undefined && shortened(signalText(signal), MAX_ERROR_CHARACTERS),
@@ -137,7 +137,7 @@ function outcomeText(job: Job, entry: Entry): string {
 }
 
 /** A signal with a misspelt name is kept like an early one, so the text says when the handler didn't ask for it. */
-function keptText(job: Job): string {
+function keptSignalText(job: Job): string {
   if (job.finishedAtMs !== undefined) return 'not used: the handler never waited for this signal';
   const awaited = awaitedEntry(job);
   return awaited?.kind === 'signal'
@@ -155,8 +155,10 @@ function countsText(children: readonly CalledJob[]): string {
 
 /** Lists a call's jobs. If there are too many, it prefers those that failed, and then those that are unfinished. */
 function childLines({ children }: Entry, paint: Paint): string[] {
-  const rank = ({ state, error }: CalledJob) => (error !== undefined ? 0 : state === undefined ? 1 : 2);
-  const shown = new Set(children.toSorted((left, right) => rank(left) - rank(right)).slice(0, MAX_CHILDREN));
+  const failed = children.filter(({ error }) => error !== undefined);
+  const unfinished = children.filter(({ state }) => state === undefined);
+  const succeeded = children.filter(({ state, error }) => state !== undefined && error === undefined);
+  const shown = new Set([...failed, ...unfinished, ...succeeded].slice(0, MAX_CHILDREN));
   const lines = children.filter((child) => shown.has(child)).map((child) => childText(child, paint));
   const omitted = children.length - lines.length;
   if (omitted > 0) lines.push(`… ${counted(omitted, 'more job', 'more jobs')}; see --output json`);
@@ -165,7 +167,7 @@ function childLines({ children }: Entry, paint: Paint): string[] {
 
 function childText({ jobId, state, result, error }: CalledJob, paint: Paint): string {
   if (jobId === '') return 'a job that the next attempt creates again';
-  // `printable` has not seen the text inside bytes.
+  // Control characters are removed from a job's texts before they get here, but not from bytes such as a result.
   const value = printable(Buffer.from(result).toString());
   const outcome = error === undefined ? shortened(value, MAX_VALUE_CHARACTERS) : errorText(error);
   return `job ${jobId}: ${paintState(paint, state ?? 'unfinished')}${outcome && `, ${outcome}`}`;

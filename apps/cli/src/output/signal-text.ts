@@ -17,8 +17,9 @@ export function signalText({ rejected, principal, sender, reason }: Signal): str
 }
 
 /** Says that a step waits for a signal, or which signal it was given. Empty for other steps. */
-export function stepSignalText({ awaitedSignal, signal, state }: StepStatus): string {
-  if (awaitedSignal !== undefined) return `waits for a signal${promptText(awaitedSignal)}`;
+export function stepSignalText({ awaitedSignal, awaitedSignalName, signal, state }: StepStatus): string {
+  const awaited = awaitedSignalName === undefined ? 'a signal' : `the signal ${awaitedSignalName}`;
+  if (awaitedSignal !== undefined) return `waits for ${awaited}${promptText(awaitedSignal)}`;
   return signal === undefined ? '' : signalText(signal) + useText(state);
 }
 
@@ -31,7 +32,12 @@ export function awaitsOnlySignals({ parts }: Job): boolean {
 /** Returns the commands that give a workflow's waiting steps their signals. */
 export function signalCommands({ jobId, parts }: Job): string[] {
   const waiting = parts?.steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined) ?? [];
-  return waiting.slice(0, MAX_SHOWN_STEPS).map(({ name }) => signalCommand(`${jobId}.${name}`));
+  return waiting.slice(0, MAX_SHOWN_STEPS).map((step) => stepSignalCommand(jobId, step));
+}
+
+function stepSignalCommand(workflowId: string, { name, awaitedSignalName }: StepStatus): string {
+  const step = `${workflowId}.${name}`;
+  return signalCommand(awaitedSignalName === undefined ? step : `${step}.${awaitedSignalName}`);
 }
 
 /** Returns the lines of `job show` about the signal of a `wait` step, or the signals of a workflow's steps. */
@@ -47,7 +53,7 @@ export function signalLines(job: Job): [string, string][] {
   const waiting = steps.filter(({ awaitedSignal }) => awaitedSignal !== undefined);
   const signalled = steps.filter((step) => step.signal !== undefined);
   return [...waiting, ...signalled].slice(0, MAX_SHOWN_STEPS).map((step) => {
-    const command = step.awaitedSignal === undefined ? '' : `\n${signalCommand(`${jobId}.${step.name}`)}`;
+    const command = step.awaitedSignal === undefined ? '' : `\n${stepSignalCommand(jobId, step)}`;
     return ['signal', `step ${step.name} ${stepSignalText(step)}${command}`];
   });
 }

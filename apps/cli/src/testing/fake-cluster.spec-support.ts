@@ -96,7 +96,7 @@ export class FakeCluster {
   status: WireGetClusterStatusResponseInput = STATUS;
   events: WireEventInput[] = [];
   fate: Fate = {};
-  /** Replaces the fate's output for the attempts that it has. A request for the latest attempt has the number 0. */
+  /** The output of single attempts, by number, which takes precedence over `fate.output`. 0 is the latest attempt. */
   outputByAttempt: Map<number, NonNullable<Fate['output']>> | undefined;
   /** What lists of jobs say about jobs that are no longer kept. */
   notKept: WireNotKeptInput | undefined;

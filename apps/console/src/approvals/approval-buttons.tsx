@@ -13,9 +13,9 @@ export interface Approval {
    * Where the signal goes. For a handler, that is `ID.NAME`. For a step, it is the id of the step's own job, which unlike
    * `PARENT.STEP` never reaches a later retry that the user hasn't seen.
    */
-  readonly jobId: string;
+  readonly target: string;
   /** The name of the step, or of the handler's wait. */
-  readonly step: string;
+  readonly name: string;
   readonly isHandler?: boolean;
   readonly prompt: string;
   readonly queue: string | undefined;
@@ -41,14 +41,14 @@ const HANDLER_WORDS: typeof STEP_WORDS = {
   dataHint: 'JSON, which the handler’s wait returns.',
 };
 
-export function questionOf({ prompt, step }: Approval): string {
-  return prompt || `Approve ${step}?`;
+export function questionOf({ prompt, name }: Approval): string {
+  return prompt || `Approve ${name}?`;
 }
 
 export function ApprovalButtons({ approval }: { approval: Approval }) {
   if (!may('signalJob', approval.queue)) return null;
   return (
-    <div class="row" role="group" aria-label={`${approval.step} of ${approval.run}`}>
+    <div class="row" role="group" aria-label={`${approval.name} of ${approval.run}`}>
       <DialogButton class="primary" dialog={<SignalDialog approval={approval} reject={false} />}>
         Approve
       </DialogButton>
@@ -64,14 +64,14 @@ function SignalDialog({ approval, reject }: { approval: Approval; reject: boolea
   const verb = reject ? 'Reject' : 'Approve';
   const words = approval.isHandler ? HANDLER_WORDS : STEP_WORDS;
   const run = async () => {
-    await change('POST', path`/v1/jobs/${approval.jobId}:signal`, { reject, reason, data: data.trim() });
-    return `The ${words.noun} ${approval.step} is ${reject ? 'rejected' : 'approved'}.`;
+    await change('POST', path`/v1/jobs/${approval.target}:signal`, { reject, reason, data: data.trim() });
+    return `The ${words.noun} ${approval.name} is ${reject ? 'rejected' : 'approved'}.`;
   };
   return (
     <Dialog title={`${verb} this ${words.noun}`} confirm={verb} isDangerous={reject} run={run}>
       <p class="note idle approval-question">{questionOf(approval)}</p>
       <p>
-        The {words.noun} <strong>{approval.step}</strong> of {approval.run} {reject ? words.rejected : words.approved}
+        The {words.noun} <strong>{approval.name}</strong> of {approval.run} {reject ? words.rejected : words.approved}
       </p>
       <Facts of={runFacts(approval.job)} />
       <Field label="Comment" hint={`Optional. Kept with the ${words.noun} and in the audit log.`} {...bind('reason')} />

@@ -1,7 +1,7 @@
 import type { ComponentChildren as Children } from 'preact';
 import { path } from '../api/paths.js';
 import { withBase } from '../api/public-url.js';
-import type { Job, JournalEntry } from '../api/types.js';
+import type { Job, JournalEntry, Step } from '../api/types.js';
 import { Ago, Took } from '../components/marks.js';
 import { useParent } from '../job/job-crumbs.js';
 import { awaitedEntry } from '../journal/entries.js';
@@ -23,7 +23,7 @@ function WaitingHandler({ job, entry }: { job: Job; entry: JournalEntry }) {
   const run = jobTitle(job);
   const target = `${job.jobId}.${name}`;
   return (
-    <ApprovalCard approval={{ jobId: target, step: name, prompt, queue: job.spec?.queue, run, job, isHandler: true }}>
+    <ApprovalCard approval={{ target, name, prompt, queue: job.spec?.queue, run, job, isHandler: true }}>
       <a href={withBase(path`/jobs/${job.jobId}`)}>{run}</a> has waited for the signal <strong>{name}</strong>{' '}
       <Waited sinceMs={startedAtMs} untilMs={untilMs} />
     </ApprovalCard>
@@ -51,7 +51,14 @@ function WaitingStep({ job }: { job: Job }) {
   const run = workflow ? jobTitle(workflow) : parent;
   return (
     <ApprovalCard
-      approval={{ jobId, step, prompt: spec?.wait?.prompt ?? '', queue: spec?.queue, run, job: workflow ?? job }}
+      approval={{
+        target: jobId,
+        name: step,
+        prompt: spec?.wait?.prompt ?? '',
+        queue: spec?.queue,
+        run,
+        job: workflow ?? job,
+      }}
     >
       Step <strong>{step}</strong> of <a href={withBase(path`/jobs/${parent}`)}>{run}</a> has waited{' '}
       <Waited sinceMs={submittedAtMs} untilMs={waitsUntilMs} />
@@ -59,26 +66,34 @@ function WaitingStep({ job }: { job: Job }) {
   );
 }
 
-/** Shows the steps of a workflow that wait for a signal. */
+/** Shows the steps of a workflow that wait for a signal, or whose handlers do. */
 export function WaitingSteps({ workflow }: { workflow: Job }) {
-  const run = jobTitle(workflow);
-  const approvals = (workflow.parts?.steps ?? []).flatMap(({ jobId, name: step, awaitedSignal }) =>
-    awaitedSignal
-      ? [{ jobId, step, prompt: awaitedSignal.prompt, queue: workflow.spec?.queue, run, job: workflow }]
-      : [],
-  );
+  const waiting = workflow.parts?.steps.filter(({ awaitedSignal }) => awaitedSignal) ?? [];
   return (
     <>
-      {approvals.slice(0, MAX_SHOWN_STEPS).map((approval) => (
-        <ApprovalCard key={approval.jobId} approval={approval}>
-          Step <strong>{approval.step}</strong> waits for approval.
+      {waiting.slice(0, MAX_SHOWN_STEPS).map((step) => (
+        <ApprovalCard key={step.jobId} approval={approvalOfStep(workflow, step)}>
+          Step <strong>{step.name}</strong> waits for{' '}
+          {step.awaitedSignalName ? `the signal ${step.awaitedSignalName}` : 'approval'}.
         </ApprovalCard>
       ))}
-      {approvals.length > MAX_SHOWN_STEPS && (
-        <a href={withBase('/approvals')}>{counted(approvals.length - MAX_SHOWN_STEPS, 'more approval')}</a>
+      {waiting.length > MAX_SHOWN_STEPS && (
+        <a href={withBase('/approvals')}>{counted(waiting.length - MAX_SHOWN_STEPS, 'more approval')}</a>
       )}
     </>
   );
+}
+
+function approvalOfStep(workflow: Job, { jobId, name, awaitedSignal, awaitedSignalName }: Step): Approval {
+  const shared = {
+    prompt: awaitedSignal?.prompt ?? '',
+    queue: workflow.spec?.queue,
+    run: jobTitle(workflow),
+    job: workflow,
+  };
+  return awaitedSignalName
+    ? { ...shared, target: `${jobId}.${awaitedSignalName}`, name: awaitedSignalName, isHandler: true }
+    : { ...shared, target: jobId, name };
 }
 
 function ApprovalCard({ approval, children }: { approval: Approval; children: Children }) {

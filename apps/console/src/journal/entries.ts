@@ -27,17 +27,17 @@ export function entryStateOf({ finishedAtMs }: Pick<Job, 'finishedAtMs'>, entry:
   return entry.kind === 'signal' ? 'awaitsApproval' : 'awaitsCall';
 }
 
-/** When a step ran or a wait lasted. An open wait lasts until `untilMs`. A signal that is only kept has no span. */
-export function spanOf(entry: JournalEntry, untilMs: number): Span | undefined {
+/** When a step ran or a wait lasted. An open wait is drawn up to `openUntilMs`. An unused signal has no span. */
+export function spanOf(entry: JournalEntry, openUntilMs: number): Span | undefined {
   const { kind, state, attempt, startedAtMs, finishedAtMs } = entry;
   if (state === 'kept') return undefined;
   const fromMs = Number(startedAtMs);
-  const toMs = Math.max(fromMs, Number(finishedAtMs ?? untilMs));
+  const toMs = Math.max(fromMs, Number(finishedAtMs ?? openUntilMs));
   if (kind !== 'step') return { fromMs, toMs };
   return { fromMs, toMs, attempt: { attempt, startedAtMs, state: state === 'succeeded' ? 'succeeded' : 'failed' } };
 }
 
-/** Says why a signal is only kept. A misspelt name is kept like an early signal, so the user has to notice it. */
+/** Says why a signal has not been used. A misspelt name is kept like an early signal, so the user has to notice it. */
 export function keptSignalText(job: Pick<Job, 'journal' | 'finishedAtMs'>): string {
   if (job.finishedAtMs !== undefined) return 'Not used: the handler never waited for this signal.';
   const awaited = awaitedEntry(job);
@@ -48,8 +48,9 @@ export function keptSignalText(job: Pick<Job, 'journal' | 'finishedAtMs'>): stri
 
 /** Orders a call's jobs for display: those that failed, those that are unfinished, and then the others. */
 export function byUrgency(children: readonly CalledJob[]): CalledJob[] {
-  const rank = ({ state, error }: CalledJob) => (error ? 0 : state === undefined ? 1 : 2);
-  return children.toSorted((left, right) => rank(left) - rank(right));
+  const failed = children.filter(({ error }) => error);
+  const others = children.filter(({ error }) => !error);
+  return [...failed, ...others.filter(({ state }) => !state), ...others.filter(({ state }) => state)];
 }
 
 export function errorText({ type, message }: NonNullable<JournalEntry['error']>): string {

@@ -16,12 +16,12 @@ export function Journal({ job }: { job: Job }) {
   const [view, setView] = useState<{ search: string; first?: number }>({ search: '' });
   const { entries = [], hidden } = job.journal ?? {};
   if (entries.length === 0) return null;
-  const untilMs = Number(job.finishedAtMs ?? nowMs.value);
-  const spans = entries.flatMap((entry) => spanOf(entry, untilMs) ?? []);
+  const openUntilMs = Number(job.finishedAtMs ?? nowMs.value);
+  const spans = entries.flatMap((entry) => spanOf(entry, openUntilMs) ?? []);
   const scale = spans.length > 0 ? timeScale(spans) : undefined;
   const matches = entries.filter((entry) => isMatch(entry, view.search));
-  const lastPage = Math.floor(Math.max(0, matches.length - 1) / ROWS_PER_PAGE) * ROWS_PER_PAGE;
-  const first = Math.min(view.first ?? lastPage, lastPage);
+  const firstOfLastPage = Math.floor(Math.max(0, matches.length - 1) / ROWS_PER_PAGE) * ROWS_PER_PAGE;
+  const first = Math.min(view.first ?? firstOfLastPage, firstOfLastPage);
   return (
     <Card title="Journal" actions={<StartOver job={job} />}>
       {hidden && <p class="muted">The payload is secret, so results and error messages are not shown.</p>}
@@ -39,14 +39,14 @@ export function Journal({ job }: { job: Job }) {
       )}
       {scale && <Pauses scale={scale} />}
       <div class="gantt journal">
-        {scale && <Axis scale={scale} isOpen={!hasEnded(job) && scale.toMs >= untilMs} />}
+        {scale && <Axis scale={scale} isOpen={!hasEnded(job) && scale.toMs >= openUntilMs} />}
         <ol>
           {matches.slice(first, first + ROWS_PER_PAGE).map((entry) => (
             <EntryRow
               key={`${entry.state === 'kept'} ${entry.name}`}
               job={job}
               entry={entry}
-              span={spanOf(entry, untilMs)}
+              span={spanOf(entry, openUntilMs)}
               scale={scale}
             />
           ))}

@@ -12,7 +12,7 @@ import { hasEnded } from '../text/jobs.js';
 const MAX_NAMED = 10;
 
 /** The fields of a retry request that say how much of the journal to remove. */
-type Cut = { readonly fromEntry: string } | { readonly fresh: true };
+type JournalCut = { readonly fromEntry: string } | { readonly fresh: true };
 
 /** A button that runs a finished job again from one entry of its journal. */
 export function RetryFromEntry({ job, entry: { name, state } }: { job: Job; entry: JournalEntry }) {
@@ -42,7 +42,7 @@ function canRetry(job: Job): boolean {
   return hasEnded(job) && may('retryJob', job.spec?.queue);
 }
 
-function RetryDialog({ title, job, cut }: { title: string; job: Job; cut: Cut }) {
+function RetryDialog({ title, job, cut }: { title: string; job: Job; cut: JournalCut }) {
   const url = path`/v1/jobs/${job.jobId}:retry`;
   const request = { ...cut, ifRevision: job.revision };
   const plan = useLivePost<Retried>(url, { ...request, dryRun: true });

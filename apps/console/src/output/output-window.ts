@@ -111,6 +111,6 @@ function joined(first: readonly Stretch[], second: readonly Stretch[]): Stretch[
   ];
 }
 
-export function keyOf({ part = '', stream, position }: Line): string {
-  return `${part}:${stream}:${position}`;
+export function keyOf({ part = '', attempt = 0, stream, position }: Line): string {
+  return `${part}:${attempt}:${stream}:${position}`;
 }

@@ -32,9 +32,9 @@ export function Output({ jobId, attempt, title }: { jobId: string; attempt?: num
   };
   // Shows the output around a line. The line's position is an offset in either stdout or stderr, so switch the view to
   // that stream. The context of a child job's line is on that child's page.
-  const showAround = ({ part, stream = 'stdout', position }: Line) => {
+  const showAround = ({ part, attempt: childAttempt, stream = 'stdout', position }: Line) => {
     if (part === undefined) setView({ stream, search: '', at: { ...NOWHERE, [stream]: Number(position) } });
-    else navigate(path`/jobs/${jobId}.${part}`);
+    else navigate(withQuery(path`/jobs/${jobId}.${part}`, { attempt: childAttempt }));
   };
   const share = sight.isAtBottom ? 1 : Number(sight.top?.position ?? 0) / (sizes[sight.top?.stream ?? 'stdout'] || 1);
   const searchedTo = shown && edgeOf(shown.window, view.at === 'end' ? 'earlier' : 'later');

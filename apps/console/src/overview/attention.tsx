@@ -97,8 +97,8 @@ function NewestFailure({ job }: { job: Job }) {
 function approvalAlerts(waiting: JobList | undefined): Alert[] {
   if (waiting === undefined || waiting.jobs.length === 0) return [];
   const noun = waiting.jobs.some(({ journal }) => journal) ? 'job' : 'step';
-  const steps = (waiting.nextPageToken ? 'At least ' : '') + counted(waiting.jobs.length, noun);
-  return [['approval', <a href={withBase('/approvals')}>{steps} to approve or reject</a>]];
+  const howMany = (waiting.nextPageToken ? 'At least ' : '') + counted(waiting.jobs.length, noun);
+  return [['approval', <a href={withBase('/approvals')}>{howMany} to approve or reject</a>]];
 }
 
 function scheduleAlerts({ scheduleId, lateSinceMs, lastResult, lastSuccessMs }: Schedule): Alert[] {

@@ -8,6 +8,7 @@ import { AttemptsNotKept } from '../components/not-kept.js';
 import { RanFor } from '../components/ran-for.js';
 import { toneOf } from '../components/tones.js';
 import { suspensionOf } from '../journal/entries.js';
+import { OtherOutput } from '../journal/other-output.js';
 import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { here } from '../shell/router.js';
@@ -100,6 +101,9 @@ function JobOutput({ job }: { job: Job }) {
   if (parts) return <Output key={`${jobId} ${retriedAtMs}`} jobId={jobId} title="Output" />;
   const attempt = attempts.at(-1)?.attempt;
   return attempt === undefined ? null : (
-    <Output key={`${jobId} ${attempt}`} jobId={jobId} attempt={attempt} title="Output" />
+    <>
+      <OtherOutput job={job} shown={attempt} />
+      <Output key={`${jobId} ${attempt}`} jobId={jobId} attempt={attempt} title="Output" />
+    </>
   );
 }

@@ -2,6 +2,7 @@ import { useMemo } from 'preact/hooks';
 import { path, withQuery } from '../api/paths.js';
 import type { Job, JobList, Parts } from '../api/types.js';
 import { Took } from '../components/marks.js';
+import { OtherOutput } from '../journal/other-output.js';
 import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
 import { Graph } from './graph.js';
@@ -63,7 +64,7 @@ function FailedStepOutput({ jobId }: { jobId: string }) {
 
 /** Shows the output of a failed workflow step or array task, which explains the failure of its parent. */
 function FailedChildOutput({ parent, prefix = '' }: { parent: string; prefix?: string }) {
-  const url = withQuery('/v1/jobs', { parent, states: 'failed', view: 'summary', pageSize: 1 });
+  const url = withQuery('/v1/jobs', { parent, states: 'failed', pageSize: 1 });
   return <ChildOutput job={useLive<JobList>(url, ['jobs']).data?.jobs[0]} prefix={prefix} />;
 }
 
@@ -72,11 +73,14 @@ function ChildOutput({ job, prefix }: { job: Job | undefined; prefix: string }) 
   const attempt = job?.attempts.at(-1)?.attempt;
   const noun = /^\d+$/.test(job?.part ?? '') ? 'task' : 'step';
   return job && attempt ? (
-    <Output
-      key={`${job.jobId} ${attempt}`}
-      jobId={job.jobId}
-      attempt={attempt}
-      title={`Output of failed ${noun} ${prefix}${job.part}`}
-    />
+    <>
+      <OtherOutput job={job} shown={attempt} />
+      <Output
+        key={`${job.jobId} ${attempt}`}
+        jobId={job.jobId}
+        attempt={attempt}
+        title={`Output of failed ${noun} ${prefix}${job.part}`}
+      />
+    </>
   ) : null;
 }

@@ -1713,12 +1713,14 @@ export interface Job {
   readonly parts?: Parts | undefined;
   /**
    * When the job's last attempt started, in Unix milliseconds. For a workflow or an array, when its first child
-   * job was assigned to a worker, counting from its last retry. Unset until then.
+   * job was assigned to a worker, counting from its last retry. For a job with durable steps, when its first
+   * attempt since its last manual retry started, or its first step or wait if that attempt is no longer kept.
+   * Unset until then.
    */
   readonly startedAtMs?: number | undefined;
   /**
-   * How long the job ran, in milliseconds: from `startedAtMs` to the end of that attempt, workflow or array.
-   * Unset until then.
+   * How long the job ran, in milliseconds: from `startedAtMs` to the end of that attempt, workflow or array. For
+   * a job with durable steps, to the end of the job, so its waits count too. Unset until then.
    */
   readonly durationMs?: number | undefined;
   /**
@@ -2032,6 +2034,8 @@ export interface LogLine {
    * or an array.
    */
   readonly part?: string | undefined;
+  /** The attempt of the child job that wrote the line. Set together with `part`. */
+  readonly attempt: number | undefined;
 }
 
 /** The range of bytes in stdout or stderr that a GetJobLines call has read. */
@@ -2484,8 +2488,16 @@ export interface StepStatus {
    * step without items. A step with items is `succeeded` if at least one of them succeeded.
    */
   readonly allowedFailures?: number | undefined;
-  /** Set while the step waits for a signal. */
+  /**
+   * Set while the step, or its handler, waits for a signal. At most 100 of a workflow's waiting handlers are
+   * marked.
+   */
   readonly awaitedSignal?: WaitTaskSpec | undefined;
+  /**
+   * Set with `awaitedSignal` if the step's handler is what waits. The signal then goes to `ID.`step`.NAME`, with
+   * this name.
+   */
+  readonly awaitedSignalName: string | undefined;
   /** The signal that the step was given, without its data. */
   readonly signal?: Signal | undefined;
   /** Set for a step that waits for the run of a schedule, once the step's turn has come. */

@@ -365,6 +365,7 @@ export interface ReadLogLine {
   readonly timeMs: number | undefined;
   readonly partial: boolean;
   readonly part: string | undefined;
+  readonly attempt: number | undefined;
 }
 
 export function readLogLine(wire: WireLogLine): ReadLogLine {
@@ -375,6 +376,7 @@ export function readLogLine(wire: WireLogLine): ReadLogLine {
     timeMs: wire.timeMs === undefined ? undefined : Number(wire.timeMs),
     partial: wire.partial,
     part: wire.part,
+    attempt: wire.attempt,
   };
 }
 
@@ -1234,6 +1236,7 @@ export interface ReadStepStatus {
   readonly always: boolean | undefined;
   readonly allowedFailures: number | undefined;
   readonly awaitedSignal: ReadWaitTask | undefined;
+  readonly awaitedSignalName: string | undefined;
   readonly signal: ReadSignal | undefined;
   readonly awaitedRun: ReadAwaitedRun | undefined;
 }
@@ -1250,6 +1253,7 @@ export function readStepStatus(wire: WireStepStatus): ReadStepStatus {
     always: wire.always,
     allowedFailures: wire.allowedFailures,
     awaitedSignal: wire.awaitedSignal ? readWaitTask(wire.awaitedSignal) : undefined,
+    awaitedSignalName: wire.awaitedSignalName,
     signal: wire.signal ? readSignal(wire.signal) : undefined,
     awaitedRun: wire.awaitedRun ? readAwaitedRun(wire.awaitedRun) : undefined,
   };
@@ -3633,6 +3637,7 @@ export interface GivenStepStatus {
   readonly always?: boolean | undefined;
   readonly allowedFailures?: number | undefined;
   readonly awaitedSignal?: GivenWaitTask | null | undefined;
+  readonly awaitedSignalName?: string | undefined;
   readonly signal?: GivenSignal | null | undefined;
   readonly awaitedRun?: GivenAwaitedRun | null | undefined;
 }
@@ -3649,6 +3654,7 @@ export function writeStepStatus(given: GivenStepStatus): WireStepStatusInput {
     always: given.always,
     allowedFailures: given.allowedFailures,
     awaitedSignal: given.awaitedSignal && writeWaitTask(given.awaitedSignal),
+    awaitedSignalName: given.awaitedSignalName,
     signal: given.signal && writeSignal(given.signal),
     awaitedRun: given.awaitedRun && writeAwaitedRun(given.awaitedRun),
   };

@@ -2819,6 +2819,11 @@ const schema: unknown = {
                   "oneof": [
                     "allowedFailures"
                   ]
+                },
+                "_awaitedSignalName": {
+                  "oneof": [
+                    "awaitedSignalName"
+                  ]
                 }
               },
               "fields": {
@@ -2868,6 +2873,13 @@ const schema: unknown = {
                 "awaitedSignal": {
                   "type": "WaitTask",
                   "id": 80
+                },
+                "awaitedSignalName": {
+                  "type": "string",
+                  "id": 160,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 },
                 "signal": {
                   "type": "Signal",
@@ -6950,6 +6962,11 @@ const schema: unknown = {
                   "oneof": [
                     "part"
                   ]
+                },
+                "_attempt": {
+                  "oneof": [
+                    "attempt"
+                  ]
                 }
               },
               "fields": {
@@ -6979,6 +6996,13 @@ const schema: unknown = {
                 "part": {
                   "type": "string",
                   "id": 6,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "attempt": {
+                  "type": "uint32",
+                  "id": 160,
                   "options": {
                     "proto3_optional": true
                   }

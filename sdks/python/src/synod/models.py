@@ -1480,10 +1480,12 @@ class Job:
     jobs and have no attempts of their own."""
     started_at: dt.datetime | None = None
     """When the job's last attempt started. For a workflow or an array, when its first child job was
-    assigned to a worker, counting from its last retry. Unset until then."""
+    assigned to a worker, counting from its last retry. For a job with durable steps, when its first
+    attempt since its last manual retry started, or its first step or wait if that attempt is no longer
+    kept. Unset until then."""
     duration: dt.timedelta | None = None
-    """How long the job ran: from `started_at` to the end of that attempt, workflow or array. Unset until
-    then."""
+    """How long the job ran: from `started_at` to the end of that attempt, workflow or array. For a job with
+    durable steps, to the end of the job, so its waits count too. Unset until then."""
     date: str | None = None
     """The day that a scheduled job runs for, such as 2026-12-20: the date of `nominal` in the schedule's
     time zone, unless a trigger gave another. A command gets it as `SYNOD_DATE`. A child job has its
@@ -1609,7 +1611,11 @@ class StepStatus:
     """Set if the step has ended with failures that allow_failure permits: the number of such items, or 1
     for a step without items. A step with items is SUCCEEDED if at least one of them succeeded."""
     awaited_signal: WaitTask | None = None
-    """Set while the step waits for a signal."""
+    """Set while the step, or its handler, waits for a signal. At most 100 of a workflow's waiting handlers
+    are marked."""
+    awaited_signal_name: str | None = None
+    """Set with awaited_signal if the step's handler is what waits. The signal then goes to `ID.STEP.NAME`,
+    with this name."""
     signal: Signal | None = None
     """The signal that the step was given, without its data."""
     awaited_run: AwaitedRun | None = None
@@ -2139,6 +2145,8 @@ class LogLine:
     part: str | None = None
     """The child job that wrote the line, such as `load`, `17` or `convert.0`. Set only in the output of a
     workflow or an array."""
+    attempt: int | None = None
+    """The attempt of the child job that wrote the line. Set together with `part`."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

@@ -2,13 +2,15 @@ import type { JobsView } from '@synod/jobs';
 import { explainJob } from '@synod/scheduling';
 import type { WireJobInput } from '@synod/wire';
 import { withAwaitedRuns } from './awaited-runs.js';
+import { withAwaitedSignals } from './awaited-signals.js';
 
 /** How many jobs are explained before yielding to the event loop. An explanation looks at every worker. */
 export const EXPLAINED_AT_ONCE = 5;
 
 /**
  * Adds a pending reason to each running workflow or array of which no child job can start. Such a job is in the state
- * `running`, although nothing runs. Steps that wait for a run get the status of their day.
+ * `running`, although nothing runs. Steps that wait for a run get the status of their day, and steps whose
+ * handlers wait for a signal are marked.
  */
 export async function withPendingReasons(view: JobsView, jobs: readonly WireJobInput[]): Promise<WireJobInput[]> {
   const shown: WireJobInput[] = [];
@@ -21,7 +23,8 @@ export async function withPendingReasons(view: JobsView, jobs: readonly WireJobI
     }
     if ((explained += 1) % EXPLAINED_AT_ONCE === 0) await new Promise((resolve) => setImmediate(resolve));
     const pendingReason = explainJob(view, jobId)?.stalledBy;
-    shown.push(pendingReason === undefined ? job : { ...job, parts: { ...parts, pendingReason } });
+    const withReason = pendingReason === undefined ? job : { ...job, parts: { ...parts, pendingReason } };
+    shown.push(withAwaitedSignals(view, withReason));
   }
   return shown;
 }

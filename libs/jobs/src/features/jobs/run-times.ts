@@ -1,5 +1,6 @@
 import { ChildStates } from '../../model/records/child-states.js';
 import type { JobRecord } from '../../model/records/job.js';
+import { hasEntries } from '../../model/records/journal.js';
 
 /** The time from which the job was allowed to run: its submission, its delayed start time, or its manual retry. */
 export function dueAtMs({ spec, submittedAtMs, retriedAtMs }: JobRecord): number {
@@ -24,4 +25,32 @@ export function durationMs(job: JobRecord): number | undefined {
   const fromMs = startedAtMs(job);
   const toMs = job.parts === undefined ? job.attempts.at(-1)?.finishedAtMs : job.finishedAtMs;
   return fromMs === undefined || toMs === undefined ? undefined : Math.max(0, toMs - fromMs);
+}
+
+/** When a job started and how long it ran, as users see it. Each is undefined until it is known. */
+export interface RunTimes {
+  readonly startedAtMs: number | undefined;
+  readonly durationMs: number | undefined;
+}
+
+/**
+ * Returns the times that the API reports. A handler with durable steps continues in a new attempt after each wait, so
+ * its times span all attempts and waits since its last manual retry.
+ */
+export function runTimesOf(job: JobRecord): RunTimes {
+  if (!hasEntries(job.journal)) return { startedAtMs: startedAtMs(job), durationMs: durationMs(job) };
+  const fromMs = durableRunStartMs(job);
+  const toMs = job.finishedAtMs;
+  const isOver = fromMs !== undefined && toMs !== undefined;
+  return { startedAtMs: fromMs, durationMs: isOver ? Math.max(0, toMs - fromMs) : undefined };
+}
+
+/** A job keeps only its latest attempts. If the first one is gone, the first entry of the journal stands in for it. */
+function durableRunStartMs({ attempts, journal, retriedAtMs, submittedAtMs }: JobRecord): number | undefined {
+  // The retry of a workflow submits a new job for a step, which inherits the earlier attempts and entries.
+  const sinceMs = retriedAtMs ?? submittedAtMs;
+  const attempt = attempts.find((it) => it.assignedAtMs >= sinceMs && it.startedAtMs !== undefined);
+  const entry = journal?.entries.find((it) => it.startedAtMs >= sinceMs);
+  const isEntryEarlier = entry !== undefined && entry.attempt < (attempt?.attempt ?? Infinity);
+  return isEntryEarlier ? entry.startedAtMs : attempt?.startedAtMs;
 }

@@ -570,6 +570,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "always": Field("always", "bool", has_presence=True),
         "allowed_failures": Field("allowedFailures", "int32", has_presence=True),
         "awaited_signal": Field("awaitedSignal", "WaitTask", has_presence=True),
+        "awaited_signal_name": Field("awaitedSignalName", "string", has_presence=True),
         "signal": Field("signal", "Signal", has_presence=True),
         "awaited_run": Field("awaitedRun", "AwaitedRun", has_presence=True),
     },
@@ -792,6 +793,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "time": Field("timeMs", "time", has_presence=True),
         "partial": Field("partial", "bool"),
         "part": Field("part", "string", has_presence=True),
+        "attempt": Field("attempt", "int32", has_presence=True),
     },
     "LogSpan": {
         "from_": Field("from", "int64"),

@@ -5,12 +5,12 @@ import type { JobRecord } from '@synod/jobs';
 import { RpcError } from '@synod/rpc';
 import { LINES_MAX, withChildName } from '@synod/wire';
 import type { WireGetJobLinesResponseInput, WireLogLineInput } from '@synod/wire';
-import { isFinal, lastAttempt } from '../../../kernel/state/job-lookup.js';
+import { isFinal } from '../../../kernel/state/job-lookup.js';
 import type { ReadChildren } from '../../workflows/index.js';
 import { MAX_BUFFERED_PAGES, MAX_RESPONSE_BYTES, readJobLines } from '../job-lines.js';
 import type { JobLogs } from '../job-logs.js';
 import { invalidCursor, refusePositions } from '../request-errors.js';
-import { mayHaveOutput, walkChildren } from './walk-children.js';
+import { attemptsWithOutput, lacksShownAttempts, walkChildren } from './walk-children.js';
 import type { Child, Walk } from './walk-children.js';
 
 export interface ChildLinesModules {
@@ -31,6 +31,8 @@ interface Place {
 
 const START: Place = { rank: 0, task: 0, attempt: 0, stdout: 0, stderr: 0 };
 const CURSOR = /^\d{1,7}-\d{1,7}-\d{1,9}-\d{1,15}-\d{1,15}$/;
+/** The highest offset that a cursor can hold. It stands for the end of a stream whose size is not known. */
+const END_OF_STREAM = 999_999_999_999_999;
 
 /** A page ends after this long, because the lines of a large array may be spread thinly over a million tasks. */
 export const PAGE_DURATION_MS = 1_000;
@@ -52,17 +54,17 @@ export async function readChildLines(
   const deadlineMs = clock.monotonicMs() + PAGE_DURATION_MS;
   const pages: WireLogLineInput[][] = [];
   const page = { reached: start, lines: 0, characters: 0, truncated: false, more: false };
-  for await (const child of walkChildren(readChildren, parent, walkFrom(start, backwards))) {
+  for await (const section of walkSections(readChildren, parent, start, backwards)) {
     const isFull = page.lines >= count || page.characters >= MAX_RESPONSE_BYTES || clock.monotonicMs() >= deadlineMs;
-    // The first child is always read, so that each page makes progress.
+    // The first section is always read, so that each page makes progress.
     page.more = signal.aborted || (isFull && page.reached !== start);
     if (page.more) break;
-    const found = await linesOfChild(jobLogs, child, start, { ...query, count: count - page.lines }, signal);
+    const found = await linesOfSection(jobLogs, section, { ...query, count: count - page.lines }, signal);
     if (found.lines.length > 0) pages.push(found.lines);
     page.lines += found.lines.length;
     page.characters += found.lines.reduce((sum, { text = '' }) => sum + text.length, 0);
-    page.truncated ||= found.truncated;
-    page.reached = found.stoppedAt ?? { ...START, rank: child.rank, task: (child.task ?? 0) + (backwards ? 0 : 1) };
+    page.truncated ||= found.truncated || section.followsGap;
+    page.reached = found.stoppedAt ?? section.next;
     page.more = found.stoppedAt !== undefined;
     if (page.more) break;
   }
@@ -99,35 +101,70 @@ export async function* childLinesAsText(
   yield* buffered;
 }
 
-interface ChildPage {
+/** The unread output of one attempt of a child job. */
+interface Section {
+  readonly child: Child;
+  /** Where to start reading. Undefined if the child job has no unread output. */
+  readonly from: Place | undefined;
+  /** Where to continue once the section is read to its end. */
+  readonly next: Place;
+  /** True if the child job's earlier output is no longer kept. */
+  readonly followsGap: boolean;
+}
+
+/** Yields the sections from `start` on, in the direction of reading. Each child job has at least one. */
+async function* walkSections(
+  readChildren: ReadChildren,
+  parent: JobRecord,
+  start: Place,
+  backwards: boolean,
+): AsyncGenerator<Section> {
+  for await (const child of walkChildren(readChildren, parent, walkFrom(start, backwards))) {
+    const { rank, task = 0, job } = child;
+    const afterChild = { ...START, rank, task: backwards ? task : task + 1 };
+    const isAtStart = rank === start.rank && task === start.task;
+    const isBeyondStart = rank === start.rank && (backwards ? task > start.task : task < start.task);
+    const resumed = isAtStart && start.attempt > 0 ? start : undefined;
+    const isRead = isBeyondStart || (isAtStart && backwards && resumed === undefined);
+    const places = isRead ? [] : startsOfAttempts(child, resumed, backwards);
+    const followsGap = !isRead && lacksShownAttempts(job);
+    if (places.length === 0) yield { child, from: undefined, next: afterChild, followsGap };
+    for (const [index, from] of places.entries())
+      yield { child, from, next: places[index + 1] ?? afterChild, followsGap };
+  }
+}
+
+/** Returns where reading starts in each of a child job's unread attempts, in the direction of reading. */
+function startsOfAttempts({ rank, task = 0, job }: Child, resumed: Place | undefined, backwards: boolean): Place[] {
+  const edge = backwards ? END_OF_STREAM : 0;
+  const places = attemptsWithOutput(job).map((attempt) => ({ rank, task, attempt, stdout: edge, stderr: edge }));
+  if (backwards) places.reverse();
+  if (resumed === undefined) return places;
+  const isUnread = ({ attempt }: Place) => (backwards ? attempt < resumed.attempt : attempt > resumed.attempt);
+  return [resumed, ...places.filter(isUnread)];
+}
+
+interface SectionPage {
   readonly lines: WireLogLineInput[];
   readonly truncated: boolean;
-  /** Where to continue, if the child job has more output. */
+  /** Where to continue, if the section has more output. */
   readonly stoppedAt?: Place;
 }
 
-async function linesOfChild(
+async function linesOfSection(
   jobLogs: ChildLinesModules['jobLogs'],
-  { rank, task = 0, name, job }: Child,
-  start: Place,
+  { child: { name, job }, from }: Section,
   query: LinesQuery,
   signal: AbortSignal,
-): Promise<ChildPage> {
-  const { backwards } = query;
-  const isAtStart = rank === start.rank && task === start.task;
-  const isBeyondStart = rank === start.rank && (backwards ? task > start.task : task < start.task);
-  const isResumed = isAtStart && start.attempt > 0;
-  if (isBeyondStart || (isAtStart && backwards && !isResumed)) return { lines: [], truncated: false };
-  if (!mayHaveOutput(job)) return { lines: [], truncated: job.attemptsNotKept === true };
-  const attempt = isResumed ? start.attempt : (lastAttempt(job)?.attempt ?? 0);
-  const edge = backwards ? Infinity : 0;
-  const place = isResumed ? start : { stdout: edge, stderr: edge };
+): Promise<SectionPage> {
+  if (from === undefined) return { lines: [], truncated: false };
   try {
-    const { lines = [], stdout, stderr, more } = await readJobLines(jobLogs, job, { ...query, attempt, place }, signal);
-    const side = backwards ? 'from' : 'to';
-    const stoppedAt = { rank, task, attempt, stdout: Number(stdout?.[side]), stderr: Number(stderr?.[side]) };
+    const wanted = { ...query, attempt: from.attempt, place: from };
+    const { lines = [], stdout, stderr, more } = await readJobLines(jobLogs, job, wanted, signal);
+    const side = query.backwards ? 'from' : 'to';
+    const stoppedAt = { ...from, stdout: Number(stdout?.[side]), stderr: Number(stderr?.[side]) };
     return {
-      lines: lines.map((line) => ({ ...line, part: name })),
+      lines: lines.map((line) => ({ ...line, part: name, attempt: from.attempt })),
       truncated: stdout?.truncated === true || stderr?.truncated === true,
       ...(more === true && { stoppedAt }),
     };

@@ -1,6 +1,7 @@
 import { setMaxListeners } from 'node:events';
 import { RequestRefusedError } from '@synod/contracts';
 import type { JobLogsQuery } from '@synod/contracts';
+import { hasEntries } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { RpcError } from '@synod/rpc';
 import { ENUM_NAMES } from '@synod/wire';
@@ -12,7 +13,7 @@ import type { LogCursor, LogFollowerModules, LogStreamName } from '../log-follow
 import { invalidCursor, refusePositions } from '../request-errors.js';
 import { concatenated, Interleaver } from './concurrent-reads.js';
 import { ReadProgress } from './read-progress.js';
-import { mayHaveOutput, walkChildren } from './walk-children.js';
+import { attemptsWithOutput, lacksShownAttempts, walkChildren } from './walk-children.js';
 import type { Child } from './walk-children.js';
 import { wholeLines } from './whole-lines.js';
 import type { OutputPiece } from './whole-lines.js';
@@ -125,20 +126,41 @@ export class ChildLogs {
       if (this.query.follow && !isFinal(job)) {
         if (job.attempts.length > 0 && followed.size + toFollow.length < MAX_FOLLOWED) toFollow.push(child);
       } else if (job.attemptsNotKept) yield missingOutputOf(child);
-      else if (mayHaveOutput(job)) yield this.outputOf(child, signal);
+      else if (attemptsWithOutput(job).length > 0 || lacksShownAttempts(job)) yield this.outputOf(child, signal);
       else if (isFinal(job)) progress.finish(child);
     }
   }
 
   private async *outputOf(child: Child, signal: AbortSignal): AsyncGenerator<ChildEvent> {
-    const { follow, lossless } = this.query;
-    const start = { attempt: lastAttempt(child.job)?.attempt ?? 1, stdout: 0, stderr: 0 };
+    const { follow } = this.query;
+    const { job } = child;
     const known = this.progress.positionOf(child);
-    let reached = known !== undefined && (follow || known.attempt === start.attempt) ? known : start;
-    const follower = new LogFollower(child.job.jobId, reached, { attempt: undefined, lossless }, this.modules);
+    const startOf = (attempt: number) => (known?.attempt === attempt ? known : { attempt, stdout: 0, stderr: 0 });
+    if (known === undefined && lacksShownAttempts(job)) yield { child, piece: gapAt(startOf(1)) };
+    const unread = attemptsWithOutput(job).filter((attempt) => attempt >= (known?.attempt ?? 0));
+    const latest = lastAttempt(job)?.attempt ?? 1;
+    const resumed = known?.attempt ?? latest;
+    // Following ends at the first attempt that can't be read, so a durable job's earlier attempts are read one by one.
+    const followFrom = hasEntries(job.journal) ? Math.max(resumed, latest) : resumed;
+    for (const attempt of unread)
+      if (!follow || attempt < followFrom) yield* this.piecesOf(child, startOf(attempt), false, signal);
+    if (follow) yield* this.piecesOf(child, startOf(followFrom), true, signal);
+    if (follow || isFinal(job)) yield { child };
+  }
+
+  /** Reads one attempt's output from `start`. With `follow`, it also reads new output and later attempts. */
+  private async *piecesOf(
+    child: Child,
+    start: LogCursor,
+    follow: boolean,
+    signal: AbortSignal,
+  ): AsyncGenerator<ChildEvent> {
+    const { lossless } = this.query;
+    let reached = start;
+    const follower = new LogFollower(child.job.jobId, start, { attempt: undefined, lossless }, this.modules);
     try {
       for await (const piece of wholeLines(follow ? follower.follow(signal) : follower.readNow(signal))) {
-        const before = reached.attempt === piece.attempt ? reached : { ...start, attempt: piece.attempt };
+        const before = reached.attempt === piece.attempt ? reached : { attempt: piece.attempt, stdout: 0, stderr: 0 };
         reached = { ...before, [piece.stream]: piece.position + piece.data.length };
         yield { child, piece };
       }
@@ -148,7 +170,6 @@ export class ChildLogs {
       // A task of a large array leaves no record if it succeeds without output.
       else if (!(error instanceof RequestRefusedError)) throw error;
     }
-    if (follow || isFinal(child.job)) yield { child };
   }
 }
 

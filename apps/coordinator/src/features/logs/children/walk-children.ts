@@ -1,6 +1,6 @@
 import type { ShownJob } from '@synod/contracts';
-import { graphOf, stagesOf, stepsOf } from '@synod/jobs';
-import type { JobRecord } from '@synod/jobs';
+import { graphOf, hasEntries, stagesOf, stepsOf } from '@synod/jobs';
+import type { AttemptRecord, JobRecord } from '@synod/jobs';
 import type { ReadChildren } from '../../workflows/index.js';
 
 /** Where a child job is within the workflow or array whose output is read. */
@@ -81,10 +81,21 @@ function readingOrder({ spec }: JobRecord): readonly number[] {
     .map(([index]) => index);
 }
 
-/** False if the job's record shows that its latest attempt wrote nothing, so that no worker needs to be asked. */
-export function mayHaveOutput({ attempts }: JobRecord): boolean {
-  const last = attempts.at(-1);
-  if (last === undefined) return false;
-  const { end } = last;
+/**
+ * Returns the numbers of the attempts whose output is shown as a child job's output, oldest first. That is the latest
+ * attempt, or all kept attempts of a handler with durable steps, which continues in a new attempt after each wait.
+ * Attempts whose records show that they wrote nothing are left out, so that no worker needs to be asked.
+ */
+export function attemptsWithOutput({ attempts, journal }: JobRecord): number[] {
+  const shown = hasEntries(journal) ? attempts : attempts.slice(-1);
+  return shown.filter(mayHaveOutput).map(({ attempt }) => attempt);
+}
+
+function mayHaveOutput({ end }: AttemptRecord): boolean {
   return end === undefined || end.outcome === 'lost' || end.stdoutTail !== '' || end.stderrTail !== '';
+}
+
+/** Whether the record no longer keeps some of the attempts whose output would be shown. */
+export function lacksShownAttempts({ attempts, attemptsNotKept, journal }: ShownJob): boolean {
+  return attemptsNotKept === true || (hasEntries(journal) && (attempts[0]?.attempt ?? 1) > 1);
 }

@@ -10,8 +10,10 @@ export interface LogLine {
   'timeMs'?: (number | string | Long) | undefined;
   'partial'?: (boolean) | undefined;
   'part'?: (string) | undefined;
+  'attempt'?: (number) | undefined;
   '_timeMs'?: "timeMs" | undefined;
   '_part'?: "part" | undefined;
+  '_attempt'?: "attempt" | undefined;
 }
 
 export interface LogLine__Output {
@@ -21,6 +23,8 @@ export interface LogLine__Output {
   'timeMs'?: (string);
   'partial': (boolean);
   'part'?: (string);
+  'attempt'?: (number);
   '_timeMs'?: "timeMs";
   '_part'?: "part";
+  '_attempt'?: "attempt";
 }

@@ -18,8 +18,10 @@ export interface StepStatus {
   'awaitedSignal'?: (_synod_v1_WaitTask | null) | undefined;
   'signal'?: (_synod_v1_Signal | null) | undefined;
   'awaitedRun'?: (_synod_v1_AwaitedRun | null) | undefined;
+  'awaitedSignalName'?: (string) | undefined;
   '_always'?: "always" | undefined;
   '_allowedFailures'?: "allowedFailures" | undefined;
+  '_awaitedSignalName'?: "awaitedSignalName" | undefined;
 }
 
 export interface StepStatus__Output {
@@ -35,6 +37,8 @@ export interface StepStatus__Output {
   'awaitedSignal': (_synod_v1_WaitTask__Output | null);
   'signal': (_synod_v1_Signal__Output | null);
   'awaitedRun': (_synod_v1_AwaitedRun__Output | null);
+  'awaitedSignalName'?: (string);
   '_always'?: "always";
   '_allowedFailures'?: "allowedFailures";
+  '_awaitedSignalName'?: "awaitedSignalName";
 }

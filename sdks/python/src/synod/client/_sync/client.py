@@ -399,6 +399,9 @@ class Client:
         ```
 
         A workflow or an array gives the output of its child jobs, which `chunk.part` names.
+
+        The stream starts at the job's latest attempt. A handler with durable steps continues in a new attempt after
+        each wait, and doesn't repeat its earlier lines. To read those, pass the `attempt` of each of `job.attempts`.
         """
         request = Request("GET", path_of("jobs", job_id, "/logs"), query=encode_query("LogOptions", options))
         return Stream(self._calls, request, models.LogChunk, follow=options.get("follow", False))
@@ -409,10 +412,11 @@ class Client:
         return decode(models.JobLines, self._calls.send_patiently(request))
 
     def progress(self, job_id: str, *, follow: bool = True) -> Iterator[Progress]:
-        """Iterate over a job's progress updates, through all its attempts, until it has finished.
+        """Iterate over a job's progress updates, from its latest attempt on, until it has finished.
 
         With `follow=False`, end after the updates that the latest attempt has made so far. A workflow or an array
-        gives the updates of its child jobs, which `part` names.
+        gives the updates of its child jobs, which `part` names. A handler with durable steps doesn't repeat the updates
+        that it made before a wait: they are in the `logs` of its earlier attempts.
         """
         reader = ProgressReader()
         with self.logs(job_id, follow=follow) as chunks:
