@@ -146,14 +146,16 @@ const MAX_SUMMARY_PARAMETERS = 8;
 const MAX_SUMMARY_VALUE_CHARACTERS = 100;
 
 /** Reduces a job to what a table shows: only the last attempt, and no payloads, output or environment. */
-export function summaryOf(record: JobRecord): ShownJob {
+export function summaryOf(record: ShownJob): ShownJob {
   const { onFailure: _, inputs, ...spec } = record.spec;
   const attempts = record.attempts.slice(-1).map((attempt) => {
     const end = attempt.end && { ...attempt.end, result: '', stdoutTail: '', stderrTail: '' };
     return { ...attempt, end };
   });
   const signal = record.signal && { signal: { ...record.signal, data: '' } };
-  const journal = record.journal && { journal: journalSummary(record.journal), runTimes: runTimesOf(record) };
+  // The record may be a summary already.
+  const runTimes = record.runTimes ?? runTimesOf(record);
+  const journal = record.journal && { journal: journalSummary(record.journal), runTimes };
   const shownInputs = inputs && { inputs: inputsSummary(inputs) };
   return {
     ...record,

@@ -1,23 +1,12 @@
-import { runCli } from '../bootstrap.js';
-import { FakeCluster } from '../testing/fake-cluster.spec-support.js';
-import { FakeIo } from '../testing/fake-io.spec-support.js';
+import { useCli } from '../testing/cli-bench.spec-support.js';
 
-let cluster: FakeCluster;
-let io: FakeIo;
+const cli = useCli();
 
-const run = (...argv: string[]) => runCli(argv, io);
-
-beforeEach(async () => {
-  cluster = await new FakeCluster().start();
-  io = new FakeIo({ SYNOD_ADDRESS: cluster.address });
-  await run('submit', '--', 'true');
-});
-
-afterEach(() => cluster.stop());
+beforeEach(() => cli.run('submit', '--', 'true'));
 
 it('job signal warns that the handler waits for a signal with another name, and gives the command', async () => {
-  await expect(run('job', 'signal', 'j1.misspelt')).resolves.toBe(0);
-  expect(io.stdout.text).toContain('it is kept until the handler waits for it');
-  expect(io.stdout.text).toContain('the job still waits for the signal approve');
-  expect(io.stdout.text).toContain('synod job signal j1.approve');
+  await expect(cli.run('job', 'signal', 'j1.misspelt')).resolves.toBe(0);
+  expect(cli.io.stdout.text).toContain('it is kept until the handler waits for it');
+  expect(cli.io.stdout.text).toContain('the job still waits for the signal approve');
+  expect(cli.io.stdout.text).toContain('synod job signal j1.approve');
 });

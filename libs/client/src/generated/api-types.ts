@@ -2035,7 +2035,7 @@ export interface LogLine {
    */
   readonly part?: string | undefined;
   /** The attempt of the child job that wrote the line. Set together with `part`. */
-  readonly attempt: number | undefined;
+  readonly attempt?: number | undefined;
 }
 
 /** The range of bytes in stdout or stderr that a GetJobLines call has read. */
@@ -2497,7 +2497,7 @@ export interface StepStatus {
    * Set with `awaitedSignal` if the step's handler is what waits. The signal then goes to `ID.`step`.NAME`, with
    * this name.
    */
-  readonly awaitedSignalName: string | undefined;
+  readonly awaitedSignalName?: string | undefined;
   /** The signal that the step was given, without its data. */
   readonly signal?: Signal | undefined;
   /** Set for a step that waits for the run of a schedule, once the step's turn has come. */
