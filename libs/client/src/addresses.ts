@@ -1,3 +1,5 @@
+import { warnOnce } from './warnings.js';
+
 /** The coordinator addresses that `npm start` and `synod dev` use. */
 const DEFAULT_ADDRESSES = ['127.0.0.1:7401', '127.0.0.1:7402', '127.0.0.1:7403'];
 
@@ -12,6 +14,12 @@ export function addressesOr(
     .map((address) => address.trim())
     .filter((address) => address !== '');
   return named.length > 0 ? named : DEFAULT_ADDRESSES;
+}
+
+/** Warns of the option `address`, with which a program would silently connect to the default cluster. */
+export function warnOfSingleAddress(options: object): void {
+  if (!('address' in options) || 'addresses' in options) return;
+  warnOnce('SYNOD_OPTION_IGNORED', 'address', "the option `address` is ignored: write `addresses: ['host:port']`");
 }
 
 /** Returns `given` if set, else the value of `SYNOD_TOKEN`. */

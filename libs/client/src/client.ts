@@ -17,7 +17,7 @@ import {
 } from '@synod/wire';
 import type { WireMakeBackupResponse } from '@synod/wire';
 import { AccessClient } from './access.js';
-import { addressesOr, tokenOr } from './addresses.js';
+import { addressesOr, tokenOr, warnOfSingleAddress } from './addresses.js';
 import { Bundles } from './bundles.js';
 import { Calls, type CallOptions, type UnavailableNotice } from './calls.js';
 import { Channels, type ClientSecurity } from './channels.js';
@@ -218,6 +218,7 @@ export class SynodClient {
   /** @internal */
   constructor(options: SynodClientOptions, modules?: SynodClientModules);
   constructor(options: SynodClientOptions = {}, { time = systemTime, channels, minTryMs }: SynodClientModules = {}) {
+    warnOfSingleAddress(options);
     const deadlineMs = options.deadlineMs ?? DEFAULT_DEADLINE_MS;
     this.submitMiddleware = checkedMiddleware('submitMiddleware', options.submitMiddleware);
     this.calls = new Calls(

@@ -15,7 +15,7 @@ export function durableMethodsOf(attempt: HeldAttempt, leaving: Leaving): Durabl
   }
 
   return {
-    step: (name, run) => raced(() => attempt.step(name, run)),
+    step: (...given) => raced(() => attempt.step(...given)),
     sleep: (name, durationMs) => raced(() => attempt.sleep(name, durationMs)),
     waitForSignal: (name, options) => raced(() => attempt.waitForSignal(name, options)),
     call: (name, job) => raced(() => attempt.call(name, job)),

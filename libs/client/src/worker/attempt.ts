@@ -387,7 +387,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   }
 
   get step(): DurableMethods['step'] {
-    return (name, run) => this.durable().step(name, run) as Promise<never>;
+    return (...given) => this.durable().step(...given) as Promise<never>;
   }
 
   get sleep(): DurableMethods['sleep'] {

@@ -27,7 +27,7 @@ import { checkedMiddleware } from '../middleware/chain.js';
 import type { SubmitMiddleware } from '../middleware/submissions.js';
 import { systemTime } from '../system-time.js';
 import type { ClientSecurity } from '../channels.js';
-import { addressesOr, tokenOr } from '../addresses.js';
+import { addressesOr, tokenOr, warnOfSingleAddress } from '../addresses.js';
 import type { Resources } from '../types.js';
 import { withoutUnset } from '../values/plain.js';
 import type { HeldAttempt } from './attempt.js';
@@ -140,6 +140,7 @@ export class SynodWorker {
   private started: Promise<void> | undefined;
 
   constructor(private readonly options: SynodWorkerOptions) {
+    warnOfSingleAddress(options);
     const addresses = addressesOr(options.addresses);
     this.capacity = options.capacity ?? DEFAULT_CAPACITY;
     this.handlers = withMiddleware(handlersByName(options.handlers), options.middleware);

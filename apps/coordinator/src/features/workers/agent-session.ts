@@ -114,8 +114,8 @@ const REPORT_TIMEOUT_MS = 30_000;
  */
 const MAX_UNSENT_MESSAGES = 1_024;
 /**
- * How many batches of a worker's reports and journal writes may be waiting to be applied. At this limit, the session stops reading from
- * the worker.
+ * How many batches of a worker's reports and journal writes may be waiting to be applied. At this limit, the session
+ * stops reading from the worker.
  */
 const MAX_REPORTS_IN_FLIGHT = 64;
 /**
@@ -414,8 +414,8 @@ export class AgentSession {
   }
 
   /**
-   * Resolves when a batch of reports or journal writes has been applied or has failed, when the cluster is released, or when the session
-   * ends. Only one caller may wait at a time.
+   * Resolves when a batch of reports or journal writes has been applied or has failed, when the cluster is released, or
+   * when the session ends. Only one caller may wait at a time.
    */
   private async reportSettled(): Promise<void> {
     await new Promise<void>((resolve) => {

@@ -238,3 +238,11 @@ it("a suspension doesn't pass the handler's asynchronous context on to the worke
   await bench.answer('nap');
   expect(seen).toEqual([undefined, undefined]);
 });
+
+it('a step that is given options fails its job before it runs, instead of ignoring them', async () => {
+  const charge = jest.fn();
+  const bench = new Bench(({ step }) => Reflect.apply(step, undefined, ['charge', charge, { retries: 3 }]) as never);
+  await new Promise<void>((resolve) => (bench.onReport = resolve));
+  expect(bench.end).toMatchObject({ errorType: 'DurableStepError' });
+  expect(charge).not.toHaveBeenCalled();
+});

@@ -61,9 +61,15 @@ export class DurableRun {
     this.names = new EntryNames(host.journal);
   }
 
-  step(name: string, run: (step: StepContext) => unknown): Promise<unknown> {
+  /** `extra` holds any further arguments, which only JavaScript without types can pass. */
+  step(name: string, run: (step: StepContext) => unknown, ...extra: unknown[]): Promise<unknown> {
     return this.perform('step', name, async (stored) => {
       if (typeof run !== 'function') this.fail(`the step "${name}" needs a function, as in step(name, () => work())`);
+      if (extra.length > 0) {
+        this.fail(
+          `the step "${name}" takes no options or arguments: give retries to the job, and values to the function`,
+        );
+      }
       if (stored !== undefined) return this.replayStep(stored);
       this.host.replayLog?.endReplay();
       if (this.unawaited.first !== undefined) {
