@@ -53,6 +53,7 @@ export class AttemptRuns {
       isGivenUp: () => attempt.ended || (attempt.endCause !== undefined && attempt.endCause !== 'cancelled'),
       confirmOwnership: () => workerContext.runInAsyncScope(() => this.modules.confirmOwnership(attempt)),
       monotonicMs: () => clock.monotonicMs(),
+      log: (line) => attempt.log(line),
       write: (write, onAnswer) => workerContext.runInAsyncScope(() => this.write(attempt, write, onAnswer)),
       leave: (exit) => workerContext.runInAsyncScope(() => this.leave(attempt, exit)),
     });

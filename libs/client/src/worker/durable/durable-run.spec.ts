@@ -22,6 +22,7 @@ async function turns(): Promise<void> {
 class Bench {
   readonly clock = new VirtualClock();
   readonly writes: WireJournalWriteInput[] = [];
+  readonly logLines: string[] = [];
   readonly runner: AttemptRunner;
   end: WireAttemptEndInput | undefined;
   isSure = true;
@@ -32,6 +33,7 @@ class Bench {
   constructor(handler: (context: Context) => unknown, fields: object = {}, middleware?: DurableMiddleware[]) {
     this.runner = new AttemptRunner(withMiddleware(new Map([['work', handler as Handler]]), middleware), {
       clock: this.clock,
+      logOutput: ({ message }) => void this.logLines.push(message),
       lease: { isSure: (leaseMs) => this.isSure || leaseMs === Infinity, hasLapsed: () => false },
       report: (_token, { end }) => {
         this.end ??= end ?? undefined;
@@ -140,6 +142,43 @@ it('a wait starts after the steps of another branch, and then suspends the attem
   for (const name of ['first', 'second', 'nap']) await bench.answer(name);
   expect(bench.names).toEqual(['first', 'second', 'nap']);
   expect(bench.end).toEqual({ outcome: 'ATTEMPT_STATE_FAILED', suspendedOn: 'nap' });
+});
+
+it('a wait that a step has held up for 30 s is logged and warned of once, and goes on when the step ends', async () => {
+  const warn = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
+  const slow = gate();
+  const bench = new Bench(({ step, sleep }) => {
+    const nap = sleep('nap', 5);
+    return Promise.all([nap, step('stuck', () => Promise.race([nap, slow.opened]))]);
+  });
+  const pass = async (durationMs: number): Promise<void> => {
+    await turns();
+    bench.clock.advance(durationMs);
+    bench.runner.sweep();
+    await turns();
+  };
+
+  await pass(29_999);
+  expect(bench.logLines).toEqual([]);
+  await pass(1);
+  await pass(60_000);
+  const line = expect.stringMatching(/"nap".+ 30 s by the running step "stuck".+must not await a wait/) as string;
+  expect(bench.logLines).toEqual([line]);
+  expect(warn.mock.calls).toEqual([[line, { type: 'SynodWarning', code: 'SYNOD_WAIT_HELD_UP' }]]);
+  warn.mockRestore();
+
+  slow.open();
+  for (const name of ['stuck', 'nap']) await bench.answer(name);
+  expect(bench.end).toMatchObject({ suspendedOn: 'nap' });
+});
+
+it('a wait that only a later step would await fails the job before that step starts', async () => {
+  const bench = new Bench(async ({ step, sleep }) => {
+    const nap = sleep('nap', 5);
+    await step('stuck', () => nap);
+  });
+  await turns();
+  expect(bench.end?.message).toContain('"nap" is not awaited');
 });
 
 it('a drained attempt sends the result of its running step, and starts no other', async () => {

@@ -7,6 +7,7 @@ import { textOf, unlessThrown } from '../../values/text-of.js';
 import { EntryNames, type Method, type StoredEntry } from './entry-names.js';
 import { leaveUnknowableClasses } from './error-classes.js';
 import { DurableStepError } from './errors.js';
+import { HeldUpWait } from './held-up-wait.js';
 import type { DurableHost, EntryWrite, Exit } from './host.js';
 import type { SignalWaitOptions, StepContext } from './methods.js';
 import { nextTurn } from './next-turn.js';
@@ -285,12 +286,13 @@ export class DurableRun {
       );
     }
     this.waitName = name;
+    const heldUp = new HeldUpWait(name, this.host);
     this.host.replayLog?.endReplay();
     try {
-      await this.untilQuiet();
+      await this.untilQuiet(heldUp);
       const { entry } = this.checkAccepted(await start());
       if (entry !== null && isOver(entry)) return this.resultOf(name, entry);
-      await this.untilQuiet();
+      await this.untilQuiet(heldUp);
       return this.halt({ kind: 'suspended', waitName: name });
     } finally {
       this.waitName = undefined;
@@ -298,13 +300,19 @@ export class DurableRun {
   }
 
   /** Waits until no step runs, no other branch of the handler is about to start one, and caught errors are stored. */
-  private async untilQuiet(): Promise<void> {
+  private async untilQuiet(heldUp: HeldUpWait): Promise<void> {
     for (;;) {
       await nextTurn();
       if (!this.isReadyForMore()) await this.getReadyForMore();
       else if (this.steps.isEmpty) return;
-      else await this.nextWake();
+      else await this.waitForSteps(heldUp);
     }
+  }
+
+  /** Each sweep of the worker ends this wait, so the check needs no timer of its own. */
+  private waitForSteps(heldUp: HeldUpWait): Promise<void> {
+    heldUp.check(this.steps);
+    return this.nextWake();
   }
 
   /** Whether a new step or wait may start now. */

@@ -32,6 +32,8 @@ export interface DurableHost extends StepOwner {
   /** Whether the attempt is certainly still its job's current one. */
   confirmOwnership(): boolean;
   monotonicMs(): number;
+  /** Writes a line to the attempt's log. */
+  log(line: string): void;
   /** Sends a write, before any later report on the attempt. Calls `onAnswer` at most once. */
   write(write: EntryWrite, onAnswer: (answer: WireJournalAnswer) => void): void;
   /** Called at most once, when no step runs any more. The handler's pending calls never settle. */

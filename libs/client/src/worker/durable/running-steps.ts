@@ -24,6 +24,10 @@ export class RunningSteps {
     return this.steps.values().next().value;
   }
 
+  get names(): string[] {
+    return Array.from(this.steps, ({ name }) => name);
+  }
+
   /** The running step whose function is calling this getter, directly or not. */
   get enclosing(): RunningStep | undefined {
     const step = currentStep.getStore();
