@@ -10,6 +10,8 @@ const ERRORS_BYTES = 32 * 1024;
 const MAX_ERROR_BYTES = 2_000;
 const MAX_ERROR_TYPE_BYTES = 128;
 const ELLIPSIS = '...';
+/** The part of a shortened text that comes from its start. */
+const START_SHARE = 0.4;
 
 /** A finished job's record, or the job itself inside the state machine. */
 export interface FinishedJob extends Pick<JobRecord, 'state' | 'cancelRequested' | 'cancelReason'> {
@@ -77,15 +79,26 @@ function fitError(type: string, message: string, maxBytes: number): JournalError
   return { type: shortType, message: cutToBytes(message, maxBytes - utf8Length(shortType)), details: '' };
 }
 
-/** Shortens a text to at most `maxBytes` in UTF-8, without splitting a character. */
+/**
+ * Shortens a text to at most `maxBytes` in UTF-8, without splitting a character. It cuts in the middle, because the
+ * error of a nested call ends with its root cause.
+ */
 function cutToBytes(text: string, maxBytes: number): string {
   if (utf8Length(text) <= maxBytes) return text;
-  let leftBytes = maxBytes - ELLIPSIS.length;
-  let length = 0;
-  for (const character of text) {
+  const keptBytes = maxBytes - ELLIPSIS.length;
+  const startBytes = Math.floor(keptBytes * START_SHARE);
+  const start = leadingCharacters(text, startBytes);
+  const end = leadingCharacters(Array.from(text.slice(-maxBytes)).reverse(), keptBytes - startBytes).reverse();
+  return start.join('') + ELLIPSIS + end.join('');
+}
+
+function leadingCharacters(characters: Iterable<string>, maxBytes: number): string[] {
+  const taken: string[] = [];
+  let leftBytes = maxBytes;
+  for (const character of characters) {
     leftBytes -= utf8Length(character);
     if (leftBytes < 0) break;
-    length += character.length;
+    taken.push(character);
   }
-  return text.slice(0, length) + ELLIPSIS;
+  return taken;
 }

@@ -117,8 +117,29 @@ describe('the outcomes of called jobs', () => {
 
     driver.run(children, anEnd('failed', { errorType: 'Ä'.repeat(128), message: '😀'.repeat(1_000) }));
 
-    expect(driver.callOf(callerId)?.children?.[199]?.error?.message).toMatch(/^(😀)+\.\.\.$/u);
+    expect(driver.callOf(callerId)?.children?.[199]?.error?.message).toMatch(/^(😀)+\.\.\.(😀)+$/u);
     expect(journalBytes(driver.job(callerId).journal)).toBeLessThan(MAX_JOURNAL_BYTES / 4);
+  });
+
+  it('the error of a call keeps its root cause through eight levels of calls', () => {
+    const driver = new CallDriver();
+    const callers: string[] = [];
+    let jobId = driver.submitOne(aHandlerJob());
+    for (let level = 0; level < 8; level += 1) {
+      callers.unshift(jobId);
+      [jobId = ''] = driver.callAndWait(driver.assign(jobId, 'w'), handlerJobs(1));
+    }
+
+    driver.run([jobId], DECLINED);
+    let message = '';
+    for (const callerId of callers) {
+      message = driver.callOf(callerId)?.error?.message ?? '';
+      driver.run([callerId], anEnd('failed', { errorType: 'CallFailed', message }));
+    }
+
+    expect(message).toMatch(
+      new RegExp(`^the call "parts" failed.+\\.{3}.+job ${jobId} failed: the card was declined$`),
+    );
   });
 
   it("the outcomes of jobs with secret payloads are kept for the caller's handler, and hidden from users", () => {
