@@ -7,6 +7,7 @@ import type { KeyBucket } from '../model/tables/queues/key-rates.js';
 import type { QueueSetup } from '../model/tables/queues/queue-setup.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { LARGE_BACKLOG_LEVEL } from '../model/records/feature-levels.js';
+import { FINAL_JOB_STATES } from '../model/records/job.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { WorkBudget } from '../model/tables/backlog/work-budget.js';
 
@@ -68,6 +69,10 @@ function fireJob(state: JobsState, entry: EntryContext, job: JobEntry, budget: W
   if (job.journal?.waitsFor === undefined) fireJobTimer(state, entry, job);
   else fireWaitTimer(state, entry, job);
   assert(job.dueMs === undefined || job.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
+  // The end of a called job changes its caller too.
+  if (job.calledBy === undefined || !FINAL_JOB_STATES.has(job.state)) return;
+  const caller = state.jobs.find(job.calledBy.jobId);
+  if (caller !== undefined && !FINAL_JOB_STATES.has(caller.state)) budget.spendOn(caller);
 }
 
 function fireQueueTimer(state: JobsState, entry: EntryContext, timed: Timed): void {

@@ -1,4 +1,4 @@
-import type { Command } from '../model/commands/commands.js';
+import type { AttemptReport, Command } from '../model/commands/commands.js';
 import { MEMORY_LIMITS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { CommandRefusal } from '../model/commands/replies.js';
@@ -9,6 +9,7 @@ import { specCharge, specsCharge, valueBytes } from '../model/storage/charges.js
 import { bundleGrowth, reopeningGrowth, scheduleGrowth, submissionGrowth } from '../features/backlog/limits.js';
 import { attemptReserve, refuseDefinition, refuseOverMemory } from '../features/backlog/memory-limits.js';
 import type { AttemptReserve, MemoryLimit } from '../model/records/backlog.js';
+import { decodedBytesOf, splitByDecodedBytes } from './decoding-work.js';
 
 /** What a coordinator needs to check a command against the voters' memory before it proposes the command. */
 export interface MemoryView {
@@ -26,6 +27,10 @@ export interface MemoryView {
   attemptReserve(limits: readonly MemoryLimit[]): AttemptReserve | undefined;
   /** The job's share of the packed jobs that a checkpoint writes again if it changes. It differs between replicas. */
   packedBytesOf(jobId: JobId): number;
+  /** Estimates the bytes of stored jobs that applying the command decodes. It differs between replicas. */
+  decodedBytesOf(command: Command): number;
+  /** Splits reports, in their order, into chunks that each decode about `maxBytes` at most. */
+  splitByDecodedBytes(reports: readonly AttemptReport[], maxBytes: number): (readonly AttemptReport[])[];
 }
 
 /** `current` is a function, because a snapshot replaces the state. */
@@ -40,6 +45,8 @@ export function memoryView(current: () => JobsState): MemoryView {
     },
     attemptReserve: (limits) => attemptReserve(current(), limits),
     packedBytesOf: (jobId) => current().jobs.packedBytesOf(jobId),
+    decodedBytesOf: (command) => decodedBytesOf(current(), command),
+    splitByDecodedBytes: (reports, maxBytes) => splitByDecodedBytes(current(), reports, maxBytes),
   };
 }
 

@@ -31,7 +31,7 @@ import type { Component } from '../../kernel/components/component.js';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { JournalWriter } from './journal-writer.js';
-import { assignmentMessages, reportChunks } from './session-messages.js';
+import { assignmentMessages, MAX_DECODED_BYTES, reportChunks } from './session-messages.js';
 import type { WithSecretValues } from './session-messages.js';
 import { supportedReports } from './supported-reports.js';
 import { undeliveredReport } from './undelivered-attempts.js';
@@ -351,7 +351,8 @@ export class AgentSession {
     }
     const { workerId, incarnation } = worker;
     const supported = supportedReports(received, this.modules.view.featureLevel);
-    const commands = reportChunks(supported).map((reports) =>
+    const chunks = this.modules.view.memory.splitByDecodedBytes(supported, MAX_DECODED_BYTES).flatMap(reportChunks);
+    const commands = chunks.map((reports) =>
       this.modules.propose({ type: 'reportAttempts', workerId, incarnation, reports }, REPORT_TIMEOUT_MS),
     );
     this.reportsInFlight += 1;

@@ -40,6 +40,11 @@ function encode(envelope: CommandEnvelope): Uint8Array {
   return Buffer.from(JSON.stringify(envelope));
 }
 
+/** In these tests, a cancellation decodes one byte for each character of its reason. */
+function decodedBytesOf(command: Command): number {
+  return command.type === 'cancelJob' ? command.reason.length : 0;
+}
+
 describe('command gateway', () => {
   let clock: VirtualClock;
   let route: TestRoute;
@@ -48,7 +53,7 @@ describe('command gateway', () => {
   const gatewayWith = (limits: Partial<GatewayLimits> = {}, isCatchingUp = () => false): CommandGateway => {
     const options = { groupId: 0, nodeId: 'c1', incarnation: 3, ...DEFAULT_GATEWAY_LIMITS, ...limits };
     // Submissions are not joined at this level, so `encode` sees every command.
-    const view = { featureLevel: JOINED_COMMANDS_LEVEL - 1 };
+    const view = { featureLevel: JOINED_COMMANDS_LEVEL - 1, memory: { decodedBytesOf } };
     const gateway = new CommandGateway(options, { clock, timers: clock, logger: quiet, encode, view, isCatchingUp });
     gateways.push(gateway);
     return gateway;
@@ -280,6 +285,22 @@ describe('command gateway', () => {
     gateway.settled(3, reply);
     await settled();
     expect(route.sequences).toEqual([[1, 2], [3], [4]]);
+  });
+
+  it('commands that decode large jobs are sent in their order, a bounded number of bytes at a time', async () => {
+    const gateway = gatewayWith({ maxDecodedBytesInFlight: 5 });
+    for (const bytes of [3, 2, 9, 0, 1]) watched(gateway.propose(body('x'.repeat(bytes)), unsheddable));
+    gateway.routeChanged(route);
+    await settled();
+    gateway.settled(1, reply);
+    await settled();
+    expect(route.sequences).toEqual([[1, 2]]);
+    gateway.settled(2, reply);
+    await settled();
+    expect(route.sequences.slice(1)).toEqual([[3, 4]]);
+    gateway.settled(3, reply);
+    await settled();
+    expect(route.sequences.at(-1)).toEqual([5]);
   });
 
   it('the send window is smaller than the reply window of the state machine, and later commands wait', async () => {

@@ -17,6 +17,8 @@ interface Pending {
   readonly sizeBytes: number;
   /** How many jobs the command submits. */
   readonly jobs: number;
+  /** The estimated bytes of stored jobs that applying the command decodes. */
+  readonly decodedBytes: number;
   readonly options: ProposeOptions;
   readonly resolve: (reply: CommandReply) => void;
   readonly reject: (error: RequestRefusedError) => void;
@@ -40,7 +42,7 @@ export interface GatewayModules {
   readonly logger: Logger;
   /** Encodes a command for the log. Throws if the command can't be stored in a log entry. */
   readonly encode: (envelope: CommandEnvelope) => Uint8Array;
-  readonly view: Pick<JobsView, 'featureLevel'>;
+  readonly view: Pick<JobsView, 'featureLevel'> & { readonly memory: Pick<JobsView['memory'], 'decodedBytesOf'> };
   /**
    * Returns true while this replica is far behind the leader. A command then takes long to be applied here even though
    * it has reached the log. So a late command is not assumed to be lost, and is not resent.
@@ -67,6 +69,7 @@ export class CommandGateway {
   /** The size of the batches on the current route that have no outcome yet. A resent command counts each time. */
   private unanswered = { bytes: 0 };
   private jobsInFlight = 0;
+  private decodedBytesInFlight = 0;
   private nextSequence = 1;
   /** A lower bound on the sequence numbers of all pending commands. */
   private lowest = 1;
@@ -122,6 +125,7 @@ export class CommandGateway {
         command,
         sizeBytes,
         jobs,
+        decodedBytes: this.modules.view.memory.decodedBytesOf(body),
         options,
         resolve,
         reject,
@@ -271,7 +275,10 @@ export class CommandGateway {
     this.pending.delete(pending.sequence);
     this.toResend.delete(pending);
     this.pendingBytes -= pending.sizeBytes;
-    if (pending.sequence < this.nextToSend) this.jobsInFlight -= pending.jobs;
+    if (pending.sequence < this.nextToSend) {
+      this.jobsInFlight -= pending.jobs;
+      this.decodedBytesInFlight -= pending.decodedBytes;
+    }
     pending.cancelTimeout();
   }
 
@@ -306,10 +313,17 @@ export class CommandGateway {
       const pending = this.pending.get(this.nextToSend);
       if (pending === undefined) continue;
       if (this.jobsInFlight > 0 && this.jobsInFlight + pending.jobs > this.options.maxJobsInFlight) break;
+      if (this.decodesTooMuchWith(pending)) break;
       this.jobsInFlight += pending.jobs;
+      this.decodedBytesInFlight += pending.decodedBytes;
       sendable.push(pending);
     }
     return sendable;
+  }
+
+  private decodesTooMuchWith({ decodedBytes }: Pending): boolean {
+    if (decodedBytes === 0 || this.decodedBytesInFlight === 0) return false;
+    return this.decodedBytesInFlight + decodedBytes > this.options.maxDecodedBytesInFlight;
   }
 
   private send(route: CommandRoute, items: readonly LogItem<Pending>[]): void {

@@ -15,6 +15,11 @@ export interface GatewayLimits {
    */
   readonly maxJobsInFlight: number;
   /**
+   * The most bytes of stored jobs that the commands in flight may have to decode. A cancellation or a report takes a
+   * few hundred bytes, but can change a job whose journal has 256 KiB. A single command above the limit is still sent.
+   */
+  readonly maxDecodedBytesInFlight: number;
+  /**
    * When this many commands are waiting to be sent or applied, new job submissions are refused. Only commands marked as
    * `sheddable` are refused.
    */
@@ -53,6 +58,7 @@ const MIB = 1024 * 1024;
 export const DEFAULT_GATEWAY_LIMITS: GatewayLimits = {
   maxInFlight: 2_048,
   maxJobsInFlight: 20_000,
+  maxDecodedBytesInFlight: 4 * MIB,
   maxPending: 20_000,
   maxPendingBytes: 64 * MIB,
   maxBatchBytes: MIB,

@@ -102,6 +102,11 @@ export function unpackJobs(pack: JobPack): PackedJobs {
   return jobs;
 }
 
+/** The size of a pack's rows, which decides how long unpacking takes. */
+export function rowsLength(pack: JobPack): number {
+  return pack.indexOf(0);
+}
+
 /** Whether all texts in a pack's rows are plain: they are ASCII, and JSON escapes none of their characters. */
 export function hasOnlyPlainTexts(pack: JobPack): boolean {
   const jsonLength = pack.indexOf(0);

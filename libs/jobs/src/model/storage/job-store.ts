@@ -46,6 +46,12 @@ export class JobStore {
     return page;
   }
 
+  /** Returns the pack that has to be decoded to read the job, or undefined if the job is an object. */
+  packOf(handle: JobHandle): JobPack | undefined {
+    const { jobs, pack } = this.pageOf(handle);
+    return typeof jobs[this.places.get(handle)] === 'number' ? pack : undefined;
+  }
+
   /** Returns a job for reading. For a packed job, each call makes a new object, which must not be changed. */
   peek(handle: JobHandle): JobEntry {
     const page = this.pageOf(handle);

@@ -14,9 +14,15 @@ const SHARED_BYTES = limitKeysCharge(1) + jobClassCharge();
 /** Counts the unfinished jobs that handlers have called, by their depth. A restore adds them up again. */
 export class CalledCharges {
   private readonly byDepth = new Map<number, CalledUsage>();
+  private total = 0;
+
+  get isEmpty(): boolean {
+    return this.total === 0;
+  }
 
   count(job: JobEntry, sign: 1 | -1): void {
     if (job.calledBy === undefined) return;
+    this.total += sign;
     const { depth } = job.calledBy;
     const { jobs, bytes } = this.at(depth);
     this.byDepth.set(depth, { jobs: jobs + sign, bytes: bytes + sign * (ownSpecCharge(job) + SHARED_BYTES) });

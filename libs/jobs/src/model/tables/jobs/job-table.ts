@@ -15,6 +15,7 @@ import { JobOrigins } from '../../storage/job-origins.js';
 import type { JobOrigin } from '../../storage/job-origins.js';
 import { JobTimers } from './job-timers.js';
 import type { JobHandle } from '../../storage/job-handles.js';
+import type { JobPack } from '../../storage/job-pack.js';
 import { JobList, keyOfId } from '../../storage/job-list.js';
 import { visitSlice } from '../../storage/job-range.js';
 import type { JobRange } from '../../records/sweep.js';
@@ -126,6 +127,12 @@ export class JobTable {
     if (handle === undefined) return 0;
     const { pack, size } = this.store.pageOf(handle);
     return (pack?.length ?? 0) / size;
+  }
+
+  /** Returns the pack that holds the job, or undefined if there is no such job or it is not packed. */
+  packOf(jobId: JobId): JobPack | undefined {
+    const handle = this.handleOf(jobId);
+    return handle === undefined ? undefined : this.store.packOf(handle);
   }
 
   /** Returns the job with up to `count` older and `count` newer ones, in order of creation. */
