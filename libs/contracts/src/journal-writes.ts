@@ -25,7 +25,7 @@ const PROMPT_MAX_CHARACTERS = 1_000;
 /** The most that a write takes in the log beside its entry: its field names, ids and numbers. */
 const WRITE_FRAME_BYTES = 200;
 
-/** What the conversion of a call needs to know of the cluster. */
+/** Looks up the default queue and settings for the jobs of a call. */
 export interface CallDefaults {
   /** Returns the queue of the job that makes the call, or undefined if that job is not running. */
   readonly queueOf: (jobId: JobId) => string | undefined;
@@ -154,8 +154,8 @@ function readCall(
 }
 
 /**
- * The state machine decides which jobs can be called. These two cases are refused before the conversion too, because a
- * workflow takes long to convert.
+ * Refuses a called job that is a workflow or has an on-failure job. The state machine would refuse it too, but only
+ * after the conversion, which is slow for a workflow.
  */
 function refuseNestedJobs({ workflow, onFailure }: WireJobSpec, prefix: string, violations: Violations): void {
   if (workflow) violations.add(prefix, '', 'is a workflow, but only handler jobs can be called: submit it in a step');

@@ -8,8 +8,8 @@ import { endWait, waitUntil } from './transitions.js';
 import { waitProperties } from '../model/records/wait-reasons.js';
 
 /**
- * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay, its sleep or the wait for its next retry.
- * A job that waits for earlier jobs of its schedule or unique key keeps waiting for them too.
+ * Makes a waiting or ready job start `delayMs` from now, in place of its earlier delay, its sleep or the wait for its
+ * next retry. A job that waits for earlier jobs of its schedule or unique key keeps waiting for them too.
  */
 export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry, delayMs: number): void {
   if (job.waitReason === 'sleep') return moveSleep(state, entry, job, delayMs);

@@ -26,8 +26,8 @@ export function finishWait(state: JobsState, entry: EntryContext, job: JobEntry,
 }
 
 /**
- * Ends a sleep, or times out the wait for a signal, if its time has come. Only a suspended job has a timer, so a wait is
- * also checked whenever an attempt comes to it.
+ * Ends a sleep, or times out the wait for a signal, if its time has come. Only a suspended job has a timer, so a wait
+ * is also checked whenever an attempt comes to it.
  */
 export function finishWaitIfDue(state: JobsState, entry: EntryContext, job: JobEntry, wait: JournalEntry): void {
   const { name, kind, startedAtMs, untilMs } = wait;

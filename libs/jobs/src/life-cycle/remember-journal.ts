@@ -6,8 +6,8 @@ import type { ChildrenEntry } from '../model/storage/children-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 
 /**
- * Keeps in a workflow or array the journal of its child job at `index`, which is finishing. Call it after `rememberRun`.
- * The note still has the scope with which the child job started.
+ * Keeps in a workflow or array the journal of its child job at `index`, which is finishing. Call it after
+ * `rememberRun`. The note still has the scope with which the child job started.
  */
 export function rememberJournal(parts: ChildrenEntry, index: number, child: JobEntry, final: JobState): void {
   if (child.parts !== undefined) {
@@ -24,14 +24,14 @@ export function rememberJournal(parts: ChildrenEntry, index: number, child: JobE
   }
 }
 
-/** An array may have millions of tasks, so it has one mark for all of them. */
+/** Marks a child's journal as missing. An array may have millions of tasks, so it has one mark for all of them. */
 function noteMissingJournal(parts: ChildrenEntry, index: number, missingJournal: MissingJournal): void {
   if (parts.steps.length > 0) parts.note(index, { missingJournal });
   else if (parts.missingJournal !== 'lost') parts.missingJournal = missingJournal;
 }
 
 function rememberItems(parts: ChildrenEntry, index: number, step: JobEntry, items: ChildrenEntry): void {
-  // A step that was cancelled before it had any items has nothing newer to say than its note.
+  // If the step was cancelled before it had any items, its note is still up to date.
   if (items.states.size === 0) return;
   parts.note(index, { journalScope: items.journalScope ?? step.jobId });
   const note = parts.noteOf(index);

@@ -56,7 +56,7 @@ class DecodingWork {
   addCallerOf(jobId: JobId): void {
     if (this.state.backlog.called.isEmpty) return;
     const callerId = this.state.jobs.peek(jobId)?.calledBy?.jobId;
-    // One command can have thousands of callers. Finding the end of their rows would itself take too long.
+    // One command can have thousands of callers. Calling `rowsLength` for each would be slow, so the whole pack counts.
     if (callerId !== undefined) this.addJob(callerId, (pack) => pack.length);
   }
 

@@ -478,7 +478,8 @@ class StateMachine implements CheckedJobsStateMachine {
         return this.expand(admission.reply);
       case 'new': {
         const reply = applyCommand(state, entry, envelope);
-        // A parent may finish a caller, and the end of a call may wake a parent's child job.
+        // The two can trigger each other: a workflow may cancel a step that has called jobs, and the end of a call may
+        // resume a step.
         do {
           advanceParents(state, entry);
           advanceCalls(state, entry);

@@ -74,7 +74,7 @@ function explainParent(
   if (main === undefined) return explanation;
   const more = hindrances.length > 1 ? `; and ${hindrances.length - 1} more` : '';
   const reason = `${main.childJob === undefined ? '' : `${main.childJob}: `}${main.message}${more}`;
-  // A child job is about to start if nothing holds it, and goes on through the jobs that it has called.
+  // The parent is not stalled if a child job has no pending reason, or waits only for called jobs that have none.
   if (isWorking || ofChildren.some(({ reasons }) => reasons.every(({ code }) => code === 'call')))
     return { ...explanation, summary: `${progress}; ${reason}` };
   const stalledBy = main.code === 'signal' ? `${reason}; run: ${main.remedy}` : reason;
@@ -151,7 +151,7 @@ function headline(hindrances: readonly PendingReason[]): PendingReason | undefin
   return paused ?? hindrances.find(({ code }) => code !== 'ahead') ?? first;
 }
 
-/** The wait for a call says little by itself, so this picks among the other reasons, such as those of its jobs. */
+/** Picks the main pending reason other than `call`, which explains little. It is often that of a called job. */
 function headlineBeyondCalls(hindrances: readonly PendingReason[]): PendingReason | undefined {
   return headline(hindrances.filter(({ code }) => code !== 'call'));
 }

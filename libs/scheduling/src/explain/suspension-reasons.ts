@@ -65,7 +65,7 @@ function callReason(
   };
 }
 
-/** A called job may be in a queue that the user may not read, so its questions are not passed on. */
+/** A called job may be in a queue that the user may not read, so the prompts of its signals are not shown. */
 function withoutPrompts(job: JobRecord): JobRecord {
   const { journal } = job;
   if (journal === undefined) return job;

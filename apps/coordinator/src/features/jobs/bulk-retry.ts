@@ -51,7 +51,7 @@ export class BulkRetry {
     return outcome;
   }
 
-  /** The result of a bulk action can't warn about a job that it has retried, so such a job is skipped instead. */
+  /** Skips a job whose retry would repeat finished work, because a bulk action can't warn about a job it retries. */
   private async retryUnlessWorkRepeats(modules: EndedJobModules, job: JobRecord): Outcome {
     const { jobId, revision, state } = job;
     const asked = { type: 'retryJob', jobId, ifRevision: revision } as const;

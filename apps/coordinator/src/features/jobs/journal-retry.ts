@@ -53,8 +53,8 @@ export interface JournalSummary {
 }
 
 /**
- * Adds to a retry command what the state machine needs from the history in order to continue journals, and says what
- * the command will do with them. The summary is absent if no journal is concerned. Throws if the retry would be refused.
+ * Adds the journals and called jobs that the state machine needs from the job history to a retry command. Also returns
+ * a summary of what the retry does with journals, unless it affects none. Throws if the retry would be refused.
  */
 export async function prepareJournalRetry(
   modules: JournalRetryModules,
@@ -105,14 +105,15 @@ async function journalOfNamedChild(
   return child.journal ?? (child.state === 'succeeded' ? undefined : EMPTY_JOURNAL);
 }
 
-/** Such a job can be created again without repeating any work or losing a signal. Only its id changes. */
+/** A job that has never run can be created again without repeating work or losing a signal. Only its id changes. */
 function hasNeverRun({ attempts, journal }: JobRecord): boolean {
   return attempts.length === 0 && journal === undefined;
 }
 
 /**
- * Returns undefined if the records from the history don't fit into the command. The jobs that `isReplaced` selects need
- * no record, because their callers create them again.
+ * Reads the called jobs that a retry affects, and returns the command's fields and the summary's counts for them.
+ * Returns undefined if their records don't fit into the command. The jobs that `isReplaced` selects need no record,
+ * because their callers create them again.
  */
 async function readCalledJobs(
   { findAnyJob, isInState }: JournalRetryModules,

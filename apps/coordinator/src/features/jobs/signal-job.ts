@@ -57,7 +57,7 @@ async function signalHandler(
   throw signalRefusal(outcome, latest, name, request);
 }
 
-/** Before its turn, only the workflow's definition shows that a step has items. */
+/** Whether the job is an array or a step with items. Until a step's turn, only its workflow's spec shows that. */
 async function hasTasks(findJob: SignalModules['findJob'], { jobId, part, parts }: JobRecord): Promise<boolean> {
   if (part?.step === undefined || !isChildName(jobId)) return parts !== undefined;
   const workflow = await findJob(part.parent);

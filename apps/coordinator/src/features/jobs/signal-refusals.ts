@@ -97,7 +97,7 @@ function tooLateError(job: JobRecord, name: string): Error {
   return tooLate(`it ${end}. To run it again first: synod job retry ${retryTarget(job)}`);
 }
 
-/** A signal that is only kept has no entry from which a retry could start. */
+/** Says how to make the job wait for the signal again. An early signal has no entry that `--from` could name. */
 function askAgain(job: JobRecord, name: string): string {
   const flag = findEntry(job.journal, name) === undefined ? '--fresh' : `--from ${name}`;
   return `To be asked again once the job has ended, run: synod job retry ${retryTarget(job)} ${flag}`;

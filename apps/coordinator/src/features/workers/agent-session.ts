@@ -405,8 +405,8 @@ export class AgentSession {
   }
 
   /**
-   * Returns the start of the journal scopes, or undefined if this worker gets no journals. A restore must not change the
-   * keys of steps, so the prefix is the cluster's first id.
+   * Returns the prefix of each assignment's journal scope, or undefined if this worker gets no journals. A restore must
+   * not change the keys of steps, so the prefix is the cluster's first id.
    */
   private journalPrefix(): string | undefined {
     const { view, clusterId, firstClusterId = clusterId } = this.modules;

@@ -45,7 +45,7 @@ export class JournalWriter {
 
   constructor(private readonly modules: JournalWriterModules) {}
 
-  /** Whether one of the reports ends an attempt that has a write on its way. Such a write would become stale. */
+  /** Whether a report ends an attempt with an unapplied write. Proposing that report now could make the write stale. */
   isOvertakenBy(reports: readonly AttemptReport[]): boolean {
     return this.unapplied.size > 0 && reports.some(({ jobId, end }) => end !== undefined && this.unapplied.has(jobId));
   }
@@ -107,8 +107,9 @@ export class JournalWriter {
   }
 
   /**
-   * A command's reply is stored, so it doesn't hold the entry of a wait. The answer takes the entry from the state, which
-   * may be newer than the write. If the attempt has ended since, the worker must stop it, as for a stale write.
+   * Builds the answer to one write. Command replies are stored and must stay small, so the journal entry of a wait is
+   * read from the state, which may be newer than the write. If the attempt has ended since, the worker must stop it, as
+   * for a stale write.
    */
   private answer(sequence: string, write: JournalWrite, result: JournalWriteResult): WireJournalAnswerInput {
     if (result.outcome !== 'accepted') return journalAnswerToWire(sequence, result);

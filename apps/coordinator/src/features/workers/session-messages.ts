@@ -13,7 +13,10 @@ const ASSIGNMENTS_BYTES = 2 * 1024 * 1024;
 const ASSIGNMENT_FRAME_BYTES = 5;
 /** The most bytes of attempt reports that go into one log command: half of a log entry's size limit. */
 const MAX_REPORT_BYTES = 2 * 1024 * 1024;
-/** A command with reports ends at this many bytes of callers to decode: a quarter of the gateway's limit. */
+/**
+ * Reports are split into commands that each decode about this many bytes of calling jobs: a quarter of the gateway's
+ * `maxDecodedBytesInFlight`.
+ */
 export const MAX_DECODED_BYTES = 1024 * 1024;
 /** The estimated size in the log of an attempt report's fixed parts: its field names, ids and numbers. */
 const REPORT_FRAME_BYTES = 400;

@@ -64,7 +64,7 @@ async function obstacleOf(
   if (explanation?.stalledBy === undefined) return undefined;
   const { hindrances } = explanation;
   const notDue = new Set(hindrances.filter(({ code }) => INTENDED.has(code)).map(({ childJob }) => childJob));
-  // A call is no obstacle itself. What holds its jobs is listed after it.
+  // Waiting for a call is not an obstacle. The pending reasons of the called jobs follow it in the list.
   const obstacles = hindrances.filter(({ code, childJob }) => code !== 'call' && !notDue.has(childJob));
   const lasting = obstacles.find(({ code }) => LASTING.has(code));
   if (lasting !== undefined) return lasting;

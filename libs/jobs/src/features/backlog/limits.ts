@@ -1,7 +1,7 @@
-// The backlog's limits are checked when work enters the cluster: by a submission, a run of a schedule or a manual retry.
-// What follows from an accepted job (a new limit key, child jobs, results and failed attempts) counts, but is never
-// refused. Otherwise a full cluster could not finish the jobs that fill it. The jobs that a handler calls have limits of
-// their own, in `calls/room-for-calls.ts`.
+// The backlog's limits are checked when work enters the cluster: by a submission, a run of a schedule or a manual
+// retry. What follows from an accepted job (a new limit key, child jobs, results and failed attempts) counts, but is
+// never refused. Otherwise a full cluster could not finish the jobs that fill it. The jobs that a handler calls have
+// limits of their own, in `calls/room-for-calls.ts`.
 import type { SetSchedule } from '../../model/commands/commands.js';
 import { LARGE_BACKLOG_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';

@@ -57,8 +57,8 @@ export function beginCall(
 }
 
 /**
- * The keys of called jobs derive from their place in the call, and not from their ids. So they stay the same if a job is
- * created again, after a restore or because it was no longer kept. The hash keeps nested scopes short. It has only
+ * The keys of called jobs derive from their place in the call, and not from their ids. So they stay the same if a job
+ * is created again, after a restore or because it was no longer kept. The hash keeps nested scopes short. It has only
  * 64 bits, so the scope of the outermost caller stays in front of it.
  */
 function scopeOfCall(caller: JobEntry, name: string): string {

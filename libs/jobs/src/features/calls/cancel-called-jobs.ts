@@ -1,6 +1,6 @@
 // When a job ends, the unfinished jobs of its calls are cancelled. One write creates jobs with consecutive ids, so they
-// are found by a range of ids. What a log entry has no time for is left to a sweep, which keeps only that range and
-// doesn't need the caller's record.
+// are found by a range of ids. The jobs that exceed a log entry's work budget are left to a sweep, which stores only
+// that range and doesn't need the caller's record.
 import { cancelUnfinished } from '../../life-cycle/transitions.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -18,7 +18,7 @@ import { isAwaited } from './record-outcomes.js';
 
 const CALL_ACTIONS = ['terminateCalled', 'cancelCalled'] as const;
 
-/** Cancels the unfinished jobs of a finished job's calls. If that job got no grace period, they get none either. */
+/** Cancels the unfinished jobs of a finished caller. If the caller got no grace period, they get none either. */
 export function cancelCalledJobs(state: JobsState, entry: EntryContext, caller: JobEntry): void {
   const action = caller.terminated ? 'terminateCalled' : 'cancelCalled';
   for (const range of rangesOfWaitingCalls(caller.journal)) {
@@ -32,7 +32,7 @@ export function isSweepOfCalls({ action }: SweepTask): boolean {
   return action === 'cancelCalled' || action === 'terminateCalled';
 }
 
-/** Advances the sweeps of calls whose turn it is, by one slice together. Many of them have only a single job. */
+/** Advances the oldest sweeps that cancel called jobs. They share one slice, because many have only a single job. */
 export function sweepCalledJobs(state: JobsState, entry: EntryContext): void {
   while (mayVisitMore(state, entry)) {
     const sweep = state.sweeps.oldest;
@@ -51,7 +51,9 @@ export function isLeftToSweep(state: JobsState, job: JobEntry): boolean {
   });
 }
 
-/** Cancels a ready job that a sweep has yet to reach, so that no worker gets it. Returns whether it cancelled the job. */
+/**
+ * Cancels a ready job that a sweep has yet to reach, so that no worker gets it. Returns whether it cancelled the job.
+ */
 export function cancelAheadOfSweep(state: JobsState, entry: EntryContext, job: JobEntry): boolean {
   if (!isLeftToSweep(state, job) || isAwaited(state, job)) return false;
   cancel(state, entry, job, false);

@@ -7,8 +7,9 @@ import { journalsOfNote } from '../../model/records/kept-journals.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 
 /**
- * Cancels the called jobs that the retry of a workflow or array has started again, if it has finished before their
- * callers got new jobs. The budget for kept journals bounds their number.
+ * The retry of a workflow or array restarts called jobs at once, but creates their callers' new jobs only in turn. If
+ * the workflow or array finishes before that, this function cancels those called jobs. `MAX_KEPT_JOURNAL_BYTES` bounds
+ * their number.
  */
 export function cancelUnclaimedJobs(state: JobsState, entry: EntryContext, parts: ChildrenEntry): void {
   const indexes = [...parts.notedIndexes()].sort((left, right) => left - right);

@@ -51,7 +51,7 @@ export function problemOfSpecs(
   return `the jobs of the call "${name}" take ${bytes} bytes, and the limit is ${MAX_CALL_BYTES}: keep large data in a store, or split the call`;
 }
 
-/** Only commands and HTTP requests have files, named secrets and polls, so the first check covers those too. */
+/** Says why a job can't be called. Handler jobs have no files, named secrets or polls, so those need no check. */
 function problemOfCalledSpec({ task, array, broadcast, onFailure, uniqueKey }: JobSpec): string | undefined {
   if (task.kind !== 'handler')
     return `is of the kind ${task.kind}, but only handler jobs can be called: submit it in a step`;

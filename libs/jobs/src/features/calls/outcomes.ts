@@ -5,7 +5,7 @@ import type { AttemptEnd, JobRecord } from '../../model/records/job.js';
 import { base64Bytes, utf8Length } from '../../model/records/journal-sizes.js';
 import type { CalledJob, JournalEntry, JournalError } from '../../model/records/journal.js';
 
-/** The errors of one call's jobs share this much beyond their reserves, so that they leave room for later steps. */
+/** The bytes that the errors of one call's jobs share beyond their reserves. The limit leaves room for later steps. */
 const ERRORS_BYTES = 32 * 1024;
 const MAX_ERROR_BYTES = 2_000;
 const MAX_ERROR_TYPE_BYTES = 128;

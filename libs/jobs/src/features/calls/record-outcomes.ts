@@ -33,7 +33,9 @@ export function isAwaited(state: JobsState, job: JobEntry): boolean {
   return job.calledBy !== undefined && awaits(state.jobs.find(job.calledBy.jobId), job);
 }
 
-/** Records the outcomes of finished jobs in their callers' journals. Each call is rewritten once for all of its jobs. */
+/**
+ * Records the outcomes of finished jobs in their callers' journals. Each call is rewritten once for all of its jobs.
+ */
 export function recordOutcomes(state: JobsState, entry: EntryContext, jobs: readonly JobEntry[]): void {
   const calls = new Map<string, { callerId: string; name: string; finished: FinishedByIndex }>();
   for (const job of jobs) {
@@ -87,8 +89,8 @@ export function recordMissedOutcomes(
 }
 
 /**
- * A worker repeats the write of a call before it suspends a job on that call. If it hasn't, this keeps a retried job from
- * waiting for outcomes that will never come.
+ * Records the outcomes that a retried caller has missed, when it is suspended on a call. Normally the worker has just
+ * repeated the call's write, which does the same. Without either, the caller could wait forever.
  */
 export function checkSuspendedCall(state: JobsState, entry: EntryContext, caller: JobEntry): void {
   const isRetried = caller.retriedAtMs > 0 || caller.part !== undefined;

@@ -1,5 +1,5 @@
 // A caller can finish only after the jobs that it calls, so a full backlog must still take calls. But a handler can fan
-// out without end, so calls can't be exempt from the limits as the steps of a workflow are. Two rules give both:
+// out without end, so calls can't be exempt from the limits as the steps of a workflow are. Two rules meet both needs:
 //
 // - A call may take the backlog a quarter beyond its limits.
 // - Waiting callers can fill that quarter themselves, with their journals or with jobs that call further jobs. So each
@@ -79,7 +79,7 @@ function withExcess(limit: number): number {
   return limit + Math.floor(limit * EXCESS_SHARE);
 }
 
-/** The call's own size is left out, so a depth without unfinished jobs takes any call. */
+/** Whether the depth's allowance is not used up. The call's own size is ignored, so an empty depth takes any call. */
 function hasAllowance(state: JobsState, { depth }: NewJobs): boolean {
   const { jobs, bytes } = state.backlog.called.at(depth);
   return jobs < maxUnfinishedJobs(state) * ALLOWANCE_SHARE && bytes < lowestByteLimit(state) * ALLOWANCE_SHARE;

@@ -115,7 +115,8 @@ function applyToActive(
 function isRepeated({ end }: AttemptReport, job: JobEntry, attempt: AttemptEntry): boolean {
   const known = attempt.end as AttemptEnd;
   if (end === undefined) return known.outcome !== 'lost';
-  // The outcome and message of a check's "not yet", and of a request to snooze or suspend, are replaced before they are stored.
+  // The outcome and message of a check's "not yet", and of a request to snooze or suspend, are replaced before they are
+  // stored.
   if (known.outcome !== 'lost' && notYetAnswer(job.spec, end) !== undefined) {
     return end.exitCode === known.exitCode && end.result === known.result;
   }

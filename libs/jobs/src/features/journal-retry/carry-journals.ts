@@ -1,6 +1,6 @@
 // The keys of a child job's steps must outlive the job, even if it has recorded nothing. They therefore derive from its
-// place: by default from the parent's id and the child's index. An array or a step with items can have another scope for
-// all of its tasks, and a note can have one for its own child.
+// place: by default from the parent's id and the child's index. An array or a step with items can have another scope
+// for all of its tasks, and a note can have one for its own child.
 import type { RetryJob } from '../../model/commands/commands.js';
 import { stepSpec } from '../../model/records/child-specs.js';
 import { ChildStates } from '../../model/records/child-states.js';
@@ -29,7 +29,7 @@ export interface JournalRetry extends ChildSelection, JournalCut, Pick<RetryJob,
 export interface CarriedJournals {
   /** The journals with entries from which child jobs resume. */
   readonly resumed: Journal[];
-  /** How many child jobs repeat their steps on purpose, apart from a child whose entries `named` lists. */
+  /** How many child jobs lose their journals by design and repeat their steps. The child in `named` is not counted. */
   restarted: number;
   /** True if a child job would repeat its steps because its journal could not be kept. */
   isLost: boolean;
@@ -57,7 +57,7 @@ interface Tasks {
   readonly before: ChildStates;
   /** The index of the only task that the retry names. */
   readonly named: number | undefined;
-  /** Starts the new scopes of these tasks. */
+  /** The prefix of the new key scopes of these tasks. */
   readonly path: string;
   readonly scope: string;
 }

@@ -20,7 +20,7 @@ export function keepsScope(hadSucceeded: boolean, cut: JournalCut): boolean {
  */
 export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, cut: JournalCut): Journal {
   const { fromEntry, fresh } = cut;
-  // A request that is sent again must not answer the question of a later run.
+  // The signals' idempotency keys are always kept, so that a resent signal doesn't end a wait of the new run.
   const empty =
     journal?.signalKeys === undefined ? EMPTY_JOURNAL : { ...EMPTY_JOURNAL, signalKeys: journal.signalKeys };
   if (journal === undefined || fresh || (hadSucceeded && fromEntry === undefined)) return empty;
@@ -32,7 +32,7 @@ export function cutJournal(journal: Journal | undefined, hadSucceeded: boolean, 
   return { ...empty, entries: kept.filter(({ kind, state }) => kind !== 'signal' || state !== 'waiting'), keptSignals };
 }
 
-/** A failed wait after which the handler has recorded nothing would only fail the job again. */
+/** Reopens the last entry if it is a failed wait. Replaying that failure would only fail the job again. */
 function withLastWaitReopened(entries: readonly JournalEntry[]): readonly JournalEntry[] {
   const last = entries.at(-1);
   if (last === undefined || last.kind === 'step' || last.state !== 'failed') return entries;

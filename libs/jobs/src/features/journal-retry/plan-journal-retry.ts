@@ -40,8 +40,8 @@ export function refusalOfCalledJobs(jobId: string, called: CalledJobsPlan): Comm
 }
 
 /**
- * Returns what the command would do with the journals of the job and of its child jobs, or why it is refused. It changes
- * nothing. The command's `part`, `item`, `extraSteps` and `corrected` must be valid for the job.
+ * Returns what the command would do with the journals of the job and of its child jobs, or why it is refused. It
+ * changes nothing. The command's `part`, `item`, `extraSteps` and `corrected` must be valid for the job.
  */
 export function planJournalRetry(job: JobRecord, command: RetryJob): JournalPlan | CommandRefusal {
   const { jobId, journal } = job;

@@ -25,7 +25,7 @@ export function prepareRetry(state: JobsState, job: JobRecord, command: RetryJob
   if ('code' in plan) return refused(plan);
   const called = lookUpCalledJobs(state, plan.journals, command);
   const missing = new Set(command.missingCalledJobs);
-  // The user has been told only of the missing jobs that the command lists.
+  // The retry's summary warns only of the missing jobs that the command lists, so any other one refuses the retry.
   const isOutdated = [...called.jobs].some(([jobId, found]) => found === undefined && !missing.has(jobId));
   const refusal =
     refusalOfCalledJobs(job.jobId, called) ?? (isOutdated ? retryRefusal(job.jobId, 'calledJobsChanged') : undefined);
@@ -34,8 +34,8 @@ export function prepareRetry(state: JobsState, job: JobRecord, command: RetryJob
 }
 
 /**
- * Whether a redrive must leave the job out. A redrive can't read the history, and can't say which jobs repeat durable
- * steps or why one is refused.
+ * Whether a redrive must skip the job. A redrive can't read the job history, and its reply can't say which jobs would
+ * repeat durable steps or why a job's retry is refused.
  */
 export function needsOwnRetry(state: JobsState, job: JobEntry): boolean {
   if (state.featureLevel < DURABLE_STEPS_LEVEL || (job.journal ?? job.parts) === undefined) return false;

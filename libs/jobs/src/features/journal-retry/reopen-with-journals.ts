@@ -16,8 +16,8 @@ import { hasHandlers } from './has-handlers.js';
 import type { PreparedRetry } from './prepare-retry.js';
 
 /**
- * Returns a text that tells this log entry from all others, or undefined if the cluster keeps no journals. The slot alone
- * would come again after a restore.
+ * Returns a text that is unique to this log entry, or undefined if the cluster keeps no journals. It includes the time,
+ * because a slot number can repeat after a restore.
  */
 export function retryStamp({ featureLevel }: JobsState, { slot, timeMs }: EntryContext): string | undefined {
   return featureLevel >= DURABLE_STEPS_LEVEL ? `${slot}-${timeMs}` : undefined;

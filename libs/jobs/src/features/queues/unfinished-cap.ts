@@ -1,7 +1,7 @@
 // A queue's `maxUnfinished` is checked when work enters the queue: by a submission, a run of a schedule, a manual retry
-// or a move. Work that follows from an accepted job (steps, array tasks, called jobs and on-failure jobs) counts once it
-// exists, but is never refused or held back. Otherwise workflows could fill a queue, and wait forever for room for their
-// own steps.
+// or a move. Work that follows from an accepted job (steps, array tasks, called jobs and on-failure jobs) counts once
+// it exists, but is never refused or held back. Otherwise workflows could fill a queue, and wait forever for room for
+// their own steps.
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { JobSpec } from '../../model/records/job.js';

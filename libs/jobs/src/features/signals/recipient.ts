@@ -45,7 +45,7 @@ function mayWait({ task, mode }: Pick<JobSpec, 'task' | 'mode'>): boolean {
   return task.kind === 'handler' && mode !== 'atMostOnce';
 }
 
-/** Whether the handler may still come to a wait. */
+/** Whether the handler may still wait for a signal. */
 export function takesSignals({ job, place }: Recipient): boolean {
   if (job !== undefined) return !FINAL_JOB_STATES.has(job.state) && !job.cancelRequested;
   return !FINAL_JOB_STATES.has(place.parent.state) && place.parent.parts.states.get(place.index) === 'waiting';
@@ -85,7 +85,10 @@ export function rememberKey(state: JobsState, recipient: Recipient, key: string 
   state.jobs.touch(step.parent);
 }
 
-/** A workflow drops the journal of a step that has succeeded or must start afresh, so it keeps the step's keys itself. */
+/**
+ * A workflow drops the journal of a step that has succeeded or must start afresh, so the workflow itself keeps the
+ * idempotency keys of the step's signals.
+ */
 function stepOf({ place }: Recipient): Place | undefined {
   return place !== undefined && place.parent.parts.steps.length > 0 ? place : undefined;
 }

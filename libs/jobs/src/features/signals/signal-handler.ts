@@ -76,7 +76,7 @@ function keepSignal(state: JobsState, recipient: Recipient, early: KeptSignal, k
   return replyOf(recipient, early.name, 'kept');
 }
 
-/** If the signal lies unused while the handler waits for another one, the reply names that one. */
+/** If the signal is kept while the handler waits for another signal, the reply names the awaited signal. */
 function replyOf(recipient: Recipient, name: string, outcome: SignalOutcome): StoredReply {
   const journal = journalOf(recipient);
   const isKept = journal.keptSignals.some((kept) => kept.name === name);

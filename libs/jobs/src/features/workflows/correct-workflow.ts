@@ -43,8 +43,8 @@ export function keepsItems(spec: JobSpec, corrected: JobSpec, index: number): bo
 }
 
 /**
- * Returns a copy of a workflow's children without what the corrected spec outdates. `stamp` makes new key scopes unique,
- * and is undefined in a cluster that keeps no journals.
+ * Returns a copy of a workflow's children without the items and journals that the corrected spec makes invalid. `stamp`
+ * makes new key scopes unique, and is undefined in a cluster that keeps no journals.
  */
 export function correctedChildren(
   workflow: Pick<JobRecord, 'jobId' | 'spec'>,

@@ -5,7 +5,9 @@ import { EMPTY_JOURNAL, isOpenCall } from '../../model/records/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 
-/** Hands the journal and the key scope that a workflow or array has kept for its child `index` to the child's new job. */
+/**
+ * Hands the journal and the key scope that a workflow or array has kept for its child `index` to the child's new job.
+ */
 export function inheritJournal(state: JobsState, parent: ParentEntry, index: number, job: JobEntry): void {
   // Only a retry or an early signal gives a note a journal or a scope before the child's job exists.
   if (parent.retriedAtMs === 0 && parent.part === undefined && parent.parts.journalBytes === 0) return;

@@ -5,8 +5,8 @@ import type { ChildNote } from '../../model/records/workflow.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 
 /**
- * Drops the journals and renews the keys of the steps whose input a corrected definition changes: their handler, payload
- * or items, or the run's parameters. The next retry of such a step reports that it repeats its durable steps.
+ * Drops the journals and renews the keys of the steps whose input a corrected definition changes: their handler,
+ * payload or items, or the run's parameters. The next retry of such a step reports that it repeats its durable steps.
  */
 export function dropOutdatedJournals(
   { jobId, spec }: Pick<JobRecord, 'jobId' | 'spec'>,

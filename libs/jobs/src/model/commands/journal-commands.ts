@@ -59,7 +59,9 @@ export const writeJournalCommand = record({
   incarnation: count,
   writes: list(journalWrite),
 });
-/** Applies a worker's journal writes in order. Each is accepted or refused by itself, and repeating one changes nothing. */
+/**
+ * Applies a worker's journal writes in order. Each is accepted or refused by itself, and repeating one changes nothing.
+ */
 export type WriteJournal = ValueOf<typeof writeJournalCommand>;
 
 export const journalWriteResult = record({

@@ -78,8 +78,8 @@ const commandRefusal = choice('code', {
   /** As many deletions as `limit` have not been purged by every member yet. */
   tooManyDeletions: record({ code: only('tooManyDeletions'), limit: count }),
   /**
-   * The job is a `wait` step, whose wait can't be ended by a retry or a new delay. `scheduleId` is set if it waits for a
-   * run of that schedule.
+   * The job is a `wait` step, or its handler waits for a signal. Neither a retry nor a new delay can end that wait.
+   * `scheduleId` is set if it waits for a run of that schedule.
    */
   jobAwaitsSignal: record({
     code: only('jobAwaitsSignal'),

@@ -20,8 +20,8 @@ export function journalWithoutValues(journal: Journal): Journal {
 }
 
 /**
- * Returns the children of a workflow or array without the secret values in the journals that it keeps for them. Children
- * without journals are returned unchanged.
+ * Returns the children of a workflow or array without the secret values in the journals that it keeps for them.
+ * Children without journals are returned unchanged.
  */
 export function childrenWithoutValues(spec: JobSpec, children: ChildrenRecord): ChildrenRecord {
   if (children.notes.every((note) => journalsOfNote(note).length === 0)) return children;

@@ -2,7 +2,7 @@ import type { JobSpec } from './job.js';
 import { hasEntries } from './journal.js';
 import type { Journal } from './journal.js';
 
-/** Starts the internal label that stands for a feature of a worker. */
+/** The prefix of the internal labels that stand for a worker's features. */
 export const FEATURE_LABEL_PREFIX = '!supports.';
 
 const JOURNALS_LABEL = `${FEATURE_LABEL_PREFIX}journals`;

@@ -19,7 +19,7 @@ export function keptSignalBytes(signals: readonly KeptSignal[]): number {
   return bytes;
 }
 
-/** Returns the size of the names of whoever gave the signal. They count towards neither limit of a job. */
+/** Returns the size of a signal's sender and principal. They don't count towards a job's journal or signal limits. */
 export function senderBytes({ sender, principal }: Signal): number {
   return utf8Length(sender) + utf8Length(principal);
 }

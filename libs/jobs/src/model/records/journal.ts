@@ -36,8 +36,8 @@ export type JournalEntryKind = ValueOf<typeof journalEntryKind>;
 
 const journalEntryState = word('waiting', 'succeeded', 'failed', 'interrupted');
 /**
- * A later attempt gets the value of a `succeeded` entry, and the error of a `failed` one. An `interrupted` step threw an
- * error that ended its attempt, and runs again.
+ * A later attempt gets the value of a `succeeded` entry, and the error of a `failed` one. An `interrupted` step threw
+ * an error that ended its attempt, and runs again.
  */
 export type JournalEntryState = ValueOf<typeof journalEntryState>;
 
@@ -134,7 +134,7 @@ export function isOpenCall({ state, children }: JournalEntry): boolean {
   return state === 'waiting' && children !== undefined;
 }
 
-/** Whether a journal holds nothing that a later job needs, apart from its scope. */
+/** Whether a journal has no entries, kept signals or idempotency keys. It may still have a scope. */
 export function isEmptyJournal({ entries, keptSignals, signalKeys }: Journal): boolean {
   return entries.length + keptSignals.length === 0 && signalKeys === undefined;
 }

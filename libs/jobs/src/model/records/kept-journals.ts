@@ -7,8 +7,8 @@ import type { ChildNote } from './workflow.js';
 // didn't succeed. The figures below decide what a command does, so changing one needs a new feature level.
 
 /**
- * The most that one workflow or array keeps of its children's journals. With its results, the parent's record must still
- * fit into the log entry that brings it back from the history.
+ * The most that one workflow or array keeps of its children's journals. With its results, the parent's record must
+ * still fit into the log entry that brings it back from the history.
  */
 export const MAX_KEPT_JOURNAL_BYTES = 2 ** 20;
 
@@ -39,7 +39,7 @@ export function journalBytesOfNote(note: ChildNote): number {
   return journalsOfNote(note).reduce((sum, journal) => sum + keptJournalBytes(journal), 0);
 }
 
-/** Returns the fields of a note that lead the child's next job to its journal, or undefined if the note has none. */
+/** Returns the journal fields of a note, which the child's next job needs, or undefined if the note has none. */
 export function journalFieldsOf({ journal, journalScope, missingJournal }: ChildNote): Partial<ChildNote> | undefined {
   if ((journal ?? journalScope ?? missingJournal) === undefined) return undefined;
   return {

@@ -1,5 +1,5 @@
-// What a called job with a secret payload returns is hidden in its caller's journal, even if the caller's payload is not
-// secret. Only the caller's handler gets it.
+// What a called job with a secret payload returns is hidden in its caller's journal, even if the caller's payload is
+// not secret. Only the caller's handler gets it.
 import type { CalledJob, Journal, JournalEntry } from './journal.js';
 import { SECRET_MASK, SECRET_MASK_BASE64 } from './secret-mask.js';
 

@@ -19,7 +19,7 @@ export const sweepRecord = record({
   action: word('reindex', 'cancel', 'terminate', 'wake', 'cancelCalled', 'terminateCalled'),
   /**
    * The name of the queue or schedule. For `wake`, it is a `runWaitKey`. For called jobs, it is their caller's id and
-   * their slot.
+   * the slot that created them.
    */
   name: text,
   remaining: jobRange,

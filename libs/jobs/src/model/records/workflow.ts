@@ -74,8 +74,8 @@ export type ChildPlace = ValueOf<typeof childPlace>;
 
 const missingJournal = word('dropped', 'lost');
 /**
- * Why a parent doesn't have a journal that a child job wrote. It was `dropped` because the child succeeded or has got
- * other input. It was `lost` for lack of room, and a retry is then refused unless it is `fresh`.
+ * Why a parent doesn't have a journal that a child job wrote. It was `dropped` because the child succeeded or a
+ * corrected spec changed its input. It was `lost` for lack of room, and a retry is then refused unless it is `fresh`.
  */
 export type MissingJournal = ValueOf<typeof missingJournal>;
 
@@ -83,7 +83,7 @@ export type MissingJournal = ValueOf<typeof missingJournal>;
 const journalFields = {
   /** The journal of a child that didn't succeed, without its scope. Absent while the child has an unfinished job. */
   journal: added(hashedOnce(journal), 'journal'),
-  /** The scope of the child's keys, if it isn't the default. For a step with items, it starts the scope of each item. */
+  /** The scope of the child's keys, if it isn't the default. For a step with items, the prefix of each item's scope. */
   journalScope: added(text, 'journalScope'),
 };
 
@@ -182,7 +182,7 @@ export const childrenRecord = record({
   startedAtMs: added(count),
   /** Set once an unfinished run has given up its turn. Available since feature level 13. */
   turn: added(turnState, 'turn'),
-  /** Starts the key scope of each task, in place of this job's id. Available since feature level 13. */
+  /** The prefix of each task's key scope, in place of this job's id. Available since feature level 13. */
   journalScope: added(text, 'journalScope'),
   /** Set if any task's journal is missing, where `lost` takes precedence. Available since feature level 13. */
   missingJournal: added(missingJournal, 'missingJournal'),

@@ -41,7 +41,9 @@ const HEAP_BYTES = {
 /** This many combinations of a queue and requirements for a worker are not charged. Few clusters have more. */
 const FREE_JOB_CLASSES = 1_000;
 
-/** The journal that was charged last. Each change to a job asks for the charge of its journal several times in a row. */
+/**
+ * The journal that was charged last. Each change to a job asks for the charge of its journal several times in a row.
+ */
 let lastJournal: { readonly journal: Journal; readonly bytes: number } | undefined;
 
 const chargesOfSteps = new WeakMap<readonly Step[], number>();

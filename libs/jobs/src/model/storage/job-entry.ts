@@ -251,8 +251,8 @@ export class JobEntry implements Summed {
 
   /**
    * True if this finished job doesn't need to be stored in the job history. That is the case for a task of a very large
-   * array that succeeded on its first attempt with no output, result or journal. The array's own record already shows that
-   * the task succeeded.
+   * array that succeeded on its first attempt with no output, result or journal. The array's own record already shows
+   * that the task succeeded.
    */
   get leavesNoRecord(): boolean {
     if (hasEntries(this.journal)) return false;

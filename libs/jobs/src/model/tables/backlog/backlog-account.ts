@@ -66,7 +66,9 @@ export class BacklogAccount {
     if (job.parts !== undefined) job.parts.onResize = undefined;
   }
 
-  /** Takes back the charges of a job's attempts and journal before they change (-1), and adds them again afterwards (1). */
+  /**
+   * Takes back the charges of a job's attempts and journal before they change (-1), and adds them again afterwards (1).
+   */
   countAttempts(job: JobEntry, sign: 1 | -1): void {
     this.chargedBytes += sign * attemptsCharge(job);
     this.memory.countAttempts(job, sign);

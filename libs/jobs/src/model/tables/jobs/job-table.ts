@@ -292,7 +292,9 @@ export class JobTable {
     this.move(job, 'waiting');
   }
 
-  /** Makes the job wait for the entry `name` of its journal. The wait ends at `untilMs` at the latest, unless that is 0. */
+  /**
+   * Makes the job wait for the entry `name` of its journal. The wait ends at `untilMs` at the latest, unless that is 0.
+   */
   suspend(job: JobEntry, name: string, reason: WaitReason, untilMs: number): void {
     job.journal = { ...(job.journal ?? EMPTY_JOURNAL), waitsFor: name };
     job.waitReason = reason;

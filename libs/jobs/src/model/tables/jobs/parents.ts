@@ -62,7 +62,7 @@ export class Parents {
     if (part !== undefined) this.of(part).parts.suspended.add(part.index);
   }
 
-  /** Records that a suspended child job is ready again. That gives its parent nothing to do. */
+  /** Records that a suspended child job is ready again. Its parent doesn't need to advance. */
   childResumed({ part }: JobEntry): void {
     if (part !== undefined) this.of(part).parts.suspended.delete(part.index);
   }
