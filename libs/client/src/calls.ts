@@ -112,8 +112,8 @@ export class Calls {
   }
 
   /**
-   * Like `change`, for a write that would do harm if it took effect twice. It is sent again only after a try that surely
-   * had no effect. A cheap read request first finds a coordinator that responds.
+   * Like `change`, for a write that would do harm if it took effect twice. The write is sent again only after a try
+   * that certainly had no effect. A cheap read request first finds a coordinator that responds.
    * @throws SynodClientError
    */
   async changeOnce<Answer>(once: Once<Answer>, options: CallOptions): Promise<Answer> {

@@ -159,8 +159,8 @@ export interface RetryOptions extends CallOptions {
   /** If true, steps and items that succeeded are kept even if they used a parameter that `spec` changes. */
   readonly keepResults?: boolean;
   /**
-   * The name of a durable step or wait in a finished job's journal. It and all later ones run again, with new keys.
-   * Cannot be combined with `fresh`.
+   * The name of a durable step or wait in a finished job's journal. That entry and all later entries run again, with
+   * new keys. Cannot be combined with `fresh`.
    */
   readonly fromEntry?: string;
   /** If true, the finished job runs again with an empty journal and new keys, as do its child jobs that run again. */
@@ -528,8 +528,9 @@ export class SynodClient {
 
   /**
    * Streams a job's progress updates from its latest attempt on, until the job finishes. A handler reports progress by
-   * calling `progress`. A command prints a line such as `[progress 40%] 4 of 10 files` to stdout. A handler with durable
-   * steps doesn't repeat the updates that it made before a wait: they are in the {@link logs} of its earlier attempts.
+   * calling `progress`. A command prints a line such as `[progress 40%] 4 of 10 files` to stdout. A handler with
+   * durable steps doesn't repeat the updates that it made before a wait: they are in the {@link logs} of its earlier
+   * attempts.
    */
   progress(jobId: string, { signal, quietBytes }: ProgressOptions = {}): AsyncIterableIterator<JobProgress> {
     return readProgress(this.logs(jobId, { follow: true, children: false, ...(signal && { signal }) }), quietBytes);

@@ -37,7 +37,7 @@ export type Middleware<Context = MiddlewareContext> = (
   next: () => Promise<HandlerResult>,
 ) => HandlerResult;
 
-/** A middleware that may use durable steps and waits before it calls `next`. Every {@link Middleware} is one. */
+/** A middleware that may use durable steps and waits before it calls `next`. Any {@link Middleware} fits this type. */
 export type DurableMiddleware = Middleware<MiddlewareContext & DurableMethods>;
 
 /**

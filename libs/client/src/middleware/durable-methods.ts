@@ -5,7 +5,7 @@ import type { DurableMethods } from '../worker/durable/methods.js';
 
 /**
  * @internal Returns the durable methods for a middleware's context. Where a handler's call would never settle, these
- * reject as `next` does, so that the middleware around this one still finishes.
+ * methods reject as `next` does, so that the outer middleware still finishes.
  */
 export function durableMethodsOf(attempt: HeldAttempt, leaving: Leaving): DurableMethods {
   function raced<Value>(start: () => Promise<Value>): Promise<Value> {

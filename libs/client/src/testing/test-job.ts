@@ -49,7 +49,9 @@ export function hasFinished({ job }: TestJob): boolean {
   return job.finishedAtMs !== undefined;
 }
 
-/** Returns the fields with which a job, or its retry, announces its end. */
+/**
+ * Creates the promise that resolves when a job finishes, and the function that resolves it. A retry needs a new pair.
+ */
 export function pendingEnd(): Pick<TestJob, 'ended' | 'end'> {
   let end = (): void => undefined;
   const ended = new Promise<void>((resolve) => (end = resolve));

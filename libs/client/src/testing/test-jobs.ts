@@ -355,7 +355,7 @@ export class TestJobs {
   private start(jobId: string): void {
     const found = this.find(jobId);
     const { spec, job, journal, failedAttempts } = found;
-    // One job of a call can cancel its caller, and so the jobs that have not started yet.
+    // A called job can cancel its caller, which also cancels the call's jobs that have not started yet.
     if (hasFinished(found)) return;
     const fencingToken = String(this.nextToken++);
     const attempt = job.attempts.length + 1;

@@ -411,7 +411,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     return this.durableRun;
   }
 
-  /** Takes the counts from the answer to a journal write, because progress gives a job its tries back. */
+  /** Updates the counts of tries from the answer to a journal write, because a new entry resets the job's failures. */
   updateTries({ failedAttempts, triesLeft }: WireJournalAnswer): void {
     if (triesLeft > 0) Object.assign(this.assignment, { failedAttempts, triesLeft });
   }

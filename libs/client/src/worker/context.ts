@@ -3,7 +3,7 @@ import type { DurableMethods } from './durable/methods.js';
 
 /** The fields that are costly to create, and that most handlers never read. */
 const LAZY_FIELDS = ['signal', 'spec', 'results'] as const;
-/** The fields that change when a durable step gives the job its tries back. */
+/** The fields that change when a new durable step or wait resets the job's failures. */
 const TRY_FIELDS = ['failures', 'isLastTry'] as const;
 const SOURCE = Symbol('source');
 

@@ -245,7 +245,8 @@ export class AttemptRunner {
   }
 
   private returned(attempt: HeldAttempt, end: WireAttemptEndInput, error?: unknown): void {
-    // A handler that was left may still settle, for example if it has raced a durable wait against a timer.
+    // A handler may still settle after its attempt has ended without it, for example if it has raced a durable wait
+    // against a timer.
     if (attempt.handlerState === 'returned') return;
     const { interruptions } = this.modules;
     this.release(attempt, end);

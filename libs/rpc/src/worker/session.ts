@@ -155,8 +155,8 @@ export class WorkerSession {
   }
 
   /**
-   * Sends the pending journal writes, and then the pending reports. The send is deferred, so that all that is added in
-   * this event loop turn shares a batch.
+   * Sends the pending journal writes, and then the pending reports. The send is deferred, so that the writes or reports
+   * added in this event loop turn share a batch.
    */
   flush(): void {
     if (this.#flushing) return;

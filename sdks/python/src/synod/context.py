@@ -170,9 +170,9 @@ class Context:
     def step(self, name: str, function: Callable[[], Result] | Callable[[str], Result]) -> Result:
         """Runs `function`, and returns its result once the cluster has stored it. Later attempts get that result.
 
-        A step that was interrupted runs again. If `function` takes an argument, it gets a key that stays the same
-        then, for the systems that it calls. The result passes through JSON, and is decoded by the function's return
-        annotation. In an `async def`, await this and the other durable calls: see `AsyncContext`.
+        A step that was interrupted runs again. If `function` takes an argument, it gets an idempotency key for the
+        systems that it calls, which is the same each time. The result passes through JSON, and is decoded by the
+        function's return annotation. In an `async def`, await this and the other durable calls: see `AsyncContext`.
         """
         result: Result = self._perform("step", name, function)
         return result

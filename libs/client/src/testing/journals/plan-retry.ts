@@ -42,7 +42,8 @@ export function planRetry({ job, journal }: TestJob, { fromEntry, fresh = false 
   };
 
   function apply(): void {
-    // A wait for a signal starts again when the handler comes to it. A call stays, because it names its jobs.
+    // A reopened wait for a signal is removed, and starts again when the handler reaches it. A reopened call keeps its
+    // entry, which holds the ids of the called jobs.
     journal.entries = reopened !== undefined && reopened.children.length > 0 ? [...kept, reopenedCall(reopened)] : kept;
     if (isCut) journal.scope = randomUUID();
     if (isCut && fromEntry === undefined) journal.keptSignals.clear();

@@ -4,7 +4,7 @@ import { validStart } from '../../values/text-of.js';
 import type { TestJob } from '../test-job.js';
 import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES, finishEntry, journalError } from './test-journal.js';
 
-/** The errors of one call's jobs share this much beyond their reserves, as in a cluster. */
+/** The bytes that the errors of one call's jobs share, in addition to each job's reserve, as in a cluster. */
 const ERRORS_BYTES = 32 * 1024;
 
 export function pendingChild(jobId: string): WireCalledJob {

@@ -20,7 +20,7 @@ export class TestJournal {
     return this.entries.reduce((sum, entry) => sum + entryBytes(entry), 0);
   }
 
-  /** The entries that have an outcome or are waiting. An interrupted step is only for display. */
+  /** The entries that the next attempt gets. Interrupted steps are left out, because they are only for display. */
   get binding(): WireJournalEntry[] {
     return this.entries.filter(({ state }) => state !== 'JOURNAL_ENTRY_STATE_INTERRUPTED');
   }

@@ -21,7 +21,7 @@ export interface JournalJobs {
   /** Starts an attempt of a handler job. */
   start(jobId: string): void;
   cancel(jobId: string, reason: string): void;
-  /** Called when a step's outcome was stored, before its attempt is told. */
+  /** Called after a step's outcome is stored, and before the attempt gets the answer. */
   stepStored(fencingToken: string): void;
 }
 

@@ -25,11 +25,12 @@ export interface AttemptRunsModules {
   endWithoutHandler(attempt: HeldAttempt): void;
 }
 
-/** Connects a worker's attempts to the engine of durable steps. */
+/** Creates the {@link DurableRun} of each attempt that uses durable steps, and connects it to the worker. */
 export class AttemptRuns {
   /**
-   * The engine runs in its handler's asynchronous context. Calls into the worker leave that context, or a new connection
-   * or the next job's handler would inherit it, with whatever the handler keeps in an `AsyncLocalStorage`.
+   * A `DurableRun` runs in its handler's asynchronous context. Its calls into the worker switch to the worker's
+   * context. Otherwise a new connection or the next job's handler would inherit whatever this handler keeps in an
+   * `AsyncLocalStorage`.
    */
   private readonly workerContext = new AsyncResource('SynodWorker');
 

@@ -32,9 +32,9 @@ class Halt extends Error {}
 /**
  * Runs the durable steps and waits of one attempt. See docs/using/durable-steps.md for what a handler sees.
  *
- * A handler that must not go on is never sent an exception, because its `catch` and `finally` blocks would take that for
- * a failure and compensate. Its pending calls just never settle. Once its running steps have stored their outcomes, the
- * host is told to end the attempt without the handler.
+ * A handler that must not go on is never sent an exception, because its `catch` and `finally` blocks would take the
+ * exception for a failure and compensate. Its pending calls just never settle, which this folder calls leaving the
+ * handler. Once the running steps have stored their outcomes, the host is told to end the attempt without the handler.
  *
  * A step's error is held at first. If it ends the attempt, the step must run again. If the handler goes on, later
  * attempts must get the same error, or they might charge a card after its refund. So held errors are stored as caught
@@ -107,12 +107,15 @@ export class DurableRun {
     return this.performWait('callAll', name, (stored) => this.callJobs(name, stored, jobs, true));
   }
 
-  /** Makes everything that waits look at the host again. */
+  /** Wakes all pending calls, so that they check the attempt's state again. */
   wake(): void {
     for (const resume of this.sleepers.splice(0)) resume();
   }
 
-  /** Leaves the handler as soon as its running steps have ended. The first exit counts, but a misuse overrides a pause. */
+  /**
+   * Leaves the handler as soon as its running steps have ended. The first exit counts, except that a failure overrides
+   * every other kind of exit.
+   */
   exitWith(exit: Exit): void {
     const isFirst = this.exit === undefined;
     if (isFirst || (exit.kind === 'failed' && this.exit?.kind !== 'failed')) this.exit = exit;
@@ -120,7 +123,10 @@ export class DurableRun {
     if (isFirst) void this.settle();
   }
 
-  /** Resolves when no step runs any more, and the host knows of any exit. Await this after the handler has ended. */
+  /**
+   * Waits until no step runs, and then passes the exit to the host, if there is one. Await this after the handler has
+   * ended.
+   */
   async settle(): Promise<void> {
     if (!this.host.isStopping()) this.failIfUnawaited();
     this.outlivingStep ??= this.steps.first;
@@ -146,7 +152,10 @@ export class DurableRun {
     this.steps.endWhenAbandoned();
   }
 
-  /** Checks a call of the handler, and does its work. */
+  /**
+   * Validates a durable call, and runs `work` with the call's stored entry. Never settles if the handler must not go
+   * on.
+   */
   private async perform<Value>(
     method: Method,
     name: string,
@@ -190,13 +199,16 @@ export class DurableRun {
     throw this.checked(() => replayedError(name, error, (field) => this.refuseMissingField(name, field)));
   }
 
-  /** Notes that the handler gets this result now. */
+  /** Records `name` as the last entry whose result the handler got, and returns the result. */
   private resultOf<Value>(name: string, result: Value): Value {
     this.lastResultName = name;
     return result;
   }
 
-  /** Without the field, the handler might take another branch than in its first run. */
+  /**
+   * Fails the job when the handler reads a field that a replayed error lacks. Without the field, the handler might take
+   * another branch than in its first run.
+   */
   private refuseMissingField(name: string, field: string): void {
     if (this.host.hasHandlerEnded()) return;
     const error = new DurableStepError(
@@ -239,7 +251,7 @@ export class DurableRun {
         this.haltAfterExit();
         throw error;
       }
-      // A step that has contained another one is not stored.
+      // `checkNotNested` has already ended a step that made a durable call. Its result is not stored.
       if (!this.steps.has(step)) throw new Halt();
       const value = this.checked(() => encodeStepValue(name, result, host));
       this.checkAccepted(await this.send({ name, step: { durationMs: durationMs(), value } }));
@@ -309,7 +321,7 @@ export class DurableRun {
     }
   }
 
-  /** Each sweep of the worker ends this wait, so the check needs no timer of its own. */
+  /** The worker's periodic sweep calls `wake`, so `heldUp` is checked regularly without a timer of its own. */
   private waitForSteps(heldUp: HeldUpWait): Promise<void> {
     heldUp.check(this.steps);
     return this.nextWake();

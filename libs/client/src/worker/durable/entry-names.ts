@@ -52,7 +52,10 @@ export class EntryNames {
     return stored;
   }
 
-  /** An error is stored only once it counts as caught, and so behind results that the handler got after it. */
+  /**
+   * Returns an entry's place in the replay order. An error is stored only once it counts as caught, so the journal may
+   * list it after results that the handler got later. The error's `after` names the result that really preceded it.
+   */
   private positionOf({ error }: WireJournalEntry, index: number): number {
     const after = error ? detailsOf(error).after : undefined;
     const previous = after === '' ? -1 : this.stored.get(after ?? '')?.position;

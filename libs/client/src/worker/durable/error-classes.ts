@@ -1,9 +1,10 @@
 /*
  * Makes `error instanceof CardDeclined` give the same answer in a replay as in the first run.
  *
- * A journal holds only the names of an error's classes, and JavaScript can't look up a class by its name. But every class
- * that extends Error inherits Error's static methods, including the one that `instanceof` calls. So a process that replays
- * an error defines that method. It answers as usual for every value except a replayed error.
+ * A journal holds only the names of an error's classes, and JavaScript can't look up a class by its name. But every
+ * class that extends Error inherits Error's static methods, including `Symbol.hasInstance`, which `instanceof` calls.
+ * So a process that replays an error defines that method on Error. The method answers as usual for every value except a
+ * replayed error.
  */
 import { warnOnce } from '../../warnings.js';
 
@@ -48,8 +49,9 @@ export function methodOf(error: object, name: string): unknown {
 }
 
 /**
- * Takes a thrown object out of the classes that a replay couldn't recognize, because they don't extend Error. So the first
- * run takes the same branch as a replay. The object keeps its fields and methods.
+ * Changes a thrown object's prototype so that `instanceof` is false for its classes that don't extend Error. A replay
+ * can't recognize those classes, and the first run must take the same branch as a replay. The object keeps its fields
+ * and methods.
  */
 export function leaveUnknowableClasses(thrown: object): void {
   const prototypes = prototypesOf(thrown);

@@ -99,7 +99,10 @@ function setField(target: object, name: string, value: unknown): void {
   Object.defineProperty(target, name, { value, configurable: true, enumerable: true, writable: true });
 }
 
-/** Includes getters and methods. A DOMException derives all of those from its name. */
+/**
+ * Lists the names of an object's fields, including inherited getters and methods. A DOMException's inherited fields are
+ * left out, because its constructor restores them.
+ */
 function fieldNamesOf(value: object): Set<string> {
   const owners = value instanceof DOMException ? [value] : [value, ...prototypesOf(value)];
   return new Set(owners.flatMap((it) => Object.getOwnPropertyNames(it)).filter((name) => !SKIPPED_FIELDS.has(name)));

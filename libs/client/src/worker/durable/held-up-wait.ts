@@ -6,8 +6,8 @@ const WARN_AFTER_MS = 30_000;
 const MAX_NAMED_STEPS = 5;
 
 /**
- * Tells the user once when running steps have held up a wait for long. A step that awaits the wait never ends, but it
- * can't be told from a slow step, so the job doesn't fail.
+ * Warns once when running steps have delayed a wait for a long time. A step that awaits that wait never ends, but it
+ * looks the same as a slow step, so the job doesn't fail.
  */
 export class HeldUpWait {
   private sinceMs: number | undefined;

@@ -7,7 +7,7 @@ import type { StepOwner } from './step-values.js';
 /** A write to the journal of one attempt. */
 export type EntryWrite = Omit<WireJournalWriteInput, 'sequence' | 'attempt'>;
 
-/** Why a handler is left before it has ended. */
+/** Why an attempt ends without waiting for its handler to return or throw. */
 export type Exit =
   | { readonly kind: 'suspended'; readonly waitName: string }
   | { readonly kind: 'snoozed'; readonly delayMs: number; readonly reason?: string }
@@ -15,7 +15,10 @@ export type Exit =
   /** The attempt's outcome was decided elsewhere: it was told to stop, or has asked for a snooze or a retry. */
   | { readonly kind: 'stopped' };
 
-/** What a {@link DurableRun} needs from its attempt. Call {@link DurableRun.wake} when an answer here may have changed. */
+/**
+ * What a {@link DurableRun} needs from its attempt. Call {@link DurableRun.wake} whenever one of these methods may
+ * return a different value.
+ */
 export interface DurableHost extends StepOwner {
   readonly journal: readonly WireJournalEntry[];
   /** Empty if the cluster keeps no journals. */
@@ -27,7 +30,7 @@ export interface DurableHost extends StepOwner {
   hasHandlerEnded(): boolean;
   /** Whether the attempt was told to stop, or has asked for a snooze or a retry. */
   isStopping(): boolean;
-  /** Whether nothing that the handler still does can change the attempt's outcome, so that no answer is worth waiting for. */
+  /** Whether the attempt's outcome no longer depends on the handler. Answers to writes are then not awaited. */
   isGivenUp(): boolean;
   /** Whether the attempt is certainly still its job's current one. */
   confirmOwnership(): boolean;

@@ -1,6 +1,6 @@
 type Reject = (error: unknown) => void;
 
-/** Lets middleware finish when the handler that it waits for is left, and so will never settle. */
+/** Lets middleware finish when the handler will never settle, for example because a durable wait has suspended it. */
 export class Leaving {
   private rejecters: { deref(): Reject | undefined }[] = [];
   private hasLeft = false;
@@ -8,7 +8,7 @@ export class Leaving {
   /** `errorOf` returns the error that stands for the attempt's outcome. */
   constructor(private readonly errorOf: () => unknown) {}
 
-  /** Settles as `work` does, or rejects when the handler is left. */
+  /** Settles as `work` does, or rejects when {@link leave} is called. */
   race<Value>(work: Value | PromiseLike<Value>): Promise<Value> {
     return new Promise<Value>((resolve, reject) => {
       this.rejecters.push({ deref: () => reject });

@@ -73,8 +73,8 @@ export interface DurableMethods {
   /** Suspends the job for `durationMs`, at most 366 days. A suspended job holds no worker. */
   readonly sleep: (name: string, durationMs: number) => Promise<void>;
   /**
-   * Suspends the job until it gets the signal `JOB_ID.NAME`, and resolves with the signal's data. The type `Data` is not
-   * checked at run time. Rejects with {@link SignalRejected} or {@link SignalTimedOut}.
+   * Suspends the job until it gets the signal `JOB_ID.NAME`, and resolves with the signal's data. The type `Data` is
+   * not checked at run time. Rejects with {@link SignalRejected} or {@link SignalTimedOut}.
    */
   readonly waitForSignal: <Data = unknown>(name: string, options?: SignalWaitOptions) => Promise<Data>;
   /**

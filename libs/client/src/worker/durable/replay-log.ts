@@ -1,10 +1,10 @@
-/** A replay that logs more than this writes its lines, and so repeats some. */
+/** Beyond this size, the held lines are written, because repeating a line is better than losing it. */
 const MAX_HELD_CHARACTERS = 256 * 1024;
 const LINE_OVERHEAD_CHARACTERS = 100;
 
 /**
  * Leaves out the log lines that a replay repeats. While the journal has entries that the handler has not reached, lines
- * are held. Reaching such an entry shows that an earlier attempt has written them.
+ * are held. Reaching such an entry shows that an earlier attempt has written the held lines, so they are dropped.
  */
 export class ReplayLog {
   private held: (() => void)[] = [];
@@ -12,7 +12,7 @@ export class ReplayLog {
 
   constructor(private remainingEntries: number) {}
 
-  /** Calls `write` now, later or never. */
+  /** Calls `write` at once if the replay is over. Otherwise the line is held, and later written or dropped. */
   add(text: string, write: () => void): void {
     if (this.remainingEntries === 0) return write();
     this.held.push(write);

@@ -2,8 +2,9 @@ import type { StoredEntry } from './entry-names.js';
 import { nextTurn } from './next-turn.js';
 
 /**
- * Hands out stored outcomes in the order in which the handler first got them, so that `Promise.race` has the same winner.
- * Each gets its own turn of the event loop, in which its branch of the handler can reach its next step.
+ * Hands out stored outcomes in the order in which the handler first got them, so that `Promise.race` has the same
+ * winner. Each outcome gets its own turn of the event loop, in which the branch that receives it can reach its next
+ * step.
  */
 export class ReplayOrder {
   private readonly pending: { readonly stored: StoredEntry; readonly resume: () => void }[] = [];

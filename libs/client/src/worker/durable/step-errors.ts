@@ -55,7 +55,7 @@ export function replayedError(stepName: string, stored: WireJournalError | null,
       `the ${stored?.type} of the step "${stepName}" can't be replayed: inside the step, throw a simpler error instead`,
     );
   }
-  // The entry has more of a long message than the details have.
+  // `details` may hold only the start of a long message, so the entry's own message is used.
   const hasMessage = 'message' in thrown && thrown.message !== '';
   const error = recreate(hasMessage ? { ...thrown, message: stored?.message ?? '' } : thrown, onMissing);
   if (isObject(error)) replayedSteps.set(error, stepName);

@@ -10,13 +10,13 @@ export interface StepOwner {
 }
 
 /**
- * Encodes a step's result as JSON, and warns of the fields that this changes. No result is an empty text.
+ * Encodes a step's result as JSON, and warns of the fields that JSON changes. `undefined` becomes an empty text.
  * @throws DurableStepError if JSON can't hold the value, or if it is too large
  */
 export function encodeStepValue(name: string, value: unknown, { handlerName, hasSecretPayload }: StepOwner): string {
   if (value === undefined) return '';
   const { text, changes } = writeResult(name, value, hasSecretPayload);
-  // The place doesn't name the step, because a loop over many steps would then warn for each of them.
+  // The warning doesn't name the step, because a loop over many steps would then warn for each of them.
   const place = { name: 'result', owner: `a step of the handler ${handlerName}` };
   for (const { path, problem } of changes) warnOfField(place, hasSecretPayload ? [] : path, problem);
   const bytes = Buffer.byteLength(text);

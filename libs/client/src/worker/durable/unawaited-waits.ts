@@ -1,6 +1,6 @@
 import { warnOnce } from '../../warnings.js';
 
-/** `await` calls the method `then` of a promise only if the promise's class is not Promise itself. */
+/** A promise that reports its use. It is a subclass, because `await` doesn't call `then` on a plain Promise. */
 class WatchedPromise<Value> extends Promise<Value> {
   static override readonly [Symbol.species] = Promise;
   onUse: (() => void) | undefined;
@@ -32,7 +32,10 @@ export class UnawaitedWaits {
   }
 }
 
-/** This is no misuse, because the loser of a `Promise.race` outlives its handler too. */
+/**
+ * Warns of a step that still ran when its handler returned. The job doesn't fail, because the loser of a `Promise.race`
+ * outlives its handler too.
+ */
 export function warnOfUnawaitedStep(handlerName: string, stepName: string): void {
   warnOnce(
     'SYNOD_STEP_NOT_AWAITED',

@@ -10,7 +10,7 @@ _MAX_HELD_CHARACTERS = 1024 * 1024
 class HeldLog:
     """Holds lines back until it is known whether an earlier attempt has written them.
 
-    That is so if the handler goes on to an entry that is already in the journal.
+    An earlier attempt has written them if the handler next reaches an entry that is already in the journal.
     """
 
     def __init__(self, write: Callable[[str], object]) -> None:

@@ -29,8 +29,9 @@ from synod.durable.replay_order import ReplayOrder
 from synod.durable.runtimes import BLOCKING, OnLoop, Runtime, current_task, run_blocking
 
 _NO_ROOM_SNOOZE = timedelta(seconds=5)
-# A thread doesn't inherit context variables, so nothing shows whether a running step has started it. If a step has, and
-# waits for that thread, a wait in the thread would never start. So such a wait gives up after this long.
+# How long a wait in an unknown thread lets steps run before it fails the job. A thread doesn't inherit context
+# variables, so nothing shows whether a running step has started the thread. If a step has, and joins that thread, the
+# step and the wait would block each other for ever.
 _UNKNOWN_CALLER_SECONDS = 30.0
 
 
@@ -161,7 +162,7 @@ class Journal:
             return entry
 
     async def replay_turn(self, name: str, runtime: Runtime) -> None:
-        """Call it before the handler gets a stored outcome."""
+        """On an event loop, waits for this entry's turn in the replay order. Call it before returning an outcome."""
         if runtime.loop is not None:
             if runtime.loop not in self._replay_orders:
                 self._replay_orders[runtime.loop] = ReplayOrder(list(self._stored.values()))
@@ -198,7 +199,10 @@ class Journal:
             self.held_log.release()
 
     async def refuse_skipped_wait(self, runtime: Runtime) -> None:
-        """Call it before a new step, which may depend on a wait that the handler has assigned without `await`."""
+        """Fails the job if the current task has created a wait without awaiting it.
+
+        Call it before a new step, because the step may depend on that wait.
+        """
         if self._unawaited.first_own_wait() is not None:
             # The handler may have given the wait to a task that has not started yet.
             await runtime.let_other_tasks_run()
@@ -220,7 +224,10 @@ class Journal:
             ended.set_result(None)
 
     def hold_error(self, step: RunningStep, error: BaseException) -> None:
-        """An error after a request to stop is probably due to that request, so it is not stored."""
+        """Keeps a step's error until it is known whether the handler goes on.
+
+        An error after a request to stop is probably due to that request, so it is not kept.
+        """
         if self._context._cancel_reason is not None or step.has_nested_call:
             return
         if isinstance(error, asyncio.CancelledError):
@@ -438,7 +445,10 @@ class Journal:
         return self.fail(f"{name!r} was never awaited: in an `async def`, put `await` before each durable call")
 
     def _refuse_missing_attribute(self, name: str, attribute: str) -> None:
-        """Without the attribute, the handler might take another branch than in its first run."""
+        """Fails the job when the handler reads an attribute that a replayed error lacks.
+
+        Without the attribute, the handler might take another branch than in its first run.
+        """
         if not self._has_ended:
             raise self.fail(
                 f"the handler reads `{attribute}` of the replayed error of step {name!r}, but a journal keeps only "
@@ -454,7 +464,7 @@ class Journal:
             time.sleep(thread_pools.PROPAGATION_SECONDS)
 
     async def _find_caught_errors(self, runtime: Runtime) -> list[_HeldError]:
-        """Gives the held errors time to end the handler. Returns those after which the caller is going on."""
+        """Gives the held errors time to end the handler. Returns the errors that the handler seems to have caught."""
         held_errors = list(self._held_errors)
         if not held_errors:
             return []

@@ -50,7 +50,8 @@ class PendingCalls:
 class PendingCall(Coroutine[Any, Any, Any]):
     """What a durable call returns to a coroutine. Unlike a native coroutine, it reports when it is first used.
 
-    A task that is cancelled before its first step never enters its coroutine, but has not forgotten to await it.
+    `throw` and `close` count as uses too, so a task that is cancelled before it starts is not taken for a missing
+    `await`.
     """
 
     def __init__(self, create: Callable[[], Coroutine[Any, Any, Any]], misuse: Callable[[], BaseException]) -> None:
@@ -62,7 +63,7 @@ class PendingCall(Coroutine[Any, Any, Any]):
         return "<a durable call, which must be awaited>"
 
     def __bool__(self) -> bool:
-        """Otherwise `if context.wait_for_signal(…)` would always be true."""
+        """Fails the job, because `if context.wait_for_signal(…)` without `await` would always be true."""
         raise self._misuse()
 
     def __getattr__(self, name: str) -> Any:

@@ -57,7 +57,11 @@ class ReplayOrder:
 
 
 def _positions_of(entries: Sequence[Entry]) -> dict[str, float]:
-    """An error is stored only once it counts as caught, and so behind results that the handler got after it."""
+    """Returns each entry's place in the replay order.
+
+    An error is stored only once it counts as caught, so the journal may list it after results that the handler got
+    later. The error's details name the result that really preceded it.
+    """
     positions: dict[str, float] = {}
     for index, entry in enumerate(entries):
         after = None if entry.error is None else stored_errors.previous_result_of(entry.error)

@@ -17,7 +17,7 @@ _VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 
 
 class StepFunction:
-    """Raises TypeError if a step can't call the function."""
+    """Wraps a step's function. The constructor raises TypeError if a step can't call that function."""
 
     def __init__(self, function: Callable[..., Any]) -> None:
         if not callable(function):
@@ -40,7 +40,7 @@ class StepFunction:
         return self._function(**{self._key_parameter.name: key})
 
     def encode(self, value: object, step: str, *, is_secret: bool) -> bytes:
-        """Raises ValueError, and warns if decoding gives something else than `value`."""
+        """Returns the result as JSON, and warns if decoding would change it. Raises ValueError."""
         code = getattr(self._innermost, "__code__", None)
 
         def report(differences: list[Difference]) -> None:
@@ -72,7 +72,7 @@ def _key_parameter_of(signature: Signature) -> Parameter | None:
     if len(required) > 1:
         names = ", ".join(parameter.name for parameter in required)
         raise TypeError(f"its function needs ({names}), but gets at most the key: write `lambda key: work(…, key)`")
-    # Another default than None is the caller's own value, as in `lambda key=key: …` inside a loop.
+    # A `key` whose default is not None holds the caller's own value, as in `lambda key=key: …` inside a loop.
     optional = [parameter for parameter in parameters if parameter.name == "key" and parameter.default is None]
     return next(iter(required or optional), None)
 

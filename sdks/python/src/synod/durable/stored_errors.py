@@ -30,11 +30,14 @@ OnMissing = Callable[[str], None]
 
 
 class NotRestorable(Exception):
-    """The message says why, and what to do about it."""
+    """A stored error can't be created again. The message says why, and what to do about it."""
 
 
 def store(error: BaseException, after: str = "") -> StoredError:
-    """`after` names the last entry whose result the handler got before this error."""
+    """Converts a step's error to the form in which a journal stores it.
+
+    `after` names the last entry whose result the handler got before this error.
+    """
     for limit in _VALUE_LIMITS:
         details = json.dumps({**_describe(error, limit), "after": after}, separators=(",", ":"))
         if len(details) <= MAX_ERROR_DETAILS_BYTES:
@@ -60,7 +63,7 @@ def previous_result_of(stored: StoredError) -> str | None:
 
 
 def restore(stored: StoredError, on_missing: OnMissing = lambda _: None) -> Exception:
-    """Raises NotRestorable."""
+    """Creates an exception like the stored one. Raises NotRestorable."""
     try:
         return _create(_details_of(stored), stored.message, on_missing)
     except NotRestorable:

@@ -11,7 +11,7 @@ from types import FrameType
 from typing import Any
 
 PROPAGATION_SECONDS = 0.02
-"""How long a thread lets other threads run, for example so that their errors get as far as they will."""
+"""How long a thread lets other threads run, for example so that their errors can reach the handler."""
 
 
 class WatchedFuture:
@@ -26,7 +26,7 @@ class WatchedFuture:
             self.was_asked = True
 
     def _ask(self, timeout: float | None = None) -> BaseException | None:
-        # `concurrent.futures.wait` asks too.
+        # `concurrent.futures.wait` calls `exception()` too, which doesn't count as the handler taking the error.
         self.was_asked = self.was_asked or not _is_in_pool(sys._getframe(1))
         return self._exception(timeout)
 

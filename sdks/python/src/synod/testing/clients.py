@@ -45,9 +45,9 @@ class TestClient(Client):
     queue limits have no effect, and a schedule fires only when it is triggered. Jobs of other kinds are stored for
     `get` and `list`. Whatever needs a cluster raises NotImplementedError.
 
-    A durable sleep is skipped, and a called job runs with its caller. `drain` leaves a job that waits for a signal.
-    When such a job is waited for, the signal times out, or `WaitTimeoutError` is raised if it has no timeout. With
-    `interrupt_steps`, a handler starts again after each durable step, which shows whether it can be replayed.
+    A durable sleep is skipped, and a called job runs with its caller. `drain` doesn't end a wait for a signal. `wait`
+    makes that wait time out, or raises `WaitTimeoutError` if the wait has no timeout. With `interrupt_steps`, a handler
+    starts again after each durable step, which shows whether it can be replayed.
     """
 
     __test__ = False  # Keeps pytest from collecting this class.

@@ -12,7 +12,8 @@ _MAX_SNOOZES = 100
 def with_snooze(job: Job, attempt: Attempt, delay: timedelta | None) -> Attempt:
     """Replaces the attempt's outcome, whatever the handler returned or raised after its call.
 
-    There is no `delay` if a durable wait has suspended the job. The size of a journal limits such attempts.
+    `delay` is None if a durable wait has suspended the job. Such attempts don't count towards `_MAX_SNOOZES`, because
+    the journal's limit on entries bounds them.
     """
     attempt = replace(attempt, snooze=delay, result=b"", error_type="", message="", stderr_tail=b"")
     if job.cancel_requested:

@@ -29,7 +29,8 @@ class InMemoryWaits(InMemoryJournals):
     def to_finish(self, job_id: str, *, until_signal: bool = False) -> Iterator[str]:
         """Yields the id of the job that gets the next attempt, until the job `job_id` has finished.
 
-        If only waits for signals are left, it returns with `until_signal`. Otherwise the first of them times out.
+        When only waits for signals are left, the iteration ends if `until_signal` is true. Otherwise the wait with the
+        earliest deadline times out.
         """
         while True:
             with self._lock:

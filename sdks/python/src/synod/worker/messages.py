@@ -65,13 +65,13 @@ class Run(NamedTuple):
 class JournalWrite(NamedTuple):
     key: int
     number: int
-    """Identifies the write among those of its child."""
+    """Identifies the write among those of its child process."""
     write: bytes
     """An encoded `JournalWrite` of the cluster's protocol."""
 
 
 class JournalAnswer(NamedTuple):
-    """Travels with `Stop`."""
+    """The cluster's answer to a `JournalWrite`. It uses the same socket as `Stop`."""
 
     number: int
     answer: bytes

@@ -16,7 +16,7 @@ from synod.durable.entries import (
 from synod.worker.cluster.enum_words import enum_word
 from synod.worker.generated import wire
 
-# The cluster's limit. A much larger message would not be refused, but end the session.
+# The cluster's limit. It is checked here, because a much larger message would end the worker's session.
 _MAX_CALL_BYTES = 4 * 1024 * 1024
 
 _OUTCOMES: dict[int, Literal["accepted", "stale", "refused", "no_room"]] = {

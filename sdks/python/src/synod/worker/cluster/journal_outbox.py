@@ -12,7 +12,7 @@ OnAnswer = Callable[[wire.JournalAnswer], None]
 
 
 class JournalOutbox:
-    """It needs no limit of its own: an attempt has at most one write for each entry that a journal may have."""
+    """The outbox needs no size limit, because an attempt has at most one write for each entry of its journal."""
 
     def __init__(self, due: asyncio.Event) -> None:
         self._due = due
