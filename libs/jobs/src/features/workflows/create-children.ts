@@ -135,8 +135,11 @@ export function createArrayTasks(state: JobsState, entry: EntryContext, parent: 
   const maxLive = spec.array?.maxRunning || Infinity;
   const maxReady = spec.broadcast ? Infinity : wantedReady(spec, parts);
   while (parts.live.size < maxLive && counts.ready < maxReady && canCreateChildOrDefer(state, entry, parent)) {
-    // No timer is needed: the array advances again when its ready task is assigned or ends.
-    if (counts.ready > 0 && throttlesArrays(state)) return;
+    if (counts.ready > 0 && throttlesArrays(state)) {
+      // The array advances again when a ready task is assigned or ends. Suspended tasks may do neither for days.
+      if (counts.ready === parts.suspended.size) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
+      return;
+    }
     const index = parts.states.firstWaiting();
     const workerId = spec.broadcast && parts.items[index];
     parts.arrayTaskSpec ??= state.specs.share(forThisRun(parent, arrayTaskSpec(spec)));
