@@ -144,7 +144,10 @@ export class TestJobs {
 
   /** A workflow or an array is listed as one job, unless the filter asks for child jobs. */
   private listed({ parent, childJobs }: JobFilter): readonly TestJob[] {
-    if (parent) return this.find(parent).children ?? [];
+    if (parent) {
+      const { children, job } = this.find(parent);
+      return children ?? [...this.jobs.values()].filter((other) => other.job.calledBy?.jobId === job.jobId);
+    }
     const newestFirst = [...this.jobs.values()].reverse();
     return newestFirst.filter(({ place, children }) => (childJobs ? children : place) === undefined);
   }

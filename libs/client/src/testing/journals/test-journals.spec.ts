@@ -103,6 +103,7 @@ it('cancelling a suspended caller cancels the jobs that it has called', async ()
   const childId = (await suspended(client, jobId)).journal?.entries[0]?.children[0]?.jobId ?? '';
   await client.cancel(jobId);
   expect(await client.wait(childId)).toMatchObject({ state: 'cancelled', calledBy: { jobId, name: 'ask' } });
+  expect((await client.list({ parent: jobId }).next()).value).toMatchObject({ jobId: childId });
 });
 
 it('a caught error is replayed with its class and code, and a failure says how to run its step again', async () => {
