@@ -142,6 +142,7 @@ export { lacksSecretResults, withoutSecretResults } from './model/records/secret
 export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
 export { hasItems } from './model/storage/children-entry.js';
 export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journal-signals.js';
+export { isInOpenCall } from './features/calls/record-outcomes.js';
 export { findCalledJobs } from './features/journal-retry/called-jobs.js';
 export { cutsJournal } from './features/journal-retry/cut-journal.js';
 export { hasHandlers } from './features/journal-retry/has-handlers.js';

@@ -56,6 +56,12 @@ describe('a bulk retry', () => {
     expect(outcome).toEqual({ reasons: [reason, reason], retried: [] });
   });
 
+  it('skips a called job whose caller has gone on without it', async () => {
+    const called = { ...aJob('label', 'failed'), calledBy: { jobId: 'order', name: 'label', index: 0, depth: 1 } };
+    const outcome = await retry([called], aJob('order', 'succeeded'));
+    expect(outcome).toEqual({ reasons: [expect.stringContaining('its caller order')], retried: [] });
+  });
+
   it('skips a child job whose parent the caller may not see', async () => {
     expect(await retry([aJob('step', 'failed', 'hidden')])).toEqual({ reasons: [expect.any(String)], retried: [] });
   });

@@ -1,4 +1,4 @@
-import { countAllowedFailures, FINAL_JOB_STATES } from '@synod/jobs';
+import { countAllowedFailures, FINAL_JOB_STATES, isInOpenCall } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
 import { problemOfLostItems } from '../workflows/index.js';
 import { retryJob } from './ended-jobs.js';
@@ -25,7 +25,13 @@ export class BulkRetry {
   ) {}
 
   async retry(modules: EndedJobModules, job: JobRecord): Outcome {
-    const { part, state } = job;
+    const { jobId, part, state, calledBy } = job;
+    if (calledBy !== undefined && FINAL_JOB_STATES.has(state)) {
+      // The caller may already have compensated for the job's failure, or have called another job in its place.
+      const isWanted = isInOpenCall(await this.findParent(calledBy.jobId), jobId, calledBy);
+      if (!isWanted)
+        return `its caller ${calledBy.jobId} no longer waits for it: retry the caller, or use synod job retry`;
+    }
     if (part !== undefined && FINAL_JOB_STATES.has(state)) {
       if (state === 'succeeded') return 'it is a child job that succeeded: use synod job retry';
       return this.retryParent(modules, part.parent, state === 'cancelled');

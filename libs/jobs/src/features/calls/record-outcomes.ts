@@ -3,9 +3,10 @@ import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
+import type { JobRecord } from '../../model/records/job.js';
 import { calledJobBytes, journalBytes, MAX_JOURNAL_BYTES } from '../../model/records/journal-sizes.js';
 import { awaitedEntry, findEntry, withEntry } from '../../model/records/journal.js';
-import type { CalledJob, JournalEntry } from '../../model/records/journal.js';
+import type { CalledBy, CalledJob, Journal, JournalEntry } from '../../model/records/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { finishedCall, withOutcome } from './outcomes.js';
 import type { FinishedJob } from './outcomes.js';
@@ -51,6 +52,17 @@ export function recordOutcomes(state: JobsState, entry: EntryContext, jobs: read
     entry.subject = caller;
     updateCall(state, entry, caller, findEntry(caller.journal, name) as JournalEntry, finished);
   }
+}
+
+/** Whether `caller` is unfinished and has a call that lists the job and is not over, so that a retry of the job counts. */
+export function isInOpenCall(
+  caller: (Pick<JobRecord, 'state'> & { readonly journal?: Journal | undefined }) | undefined,
+  jobId: string,
+  { name, index }: CalledBy,
+): boolean {
+  if (caller === undefined || FINAL_JOB_STATES.has(caller.state)) return false;
+  const call = findEntry(caller.journal, name);
+  return call?.state === 'waiting' && call.children?.[index]?.jobId === jobId;
 }
 
 /**

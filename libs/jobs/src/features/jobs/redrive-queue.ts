@@ -5,6 +5,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
+import { isInOpenCall } from '../calls/record-outcomes.js';
 import { needsOwnRetry, prepareRetry } from '../journal-retry/prepare-retry.js';
 import { reopenWithJournals } from '../journal-retry/reopen-with-journals.js';
 import { maxUnfinishedJobs, refuseReopening } from '../backlog/limits.js';
@@ -19,6 +20,9 @@ import type { JobsState } from '../../model/jobs-state.js';
  * nor are jobs whose bundles have expired, whose unique key is taken, or that need a retry of their own because of
  * their journals. A redrive stops at the first job that a queue's cap or the backlog has no room for, and is refused if
  * it has retried nothing by then.
+ *
+ * A called job runs again only with its caller, or while its call is open. Otherwise the caller may already have
+ * compensated for the failure, or have called another job in its place.
  */
 export function redriveQueue(
   state: JobsState,
@@ -31,6 +35,7 @@ export function redriveQueue(
   const free = state.featureLevel < LARGE_BACKLOG_LEVEL ? maxUnfinishedJobs(state) - state.unfinishedCount : Infinity;
   const room = Math.min(limit, free, state.options.maxDeadLetters);
   const found: JobEntry[] = [];
+  const leftToCallers: JobEntry[] = [];
   let more = false;
   let filesExpired = 0;
   let duplicates = 0;
@@ -48,6 +53,11 @@ export function redriveQueue(
     const { uniqueKey } = job.terms;
     if (uniqueKey !== undefined && (foundKeys.has(uniqueKey) || state.jobs.unique.holder(job.terms) !== undefined)) {
       duplicates += 1;
+      continue;
+    }
+    const { calledBy } = job;
+    if (calledBy !== undefined && !isInOpenCall(state.jobs.peek(calledBy.jobId), job.jobId, calledBy)) {
+      leftToCallers.push(job);
       continue;
     }
     if (found.length >= room) {
@@ -85,6 +95,10 @@ export function redriveQueue(
     reopenWithJournals(state, entry, job, {}, prepared);
     for (const { jobId } of prepared.retried) budget.spendOn(state.jobs.find(jobId) as JobEntry);
     redriven += 1;
+  }
+  for (const job of leftToCallers) {
+    if (FINAL_JOB_STATES.has(job.state)) needOwnRetry += 1;
+    else redriven += 1;
   }
   return {
     type: 'queueRedriven',

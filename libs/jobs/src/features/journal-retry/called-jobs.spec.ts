@@ -70,6 +70,23 @@ it('a redrive retries a caller and its failed job once each', () => {
   expect(driver.statesOf([caller, bad])).toEqual(['ready', 'ready']);
 });
 
+it('a redrive leaves out and counts a called job that its caller has replaced', () => {
+  const { driver, caller, bad } = failedCaller();
+  driver.retryWith(caller, { fromEntry: 'parts' });
+  driver.callAndWait(driver.assign(caller, 'w'), handlerJobs(2));
+  const reply = driver.command({ type: 'redriveQueue', queue: 'default', limit: 10 });
+  expect(reply).toMatchObject({ redriven: 0, needOwnRetry: 1 });
+  expect(driver.job(bad).state).toBe('failed');
+});
+
+it('a redrive retries a called job whose call is still open', () => {
+  const driver = new RetryDriver();
+  const [bad = ''] = driver.callAndWait(driver.startCaller(), handlerJobs(2));
+  driver.run([bad], anEnd('failed'));
+  expect(driver.command({ type: 'redriveQueue', queue: 'default', limit: 10 })).toMatchObject({ redriven: 1 });
+  expect(driver.job(bad).state).toBe('ready');
+});
+
 it('a retry brings back the descendants of a cancelled caller from the history', () => {
   const driver = new RetryDriver();
   const attempt = driver.startCaller();
