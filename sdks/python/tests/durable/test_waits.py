@@ -183,3 +183,38 @@ def test_the_options_of_a_called_job_reach_the_workers_protocol_unchanged() -> N
         retry={"max_attempts": 2, "backoff": "fixed", "initial": DAY, "not_retried_errors": ["X"]},
     ).job(1)
     assert decode_spec(encode_spec(job).SerializeToString()) == job.spec
+
+
+def test_a_retry_from_an_entry_keeps_an_early_signal() -> None:
+    @synod.task
+    def late() -> Any:
+        context = synod.current_context()
+        context.step("first", lambda: 1)
+        if context.attempt == 1:
+            raise OSError
+        return context.wait_for_signal("approve")
+
+    client = TestClient()
+    job_id = client.submit(late.job())
+    client.signal(f"{job_id}.approve", "yes")
+    assert client.wait(job_id).state == "failed"
+    client.retry(job_id, from_entry="first")
+    assert client.result(job_id) == "yes"
+
+
+def test_a_retry_does_not_reopen_a_wait_that_an_interrupted_step_follows() -> None:
+    @synod.task
+    def escalate() -> str:
+        context = synod.current_context()
+        try:
+            context.wait_for_signal("approve")
+        except synod.SignalRejected:
+            context.step("escalate", lambda: 1 / (context.attempt - 1))
+        return "escalated"
+
+    client = TestClient()
+    job_id = client.submit(escalate.job())
+    client.signal(f"{job_id}.approve", reject=True)
+    assert client.wait(job_id).state == "failed"
+    client.retry(job_id)
+    assert client.result(job_id) == "escalated"

@@ -66,8 +66,8 @@ class JournalRecord:
         return names[names.index(name) :]
 
     def wait_to_reopen(self) -> JournalEntry | None:
-        """The last outcome, if it is a wait that failed or was cancelled."""
-        last = next((entry for entry in reversed(self.entries.values()) if entry.state != "interrupted"), None)
+        """The last entry, if it is a wait that failed or was cancelled."""
+        last = next(reversed(self.entries.values()), None)
         return last if last and last.kind in ("signal", "call", "callAll") and last.state != "succeeded" else None
 
 

@@ -90,6 +90,7 @@ class InMemoryWaits(InMemoryJournals):
 
             if from_entry or options.get("fresh") or job.state == "succeeded":
                 record.scope = new_scope()
+            if options.get("fresh") or (job.state == "succeeded" and not from_entry):
                 record.kept_signals.clear()
             for name in removed:
                 del record.entries[name]
