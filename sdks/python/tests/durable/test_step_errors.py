@@ -185,3 +185,18 @@ def test_a_step_that_the_handler_has_cancelled_does_not_run_again_after_its_comp
 
     TestClient(interrupt_steps=True).run(order.job())
     assert events == ["charge", "refund"]
+
+
+class Unauthorized(Exception):
+    __slots__ = ("password",)
+    password: str
+
+
+def test_attributes_that_look_like_credentials_are_not_stored() -> None:
+    error = Unauthorized("no")
+    error.password = "hidden"
+    vars(error).update(headers={"A": "hidden"}, api_key="hidden", sent=[{"Authorization": "hidden"}], tokens=3, url="/")
+    stored = stored_errors.store(error)
+    assert "hidden" not in stored.details
+    assert json.loads(stored.details)["missing"] == ["headers", "api_key", "sent", "password"]
+    assert vars(stored_errors.restore(stored)) == {"tokens": 3, "url": "/"}

@@ -33,11 +33,14 @@ _NO_ROOM_SNOOZE = timedelta(seconds=5)
 # variables, so nothing shows whether a running step has started the thread. If a step has, and joins that thread, the
 # step and the wait would block each other for ever.
 _UNKNOWN_CALLER_SECONDS = 30.0
+# How long steps may hold up a wait before the attempt's log says so.
+_HELD_UP_SECONDS = 30.0
+_MAX_NAMED_STEPS = 5
 
 
 @dataclass(eq=False)
 class RunningStep:
-    """A step from the call of its function until its result is stored, or its error is held."""
+    """A step from its preparation until its caller has the stored result, or its error is held."""
 
     name: str
     loop: asyncio.AbstractEventLoop | None
@@ -86,6 +89,8 @@ class Journal:
         self._running: set[RunningStep] = set()
         self._step_ended: Future[None] | None = None
         self._wait_name: str | None = None
+        self._held_up_wait: str | None = None
+        """The last wait that the log has reported as held up."""
         self._held_errors: list[_HeldError] = []
         """The errors of steps, until it is known whether the handler goes on after them."""
         self._error_writes: list[Future[Answer]] = []
@@ -262,14 +267,17 @@ class Journal:
         self._wait_name = None
 
     async def settle_before_wait(self, name: str, runtime: Runtime) -> None:
-        # Parallel branches start their steps first, and a second wait among them is noticed however fast the store is.
-        await self._let_siblings_run(runtime)
-        await self.finish_replays(runtime)
-        if not await self._settle(runtime, self._patience_of_caller(runtime)):
-            raise self.fail(
-                f"{name!r} was called in another thread, and steps still ran {_UNKNOWN_CALLER_SECONDS:g} s later, "
-                "so it may be nested inside one of them: call it from the handler itself"
-            )
+        """Returns when no parallel branch runs a step or is about to start one, and the caught errors are stored."""
+        while True:
+            # Parallel branches start their steps first, and a second wait among them is noticed however fast the
+            # store is.
+            await self._let_siblings_run(runtime)
+            await self.finish_replays(runtime)
+            if not self._has_running_steps():
+                await self.prepare(runtime)
+                if not self._has_running_steps():
+                    return
+            await self._settle_for_wait(name, runtime)
 
     def write(self, write: Write) -> Future[Answer]:
         """Returns a future that completes when the answer has taken effect on the attempt."""
@@ -452,7 +460,8 @@ class Journal:
         if not self._has_ended:
             raise self.fail(
                 f"the handler reads `{attribute}` of the replayed error of step {name!r}, but a journal keeps only "
-                "small JSON values: read it inside the step, and return or raise what the handler needs"
+                "small JSON values that don't look like credentials: read it inside the step, and return or raise "
+                "what the handler needs"
             )
 
     def _is_other_thread(self, runtime: Runtime) -> bool:
@@ -484,13 +493,43 @@ class Journal:
             is_known = running_context.get() is self._context
         return None if is_known else _UNKNOWN_CALLER_SECONDS
 
+    def _has_running_steps(self) -> bool:
+        with self._lock:
+            # A step on an event loop that the handler has stopped will never end.
+            return any(step.loop is None or step.loop.is_running() for step in self._running)
+
+    async def _settle_for_wait(self, name: str, runtime: Runtime) -> None:
+        """A step that awaits the wait never ends, but looks like a slow step. So a known caller is only warned."""
+        if (patience := self._patience_of_caller(runtime)) is not None:
+            if not await self._settle(runtime, patience):
+                raise self.fail(
+                    f"{name!r} was called in another thread, and steps still ran {patience:g} s later, "
+                    "so it may be nested inside one of them: call it from the handler itself"
+                )
+        elif not await self._settle(runtime, _HELD_UP_SECONDS):
+            self._warn_of_held_up_wait(name)
+            await self._settle(runtime)
+
+    def _warn_of_held_up_wait(self, name: str) -> None:
+        with self._lock:
+            steps = sorted(step.name for step in self._running)
+        if not steps or self._held_up_wait == name:
+            return
+        self._held_up_wait = name
+        listed = ", ".join(map(repr, steps[:_MAX_NAMED_STEPS]))
+        others = f" and {len(steps) - _MAX_NAMED_STEPS} more" if len(steps) > _MAX_NAMED_STEPS else ""
+        self._context.log(
+            f"the wait {name!r} has been held up for {_HELD_UP_SECONDS:g} s by the running "
+            f"{'step' if len(steps) == 1 else 'steps'} {listed}{others}. A wait begins only when no step runs, so a "
+            "step must not await a wait: it would never end. A step that is only slow needs no change"
+        )
+
     async def _settle(self, runtime: Runtime, timeout_seconds: float | None = None) -> bool:
         """Waits until no step runs. Returns False if the timeout has passed first."""
         deadline = None if timeout_seconds is None else time.monotonic() + timeout_seconds
         while True:
             with self._lock:
-                # A step on an event loop that the handler has stopped will never end.
-                if all(step.loop is not None and not step.loop.is_running() for step in self._running):
+                if not self._has_running_steps():
                     return True
                 ended = self._step_ended = self._step_ended or Future()
             if deadline is not None and time.monotonic() >= deadline:

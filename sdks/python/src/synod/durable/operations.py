@@ -5,6 +5,7 @@ from __future__ import annotations
 import asyncio
 import inspect
 import math
+import time
 from collections.abc import Awaitable, Callable, Iterable, Mapping, Sequence
 from concurrent.futures import Future
 from datetime import timedelta
@@ -44,21 +45,23 @@ async def step(name: str, given: Callable[..., Any], journal: Journal, runtime: 
 
     for check in step_checks:
         check(name)
-    await journal.refuse_skipped_wait(runtime)
-    await journal.prepare(runtime)
+    # The step counts as running from here until its caller goes on, so that no wait slips in between two steps.
     running = journal.start_step(name, runtime)
     write: Future[Answer] | None = None
     try:
+        await journal.refuse_skipped_wait(runtime)
+        await journal.prepare(runtime)
+        running.started_at = time.monotonic()
         data = await _run_step(running, function, journal, runtime)
         if isinstance(data, Thrown):
             return data
         write = journal.write(StepWrite(name, running.duration_ms, data.decode()))
+        await journal.accepted(write, runtime)
     finally:
         if write is None:
             journal.end_step(running)
         else:
             write.add_done_callback(lambda _: journal.end_step(running))
-    await journal.accepted(write, runtime)
     journal.last_result_name = name
     return function.decode(data)
 
@@ -179,9 +182,10 @@ async def _wait(
     journal.start_wait(name)
     try:
         await journal.settle_before_wait(name, runtime)
-        await journal.prepare(runtime)
         entry = await send()
         if entry.state == "waiting":
+            # A parallel branch may have started a step while the write was on its way.
+            await journal.settle_before_wait(name, runtime)
             journal.suspend(name)
             journal.raise_if_left()
         journal.last_result_name = name

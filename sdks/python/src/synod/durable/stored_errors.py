@@ -7,6 +7,7 @@ from __future__ import annotations
 
 import json
 import math
+import re
 import sys
 from collections.abc import Callable, Iterator
 from contextlib import suppress
@@ -23,6 +24,10 @@ _MAX_CAUSES = 3
 _BUILT_IN_ATTRIBUTES = ("filename", "filename2", "name", "path")
 # If the details are too large, the values that are longer than each of these limits are left out in turn.
 _VALUE_LIMITS = (MAX_ERROR_DETAILS_BYTES, 1_000, 200, 40, 0)
+# Matches the names of attributes and keys that often hold credentials.
+_SECRET_NAME = re.compile(
+    r"auth|cookie|credential|password|secret|token|api[-_]?key|headers|config|options|request$", re.IGNORECASE
+)
 
 
 OnMissing = Callable[[str], None]
@@ -97,10 +102,10 @@ def _describe(error: BaseException, limit: int, causes: int = _MAX_CAUSES) -> di
     if isinstance(error, OSError | ImportError):
         attributes |= {name: value for name in _BUILT_IN_ATTRIBUTES if (value := getattr(error, name, None))}
     details: dict[str, Any] = {"module": type(error).__module__, "class": type(error).__qualname__}
-    if kept := {name: value for name, value in attributes.items() if fits(value)}:
+    if kept := {name: value for name, value in attributes.items() if fits(value) and not _is_secret(name, value)}:
         details["attributes"] = kept
     slots = _slots_of(error)
-    if kept_slots := {name: value for name, value in slots.items() if fits(value)}:
+    if kept_slots := {name: value for name, value in slots.items() if fits(value) and not _is_secret(name, value)}:
         details["slots"] = kept_slots
     missing = [name for name in (*attributes, *slots) if name not in kept | kept_slots and not name.startswith("__")]
     if error.__cause__ is not None and causes > 0 and limit > 0:
@@ -130,14 +135,21 @@ def _slots_of(error: BaseException) -> dict[str, Any]:
     }
 
 
+def _is_secret(name: str, value: object) -> bool:
+    """Whether the value may be a credential, judging by its name. A number, a flag or None is not."""
+    return value is not None and not isinstance(value, int | float) and _SECRET_NAME.search(name) is not None
+
+
 def _is_json(value: Any, depth: int = 0) -> bool:
-    """Whether JSON returns an equal value of the same class."""
+    """Whether JSON returns an equal value of the same class, and the value has no key for credentials."""
     if depth > _MAX_DEPTH:
         return False
     if type(value) is list:
         return all(_is_json(item, depth + 1) for item in value)
     if type(value) is dict:
-        return all(type(key) is str and _is_json(item, depth + 1) for key, item in value.items())
+        return all(
+            type(key) is str and not _is_secret(key, item) and _is_json(item, depth + 1) for key, item in value.items()
+        )
     return value is None or type(value) in (str, int, bool) or (type(value) is float and math.isfinite(value))
 
 
