@@ -78,9 +78,10 @@ const earlier = earlierApps(EARLIER.commit);
       expect(errorsInLogs()).toEqual([]);
 
       // The cluster now runs at a feature level that the old version doesn't support. The old version must therefore
-      // refuse to start, and must not damage the data directory when it tries.
+      // refuse to start, and must not damage the data directory when it tries. If the checkpoint happens to hold a
+      // pack of waiting jobs, the old version stops at that record before it has read the feature level.
       await expect(restartCoordinator(cluster, last, earlier)).rejects.toThrow(
-        /feature level \d+, and this program supports 4: run a newer version/,
+        /feature level \d+, and this program supports 4: run a newer version|format 3, which a newer version .* wrote/,
       );
       cluster.apps = undefined;
       await cluster.startCoordinator(last);
