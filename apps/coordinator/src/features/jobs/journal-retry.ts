@@ -5,6 +5,7 @@ import {
   EMPTY_JOURNAL,
   findCalledJobs,
   hasHandlers,
+  isEmptyJournal,
   lacksSecretResults,
   lacksSecrets,
   planJournalRetry,
@@ -107,7 +108,7 @@ async function journalOfNamedChild(
 
 /** A job that has never run can be created again without repeating work or losing a signal. Only its id changes. */
 function hasNeverRun({ attempts, journal }: JobRecord): boolean {
-  return attempts.length === 0 && journal === undefined;
+  return attempts.length === 0 && isEmptyJournal(journal ?? EMPTY_JOURNAL);
 }
 
 /**
