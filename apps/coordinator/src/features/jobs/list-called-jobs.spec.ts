@@ -1,23 +1,12 @@
 import type { ListJobsQuery } from '@synod/contracts';
 import type { JobRecord, JobState, JournalEntry } from '@synod/jobs';
+import { aSpec } from '../../testing/basics.spec-support.js';
 import { listCalledJobs } from './list-called-jobs.js';
 
 function aJob(jobId: string, state: JobState): JobRecord {
   return {
     jobId,
-    spec: {
-      task: { kind: 'handler', handler: 'work', payload: '' },
-      queue: 'default',
-      labels: {},
-      workerLabels: {},
-      placement: 'leastLoaded',
-      placementKey: '',
-      mode: 'oneLiveHolder',
-      lostAfterMs: 10_000,
-      startToCloseTimeoutMs: 0,
-      killGraceMs: 0,
-      maxLostAttempts: 3,
-    },
+    spec: aSpec(),
     state,
     revision: 1,
     submittedAtMs: 1,
