@@ -29,14 +29,14 @@ const TIERS = {
     { name: 'end-to-end tests', targets: ['e2e'] },
   ],
   release: [
-    { name: 'packages, images, the Helm chart and older releases', targets: ['e2e-release'] },
+    { name: 'packages, deployments and older releases', targets: ['e2e-release'] },
     { name: 'all mutants', targets: ['mutants-all'] },
   ],
 };
 
 const HELP = `npm test              [-- --skip-nx-cache]   the quick tier, which needs only Node and npm
 npm run test:full     [-- --skip-nx-cache]   slow tests, and tests with real servers and clusters
-npm run test:release  [-- --skip-nx-cache]   packages, images, the Helm chart, older releases and all mutants
+npm run test:release  [-- --skip-nx-cache]   packages, deployments, older releases and all mutants
 
 Tasks whose inputs have not changed are replayed from nx's cache, unless --skip-nx-cache is given.
 To run less, call nx:
