@@ -13,6 +13,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { formatLanes, HashLanes } from '../../record-declarations/hash-lanes.js';
 import { callWorkOf } from './call-work.js';
 import { problemOfCall, problemOfSpecs } from './check-call.js';
+import { placeOfCaller } from './kept-calls.js';
 import { recordMissedOutcomes } from './record-outcomes.js';
 import { refuseWithoutRoom } from './room-for-calls.js';
 
@@ -44,9 +45,10 @@ export function beginCall(
   if (refusal !== undefined) return refusal;
 
   const scope = scopeOfCall(caller, name);
+  const place = placeOfCaller(state, caller);
   const created = children.map((child, index) => {
     if (child.jobId !== undefined) return child;
-    const calledBy = { jobId: caller.jobId, name, index, depth };
+    const calledBy = { jobId: caller.jobId, name, index, depth, ...(place && { place }) };
     return createCalledJob(state, entry, caller, write.specs[index] as JobSpec, calledBy, `${scope}.${index}`);
   });
   const started = { ...call, children: created };

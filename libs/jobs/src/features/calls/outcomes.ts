@@ -28,6 +28,22 @@ export function withOutcome(child: CalledJob, job: FinishedJob, freeBytes: numbe
   return { ...child, ...outcomeOf(job, freeBytes, callSize), ...(isSecret && { secret: true }) };
 }
 
+/** Like `withOutcome`, for a journal that a workflow or array keeps. `keptFreeBytes` is the room that it has left. */
+export function withKeptOutcome(
+  child: CalledJob,
+  job: FinishedJob,
+  freeBytes: number,
+  callSize: number,
+  keptFreeBytes: number,
+): CalledJob {
+  const kept = withOutcome(child, job, Math.min(freeBytes, keptFreeBytes), callSize);
+  const lacksOnlyKeptRoom =
+    kept.error !== undefined && withOutcome(child, job, freeBytes, callSize).error === undefined;
+  if (!lacksOnlyKeptRoom) return kept;
+  const message = "the workflow or array had no room to keep its result until the caller's turn: retry it again";
+  return { ...kept, error: fitError('ResultTooLarge', message, CALLED_JOB_RESERVE_BYTES) };
+}
+
 function outcomeOf(job: FinishedJob, freeBytes: number, callSize: number): Partial<CalledJob> {
   const roomBytes = CALLED_JOB_RESERVE_BYTES + Math.max(0, freeBytes);
   const end = job.attempts.at(-1)?.end;

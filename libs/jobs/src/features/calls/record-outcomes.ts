@@ -6,9 +6,10 @@ import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { JobRecord } from '../../model/records/job.js';
 import { calledJobBytes, journalBytes, MAX_JOURNAL_BYTES } from '../../model/records/journal-sizes.js';
 import { awaitedEntry, findEntry, withEntry } from '../../model/records/journal.js';
-import type { CalledBy, CalledJob, Journal, JournalEntry } from '../../model/records/journal.js';
+import type { CalledBy, CalledJob, CallerPlace, Journal, JournalEntry } from '../../model/records/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { finishedCall, withOutcome } from './outcomes.js';
+import { findJobAt, findKeptJournal } from './kept-calls.js';
+import { finishedCall, withKeptOutcome, withOutcome } from './outcomes.js';
 import type { FinishedJob } from './outcomes.js';
 
 /** Finished jobs by their position in a call. */
@@ -34,24 +35,65 @@ export function isAwaited(state: JobsState, job: JobEntry): boolean {
   return job.calledBy !== undefined && awaits(state.jobs.find(job.calledBy.jobId), job);
 }
 
+/** Returns the job that made the call, or the job that a retry of its workflow or array has put in its place. */
+function findCaller(state: JobsState, { jobId, place }: CalledBy): JobEntry | undefined {
+  return place === undefined ? state.jobs.find(jobId) : findJobAt(state, place);
+}
+
 /**
  * Records the outcomes of finished jobs in their callers' journals. Each call is rewritten once for all of its jobs.
  */
 export function recordOutcomes(state: JobsState, entry: EntryContext, jobs: readonly JobEntry[]): void {
-  const calls = new Map<string, { callerId: string; name: string; finished: FinishedByIndex }>();
+  const calls = new Map<string, { calledBy: CalledBy; finished: JobEntry[] }>();
   for (const job of jobs) {
-    if (job.calledBy === undefined || !isAwaited(state, job)) continue;
-    const { jobId: callerId, name, index } = job.calledBy;
-    const key = `${callerId} ${name}`;
-    const call = calls.get(key) ?? { callerId, name, finished: new Map() };
-    call.finished.set(index, job);
+    const { calledBy } = job;
+    if (calledBy === undefined) continue;
+    const key = `${calledBy.jobId} ${calledBy.name}`;
+    const call = calls.get(key) ?? { calledBy, finished: [] };
+    call.finished.push(job);
     calls.set(key, call);
   }
-  for (const { callerId, name, finished } of calls.values()) {
-    const caller = state.jobs.find(callerId) as JobEntry;
+  for (const { calledBy, finished } of calls.values()) {
+    const caller = findCaller(state, calledBy);
+    if (caller === undefined) {
+      if (calledBy.place !== undefined) keepOutcomes(state, calledBy.place, calledBy.name, finished);
+      continue;
+    }
+    const call = FINAL_JOB_STATES.has(caller.state) ? undefined : findEntry(caller.journal, calledBy.name);
+    const awaited = awaitedByIndex(call, finished);
+    if (call === undefined || awaited.size === 0) continue;
     entry.subject = caller;
-    updateCall(state, entry, caller, findEntry(caller.journal, name) as JournalEntry, finished);
+    updateCall(state, entry, caller, call, awaited);
   }
+}
+
+/** Selects the jobs whose outcomes the call lacks. */
+function awaitedByIndex(call: JournalEntry | undefined, jobs: readonly JobEntry[]): FinishedByIndex {
+  const awaited: FinishedByIndex = new Map();
+  for (const job of jobs) {
+    const { index } = job.calledBy as CalledBy;
+    const child = call?.children?.[index];
+    if (child?.jobId === job.jobId && child.state === undefined) awaited.set(index, job);
+  }
+  return awaited;
+}
+
+/** Stores outcomes for a caller that has no job yet. The call stays open until the caller's handler comes to it. */
+function keepOutcomes(state: JobsState, place: CallerPlace, name: string, jobs: readonly JobEntry[]): void {
+  const kept = findKeptJournal(state, place);
+  const call = findEntry(kept?.journal, name);
+  const awaited = awaitedByIndex(call, jobs);
+  if (kept === undefined || call === undefined || awaited.size === 0) return;
+  const children = [...(call.children ?? [])];
+  const freeBytes = MAX_JOURNAL_BYTES - journalBytes(kept.journal);
+  let addedBytes = 0;
+  for (const [index, job] of awaited) {
+    const before = children[index] as CalledJob;
+    const after = withKeptOutcome(before, job, freeBytes - addedBytes, children.length, kept.freeBytes - addedBytes);
+    addedBytes += calledJobBytes(after) - calledJobBytes(before);
+    children[index] = after;
+  }
+  kept.replace(withEntry(kept.journal, { ...call, children }));
 }
 
 /** Whether `caller` is unfinished and has a call that lists the job and is not over, so that a retry of the job counts. */
@@ -69,15 +111,32 @@ export function isInOpenCall(
  * Makes a caller wait again for an unsuccessful job that is retried while the call is still open. Otherwise the call
  * would fail on an error that has been repaired.
  */
-export function awaitRetriedJob(state: JobsState, { jobId, calledBy }: JobEntry): void {
-  const caller = calledBy && state.jobs.find(calledBy.jobId);
-  if (calledBy === undefined || caller === undefined || FINAL_JOB_STATES.has(caller.state)) return;
-  const call = findEntry(caller.journal, calledBy.name);
-  const child = call?.children?.[calledBy.index];
-  if (call?.state !== 'waiting' || child?.jobId !== jobId || child.error === undefined) return;
+export function awaitRetriedJob(state: JobsState, job: JobEntry): void {
+  const { jobId, calledBy } = job;
+  if (calledBy === undefined) return;
+  const caller = findCaller(state, calledBy);
+  if (caller === undefined) {
+    const kept = calledBy.place && findKeptJournal(state, calledBy.place);
+    const journal = withoutError(kept?.journal, jobId, calledBy);
+    if (journal !== undefined) kept?.replace(journal);
+    return;
+  }
+  const journal = FINAL_JOB_STATES.has(caller.state) ? undefined : withoutError(caller.journal, jobId, calledBy);
+  if (journal === undefined) return;
+  replaceJournal(state, caller, journal);
+  if (caller.jobId === calledBy.jobId) return;
+  job.setCaller(caller.jobId);
+  state.jobs.touch(job);
+}
+
+/** Returns the journal without the job's outcome, or undefined unless an open call has an error for the job. */
+function withoutError(journal: Journal | undefined, jobId: string, { name, index }: CalledBy): Journal | undefined {
+  const call = findEntry(journal, name);
+  const child = call?.children?.[index];
+  if (call?.state !== 'waiting' || child?.jobId !== jobId || child.error === undefined) return undefined;
   const { state: _state, error: _error, ...awaited } = child;
   const children = (call.children ?? []).map((other) => (other === child ? awaited : other));
-  replaceJournal(state, caller, withEntry(caller.journal, { ...call, children }));
+  return withEntry(journal, { ...call, children });
 }
 
 /**

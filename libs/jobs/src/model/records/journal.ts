@@ -84,6 +84,17 @@ export const journal = record({
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
 export type Journal = ValueOf<typeof journal>;
 
+const callerPlace = record({
+  /** The submitted workflow or array. */
+  parent: text,
+  /** The index of the step or task. */
+  index: count,
+  /** The index of the item, if the step has items. */
+  item: optional(count),
+});
+/** The place of a caller in a workflow or array. A retry gives the caller a new job, but keeps its place. */
+export type CallerPlace = ValueOf<typeof callerPlace>;
+
 export const calledBy = record({
   /** The job whose handler made the call. */
   jobId: text,
@@ -93,6 +104,8 @@ export const calledBy = record({
   index: count,
   /** The number of calls between a submitted job and this job, at least 1. */
   depth: count,
+  /** Set if the caller is part of a workflow or array. */
+  place: optional(callerPlace),
 });
 /** Names the call that has created a job. */
 export type CalledBy = ValueOf<typeof calledBy>;
