@@ -1,4 +1,4 @@
-import { inputsOf, journalScopeOf } from '@synod/jobs';
+import { inputsOf } from '@synod/jobs';
 import type {
   AttemptEnd,
   AttemptRecord,
@@ -173,8 +173,6 @@ export interface AssignedAttempt extends AttemptRef {
   readonly failedAttempts?: number | undefined;
   /** Set only on the sending side. */
   readonly journal?: Journal | undefined;
-  /** A child job's place in its parent, from which the keys of its steps derive. Set only on the sending side. */
-  readonly part?: { readonly parent: string; readonly index: number } | undefined;
 }
 
 /**
@@ -182,14 +180,14 @@ export interface AssignedAttempt extends AttemptRef {
  * jobs with the same parent, step and spec, the shared data is not sent again: the spec is omitted, and the input holds
  * only `index` and `item`. `acceptsRetryAdvice` says whether the cluster's feature level allows such advice.
  *
- * `journalPrefix` is given if both the cluster and the worker support journals. It starts the scope of the steps' keys,
- * so that the keys of two clusters differ even if their jobs have the same ids.
+ * `journalScope` is the text from which the keys of a handler's steps derive. It is given if both the cluster and the
+ * worker support journals.
  */
 export function assignmentToWire(
   assigned: AssignedAttempt,
   before?: AssignedAttempt,
   acceptsRetryAdvice = false,
-  journalPrefix?: string,
+  journalScope?: string,
 ): WireAssignmentInput {
   const { spec, input, gpus, failedAttempts = 0 } = assigned;
   const isAlike =
@@ -212,8 +210,8 @@ export function assignmentToWire(
   if (failedAttempts > 0) wire.failedAttempts = failedAttempts;
   if (spec.task.kind !== 'handler') return wire;
   if (acceptsRetryAdvice) wire.acceptsRetryAdvice = true;
-  if (journalPrefix !== undefined) {
-    wire.journalScope = `${journalPrefix}/${journalScopeOf(assigned)}`;
+  if (journalScope !== undefined) {
+    wire.journalScope = journalScope;
     if (assigned.journal !== undefined) wire.journal = replayedEntriesToWire(assigned.journal);
   }
   if (spec.retry !== undefined) {

@@ -127,14 +127,7 @@ export type {
   UlimitName,
 } from './model/records/job.js';
 export { notYetStatuses } from './model/records/poll.js';
-export {
-  awaitedEntry,
-  EMPTY_JOURNAL,
-  findEntry,
-  hasEntries,
-  isEmptyJournal,
-  journalScopeOf,
-} from './model/records/journal.js';
+export { awaitedEntry, EMPTY_JOURNAL, findEntry, hasEntries, isEmptyJournal } from './model/records/journal.js';
 export type {
   CalledBy,
   CalledJob,

@@ -4,14 +4,23 @@ import { journalBytesOfNote, keptJournalBytes, MAX_KEPT_JOURNAL_BYTES } from '..
 import type { MissingJournal, TasksRecord } from '../model/records/workflow.js';
 import type { ChildrenEntry } from '../model/storage/children-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
+import type { Parents } from '../model/tables/jobs/parents.js';
+import { scopeOfChildren } from './journal-scope.js';
 
 /**
  * Keeps in a workflow or array the journal of its child job at `index`, which is finishing. Call it after
  * `rememberRun`. The note still has the scope with which the child job started.
  */
-export function rememberJournal(parts: ChildrenEntry, index: number, child: JobEntry, final: JobState): void {
+export function rememberJournal(
+  parents: Parents,
+  parts: ChildrenEntry,
+  index: number,
+  child: JobEntry,
+  final: JobState,
+): void {
   if (child.parts !== undefined) {
-    if (child.specWithoutPackedPayload.task.kind === 'handler') rememberItems(parts, index, child, child.parts);
+    if (child.specWithoutPackedPayload.task.kind === 'handler')
+      rememberItems(parts, index, child.parts, scopeOfChildren(parents, child));
     return;
   }
   if (child.journal === undefined) return;
@@ -30,10 +39,10 @@ function noteMissingJournal(parts: ChildrenEntry, index: number, missingJournal:
   else if (parts.missingJournal !== 'lost') parts.missingJournal = missingJournal;
 }
 
-function rememberItems(parts: ChildrenEntry, index: number, step: JobEntry, items: ChildrenEntry): void {
+function rememberItems(parts: ChildrenEntry, index: number, items: ChildrenEntry, journalScope: string): void {
   // If the step was cancelled before it had any items, its note is still up to date.
   if (items.states.size === 0) return;
-  parts.note(index, { journalScope: items.journalScope ?? step.jobId });
+  parts.note(index, { journalScope });
   const note = parts.noteOf(index);
   if (note.tasks !== undefined) {
     const exceedsBudget = parts.journalBytes > MAX_KEPT_JOURNAL_BYTES && journalBytesOfNote(note) > 0;

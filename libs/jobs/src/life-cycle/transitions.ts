@@ -14,6 +14,7 @@ import {
 import { backOffMs, lossBackOffMs, notBeforeMs } from '../model/records/job-times.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
+import { setOnFailureScope } from './journal-scope.js';
 import { onFailureSpec } from './on-failure.js';
 import { mustAwaitTurn, nextInTurn, restartStartTimeout, suspendStartTimeout } from './turns.js';
 import { WorkBudget } from '../model/tables/backlog/work-budget.js';
@@ -474,7 +475,7 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
     const { parts } = state.parents.of(job.part);
     rememberRun(parts, job.part.index, job, final);
-    if (state.featureLevel >= DURABLE_STEPS_LEVEL) rememberJournal(parts, job.part.index, job, final);
+    if (state.featureLevel >= DURABLE_STEPS_LEVEL) rememberJournal(state.parents, parts, job.part.index, job, final);
   }
   if (job.waitReason === 'signal') noteWaitEnd(state, job, final);
   state.backlog.remove(job);
@@ -495,7 +496,9 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (onFailure === undefined || !hasFailed || job.cancelRequested) return;
   const spec = state.specs.share(onFailureSpec(state, onFailure, job));
   const { principal, source } = job.submittedBy;
-  beginJob(state, entry, createJob(state, entry, spec, state.jobs.origins.of(principal, source)));
+  const followUp = createJob(state, entry, spec, state.jobs.origins.of(principal, source));
+  setOnFailureScope(state, followUp, job);
+  beginJob(state, entry, followUp);
 }
 
 /** Builds the outcome record for an attempt that the coordinators declared lost, without a report from its worker. */

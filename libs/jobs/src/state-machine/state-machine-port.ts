@@ -2,6 +2,7 @@ import type { BundlesView } from '../features/bundles/bundles-view.js';
 import type { AccessView } from '../features/access/access-view.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
 import type { PartInput } from '../features/workflows/child-input.js';
+import type { ScopedJob } from '../life-cycle/journal-scope.js';
 import type { ChildPlace } from '../model/records/workflow.js';
 import type { CommandRefusal, CommandReply } from '../model/commands/replies.js';
 import type { StateChange, StateRecord } from '../model/rows/state-record.js';
@@ -136,6 +137,8 @@ export interface JobsView {
    * Returns the extra input for an unfinished workflow step or array task, such as its index or earlier steps' results.
    */
   partInput(part: ChildPlace): PartInput;
+  /** Returns the text from which the keys of an unfinished handler job's steps derive. */
+  journalScope(job: ScopedJob): string;
   /** Returns the child job at this index if it has been created and has not finished. */
   liveChild(parent: JobId, index: number): JobRecord | undefined;
   /** The ids of up to `limit` running workflows and arrays, including workflow steps that have tasks. */

@@ -12,6 +12,8 @@ import { advanceCalls } from '../features/calls/advance-calls.js';
 import { advanceParents } from '../features/workflows/advance-parents.js';
 import { partInput } from '../features/workflows/child-input.js';
 import type { PartInput } from '../features/workflows/child-input.js';
+import { journalScopeOf } from '../life-cycle/journal-scope.js';
+import type { ScopedJob } from '../life-cycle/journal-scope.js';
 import type { ChildPlace } from '../model/records/workflow.js';
 import type { CommandRefusal, CommandReply, StoredReply } from '../model/commands/replies.js';
 import { COMMAND_VERSION, isCommandType } from '../model/commands/commands.js';
@@ -356,6 +358,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   partInput(part: ChildPlace): PartInput {
     return partInput(this.state.parents, part);
+  }
+
+  journalScope(job: ScopedJob): string {
+    return journalScopeOf(this.state.parents, job);
   }
 
   liveChild(parent: JobId, index: number): JobRecord | undefined {

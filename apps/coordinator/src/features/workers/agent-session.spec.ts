@@ -521,7 +521,11 @@ describe('session messages', () => {
   });
 
   const messagesOf = (attempts: readonly ActiveAttempt[]) => [
-    ...assignmentMessages(attempts, { featureLevel: 3, partInput: ({ parent }) => ({ parent }) }, jest.fn()),
+    ...assignmentMessages(
+      attempts,
+      { featureLevel: 3, journalScope: jest.fn(), partInput: ({ parent }) => ({ parent }) },
+      jest.fn(),
+    ),
   ];
 
   it('a thousand small assignments are one message', () => {

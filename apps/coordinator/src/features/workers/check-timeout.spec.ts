@@ -21,6 +21,10 @@ it.each([
     evicting: false,
     spec: aSpec({ task, startToCloseTimeoutMs, poll: { everyMs: 1, timeoutMs, notYet: [] } }),
   };
-  const [message] = assignmentMessages([attempt], { featureLevel: 13, partInput: jest.fn() }, jest.fn());
+  const [message] = assignmentMessages(
+    [attempt],
+    { featureLevel: 13, journalScope: jest.fn(), partInput: jest.fn() },
+    jest.fn(),
+  );
   expect(message?.assignments?.assignments?.[0]?.spec?.startToCloseTimeoutMs).toBe(expectedMs);
 });

@@ -1,6 +1,6 @@
 import { attemptRefToWire, jobToWire, summaryOf } from '@synod/contracts';
 import { MAX_FEATURE_LEVEL } from '@synod/jobs';
-import type { JobRecord, JobSpec } from '@synod/jobs';
+import type { InnerSpec, JobRecord, JobSpec } from '@synod/jobs';
 import { JOURNAL_VALUE_MAX_BYTES, loadWire, messageBytes } from '@synod/wire';
 import type { WireJournalWriteInput, WireSessionRequest } from '@synod/wire';
 import { settled, watched } from '../../testing/basics.spec-support.js';
@@ -179,6 +179,17 @@ describe('journal writes on a session', () => {
     });
     coordinator.assign(coordinator.state.machine.liveChild(arrayId, 0)?.jobId ?? '');
     expect(lastAssignment()?.journalScope).toBe(`k0/${arrayId}.0`);
+  });
+
+  it('the scope of a step’s task starts at the workflow, because a restore gives the step another id', async () => {
+    const { coordinator, lastAssignment, job } = await running();
+    const { state } = coordinator;
+    const stepJob = { ...job().spec, array: { size: 1, maxRunning: 0, maxFailed: 0 } } as InnerSpec;
+    const steps = [{ name: 'orders', needs: {}, job: stepJob }];
+    const [workflowId = ''] = state.submit(1, { task: { kind: 'workflow', steps } });
+    const stepId = state.machine.liveChild(workflowId, 0)?.jobId ?? '';
+    coordinator.assign(state.machine.liveChild(stepId, 0)?.jobId ?? '');
+    expect(lastAssignment()?.journalScope).toBe(`k0/${workflowId}.0.0`);
   });
 
   it('a suspended job shows its whole journal, and in a summary only the entry that it waits for', async () => {

@@ -48,7 +48,9 @@ it('tasks with the largest results of earlier steps fit their messages beside ot
   const large = { ...other, spec: aSpec({ task }) };
   const attempts = [child, child, child, ...Array.from({ length: 6 }, () => large)];
 
-  const messages = [...assignmentMessages(attempts, { featureLevel: 3, partInput: () => input }, jest.fn())];
+  const messages = [
+    ...assignmentMessages(attempts, { featureLevel: 3, journalScope: jest.fn(), partInput: () => input }, jest.fn()),
+  ];
   const sizes = messages.map((message) => services.AgentService.service.Session.responseSerialize(message).length);
   expect(Math.max(...sizes)).toBeLessThan(MAX_MESSAGE_BYTES);
   expect(messages.map(({ assignments }) => assignments?.assignments?.length)).toEqual([3, 6]);

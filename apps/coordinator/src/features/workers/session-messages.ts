@@ -30,12 +30,14 @@ export type WithSecretValues = (spec: JobSpec) => JobSpec;
 
 /**
  * Packs assignments into messages, keeping their order. Each message is built only when it is asked for. An assignment
- * that can't be converted is passed to `leftOut`, so that it doesn't hold up the others. See
- * `assignmentToWire` for `journalPrefix`.
+ * that can't be converted is passed to `leftOut`, so that it doesn't hold up the others.
+ *
+ * `journalPrefix` is given if both the cluster and the worker support journals. It starts the scope of the steps' keys,
+ * so that the keys of two clusters differ even if their jobs have the same ids.
  */
 export function* assignmentMessages(
   attempts: Iterable<ActiveAttempt>,
-  view: Pick<JobsView, 'partInput' | 'featureLevel'>,
+  view: Pick<JobsView, 'partInput' | 'journalScope' | 'featureLevel'>,
   leftOut: (jobId: JobId, error: unknown) => void,
   withSecretValues: WithSecretValues = (spec) => spec,
   journalPrefix?: string,
@@ -48,6 +50,7 @@ export function* assignmentMessages(
   for (const active of attempts) {
     let attempt: AssignedAttempt;
     let wire: WireAssignmentInput;
+    let journalScope: string | undefined;
     try {
       // The tasks of an array must keep sharing one spec, so that a message holds it only once.
       const spec =
@@ -55,7 +58,10 @@ export function* assignmentMessages(
           ? before.spec
           : withCheckTimeout(withSecretValues(active.spec));
       attempt = withInput(spec === active.spec ? active : { ...active, spec }, view);
-      wire = assignmentToWire(attempt, before, acceptsRetryAdvice, journalPrefix);
+      if (journalPrefix !== undefined && spec.task.kind === 'handler') {
+        journalScope = `${journalPrefix}/${view.journalScope(active)}`;
+      }
+      wire = assignmentToWire(attempt, before, acceptsRetryAdvice, journalScope);
       bytes += sizeOf(wire);
     } catch (error) {
       leftOut(active.jobId, error);
@@ -67,7 +73,7 @@ export function* assignmentMessages(
     if (assignments.length > 0 && bytes > maxBytes) {
       yield { assignments: { assignments } };
       assignments = [];
-      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice, journalPrefix);
+      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice, journalScope);
       bytes = sizeOf(wire);
     }
     assignments.push(wire);
@@ -81,7 +87,7 @@ function withInput(active: ActiveAttempt, view: Pick<JobsView, 'partInput'>): As
   const { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts, journal } = active;
   if (part === undefined) return active;
   const input = view.partInput(part);
-  return { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts, journal, input };
+  return { jobId, attempt, fencingToken, spec, gpus, prefetched, failedAttempts, journal, input };
 }
 
 function sizeOf(assignment: WireAssignmentInput): number {

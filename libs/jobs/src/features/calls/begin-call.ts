@@ -1,4 +1,5 @@
 import { createJob } from '../../life-cycle/create-job.js';
+import { journalScopeOf } from '../../life-cycle/journal-scope.js';
 import { exceededLimit, recordEntry, replaceJournal } from '../../life-cycle/replace-journal.js';
 import { beginJob } from '../../life-cycle/transitions.js';
 import { refusedWrite, WRITE_ACCEPTED } from '../../model/commands/journal-commands.js';
@@ -6,7 +7,7 @@ import type { CallWrite, JournalWriteResult } from '../../model/commands/journal
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobSpec } from '../../model/records/job.js';
-import { EMPTY_JOURNAL, journalScopeOf, withEntry } from '../../model/records/journal.js';
+import { EMPTY_JOURNAL, withEntry } from '../../model/records/journal.js';
 import type { CalledBy, CalledJob, JournalEntry } from '../../model/records/journal.js';
 import { specsCharge } from '../../model/storage/charges.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -44,7 +45,7 @@ export function beginCall(
   const refusal = refuseNewJobs(state, entry, caller, name, depth, missing);
   if (refusal !== undefined) return refusal;
 
-  const scope = scopeOfCall(caller, name);
+  const scope = scopeOfCall(state, caller, name);
   const place = placeOfCaller(state, caller);
   const created = children.map((child, index) => {
     if (child.jobId !== undefined) return child;
@@ -63,8 +64,8 @@ export function beginCall(
  * is created again, after a restore or because it was no longer kept. The hash keeps nested scopes short. It has only
  * 64 bits, so the scope of the outermost caller stays in front of it.
  */
-function scopeOfCall(caller: JobEntry, name: string): string {
-  const scope = journalScopeOf(caller);
+function scopeOfCall({ parents }: JobsState, caller: JobEntry, name: string): string {
+  const scope = journalScopeOf(parents, caller);
   const [outermost] = scope.split('/');
   const { a, b } = new HashLanes().begin(0).text(scope).text(name).finish();
   return `${outermost}/${formatLanes(a, b)}`;

@@ -1,6 +1,6 @@
 // The keys of a child job's steps must outlive the job, even if it has recorded nothing. They therefore derive from its
-// place: by default from the parent's id and the child's index. An array or a step with items can have another scope
-// for all of its tasks, and a note can have one for its own child.
+// place: see `journalScopeOf`. An array or a step with items can have another scope for all of its tasks, and a note
+// can have one for its own child.
 import type { RetryJob } from '../../model/commands/commands.js';
 import { stepSpec } from '../../model/records/child-specs.js';
 import { ChildStates } from '../../model/records/child-states.js';

@@ -2,7 +2,6 @@ import type { AttemptRef, RetryJob } from '../../model/commands/commands.js';
 import type { JournalWrite } from '../../model/commands/journal-commands.js';
 import type { CommandReply } from '../../model/commands/replies.js';
 import type { JobId } from '../../model/records/job.js';
-import { journalScopeOf } from '../../model/records/journal.js';
 import type { JobsOptions } from '../../model/records/options.js';
 import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
 import { anEnd } from '../../testing/machine.spec-support.js';
@@ -53,6 +52,6 @@ export class RetryDriver extends CallDriver {
   }
 
   scopeOf(jobId: JobId): string {
-    return journalScopeOf(this.job(jobId));
+    return this.machine.journalScope(this.job(jobId));
   }
 }

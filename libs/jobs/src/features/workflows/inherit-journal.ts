@@ -17,7 +17,7 @@ export function inheritJournal(state: JobsState, parent: ParentEntry, index: num
     job.parts.journalScope = note.journalScope;
     return;
   }
-  const scope = note.journalScope ?? (parts.journalScope === undefined ? undefined : `${parts.journalScope}.${index}`);
+  const scope = note.journalScope;
   if (journal === undefined && scope === undefined) return;
   if (journal !== undefined) parts.replaceNote(index, note);
   replaceJournal(state, job, { ...(journal ?? EMPTY_JOURNAL), ...(scope !== undefined && { scope }) });

@@ -18,8 +18,12 @@ export function dropOutdatedJournals(
   for (const index of parts.notedIndexes()) {
     const before = (stepsOf(spec)[index] as Step).job.task;
     const after = (stepsOf(corrected)[index] as Step).job.task;
-    if (before.kind !== 'handler') continue;
-    const isSameTask = after.kind === 'handler' && after.handler === before.handler && after.payload === before.payload;
+    if (before.kind !== 'handler' && after.kind !== 'handler') continue;
+    const isSameTask =
+      before.kind === 'handler' &&
+      after.kind === 'handler' &&
+      after.handler === before.handler &&
+      after.payload === before.payload;
     if (isSameTask && hasSameValues && keepsItems(index)) continue;
     const note = parts.noteOf(index);
     const hadJournal =

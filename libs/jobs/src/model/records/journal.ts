@@ -112,13 +112,6 @@ export type CalledBy = ValueOf<typeof calledBy>;
 
 export const EMPTY_JOURNAL: Journal = { entries: [], keptSignals: [] };
 
-/** A job's record, or the job itself inside the state machine. */
-interface JobWithJournal {
-  readonly jobId: string;
-  readonly journal?: Journal | undefined;
-  readonly part?: { readonly parent: string; readonly index: number } | undefined;
-}
-
 export function findEntry(journal: Journal | undefined, name: string): JournalEntry | undefined {
   return journal?.entries.findLast((entry) => entry.name === name);
 }
@@ -155,11 +148,6 @@ export function isEmptyJournal({ entries, keptSignals, signalKeys }: Journal): b
 /** Whether the handler has recorded a step or a wait. Kept signals don't count. */
 export function hasEntries(journal: Journal | undefined): boolean {
   return journal !== undefined && journal.entries.length > 0;
-}
-
-/** A retry gives a step or an array task a new id, so its default scope names its place in its parent instead. */
-export function journalScopeOf({ jobId, journal, part }: JobWithJournal): string {
-  return journal?.scope ?? (part === undefined ? jobId : `${part.parent}.${part.index}`);
 }
 
 /**

@@ -182,7 +182,7 @@ export const childrenRecord = record({
   startedAtMs: added(count),
   /** Set once an unfinished run has given up its turn. Available since feature level 13. */
   turn: added(turnState, 'turn'),
-  /** The prefix of each task's key scope, in place of this job's id. Available since feature level 13. */
+  /** The prefix of each child's key scope, if it isn't the default. Available since feature level 13. */
   journalScope: added(text, 'journalScope'),
   /** Set if any task's journal is missing, where `lost` takes precedence. Available since feature level 13. */
   missingJournal: added(missingJournal, 'missingJournal'),
