@@ -144,6 +144,14 @@ export class Fixture {
     });
   }
 
+  /** Waits until the cluster has given up the job's latest attempt, and returns that attempt's number. */
+  untilLost(jobId: string): Promise<number> {
+    return until('the cluster to declare the attempt lost', async () => {
+      const latest = (await this.client.get(jobId)).attempts.at(-1);
+      return latest?.state === 'lost' ? latest.attempt : undefined;
+    });
+  }
+
   /** Waits until the worker has had this many more heartbeats acknowledged. They come once a second. */
   async heartbeats(count: number): Promise<void> {
     for (let seen = 0; seen < count; seen += 1) {

@@ -1,7 +1,8 @@
 import { createHash, randomUUID } from 'node:crypto';
-import { readFileSync, writeFileSync } from 'node:fs';
+import { appendFileSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { resultOf, type Job, type JobOptions } from '@synod/client';
+import { until } from '../../harness/until.js';
 import { handlerJob } from '../fixture.js';
 import type { ConformanceCase, Fixture } from '../fixture.js';
 import type { Operation } from '../programs/durable.js';
@@ -9,8 +10,12 @@ import type { Message } from '../relay.js';
 
 const RETRIED: JobOptions = { retry: { maxAttempts: 3, initialMs: 1 } };
 const TWO_STEPS: readonly Operation[] = [{ step: 'first' }, { step: 'second' }];
+/** An attempt in this mode runs on after its lease. On a busy machine, it may be lost more than once. */
+const OUTLIVES_LEASE = { mode: 'atLeastOnce', lostAfterMs: 5_000, maxLostAttempts: 20 } as const;
+const PAUSE = 'between';
 
 const isWrite = ({ request }: Message) => request?.journalWrites;
+const isOfSession = ({ request, response }: Message) => request ?? response;
 const isAnswer = ({ response }: Message) => response?.journalAnswers;
 
 /** A job of the handler `durable`, and the file in which its steps note each of their runs. */
@@ -27,9 +32,22 @@ class ScriptedJob {
     return new ScriptedJob(fixture, await fixture.submit(handlerJob('durable', { file, script }, options)), file);
   }
 
+  /** Submits a job that outlives its lease, and waits until it pauses between the steps `first` and `second`. */
+  static async pauseBetweenSteps(fixture: Fixture): Promise<ScriptedJob> {
+    const script = [{ step: 'first' }, { pause: PAUSE }, { step: 'second' }];
+    const job = await ScriptedJob.submit(fixture, script, OUTLIVES_LEASE);
+    await until('the pause', () => readFileSync(job.file, 'utf8').includes(`${PAUSE} paused`) || undefined);
+    return job;
+  }
+
+  resume(): void {
+    appendFileSync(this.file, `${PAUSE} resumed\n`);
+  }
+
   /** One line `NAME KEY` for each run of a step so far. */
   get lines(): string[] {
-    return readFileSync(this.file, 'utf8').split('\n').slice(0, -1);
+    const lines = readFileSync(this.file, 'utf8').split('\n').slice(0, -1);
+    return lines.filter((line) => !line.startsWith(`${PAUSE} `));
   }
 
   get steps(): string[] {
@@ -61,6 +79,18 @@ async function runWhileLosing(fixture: Fixture, isLost: (message: Message) => un
   relay.breakSessions();
   relay.heal();
   expect(await job.result()).toEqual([{ attempt: 1 }, { attempt: 1 }]);
+  expect(job.steps).toEqual(['first', 'second']);
+}
+
+/** Checks that a lost attempt starts no step while only heartbeats get through, and that a later attempt finishes. */
+async function expectNoStepAfterLoss(fixture: Fixture, job: ScriptedJob): Promise<void> {
+  const { relay } = fixture;
+  await fixture.heartbeats(2);
+  expect({ stepsAfterLoss: job.steps.slice(1) }).toEqual({ stepsAfterLoss: [] });
+  relay.heal();
+  relay.breakSessions();
+  expect(statesOf(await job.finished())).toContain('lost');
+  expect(await job.result()).toHaveLength(3);
   expect(job.steps).toEqual(['first', 'second']);
 }
 
@@ -108,6 +138,54 @@ export const JOURNAL_CASES = {
       await roundTrip(fixture);
       await roundTrip(fixture);
       expect({ stepsAfterStale: job.steps.slice(1) }).toEqual({ stepsAfterStale: [] });
+    },
+  },
+
+  cutOffBetweenSteps: {
+    claim: 'an attempt that was lost between two steps starts no further step, even if heartbeats work again',
+    async check(fixture) {
+      const { relay } = fixture;
+      const job = await ScriptedJob.pauseBetweenSteps(fixture);
+      relay.drop(() => true);
+      await fixture.untilLost(job.jobId);
+      relay.drop(isOfSession);
+      await fixture.heartbeats(1);
+      job.resume();
+      await expectNoStepAfterLoss(fixture, job);
+    },
+  },
+
+  frozenBetweenSteps: {
+    claim: 'an attempt that was lost while its worker was frozen between two steps starts no further step',
+    async check(fixture) {
+      const job = await ScriptedJob.pauseBetweenSteps(fixture);
+      // Otherwise the cluster could stop the attempt before its next step shows.
+      fixture.relay.drop(isOfSession);
+      fixture.worker.signalAll('SIGSTOP');
+      try {
+        await fixture.untilLost(job.jobId);
+        job.resume();
+      } finally {
+        fixture.worker.signalAll('SIGCONT');
+      }
+      await expectNoStepAfterLoss(fixture, job);
+    },
+  },
+
+  confirmedBetweenSteps: {
+    claim: 'after a long silence between two steps, an attempt that a new session confirms goes on',
+    async check(fixture) {
+      const { relay } = fixture;
+      const job = await ScriptedJob.pauseBetweenSteps(fixture);
+      // The cluster still receives the heartbeats, so the job stays where it is.
+      relay.drop(({ heartbeatResponse }) => heartbeatResponse);
+      const doubtfulAtMs = performance.now() + OUTLIVES_LEASE.lostAfterMs;
+      await until('the lease to lapse', () => performance.now() >= doubtfulAtMs || undefined);
+      relay.heal();
+      const hello = relay.next('a new session', ({ request }) => request?.hello);
+      job.resume();
+      await hello;
+      expect(await job.result()).toEqual([{ attempt: 1 }, null, { attempt: 1 }]);
     },
   },
 

@@ -11,14 +11,6 @@ const LOWEST_BALLOT = { round: '0', priority: 0, nodeId: '' };
 const isHeartbeat = ({ heartbeat }: Message) => heartbeat;
 const isHeartbeatResponse = ({ heartbeatResponse }: Message) => heartbeatResponse;
 
-/** Waits until the cluster has given up the job's latest attempt, and returns that attempt's number. */
-function untilLost({ client }: Fixture, jobId: string): Promise<number> {
-  return until('the cluster to declare the attempt lost', async () => {
-    const latest = (await client.get(jobId)).attempts.at(-1);
-    return latest?.state === 'lost' ? latest.attempt : undefined;
-  });
-}
-
 async function expectSuccessAfterLoss(fixture: Fixture, { jobId, hold }: HeldJob): Promise<void> {
   hold.release();
   expect(statesWithLossesMerged(await fixture.finished(jobId))).toEqual(['lost', 'succeeded']);
@@ -35,7 +27,7 @@ async function expectLeaseToLapse(fixture: Fixture, route: (message: Message) =>
   await relay.next('a heartbeat', isHeartbeat);
   await relay.next('another heartbeat', isHeartbeat);
   relay.intercept(route);
-  await untilLost(fixture, held.jobId);
+  await fixture.untilLost(held.jobId);
   expect({ runningAfterLease: held.hold.running }).toEqual({ runningAfterLease: [] });
   relay.breakSessions();
   relay.heal();
@@ -80,7 +72,7 @@ export const LEASE_CASES = {
       held.hold.release();
       const assignment = await until('the assignment', () => delayed.shift());
       heartbeatsWork = false;
-      await untilLost(fixture, held.jobId);
+      await fixture.untilLost(held.jobId);
       heartbeatsWork = true;
       await relay.next('an acknowledged heartbeat', isHeartbeatResponse);
       assignment.deliver();
@@ -100,7 +92,7 @@ export const LEASE_CASES = {
       const { relay } = fixture;
       const held = await fixture.startHeld({ ...SHORT_LEASE, mode: 'atLeastOnce' });
       relay.drop(() => true);
-      await untilLost(fixture, held.jobId);
+      await fixture.untilLost(held.jobId);
       const [attempt = 0] = held.hold.running;
       expect({ outlivedLease: attempt > 0 }).toEqual({ outlivedLease: true });
       relay.breakSessions();

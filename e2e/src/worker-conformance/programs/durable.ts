@@ -21,6 +21,7 @@ export type Operation =
   | { readonly callAll: string; readonly handler: string; readonly payloads: readonly unknown[] }
   | { readonly all: readonly Operation[] }
   | { readonly try: Operation }
+  | { readonly pause: string }
   | { readonly snoozeIn: number };
 
 interface Payload {
@@ -49,6 +50,7 @@ async function perform(context: Context, operation: Operation): Promise<unknown>
     return (await context.waitForSignal(operation.signal, { timeoutMs: operation.timeoutMs })) ?? null;
   }
   if ('sleep' in operation) await context.sleep(operation.sleep, operation.ms);
+  else if ('pause' in operation) await pause(context, operation.pause);
   else if (context.attempt === operation.snoozeIn) context.snooze(0);
   return null;
 }
@@ -62,6 +64,13 @@ async function runStep(context: Context, { step, failsIn, meets, inside }: StepO
   }
   if (inside !== undefined) await perform(context, inside);
   return { attempt: context.attempt };
+}
+
+async function pause({ payload: { file }, signal }: Context, name: string): Promise<void> {
+  appendFileSync(file, `${name} paused\n`);
+  while (!readFileSync(file, 'utf8').includes(`${name} resumed\n`)) {
+    await setTimeout(POLL_INTERVAL_MS, undefined, { signal });
+  }
 }
 
 function hasRun(file: string, step: string): boolean {

@@ -22,6 +22,15 @@ def has_started(file: str, step: str) -> bool:
     return any(line.startswith(f"{step} ") for line in Path(file).read_text().splitlines())
 
 
+def record_pause(file: str, name: str) -> None:
+    with open(file, "a") as lines:
+        lines.write(f"{name} paused\n")
+
+
+def is_resumed(file: str, name: str) -> bool:
+    return f"{name} resumed" in Path(file).read_text().splitlines()
+
+
 def perform_wait(operation: dict[str, Any], context: synod.Context) -> Any:
     """In a coroutine, this returns an awaitable."""
     if "sleep" in operation:

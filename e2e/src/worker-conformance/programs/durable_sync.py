@@ -6,7 +6,15 @@ from datetime import timedelta
 from typing import Any
 
 import synod
-from durable_common import POLL_SECONDS, describe_error, has_started, perform_wait, record_start
+from durable_common import (
+    POLL_SECONDS,
+    describe_error,
+    has_started,
+    is_resumed,
+    perform_wait,
+    record_pause,
+    record_start,
+)
 
 
 @synod.handler("durable")
@@ -30,6 +38,11 @@ def durable(payload: dict[str, Any], context: synod.Context) -> list[Any]:
                 return perform(operation["try"])
             except Exception as error:
                 return describe_error(error)
+        if "pause" in operation:
+            record_pause(payload["file"], operation["pause"])
+            while not is_resumed(payload["file"], operation["pause"]):
+                time.sleep(POLL_SECONDS)
+            return None
         if "snoozeIn" in operation:
             return context.snooze(timedelta(0)) if context.attempt == operation["snoozeIn"] else None
         return perform_wait(operation, context)

@@ -100,6 +100,9 @@ class Store(Protocol):
     def refusal(self) -> str | None:
         """Says why the attempt can make no durable call at all, or returns None if it can."""
 
+    def confirm_ownership(self) -> bool:
+        """Whether the attempt is certainly still its job's current one. If not, the store starts to find out."""
+
     def write(self, write: Write) -> Future[Answer]:
         """Any thread may call this, and any thread may complete the future."""
 

@@ -36,6 +36,8 @@ _UNKNOWN_CALLER_SECONDS = 30.0
 # How long steps may hold up a wait before the attempt's log says so.
 _HELD_UP_SECONDS = 30.0
 _MAX_NAMED_STEPS = 5
+# How often a call asks again while it is unknown whether the job has moved to another worker.
+_OWNERSHIP_POLL_SECONDS = 0.05
 
 
 @dataclass(eq=False)
@@ -178,7 +180,10 @@ class Journal:
             await order.until_idle()
 
     async def prepare(self, runtime: Runtime) -> None:
-        """Stores the errors that the handler has caught. Call it before a new step or wait starts."""
+        """Stores the errors that the handler has caught, and waits until the attempt certainly still owns its job.
+
+        Call it before a new step or wait starts.
+        """
         await self.finish_replays(runtime)
         if self._has_stored_errors:
             # A replayed error of a sibling may be about to cancel this task, as it did the first time.
@@ -196,9 +201,12 @@ class Journal:
                         _warn_unless_restorable(held.write)
                         self._error_writes.append(self.write(held.write._replace(is_caught=True)))
                 pending = self._error_writes = [write for write in self._error_writes if not write.done()]
-            if not pending:
+            if pending:
+                await runtime.wait(pending[0])
+            elif self.store.confirm_ownership():
                 break
-            await runtime.wait(pending[0])
+            else:
+                await runtime.sleep(_OWNERSHIP_POLL_SECONDS)
         self.raise_if_left()
         if self.held_log is not None:
             self.held_log.release()

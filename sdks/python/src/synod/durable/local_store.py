@@ -19,6 +19,9 @@ class LocalStore:
     def refusal(self) -> str | None:
         return None
 
+    def confirm_ownership(self) -> bool:
+        return True
+
     def write(self, write: Write) -> Future[Answer]:
         if isinstance(write, StepWrite):
             return answered(Answer("accepted"))

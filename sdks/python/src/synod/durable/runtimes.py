@@ -8,6 +8,7 @@ from __future__ import annotations
 
 import asyncio
 import threading
+import time
 from collections.abc import Coroutine
 from concurrent.futures import Future
 from contextlib import suppress
@@ -28,6 +29,9 @@ class Blocking:
             done = threading.Event()
             future.add_done_callback(lambda _: done.set())
             done.wait(timeout_seconds)
+
+    async def sleep(self, seconds: float) -> None:
+        time.sleep(seconds)
 
     async def let_other_tasks_run(self) -> None:
         """A blocking caller shares its thread with no task."""
@@ -50,6 +54,9 @@ class OnLoop:
 
         future.add_done_callback(wake)
         await asyncio.wait([done], timeout=timeout_seconds)
+
+    async def sleep(self, seconds: float) -> None:
+        await asyncio.sleep(seconds)
 
     async def let_other_tasks_run(self) -> None:
         for _ in range(TURNS_FOR_OTHER_TASKS):

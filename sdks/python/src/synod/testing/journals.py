@@ -40,6 +40,9 @@ class _Store:
     def refusal(self) -> str | None:
         return limits.AT_MOST_ONCE if self.is_at_most_once else None
 
+    def confirm_ownership(self) -> bool:
+        return True
+
     def write(self, write: Write) -> Future[Answer]:
         return answered(self.answer(write))
 

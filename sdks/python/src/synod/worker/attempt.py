@@ -33,7 +33,9 @@ class Attempt:
         """When the worker opened the session in which the assignment arrived."""
         spec = assignment.spec
         has_lease = spec.mode != wire.EXECUTION_MODE_AT_LEAST_ONCE
-        self.lease_seconds = lease_seconds(spec.lost_after_ms or _DEFAULT_LOST_AFTER_MS) if has_lease else math.inf
+        self.nominal_lease_seconds = lease_seconds(spec.lost_after_ms or _DEFAULT_LOST_AFTER_MS)
+        """After a silence of this length, the job may have moved, whatever its mode."""
+        self.lease_seconds = self.nominal_lease_seconds if has_lease else math.inf
         self.started_at_ms: int | None = None
         self.start_reported = False
         self.long_at = math.inf
@@ -105,6 +107,7 @@ class Attempt:
             context,
             tries,
             timeout_grace_seconds,
+            self.nominal_lease_seconds,
             self.assignment.journal_scope,
             tuple(entry.SerializeToString() for entry in self.assignment.journal),
         )

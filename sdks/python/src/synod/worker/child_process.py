@@ -116,6 +116,11 @@ class ChildProcess:
         """Whether the child is healthy and being replaced, and still has time to exit by itself."""
         return time.monotonic() < self._spared_until
 
+    @property
+    def needs_new_session(self) -> bool:
+        """Whether a durable call waits for a Welcome, which shows if its job has moved."""
+        return self._shared.needs_new_session and not self._is_killed
+
     def can_run(self, attempt: Attempt) -> bool:
         """An `async def` handler could only wait in a process whose loop is blocked, while its timeout runs."""
         if self._reloads and attempt.assignment.spec.handler.handler not in self._handlers:
@@ -157,6 +162,17 @@ class ChildProcess:
         """Tells the watchdog when the first of the attempts' leases ends."""
         ends = (attempt.lease_end(self._lease.renewed_at) for attempt in self.attempts.values())
         self._shared.deadline = min(ends, default=math.inf)
+
+    def update_contact(self) -> None:
+        """Gives the child what it needs to decide whether a durable step may start."""
+        # A kill takes a moment, in which an outdated attempt must not start a step.
+        if not self._is_killed:
+            self._shared.set_contact(self._lease.contact.last_at, self._lease.contact.longest_gap)
+
+    def welcomed(self) -> None:
+        """Lets waiting durable calls go on. Call it after stopping the attempts that the Welcome lists as outdated."""
+        self.update_contact()
+        self._shared.needs_new_session = False
 
     def stop(self, key: int, cause: StopCause, *, grace: bool = True) -> None:
         """Asks a handler to stop. Without `grace`, kills its process."""
@@ -235,6 +251,7 @@ class ChildProcess:
         os.ftruncate(shared_fd, shared_state.SIZE_BYTES)
         self._shared = shared_state.SharedState(shared_fd)
         self._shared.deadline = math.inf
+        self.update_contact()
         control, their_control = _socket_pair()
         work, their_work = _socket_pair()
         stops, their_stops = _socket_pair()

@@ -56,6 +56,8 @@ class Run(NamedTuple):
     """The fields of `JobTries`."""
     timeout_grace_seconds: float | None
     """How long the handler may run on after its timeout. None if the job has no timeout."""
+    nominal_lease_seconds: float
+    """After a silence of this length, the job may have moved, whatever its mode."""
     journal_scope: str = ""
     """Empty if the cluster keeps no journals."""
     journal: tuple[bytes, ...] = ()

@@ -88,6 +88,9 @@ class Runner:
                     ref.job_id,
                 )
         self.stop(welcome.outdated, "outdated", grace=False)
+        self._lease.welcomed()
+        for child in self._pool.children:
+            child.welcomed()
         if welcome.cluster_id != self._cluster_id:
             # The fencing tokens of a newly founded cluster start over.
             self._cluster_id = welcome.cluster_id
@@ -183,6 +186,7 @@ class Runner:
         self._lease.renew(sent_at, now)
         for child in self._pool.children:
             child.update_deadline()
+            child.update_contact()
         self.dispatch()
 
     def sweep(self) -> None:

@@ -1,8 +1,9 @@
 """Memory that the supervisor shares with a child and its watchdog."""
 
 import mmap
+import time
 
-SIZE_BYTES = 32
+SIZE_BYTES = 48
 
 
 class SharedState:
@@ -10,9 +11,9 @@ class SharedState:
 
     def __init__(self, fd: int) -> None:
         memory = memoryview(mmap.mmap(fd, SIZE_BYTES))
-        self._times = memory[:16].cast("d")
-        self._started_key = memory[16:24].cast("Q")
-        self._flags = memory[24:]
+        self._times = memory[:32].cast("d")
+        self._started_key = memory[32:40].cast("Q")
+        self._flags = memory[40:]
 
     @property
     def deadline(self) -> float:
@@ -31,6 +32,17 @@ class SharedState:
     @loop_ran_at.setter
     def loop_ran_at(self, value: float) -> None:
         self._times[1] = value
+
+    def set_contact(self, last_at: float, longest_gap: float) -> None:
+        """Publishes the fields of the lease's `Contact`. Called by the supervisor."""
+        # The child reads in the opposite order, so it can't see a renewal without the gap that the renewal has ended.
+        self._times[2] = longest_gap
+        self._times[3] = last_at
+
+    def longest_silence(self) -> float:
+        """The most seconds that the cluster may have gone without hearing from the worker, since its last Welcome."""
+        last_at = self._times[3]
+        return max(self._times[2], time.monotonic() - last_at)
 
     @property
     def started_key(self) -> int:
@@ -58,3 +70,12 @@ class SharedState:
     @has_background_work.setter
     def has_background_work(self, value: bool) -> None:
         self._flags[1] = value
+
+    @property
+    def needs_new_session(self) -> bool:
+        """Whether a durable call waits to learn if its job has moved. Set by the child, cleared by the supervisor."""
+        return bool(self._flags[2])
+
+    @needs_new_session.setter
+    def needs_new_session(self, value: bool) -> None:
+        self._flags[2] = value

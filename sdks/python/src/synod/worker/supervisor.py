@@ -267,6 +267,8 @@ class Supervisor:
             elif self._session.pause(_STUCK if self._pool.is_stuck else None):
                 self._runner.give_back_waiting(f"the worker can't run it: {_STUCK}")
             self._runner.sweep()
+            if self._session.is_open and any(child.needs_new_session for child in self._pool.children):
+                self._session.renew()
             if not self._draining.is_set():
                 self._offer(self._waiting_handlers.extra_slots(self._runner.attempts()))
 

@@ -214,7 +214,7 @@ class Executor:
             write_log=partial(self._output.write_line, run.key),
             load_spec=partial(_load_spec, run.spec),
         )
-        store = ClusterStore(run, self._journal_writes, is_at_most_once=rules.job.is_at_most_once)
+        store = ClusterStore(run, self._journal_writes, self._shared, is_at_most_once=rules.job.is_at_most_once)
         context._journal = Journal(context, store)
         work = self._tracker.begin(run.key, _package_of(handler))
         with self._lock:

@@ -11,6 +11,7 @@ from synod.durable.entries import Answer, Entry, Write, answered
 from synod.durable.limits import AT_MOST_ONCE
 from synod.worker.child.link import Link
 from synod.worker.messages import JournalAnswer, JournalWrite, Run
+from synod.worker.shared_state import SharedState
 
 
 class JournalWrites:
@@ -43,12 +44,14 @@ class JournalWrites:
 class ClusterStore:
     """The `Store` of one attempt."""
 
-    def __init__(self, run: Run, writes: JournalWrites, *, is_at_most_once: bool) -> None:
+    def __init__(self, run: Run, writes: JournalWrites, shared: SharedState, *, is_at_most_once: bool) -> None:
         self.scope = run.journal_scope
         self.is_secret = run.secret_payload
         self.entries: Sequence[Entry] = ()
         self._key = run.key
         self._writes = writes
+        self._shared = shared
+        self._nominal_lease_seconds = run.nominal_lease_seconds
         self._is_at_most_once = is_at_most_once
         if run.journal:
             from synod.worker.child.journal_wire import decode_entry
@@ -63,6 +66,13 @@ class ClusterStore:
         if self._writes.link.is_inherited:
             return "a forked process can't make durable calls: start the process inside a step"
         return None
+
+    def confirm_ownership(self) -> bool:
+        """After a long silence, another attempt may have run the next step already. A new session settles that."""
+        if self._shared.longest_silence() < self._nominal_lease_seconds:
+            return True
+        self._shared.needs_new_session = True
+        return False
 
     def write(self, write: Write) -> Future[Answer]:
         return self._writes.send(self._key, write)

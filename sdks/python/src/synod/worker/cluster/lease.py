@@ -1,6 +1,7 @@
 """The worker's lease: its permission to run attempts. All times are seconds of `time.monotonic`."""
 
 import math
+from dataclasses import dataclass
 
 _KILL_BUDGET_MS = 500
 _CLOCK_DRIFT = 1 / 500
@@ -13,20 +14,41 @@ def lease_seconds(lost_after_ms: int) -> float:
     return (lost_after_ms - margin_ms) / 1000
 
 
+@dataclass
+class Contact:
+    """How steadily the cluster has heard from the worker since the Hello of one session."""
+
+    last_at: float
+    """When the worker sent the Hello, or the last acknowledged heartbeat if that is later."""
+    longest_gap: float = 0.0
+    """The longest time without a renewal, among those that have ended."""
+
+    def renew(self, sent_at: float, now: float) -> None:
+        self.longest_gap = max(self.longest_gap, now - self.last_at)
+        self.last_at = max(self.last_at, sent_at)
+
+
 class Lease:
     def __init__(self) -> None:
         self.renewed_at = -math.inf
         """When the last acknowledged heartbeat was sent."""
         self.hello_at = -math.inf
         """When the worker asked to open its current session."""
-        self._longest_gap = 0.0
+        self.contact = Contact(-math.inf)
+        """Belongs to the last session that was welcomed, because only a Welcome says which attempts are outdated."""
+        self._newest_contact = self.contact
 
     def hello_sent(self, now: float) -> None:
         self.hello_at = now
-        self._longest_gap = 0.0
+        self._newest_contact = Contact(now)
+
+    def welcomed(self) -> None:
+        self.contact = self._newest_contact
 
     def renew(self, sent_at: float, now: float) -> None:
-        self._longest_gap = self.longest_gap(now)
+        self.contact.renew(sent_at, now)
+        if self._newest_contact is not self.contact:
+            self._newest_contact.renew(sent_at, now)
         self.renewed_at = max(self.renewed_at, sent_at)
 
     def longest_gap(self, now: float) -> float:
@@ -34,4 +56,4 @@ class Lease:
 
         An assignment with a shorter lease may have been stuck in the connection while its job moved to another worker.
         """
-        return max(self._longest_gap, now - max(self.renewed_at, self.hello_at))
+        return max(self.contact.longest_gap, now - self.contact.last_at)
