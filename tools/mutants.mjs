@@ -1,5 +1,5 @@
 // npm run mutants: inserts deliberate bugs (mutants) into the code, one at a time, and checks that a test or the
-// simulator catches each. docs/internals/mutants.md describes the categories of bugs, P1 to P26.
+// simulator catches each. docs/internals/mutants.md describes the categories of bugs.
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
