@@ -13,7 +13,6 @@ const LONGEST = [
   'cluster/requests-at-limits.spec.ts',
   'durable-steps/durable-steps.spec.ts',
   'worker-conformance/any-worker.spec.ts',
-  'manual/django-example.spec.ts',
 ].map((name) => join(__dirname, 'src', name));
 
 const missing = LONGEST.find((path) => !existsSync(path));

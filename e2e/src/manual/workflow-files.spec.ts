@@ -146,7 +146,7 @@ it('a retry keeps what succeeded, with its result; --from runs a step again afte
   const first = await flow.result(client, jobId, 'a');
   writeFileSync(mended, '');
   await client.retry(jobId);
-  // Until the step has started again, its latest attempt is the one that failed, and its output starts there.
+  // Until the step has started again, following its output would begin with the attempt that failed.
   await client.wait(jobId);
   expect(await output(`${jobId}.b`)).toBe(first);
 

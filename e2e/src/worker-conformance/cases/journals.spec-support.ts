@@ -82,7 +82,10 @@ async function runWhileLosing(fixture: Fixture, isLost: (message: Message) => un
   expect(job.steps).toEqual(['first', 'second']);
 }
 
-/** Checks that a lost attempt starts no step while only heartbeats get through, and that a later attempt finishes. */
+/**
+ * Checks that an attempt that the cluster has declared lost starts no step while the relay passes only heartbeats. Then
+ * restores the connection, and checks that a later attempt finishes the job.
+ */
 async function expectNoStepAfterLoss(fixture: Fixture, job: ScriptedJob): Promise<void> {
   const { relay } = fixture;
   await fixture.heartbeats(2);
@@ -159,7 +162,7 @@ export const JOURNAL_CASES = {
     claim: 'an attempt that was lost while its worker was frozen between two steps starts no further step',
     async check(fixture) {
       const job = await ScriptedJob.pauseBetweenSteps(fixture);
-      // Otherwise the cluster could stop the attempt before its next step shows.
+      // Drop the session's messages, or the cluster could stop a faulty worker before it starts the next step.
       fixture.relay.drop(isOfSession);
       fixture.worker.signalAll('SIGSTOP');
       try {

@@ -23,7 +23,7 @@ function beforeAndAfterRestore(spec: Partial<JobSpec>) {
   return [original, restored] as const;
 }
 
-/** A workflow whose second step begins once the first has returned a list. */
+/** Returns a workflow of two steps. The first returns a list, and the second waits for it and has the given settings. */
 function afterList(more: Partial<Step>, job: Partial<JobSpec> = {}) {
   const list = handlerStep({ name: 'list' });
   return aWorkflow(list, handlerStep({ needs: { list: 'succeeded' }, ...more }, job));

@@ -1,5 +1,6 @@
-// The keys of a job's steps derive from its scope. A job that another job gives rise to gets a new id when it is created
-// again, after a retry of its parent or a restore. Its scope therefore names the submitted job and the path from there.
+// A job's scope is the text from which the idempotency keys of its durable steps derive. Child jobs and `onFailure` jobs
+// get new ids when they are created again, after a retry of their parent or a restore. Their scopes therefore consist of
+// the id of the job that was submitted, and the path from that job to them.
 import type { JobsState } from '../model/jobs-state.js';
 import { DURABLE_STEPS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobId } from '../model/records/job.js';
@@ -11,7 +12,7 @@ import type { Parents } from '../model/tables/jobs/parents.js';
 import { formatLanes, HashLanes } from '../record-declarations/hash-lanes.js';
 import { replaceJournal } from './replace-journal.js';
 
-/** The fields of a job, or of its active attempt, that determine its scope. */
+/** The fields that determine the scope of a job's idempotency keys. Both a job and its active attempt have them. */
 export interface ScopedJob {
   readonly jobId: JobId;
   readonly journal?: Journal | undefined;
@@ -19,8 +20,8 @@ export interface ScopedJob {
 }
 
 /**
- * Returns the scope of an unfinished handler job. After a restore, a list may have other items and a broadcast other
- * workers. So the item or worker is part of the scope, and never gets the keys of the one that had its index before.
+ * Returns the scope of an unfinished handler job. After a restore, the same index may stand for another item of a list,
+ * or for another worker of a broadcast. The scope includes a hash of the item or worker, so that their keys differ.
  */
 export function journalScopeOf(parents: Parents, { jobId, journal, part }: ScopedJob): string {
   if (part === undefined) return journal?.scope ?? jobId;
@@ -31,7 +32,7 @@ export function journalScopeOf(parents: Parents, { jobId, journal, part }: Scope
   return `${scope}#${formatLanes(a, b)}`;
 }
 
-/** Returns the prefix of the default scopes of a workflow's steps, an array's tasks or a step's items. */
+/** Returns the text that starts the scope of each child job of a workflow, an array or a step with items. */
 export function scopeOfChildren(parents: Parents, { jobId, parts, part }: JobEntry): string {
   return parts?.journalScope ?? (part === undefined ? jobId : scopeOfPlace(parents, part));
 }
@@ -42,7 +43,7 @@ function scopeOfPlace(parents: Parents, place: ChildPlace): string {
 
 /**
  * Gives a new `onFailure` job a scope that names the failure. A job can fail again after each manual retry, so the
- * scope includes the time of the last one.
+ * scope includes the time of the last retry.
  */
 export function setOnFailureScope(state: JobsState, job: JobEntry, failed: JobEntry): void {
   if (state.featureLevel < DURABLE_STEPS_LEVEL) return;

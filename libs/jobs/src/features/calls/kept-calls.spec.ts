@@ -10,7 +10,7 @@ function handlerStep(name: string, job: Partial<JobSpec> = {}): Step {
   return aStep(name, {}, { job: aHandlerJob(job) as InnerSpec });
 }
 
-/** Makes `caller` fail, because the only job that it calls fails. Returns that job. */
+/** Makes `caller` call one job, then fails both. Returns the id of the called job. */
 function failCall(driver: RetryDriver, caller: JobId): JobId {
   const [called = ''] = driver.callAndWait(driver.assign(caller, 'w'), handlerJobs(1));
   driver.attempt(called, 'failed');
@@ -18,7 +18,7 @@ function failCall(driver: RetryDriver, caller: JobId): JobId {
   return called;
 }
 
-/** Replays the caller up to its call, and returns the call. */
+/** Starts an attempt of `caller` that repeats its call, and returns the call's journal entry. */
 function replayCall(driver: RetryDriver, caller: JobId) {
   driver.callAndWait(driver.assign(caller, 'w'), handlerJobs(1));
   return driver.callOf(caller);
@@ -117,7 +117,9 @@ it('a result for which the array has no room fails the call with advice, and the
   const result = 'x'.repeat(60_000);
   driver.run([called], returning(result));
   for (const index of [0, 1, 2, 3, 4]) driver.run([driver.child(array, index)]);
-  expect(replayCall(driver, driver.child(array, 5))?.error?.message).toMatch(/had no room.*retry it again$/);
+  expect(replayCall(driver, driver.child(array, 5))?.error?.message).toMatch(
+    /no room for its result.*retry the workflow or array again$/,
+  );
   driver.finish('w', driver.assign(driver.child(array, 5), 'w'), anEnd('failed'));
   driver.retryWith(array, { calledJobs: [driver.job(called)] });
   expect(replayCall(driver, driver.child(array, 5))?.children).toMatchObject([{ result: base64(result) }]);

@@ -1,5 +1,6 @@
-// The retry of a workflow or array restarts called jobs at once, but creates their callers' new jobs only in turn. Until
-// then, the outcomes of those called jobs go into the journals that the workflow or array keeps for the callers.
+// The retry of a workflow or array restarts called jobs at once, but may create their callers' new jobs later, for
+// example because of `maxRunning`. Until then, the outcomes of those called jobs go into the journals that the workflow
+// or array keeps for the callers.
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { CallerPlace, Journal } from '../../model/records/journal.js';
@@ -8,10 +9,10 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 
-/** The journal with which a caller's next job will start. */
+/** The journal of a retried step or task, which its workflow or array keeps until it creates the new job. */
 export interface KeptJournal {
   readonly journal: Journal;
-  /** How much the journal may grow before its workflow or array keeps more than it may. */
+  /** The bytes that are left of the budget that the workflow or array has for all the journals that it keeps. */
   readonly freeBytes: number;
   replace(journal: Journal): void;
 }
@@ -30,7 +31,7 @@ export function findJobAt(state: JobsState, place: CallerPlace): JobEntry | unde
   return place.item === undefined ? child : child?.parts?.live.get(place.item);
 }
 
-/** Returns the journal that is kept for a caller that waits for its turn. */
+/** Returns the journal that is kept for a retried caller whose new job doesn't exist yet. */
 export function findKeptJournal(state: JobsState, place: CallerPlace): KeptJournal | undefined {
   const parent = findParent(state, place);
   if (parent === undefined) return undefined;

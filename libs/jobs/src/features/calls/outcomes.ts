@@ -28,7 +28,10 @@ export function withOutcome(child: CalledJob, job: FinishedJob, freeBytes: numbe
   return { ...child, ...outcomeOf(job, freeBytes, callSize), ...(isSecret && { secret: true }) };
 }
 
-/** Like `withOutcome`, for a journal that a workflow or array keeps. `keptFreeBytes` is the room that it has left. */
+/**
+ * Like `withOutcome`, for a journal that a workflow or array keeps. The result must also fit into `keptFreeBytes`, which
+ * is what the workflow or array has left for all such journals.
+ */
 export function withKeptOutcome(
   child: CalledJob,
   job: FinishedJob,
@@ -40,7 +43,7 @@ export function withKeptOutcome(
   const lacksOnlyKeptRoom =
     kept.error !== undefined && withOutcome(child, job, freeBytes, callSize).error === undefined;
   if (!lacksOnlyKeptRoom) return kept;
-  const message = "the workflow or array had no room to keep its result until the caller's turn: retry it again";
+  const message = 'there was no room for its result before the caller started: retry the workflow or array again';
   return { ...kept, error: fitError('ResultTooLarge', message, CALLED_JOB_RESERVE_BYTES) };
 }
 

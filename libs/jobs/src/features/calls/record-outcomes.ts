@@ -67,7 +67,7 @@ export function recordOutcomes(state: JobsState, entry: EntryContext, jobs: read
   }
 }
 
-/** Selects the jobs whose outcomes the call lacks. */
+/** Returns those of the finished jobs whose outcomes the call's journal entry has not recorded yet. */
 function awaitedByIndex(call: JournalEntry | undefined, jobs: readonly JobEntry[]): FinishedByIndex {
   const awaited: FinishedByIndex = new Map();
   for (const job of jobs) {
@@ -78,7 +78,10 @@ function awaitedByIndex(call: JournalEntry | undefined, jobs: readonly JobEntry[
   return awaited;
 }
 
-/** Stores outcomes for a caller that has no job yet. The call stays open until the caller's handler comes to it. */
+/**
+ * Records outcomes in the journal that a workflow or array keeps for a retried caller. The call stays unfinished until
+ * the caller's new job has been created, and its handler repeats the call.
+ */
 function keepOutcomes(state: JobsState, place: CallerPlace, name: string, jobs: readonly JobEntry[]): void {
   const kept = findKeptJournal(state, place);
   const call = findEntry(kept?.journal, name);

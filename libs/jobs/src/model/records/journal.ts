@@ -85,11 +85,11 @@ export const journal = record({
 export type Journal = ValueOf<typeof journal>;
 
 const callerPlace = record({
-  /** The submitted workflow or array. */
+  /** The job id of the top-level workflow or array that contains the caller. */
   parent: text,
-  /** The index of the step or task. */
+  /** The index of the caller's step in that workflow, or of its task in that array. */
   index: count,
-  /** The index of the item, if the step has items. */
+  /** If that step runs once for each item of a list, the index of the caller's item. */
   item: optional(count),
 });
 /** The place of a caller in a workflow or array. A retry gives the caller a new job, but keeps its place. */

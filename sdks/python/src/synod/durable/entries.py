@@ -101,7 +101,7 @@ class Store(Protocol):
         """Says why the attempt can make no durable call at all, or returns None if it can."""
 
     def confirm_ownership(self) -> bool:
-        """Whether the attempt is certainly still its job's current one. If not, the store starts to find out."""
+        """Whether the attempt certainly still owns its job. If in doubt, asks the cluster and returns False for now."""
 
     def write(self, write: Write) -> Future[Answer]:
         """Any thread may call this, and any thread may complete the future."""

@@ -34,7 +34,7 @@ class Attempt:
         spec = assignment.spec
         has_lease = spec.mode != wire.EXECUTION_MODE_AT_LEAST_ONCE
         self.nominal_lease_seconds = lease_seconds(spec.lost_after_ms or _DEFAULT_LOST_AFTER_MS)
-        """After a silence of this length, the job may have moved, whatever its mode."""
+        """After this long without contact, the cluster may have given the job to another worker, in any mode."""
         self.lease_seconds = self.nominal_lease_seconds if has_lease else math.inf
         self.started_at_ms: int | None = None
         self.start_reported = False

@@ -57,7 +57,7 @@ class Run(NamedTuple):
     timeout_grace_seconds: float | None
     """How long the handler may run on after its timeout. None if the job has no timeout."""
     nominal_lease_seconds: float
-    """After a silence of this length, the job may have moved, whatever its mode."""
+    """After this long without contact, the cluster may have given the job to another worker, in any mode."""
     journal_scope: str = ""
     """Empty if the cluster keeps no journals."""
     journal: tuple[bytes, ...] = ()

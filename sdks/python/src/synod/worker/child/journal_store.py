@@ -68,7 +68,7 @@ class ClusterStore:
         return None
 
     def confirm_ownership(self) -> bool:
-        """After a long silence, another attempt may have run the next step already. A new session settles that."""
+        """After a long time without contact, asks for a new session, whose Welcome lists the outdated attempts."""
         if self._shared.longest_silence() < self._nominal_lease_seconds:
             return True
         self._shared.needs_new_session = True

@@ -35,7 +35,7 @@ class Lease:
         self.hello_at = -math.inf
         """When the worker asked to open its current session."""
         self.contact = Contact(-math.inf)
-        """Belongs to the last session that was welcomed, because only a Welcome says which attempts are outdated."""
+        """The contact of the last session that got a Welcome. Only a Welcome says which attempts are outdated."""
         self._newest_contact = self.contact
 
     def hello_sent(self, now: float) -> None:
