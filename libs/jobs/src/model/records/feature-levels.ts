@@ -13,8 +13,8 @@ export interface FeatureLevel {
  * here and check for it in the handler. A new command or field only declares its level, with `since`. Keep the old
  * behaviour for logs that were written at lower levels.
  *
- * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, and version 0.3 at level 13. "The first 0.2 release" is
- * the one at level 9.
+ * Version 0.1 runs at level 3, version 0.2 at levels 9 to 12, version 0.3 at level 13, and version 0.4 at level 14.
+ * "The first 0.2 release" is the one at level 9.
  */
 export const FEATURE_LEVELS: readonly FeatureLevel[] = [
   { level: 3, starts: 'all that the first release could do' },
@@ -50,6 +50,11 @@ export const FEATURE_LEVELS: readonly FeatureLevel[] = [
     level: 13,
     starts:
       'work bounded in bytes, packs in checkpoints, retries that start clean and from several steps, pools whose largest user loses first, kept runs, time zones of schedules without a timing, runs that move from days off, turns among the runs of a schedule, steps that wait for the run of a schedule, copies and on-failure jobs that keep all inputs of their run, memory limits, retention by queue, deleting jobs, named secrets, pools of idempotency keys, alerts about degraded components, alerts that tell runs apart, warnings about unique keys that merge handlers, dropping duplicates of a started job, idempotency keys that ignore trace context, webhooks for Stripe, refused deliveries on their schedule, repeating at-most-once requests that were never sent, losses that a host caused and that don’t count, taking back attempts that can’t be sent, retries that a handler asks for or rules out, assigning a job in the entry that submits it, joined commands in the log, steps that are allowed to fail, polling, recovery before a slot, and durable steps',
+  },
+  {
+    level: 14,
+    starts:
+      'one budget for all work of a log entry, the same rules for a definition however it enters, and resetting cluster time',
   },
 ];
 
@@ -183,4 +188,4 @@ export const STORED_PACKS_LEVEL = 13;
 export const DURABLE_STEPS_LEVEL = 13;
 
 /** The highest feature level that this program supports. */
-export const MAX_FEATURE_LEVEL = 13;
+export const MAX_FEATURE_LEVEL = 14;
