@@ -56,6 +56,7 @@ const ORDER = [
   'features/deletion',
   'features/feature-levels',
   'features/backup',
+  'features/cluster-time',
   'features/access',
 
   'checkpoints/version-0.1',

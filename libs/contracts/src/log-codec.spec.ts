@@ -20,6 +20,7 @@ import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
 import { GOLDEN_BUNDLE_COMMANDS } from './golden-bundles.spec-support.js';
 import { GOLDEN_REFUSED_DELIVERY_COMMANDS, GOLDEN_WEBHOOK_COMMANDS } from './golden-webhooks.spec-support.js';
 import { GOLDEN_BACKLOG_COMMANDS } from './golden-backlog.spec-support.js';
+import { GOLDEN_CLUSTER_TIME_COMMANDS } from './golden-cluster-time.spec-support.js';
 import { GOLDEN_DELETION_COMMANDS } from './golden-deletions.spec-support.js';
 import { GOLDEN_WORKDAYS_COMMANDS } from './golden-workdays.spec-support.js';
 import { GOLDEN_WORKER_HOLD_COMMANDS } from './golden-worker-holds.spec-support.js';
@@ -53,6 +54,7 @@ const GOLDEN = [
   ...GOLDEN_REFUSED_DELIVERY_COMMANDS,
   ...GOLDEN_SECRET_COMMANDS,
   ...GOLDEN_JOURNAL_COMMANDS,
+  ...GOLDEN_CLUSTER_TIME_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

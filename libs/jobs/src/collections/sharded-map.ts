@@ -1,4 +1,4 @@
-const SHARDS = 64;
+export const SHARDS = 64;
 
 /**
  * A map for up to millions of string keys. The keys are spread over many Maps, because a single Map with a million
@@ -28,6 +28,11 @@ export class ShardedMap<Value> {
 
   *entries(): IterableIterator<readonly [key: string, value: Value]> {
     for (const shard of this.shards) if (shard !== undefined) yield* shard;
+  }
+
+  /** Returns the values of one shard, from 0 to `SHARDS - 1`. A key is in the same shard on every replica. */
+  valuesOfShard(shard: number): Value[] {
+    return [...(this.shards[shard]?.values() ?? [])];
   }
 
   *values(): IterableIterator<Value> {

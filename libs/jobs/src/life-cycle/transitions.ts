@@ -11,7 +11,7 @@ import {
   UNSENT_REQUESTS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../model/records/feature-levels.js';
-import { backOffMs, lossBackOffMs, notBeforeMs } from '../model/records/job-times.js';
+import { backOffMs, lossBackOffMs, notBeforeMs, startTimeMs } from '../model/records/job-times.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
 import { setOnFailureScope } from './journal-scope.js';
@@ -50,7 +50,7 @@ import type { ChildPlace } from '../model/records/workflow.js';
 
 /** Starts the life cycle of a new job: the job waits for its start time and unique key, or becomes ready at once. */
 export function beginJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
-  const startMs = notBeforeMs(job.spec, job.submittedAtMs);
+  const startMs = startTimeMs(job.spec, job.submittedAtMs, entry.timeMs);
   if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
   else if (state.jobs.unique.isBlocked(job)) waitForUniqueKey(state, entry, job);
   else makeReady(state, entry, job);
@@ -458,7 +458,7 @@ export function resumeRun(state: JobsState, entry: EntryContext, run: ParentEntr
 
 function beginTurn(state: JobsState, entry: EntryContext, job: JobEntry): void {
   if (job.state === 'running' && hasChildren(job)) return resumeRun(state, entry, job);
-  const startMs = notBeforeMs(job.spec, job.submittedAtMs);
+  const startMs = startTimeMs(job.spec, job.submittedAtMs, entry.timeMs);
   if (startMs <= entry.timeMs) return endWait(state, entry, job);
   restartStartTimeout(job, entry.timeMs);
   waitUntil(state, entry, job, 'delay', startMs);

@@ -26,6 +26,7 @@ import { applyNotificationCommand } from '../features/notifications/handlers.js'
 import { openAgentSession } from '../features/workers/open-agent-session.js';
 import { registerNode } from '../features/workers/register-node.js';
 import { isRefusedWhileHeld, release } from '../features/backup/release.js';
+import { resetTime } from '../features/cluster-time/reset-time.js';
 import { writeJournal } from '../features/journals/write-journal.js';
 import { reportAttempts } from '../features/jobs/report-attempts.js';
 import {
@@ -110,6 +111,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return advanceTime(state, entry);
     case 'release':
       return release(state, entry, body);
+    case 'resetTime':
+      return resetTime(state, entry, envelope.stampMs);
     case 'retryJob':
       return retryJob(state, entry, body, envelope);
     case 'changeJob':

@@ -98,6 +98,7 @@ describe('the log of all basic commands', () => {
     const later = [
       'stageJobs',
       'release',
+      'resetTime',
       'signalJob',
       'signalHandler',
       'setWorkerHolds',

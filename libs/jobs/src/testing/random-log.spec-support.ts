@@ -1,7 +1,7 @@
 import type { JobRecord, JobSpec } from '../model/records/job.js';
 import { COMMAND_TYPES } from '../model/commands/commands.js';
 import type { Command, CommandEnvelope, CommandOrigin, CommandType } from '../model/commands/commands.js';
-import { ACCESS_LEVEL } from '../model/records/feature-levels.js';
+import { ACCESS_LEVEL, TIME_RESET_LEVEL } from '../model/records/feature-levels.js';
 import { CLIENT_SESSION_WINDOW } from '../model/records/options.js';
 import type { JobsOptions } from '../model/records/options.js';
 import type { JobsView } from '../state-machine/state-machine-port.js';
@@ -121,6 +121,7 @@ export class CommandGenerator {
     const dice = new Dice(seed);
     const { view, retired, uploads } = this;
     this.nowMs += this.pauseMs(dice);
+    if (type === 'resetTime' && view.featureLevel >= TIME_RESET_LEVEL) this.nowMs -= dice.pick([0, 700, 86_400_000]);
     const situation = { dice, view, retired, uploads, nowMs: this.nowMs };
     return {
       ...this.metadata(this.randomOrigin(dice)),

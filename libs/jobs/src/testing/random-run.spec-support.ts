@@ -20,7 +20,7 @@ import { isDueForEviction } from './generators/workers.spec-support.js';
 import { CommandGenerator, TIGHT_OPTIONS, WEIGHTED_TYPES } from './random-log.spec-support.js';
 
 /** These commands change nothing that the queries of {@link contentOf} return. */
-const WITHOUT_VISIBLE_EFFECT: readonly CommandType[] = ['noteRequest', 'stageJobs'];
+const WITHOUT_VISIBLE_EFFECT: readonly CommandType[] = ['noteRequest', 'stageJobs', 'resetTime'];
 
 /** The types of command that rarely have an effect, each with the type that creates what it needs. */
 const PREREQUISITES: Partial<Record<CommandType, CommandType>> = {

@@ -151,6 +151,8 @@ function problemOf(incident: IncidentRecord, runs: RunText): string {
       return `${waitText(incident, 'waits')}${runs.ofRun()}`;
     case 'backlog':
       return 'The cluster is running out of room for jobs';
+    case 'clock':
+      return 'Cluster time is far from the clocks of the coordinators';
     case 'component':
       return `${componentText(id)} is degraded`;
     case 'keys':
@@ -170,6 +172,7 @@ function titleOfEnd(incident: IncidentRecord, runs: RunText): string {
   if (kind === 'schedule') return `Over: Schedule ${id} has succeeded${fully}${runs.ofRun()}`;
   if (kind === 'step') return `Over: ${waitText(incident, 'no longer waits')}${runs.ofRun()}`;
   if (kind === 'backlog') return 'Over: The cluster has room for jobs again';
+  if (kind === 'clock') return 'Over: Cluster time agrees with the clocks of the coordinators again';
   if (kind === 'component') return `Over: ${componentText(id)} works again`;
   if (kind === 'queue') return `Over: Jobs of the queue ${id} succeed${fully} again`;
   return kind === 'member' ? `Over: Coordinator ${id} is back` : 'Over: The lost workers are back';
@@ -263,6 +266,7 @@ function pathOf({ kind, id }: Subject): string {
     workers: '/workers',
     member: '/cluster',
     backlog: '/cluster',
+    clock: '/cluster',
     component: '/cluster',
     keys: '/cluster',
     step: `/jobs/${name.replace(/\..*/, '')}`,

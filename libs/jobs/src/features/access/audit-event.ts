@@ -69,6 +69,8 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
       return auditEvent('cluster', 'backlog budget', 'set', `${command.budgetBytes} bytes`);
     case 'release':
       return auditEvent('cluster', '', 'released');
+    case 'resetTime':
+      return auditEvent('cluster', 'time', 'reset');
     case 'noteRequest':
       return auditEvent('cluster', command.target, 'requested', command.request);
     case 'setNotification':

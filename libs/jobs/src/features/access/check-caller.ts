@@ -26,7 +26,8 @@ export function checkCaller(
   const isOfWorker = auditEventOf(command) === undefined;
   // A command from a worker agent or a coordinator may come without a caller. There is then no token to check.
   if (isOfWorker && caller === undefined) return undefined;
-  const token = validToken(state, caller?.tokenId);
+  // A wrong time must not lock out the token that corrects it. The coordinator has checked the expiry by its own clock.
+  const token = validToken(state, caller?.tokenId, command.type === 'resetTime' ? 0 : state.timeMs);
   if (token === undefined && state.access.mode === 'tokens') return { code: 'tokenInvalid' };
   if (isOfWorker) return checkWorker(state, command, caller?.tokenId);
   if (token === undefined || token.queues.length === 0) return undefined;
@@ -35,9 +36,9 @@ export function checkCaller(
   return queue === undefined ? undefined : { code: 'wrongQueue', queue };
 }
 
-function validToken(state: JobsState, tokenId = ''): TokenRecord | undefined {
+function validToken(state: JobsState, tokenId = '', timeMs = state.timeMs): TokenRecord | undefined {
   const token = state.access.token(tokenId);
-  return token !== undefined && tokenState(token, state.timeMs) === 'valid' ? token : undefined;
+  return token !== undefined && tokenState(token, timeMs) === 'valid' ? token : undefined;
 }
 
 /**

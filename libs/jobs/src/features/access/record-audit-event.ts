@@ -1,5 +1,5 @@
 import type { Command, CommandEnvelope } from '../../model/commands/commands.js';
-import { FAIR_POOLS_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
+import { FAIR_POOLS_LEVEL, TIME_RESET_LEVEL, WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { withoutSecrets } from '../../model/records/secrets.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -33,7 +33,7 @@ export function recordAuditEvent(
   const atMs = Math.max(state.timeMs, stampMs);
   const alone = former.formerSchedule !== undefined && isStoredAlone(former.formerSchedule.job, state.featureLevel);
   const record = { atMs, principal, address: caller.address, ...auditEvent, detail, count, ...former, ...place };
-  state.audit.add(record, { alone, isFair });
+  state.audit.add(record, { alone, isFair, canTimeFall: state.featureLevel >= TIME_RESET_LEVEL });
   return reply;
 }
 

@@ -47,6 +47,7 @@ const MAX_NAMED_WORKERS = 50;
 const MAX_NAMED_STEPS = 3;
 const WORKERS: Subject = { trouble: 'workerLost', kind: 'workers', id: '' };
 const BACKLOG: Subject = { trouble: 'cluster', kind: 'backlog', id: '' };
+const CLOCK: Subject = { trouble: 'cluster', kind: 'clock', id: '' };
 
 const ofSchedule = (alert: Alert, id: string): Subject => ({ trouble: alert, kind: 'schedule', id });
 const ofQueue = (alert: Alert, { spec }: JobEntry): Subject => ({ trouble: alert, kind: 'queue', id: spec.queue });
@@ -211,7 +212,8 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
     for (const incident of openIncidentsFor(state, ofMember(id))) recovered(state, incident);
   for (const id of review.membersRemoved)
     for (const incident of openIncidentsFor(state, ofMember(id))) end(state, incident, 'changed');
-  if (review.backlog !== undefined) reviewBacklog(state, review.backlog.warnings);
+  if (review.backlog !== undefined) reviewWarnings(state, BACKLOG, review.backlog.warnings);
+  if (review.clock !== undefined) reviewWarnings(state, CLOCK, review.clock.warnings);
   for (const { id, reason } of review.components?.degraded ?? [])
     for (const name of subscribers(state, 'cluster'))
       recordOngoing(state, name, ofComponent(id), { warnings: [reason] });
@@ -220,11 +222,11 @@ export function reviewIncidents(state: JobsState, review: ReviewIncidents): void
   settleDueIncidents(state);
 }
 
-function reviewBacklog(state: JobsState, warnings: readonly string[]): void {
+function reviewWarnings(state: JobsState, subject: Subject, warnings: readonly string[]): void {
   if (warnings.length === 0) {
-    for (const incident of openIncidentsFor(state, BACKLOG)) recovered(state, incident);
+    for (const incident of openIncidentsFor(state, subject)) recovered(state, incident);
   } else {
-    for (const name of subscribers(state, 'cluster')) recordOngoing(state, name, BACKLOG, { warnings });
+    for (const name of subscribers(state, 'cluster')) recordOngoing(state, name, subject, { warnings });
   }
 }
 

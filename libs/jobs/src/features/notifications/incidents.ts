@@ -23,7 +23,14 @@ const QUEUE_CALM_MS = 10 * 60_000;
 export const QUIET_MS = 24 * 3_600_000;
 export const MAX_INCIDENTS = 10_000;
 /** The kinds of incident that stay open until their problem has gone away, however quiet they are. */
-const LASTING_KINDS: ReadonlySet<Subject['kind']> = new Set(['schedule', 'member', 'step', 'backlog', 'component']);
+const LASTING_KINDS: ReadonlySet<Subject['kind']> = new Set([
+  'schedule',
+  'member',
+  'step',
+  'backlog',
+  'component',
+  'clock',
+]);
 
 /** Returns the notification's open incident about `subject` (such as a schedule or a queue), if there is one. */
 export function openIncident(state: JobsState, notification: string, subject: Subject): IncidentRecord | undefined {

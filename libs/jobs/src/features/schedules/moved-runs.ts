@@ -11,7 +11,9 @@ export function carryProgressOver(schedule: ScheduleEntry, rules: ScheduleRules)
     return;
   }
   if (rules.onDayOff === undefined || schedule.progress !== undefined) return;
-  const last = schedule.ledger.decisions().filter(wasDueOnWorkingDay).at(-1);
+  // After a reset of the time, the ledger may hold times that have yet to come.
+  const decided = schedule.ledger.decisions().filter(({ throughMs }) => throughMs <= schedule.decidedThroughMs);
+  const last = decided.filter(wasDueOnWorkingDay).at(-1);
   if (last !== undefined) schedule.progress = { nominalMs: last.throughMs };
 }
 

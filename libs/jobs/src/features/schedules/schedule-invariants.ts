@@ -34,6 +34,7 @@ export function checkSchedules(state: JobsState): void {
       assert(decidedAtMs >= before, 'S4 ledgers are in order', () => scheduleId);
       before = decidedAtMs;
     }
+    assert(before <= state.timeMs, 'S3 no decision was made ahead of applied time', () => scheduleId);
   }
 }
 

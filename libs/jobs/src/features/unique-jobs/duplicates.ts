@@ -3,7 +3,7 @@ import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { createJob } from '../../life-cycle/create-job.js';
 import { replaceJournal } from '../../life-cycle/replace-journal.js';
-import { notBeforeMs } from '../../model/records/job-times.js';
+import { notBeforeMs, startTimeMs } from '../../model/records/job-times.js';
 import type { JobId, JobSpec } from '../../model/records/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
@@ -98,7 +98,7 @@ function withStartTime(spec: JobSpec, job: JobEntry, nowMs: number): JobSpec {
 }
 
 function reschedule(state: JobsState, entry: EntryContext, job: JobEntry): void {
-  const startMs = notBeforeMs(job.terms, job.submittedAtMs);
+  const startMs = startTimeMs(job.terms, job.submittedAtMs, entry.timeMs);
   if (startMs > entry.timeMs) waitUntil(state, entry, job, 'delay', startMs);
   else if (job.state === 'waiting' && !waitProperties(job.waitReason).waitsOnlyForKey) endWait(state, entry, job);
 }

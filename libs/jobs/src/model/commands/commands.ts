@@ -488,6 +488,9 @@ const release = record({
  */
 export type Release = ValueOf<typeof release>;
 
+/** Sets the state machine's time to the command's timestamp, even if that is earlier. */
+const resetTime = record({ type: only('resetTime') });
+
 const setAccess = record({
   type: only('setAccess'),
   mode: accessMode,
@@ -559,6 +562,7 @@ export const COMMANDS = {
   rekeySecret: since(13, rekeySecretCommand),
   signalHandler: since(13, signalHandlerCommand),
   writeJournal: since(13, writeJournalCommand),
+  resetTime: since(14, resetTime),
 };
 
 export const command = choice('type', COMMANDS);
@@ -629,7 +633,7 @@ export interface CommandEnvelope<Body extends Command = Command> extends Omit<
 > {
   /**
    * The leader's wall-clock time when it proposed the command. The state machine uses the highest `stampMs` that it has
-   * applied as its current time.
+   * applied since the last `resetTime` as its current time.
    */
   readonly stampMs: number;
   readonly body: Body;

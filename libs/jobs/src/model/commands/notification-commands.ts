@@ -34,6 +34,8 @@ const reviewIncidents = record({
    * `c2/history`.
    */
   components: added(since(13, record({ degraded: list(record({ id: text, reason: text })), recovered: texts }))),
+  /** Raises the alert about cluster time, or clears it if there are no warnings. */
+  clock: added(since(14, record({ warnings: texts })), 'clock'),
 });
 /**
  * A log command in which the leader reports late schedules and absent coordinators, which the state machine can't

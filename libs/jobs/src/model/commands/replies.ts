@@ -320,6 +320,8 @@ export const storedReply = choice('type', {
   purgeNoted: record({ type: only('purgeNoted') }),
   workerHoldsSet: record({ type: only('workerHoldsSet') }),
   requestNoted: record({ type: only('requestNoted') }),
+  /** `schedules` is the number of schedules that were ahead of the new time, and continue from it. */
+  timeReset: record({ type: only('timeReset'), schedules: count }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),
 });
 export type StoredReply = ValueOf<typeof storedReply>;

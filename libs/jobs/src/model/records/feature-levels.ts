@@ -181,6 +181,9 @@ export const ASSIGN_ON_SUBMISSION_LEVEL = 13;
 /** The feature level from which the log may hold joined commands, which older coordinators can't read. */
 export const JOINED_COMMANDS_LEVEL = 13;
 
+/** The feature level from which cluster time can be set back, and a wrong cluster time raises an alert. */
+export const TIME_RESET_LEVEL = 14;
+
 /** The feature level from which a checkpoint stores waiting jobs as packs, which older coordinators can't read. */
 export const STORED_PACKS_LEVEL = 13;
 

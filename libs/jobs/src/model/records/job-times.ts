@@ -18,6 +18,14 @@ export function notBeforeMs({ delayMs, runAtMs }: StartTimes, submittedAtMs: num
 }
 
 /**
+ * Like {@link notBeforeMs}, for a job that could start at `timeMs`. After a reset of the time, a job's submission can
+ * lie in the future. The job doesn't wait for that.
+ */
+export function startTimeMs(spec: StartTimes, submittedAtMs: number, timeMs: number): number {
+  return notBeforeMs(spec, Math.min(submittedAtMs, timeMs));
+}
+
+/**
  * Returns when the job expires if no worker has started it, or undefined if it never expires. The job's timeout for
  * starting counts from `deadlineFromMs` at the earliest.
  */

@@ -112,7 +112,7 @@ const subject = record({
    * The kind of thing that the alert is about. When too many incidents are open, further alerts are collected under the
    * kind `others`.
    */
-  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step', 'backlog', 'component', 'keys'),
+  kind: word('schedule', 'queue', 'workers', 'member', 'others', 'step', 'backlog', 'component', 'keys', 'clock'),
   /**
    * The id of the schedule, queue or cluster member that the alert is about, a step such as `ID.approve`, or a member's
    * component such as `c2/history`.
@@ -147,7 +147,7 @@ const facts = record({
   ),
   /**
    * For an alert about the backlog: which limits are near, and what to do. For a degraded component: why it has failed.
-   * Available since feature level 12.
+   * For cluster time: how far it is from the members' clocks. Available since feature level 12.
    */
   warnings: added(texts),
   /** For an alert about a queue's idempotency keys: the kind of the key that was dropped last. Since feature level 13. */

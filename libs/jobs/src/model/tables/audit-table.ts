@@ -54,6 +54,8 @@ interface AddOptions {
   readonly alone: boolean;
   /** Whether a full category drops the records of its largest user. Otherwise it drops its oldest records. */
   readonly isFair: boolean;
+  /** Whether the time can be reset. A repeat is then not counted in a record with a later time. */
+  readonly canTimeFall?: boolean;
 }
 
 /** The audit log: a bounded list of the most recent actions by users. */
@@ -70,9 +72,10 @@ export class AuditTable {
   constructor(private readonly rows: RowTable<AuditEntry>) {}
 
   /** Adds a record to the audit log. The new record is kept however large it is, at least until the next one comes. */
-  add(record: Omit<AuditRecord, 'sequence'>, { alone, isFair }: AddOptions): void {
+  add(record: Omit<AuditRecord, 'sequence'>, { alone, isFair, canTimeFall }: AddOptions): void {
     const same = this.foldable.get(foldKey(record));
-    if (same !== undefined && record.atMs < same.record.atMs + FOLD_MS) {
+    const sinceMs = record.atMs - (same?.record.atMs ?? 0);
+    if (same !== undefined && sinceMs < FOLD_MS && (sinceMs >= 0 || !canTimeFall)) {
       // Object.assign is faster than a spread here: on Node 20 it is slow to spread the result of a spread.
       same.record = Object.assign({}, same.record, { count: same.record.count + record.count });
       return this.rows.change(same);

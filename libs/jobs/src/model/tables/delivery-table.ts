@@ -50,13 +50,18 @@ export class DeliveryTable {
   }
 
   /**
-   * Remembers a delivery that repeats no other. It must be newer than all that were added before. Returns the delivery
-   * that was forgotten early to make room, if any.
+   * Remembers a delivery that repeats no other. Returns the delivery that was forgotten early to make room, if
+   * any.
    */
   add(delivery: AcceptedDelivery): AcceptedDelivery | undefined {
     for (const row of this.oldestFirst) {
       if (!isExpired(row.value, delivery.atMs)) break;
       this.forget(row);
+    }
+    // After a reset of the time, an expired delivery can be behind one that has not expired.
+    for (const fingerprint of delivery.fingerprints) {
+      const expired = this.bySchedule.get(delivery.scheduleId)?.byFingerprint.get(fingerprint);
+      if (expired !== undefined) this.forget(expired);
     }
     const row = new KeyedRow(delivery);
     this.rows.add(row);

@@ -7,6 +7,7 @@ export const CLUSTER_GENERATORS: Generators<
   | 'setFeatureLevel'
   | 'advanceTime'
   | 'release'
+  | 'resetTime'
   | 'setBacklogBudget'
   | 'setMemoryLimits'
   | 'registerNode'
@@ -21,6 +22,8 @@ export const CLUSTER_GENERATORS: Generators<
   advanceTime: () => ({ type: 'advanceTime' }),
 
   release: ({ nowMs }) => ({ type: 'release', decidedAtMs: nowMs }),
+
+  resetTime: () => ({ type: 'resetTime' }),
 
   setBacklogBudget: ({ dice, view }) => ({
     type: 'setBacklogBudget',

@@ -121,6 +121,12 @@ export class StagedJobs {
     this.recount();
   }
 
+  /** Moves the batches that were uploaded or accepted after `timeMs` back to that time. */
+  rewindTo(timeMs: number): void {
+    for (const slice of this.all()) if (slice.atMs > timeMs) this.slices.set({ ...slice, atMs: timeMs });
+    this.recount();
+  }
+
   delete(slice: StagedSlice): void {
     for (const spec of slice.specs) this.bundles.release(spec);
     this.backlog.memory.objectBytes -= specsCharge(slice.specs);

@@ -104,6 +104,21 @@ export class KeyRates {
     }
   }
 
+  /**
+   * Backdates the buckets of one shard that were last used after `timeMs`, so that their timers fill them at once.
+   * Returns the number of buckets in the shard.
+   */
+  restartShard(shard: number, timeMs: number): number {
+    const buckets = this.buckets.valuesOfShard(shard);
+    for (const bucket of buckets) {
+      const { level } = bucket;
+      if (level.atMs <= timeMs) continue;
+      const refillMs = fullAtMs(this.rate, level) - level.atMs;
+      this.update(bucket, { units: level.units, atMs: Math.max(0, timeMs - refillMs) });
+    }
+    return buckets.length;
+  }
+
   clear(): void {
     for (const bucket of this.buckets.values()) this.remove(bucket);
   }

@@ -12,6 +12,7 @@ import type { ReadyClass } from './ready-view.js';
 import { QueueEntry } from './queue-entry.js';
 import { QueueSetup } from './queue-setup.js';
 import type { QueueRow } from './queue-setup.js';
+import { fullBucket } from './token-bucket.js';
 import type { RowTable } from '../../rows/rows.js';
 import type { TimerIndex } from '../../../collections/timer-index.js';
 
@@ -138,6 +139,15 @@ export class QueueTable implements SharingView {
   /** Refills the token bucket of a rate-limited queue when its next token is due, so that its jobs can start again. */
   fireTimer(setup: QueueSetup, timeMs: number): void {
     setup.settle(timeMs, 0);
+    this.timers.set(setup, setup.nextDueMs);
+    this.rows.change(setup);
+  }
+
+  /** Fills the queue's token bucket if it was last used after `timeMs`. */
+  restartRate(setup: QueueSetup, timeMs: number): void {
+    const { rate } = setup.settings;
+    if (rate === undefined || setup.bucket.atMs <= timeMs) return;
+    setup.bucket = fullBucket(rate, timeMs);
     this.timers.set(setup, setup.nextDueMs);
     this.rows.change(setup);
   }

@@ -20,9 +20,9 @@ export function fullAtMs(rate: RateLimit, level: BucketLevel): number {
   return level.atMs + Math.ceil((rate.burst * rate.perMs - level.units) / rate.tokens);
 }
 
-/** Returns the bucket's level at the later time `atMs`. */
+/** Returns the bucket's level at `atMs`. A bucket that is ahead of a time that was reset gains nothing. */
 export function refilled(rate: RateLimit, level: BucketLevel, atMs: number): BucketLevel {
-  const elapsedMs = atMs - level.atMs;
+  const elapsedMs = Math.max(0, atMs - level.atMs);
   // Compare before multiplying: for a bucket that was idle for years, the product would exceed the safe integers.
   if (atMs >= fullAtMs(rate, level)) return fullBucket(rate, atMs);
   return { units: level.units + elapsedMs * rate.tokens, atMs };

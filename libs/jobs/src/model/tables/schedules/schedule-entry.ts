@@ -77,7 +77,7 @@ export class ScheduleEntry extends Row {
 
   constructor(
     readonly scheduleId: string,
-    readonly createdAtMs: number,
+    public createdAtMs: number,
     public rules: ScheduleRules,
     public job: JobSpec,
   ) {

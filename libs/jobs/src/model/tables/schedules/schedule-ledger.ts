@@ -66,6 +66,11 @@ export class ScheduleLedger {
     return this.cells.byteLength;
   }
 
+  /** When the newest decision was made, or 0. */
+  get lastDecidedAtMs(): number {
+    return this.length === 0 ? 0 : this.cell(this.length - 1, DECIDED_AT_MS);
+  }
+
   decisions(): FiringDecision[] {
     return Array.from({ length: this.length }, (_, at) => this.decision(at));
   }
@@ -91,6 +96,12 @@ export class ScheduleLedger {
     if (this.texts === undefined && texts === undefined) return new ScheduleLedger(cells);
     const keptTexts = Array.from({ length: kept }, (_, at) => this.texts?.[length - kept + at]);
     return new ScheduleLedger(cells, [...keptTexts, texts]);
+  }
+
+  /** Returns a copy in which no decision was made after `timeMs`. The scheduled times stay as they are. */
+  rewoundTo(timeMs: number): ScheduleLedger {
+    const cells = this.cells.map((cell, at) => (at % LINE === DECIDED_AT_MS ? Math.min(cell, timeMs) : cell));
+    return new ScheduleLedger(cells, this.texts);
   }
 
   private decision(at: number): FiringDecision {

@@ -1,0 +1,48 @@
+import type { StoredReply } from '../../model/commands/replies.js';
+import type { EntryContext } from '../../model/entry-context.js';
+import type { JobsState } from '../../model/jobs-state.js';
+import { restartRates } from './restart-rates.js';
+import { restartSchedules } from './restart-schedules.js';
+import { rewindAlerts } from './rewind-alerts.js';
+
+/**
+ * Sets the state machine's time to the command's timestamp. This is the only way in which that time can fall.
+ *
+ * Every record that would otherwise wait for the abandoned time is moved to the new time. Jobs are the exception: there
+ * may be millions of them, and nothing says which of their times a user has chosen. Idempotency keys and webhook
+ * deliveries keep their times too, and are only remembered for longer (ADR 0083).
+ */
+export function resetTime(state: JobsState, entry: EntryContext, stampMs: number): StoredReply {
+  rewindHold(state, stampMs);
+  // A later timestamp has already moved the time, unless the cluster is on hold. The release moves it in that case.
+  if (stampMs >= state.timeMs) return { type: 'timeReset', schedules: 0 };
+  state.timeMs = stampMs;
+  entry.timeMs = stampMs;
+  rewindAlerts(state);
+  restartRates(state);
+  rewindUploads(state);
+  for (const { workerId, sinceMs } of state.workers.holds()) {
+    if (sinceMs > stampMs) state.workers.setHold(workerId, undefined);
+  }
+  return { type: 'timeReset', schedules: restartSchedules(state, entry) };
+}
+
+/** A cluster that was restored under a wrong clock could otherwise not be released until that time has come. */
+function rewindHold({ hold, held }: JobsState, timeMs: number): void {
+  if (hold === undefined) return;
+  const assigned = hold.recovery?.assigned;
+  // The release would move the time forward again, to the latest of these runs.
+  const runs = assigned?.runs.map((run) => ({ ...run, nominalMs: Math.min(run.nominalMs, timeMs) })) ?? [];
+  held.begin({
+    ...hold,
+    restoredAtMs: Math.min(hold.restoredAtMs, timeMs),
+    ...(hold.recovery && assigned && { recovery: { ...hold.recovery, assigned: { ...assigned, runs } } }),
+  });
+}
+
+function rewindUploads({ staged, bundles, timeMs }: JobsState): void {
+  staged.rewindTo(timeMs);
+  for (const archive of bundles.archives()) {
+    if (archive.usedAtMs > timeMs) bundles.set({ ...archive, usedAtMs: timeMs });
+  }
+}
