@@ -5,6 +5,7 @@ import { cleanUpOnSignals } from '@synod/e2e';
 import { formatMarkdown } from './markdown.js';
 import { brokenBounds, formatRows } from './report.js';
 import { measure, SCENARIOS } from './scenarios.js';
+import { STALL_CASE_NAMES } from './stalls/stalls.js';
 
 const OPTIONS = defineOptions({
   name: 'bench [scenario…]',
@@ -37,7 +38,7 @@ const OPTIONS = defineOptions({
     }),
     beside: option.string({
       summary:
-        'life, workflow, peers, single, timeline, python, restart, disaster: another built checkout of Synod, to be measured beside this one',
+        'life, workflow, peers, single, timeline, python, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
     }),
     plainSeconds: option.integer({
@@ -62,8 +63,8 @@ const OPTIONS = defineOptions({
       unit: 'calls',
     }),
     coordinators: option.integer({
-      summary: 'single, timeline, durable: the size of the cluster',
-      defaultText: '1 and 3',
+      summary: 'single, timeline, durable, stalls: the size of the cluster',
+      defaultText: '1 and 3; stalls 1',
       min: 1,
       max: 5,
       unit: 'coordinators',
@@ -120,6 +121,14 @@ const OPTIONS = defineOptions({
       min: 1,
       max: 150,
       unit: 'files',
+    }),
+    case: option.choice({ summary: 'stalls: the only case to measure', choices: STALL_CASE_NAMES }),
+    scale: option.integer({
+      summary: 'stalls: the multiple of the usual size to measure',
+      defaultText: '1 and 3',
+      min: 1,
+      max: 10,
+      unit: 'times',
     }),
     markdown: option.boolean({ summary: 'Also prints the comparisons as Markdown tables' }),
     json: option.string({

@@ -21,6 +21,11 @@ export function cpuSeconds(pid: number): number {
   return statOf(pid).ownSeconds;
 }
 
+/** The CPU time of the thread that runs a process's event loop. */
+export function mainThreadSeconds(pid: number): number {
+  return statOf(pid, `task/${String(pid)}/stat`).ownSeconds;
+}
+
 /** The CPU time of a process and of its children that have exited. */
 export function cpuSecondsWithReaped(pid: number): number {
   const { ownSeconds, reapedSeconds } = statOf(pid);
@@ -61,8 +66,8 @@ export async function untilQuiet(usedSeconds: () => number): Promise<void> {
   }
 }
 
-function statOf(pid: number): ProcessStat {
-  const stat = readFileSync(`/proc/${String(pid)}/stat`, 'utf8');
+function statOf(pid: number, file = 'stat'): ProcessStat {
+  const stat = readFileSync(`/proc/${String(pid)}/${file}`, 'utf8');
   // Skip the process name in parentheses, which may contain spaces. The fields are numbered as in proc(5).
   const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
   const field = (number: number): number => Number(fields[number - 3]);

@@ -33,6 +33,7 @@ export class Program {
    * the cluster has already shut down.
    */
   async stop(): Promise<void> {
+    if (this.child.exitCode !== null || this.child.signalCode !== null) return;
     const ended = once(this.child, 'exit');
     this.child.kill('SIGKILL');
     await ended;

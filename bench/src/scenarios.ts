@@ -19,6 +19,8 @@ import { measurePlacement } from './placement/placement-rows.js';
 import { measurePython } from './python/python.js';
 import { measureRecovery } from './recovery/recovery.js';
 import type { Row } from './report.js';
+import { measureStalls } from './stalls/stalls.js';
+import type { StallCaseName } from './stalls/stalls.js';
 import { measureStores } from './stores.js';
 
 export interface BenchOptions {
@@ -38,6 +40,8 @@ export interface BenchOptions {
   readonly docs: string | undefined;
   readonly outputMib: number;
   readonly files: number;
+  readonly case: StallCaseName | undefined;
+  readonly scale: number | undefined;
 }
 
 export interface Scenario {
@@ -108,6 +112,12 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: 'a workflow of 10,000 steps through every call that carries it: the longest turn of the event loop',
     byDefault: false,
     measure: measureLargeWorkflow,
+  },
+  stalls: {
+    summary:
+      'a bulk deletion, a change of priority, lost workers, a flood of due jobs: the longest time without an answer',
+    byDefault: false,
+    measure: measureStalls,
   },
   failover: {
     summary: 'the leader killed, stopped and cut off: time to the next acknowledgement',
