@@ -67,6 +67,13 @@ export interface CheckedJobsStateMachine extends JobsStateMachine {
   recomputeStateHash(): string;
   /** Throws `InvariantViolation` unless every invariant holds. Reads the whole state. */
   checkInvariants(): void;
+  /** Applies an entry like `apply`, and also returns the ids of all jobs that it has read, created or changed. */
+  measureWork(slot: number, commands: readonly CommandEnvelope[]): MeasuredEntry;
+}
+
+export interface MeasuredEntry {
+  readonly applied: AppliedEntry;
+  readonly jobIds: ReadonlySet<JobId>;
 }
 
 /** An empty state machine, before slot 1. `options` must be the same on all members of the group. */
@@ -253,6 +260,15 @@ class StateMachine implements CheckedJobsStateMachine {
     state.jobRows.repackLoaded();
     state.appliedSlot = slot;
     return { slot, timeMs: state.timeMs, replies, events: entry.events, eventQueues: entry.eventQueues, retired };
+  }
+
+  measureWork(slot: number, commands: readonly CommandEnvelope[]): MeasuredEntry {
+    const jobIds = new Set<JobId>();
+    const applied = this.state.jobs.store.meter.observe(
+      ({ jobId }) => jobIds.add(jobId),
+      () => this.apply(slot, commands),
+    );
+    return { applied, jobIds };
   }
 
   applyMembers(slot: number, set: GroupMembers): AppliedEntry {

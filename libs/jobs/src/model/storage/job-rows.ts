@@ -88,6 +88,7 @@ export class JobRows implements CheckpointedRows {
   /** Records that the job's replicated data has changed. */
   change(job: JobEntry): void {
     assert(this.store.holds(job), 'J16 a job is loaded before it is changed', () => job.jobId);
+    this.store.meter.used(job);
     if (!job.isChanged) this.changedBySize += Math.floor(estimateBytes(job.terms) / BYTES_PER_CHANGE);
     job.markChanged();
     const page = this.store.pageOf(job.handle);
@@ -96,6 +97,7 @@ export class JobRows implements CheckpointedRows {
   }
 
   remove(job: JobEntry): void {
+    this.store.meter.used(job);
     const page = this.store.pageOf(job.handle);
     this.sum.replace(job, 0, 0);
     this.changePage(page);

@@ -12,6 +12,7 @@ import type { JobPack, JobToPack, PackedJob } from './job-pack.js';
 import type { JobPage } from './job-page.js';
 import { PackCache } from './pack-cache.js';
 import type { LoadedPack, StoredPack } from './stored-pack.js';
+import { WorkMeter } from './work-meter.js';
 
 /**
  * Holds every job, either as an object or packed into bytes outside the JavaScript heap (ADR 0037). Which form a job has
@@ -23,6 +24,7 @@ import type { LoadedPack, StoredPack } from './stored-pack.js';
 export class JobStore {
   readonly handles = new JobHandles();
   readonly pages = new Map<number, JobPage>();
+  readonly meter = new WorkMeter();
   private readonly pageNumbers = new Column(Float64Array);
   private readonly places = new Column(Int32Array);
   /** The two halves of each packed job's hash. */
@@ -54,6 +56,12 @@ export class JobStore {
 
   /** Returns a job for reading. For a packed job, each call makes a new object, which must not be changed. */
   peek(handle: JobHandle): JobEntry {
+    const job = this.objectOf(handle);
+    this.meter.read(job);
+    return job;
+  }
+
+  private objectOf(handle: JobHandle): JobEntry {
     const page = this.pageOf(handle);
     const place = this.places.get(handle);
     const stored = page.jobs[place];
@@ -74,7 +82,8 @@ export class JobStore {
 
   /** Returns a job that may be changed. Until the log entry ends, each call returns the same object. */
   load(handle: JobHandle): JobEntry {
-    const job = this.peek(handle);
+    const job = this.objectOf(handle);
+    this.meter.used(job);
     if (job.isPacked && !this.holds(job)) {
       this.pageOf(handle).jobs[this.places.get(handle)] = job;
       this.loaded.push(job);
