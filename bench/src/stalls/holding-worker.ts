@@ -1,9 +1,10 @@
 import { SynodWorker } from '@synod/client';
 import type { DurableMethods } from '@synod/client';
-import { CALLED_JOBS_MAX, JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES } from '@synod/wire';
+import { CALLED_JOBS_MAX, JOURNAL_MAX_BYTES } from '@synod/wire';
 
+const STEPS = 20;
 /** This leaves room in the journal for the names of the steps. */
-const STEP_RESULT = 'x'.repeat(Math.floor(JOURNAL_MAX_BYTES / JOURNAL_MAX_ENTRIES) - 20);
+const STEP_RESULT = 'x'.repeat(Math.floor(JOURNAL_MAX_BYTES / STEPS) - 20);
 
 /**
  * A worker process whose handlers fill their journals and then never return. It prints a line once all of its slots hold
@@ -24,7 +25,7 @@ async function main(): Promise<void> {
     handlers: {
       plain: hold,
       async steps({ step }: DurableMethods) {
-        for (let at = 0; at < JOURNAL_MAX_ENTRIES; at += 1) await step(`s${at}`, () => STEP_RESULT);
+        for (let at = 0; at < STEPS; at += 1) await step(`s${at}`, () => STEP_RESULT);
         return hold();
       },
       async calls({ callAll }: DurableMethods) {
@@ -33,6 +34,10 @@ async function main(): Promise<void> {
         return hold();
       },
     },
+  });
+  worker.on('lost', () => {
+    process.stderr.write('the worker has lost an attempt before it was killed: measure on a quieter machine\n');
+    process.exit(1);
   });
   await worker.start();
 }

@@ -35,6 +35,8 @@ export function measureWorkerLoss(
     if (handler === 'calls') keep(await startHandlers(addresses, CALLED_JOBS_CAPACITY));
     const workers = await startWorkers();
     await checkpointsWritten(cluster);
+    const { running } = await client.queues.get('default');
+    if (running !== attempts) throw new Error(`only ${running} of ${attempts} attempts are running before the loss`);
 
     return watchStalls(cluster, async () => {
       const startMs = performance.now();
