@@ -121,6 +121,23 @@ function readTests(store: () => HistoryStore): void {
     }
   });
 
+  test('a lookup sees the writes since the last lookup, also after lookups of many other slots', async () => {
+    const slots = [20, 120, 220, 320, 420, 520];
+    const blocksOfAll = () => slots.map((slot) => keysOf(store().blocksOf({ slot, index: 0 })));
+    await store().write(
+      [
+        block(
+          600,
+          slots.map((slot) => `${slot}/0`),
+        ),
+      ],
+      through(600),
+    );
+    expect([blocksOfAll(), blocksOfAll()]).toEqual(Array(2).fill(slots.map(() => ['600.0'])));
+    await store().write([block(601, ['520/0'])], through(601));
+    expect(keysOf(store().blocksOf({ slot: 520, index: 0 }))).toEqual(['601.0', '600.0']);
+  });
+
   test('jobs are listed newest first, each once, from below one', async () => {
     await store().write([block(100, ['1/0', '15/2', '16/0', '90/1']), block(101, ['15/10', '33/0'])], through(101));
     await store().write([block(102, ['15/2', '2/1048575'])], through(102));

@@ -80,11 +80,23 @@ function encode(entries: readonly number[]): Buffer {
   return row;
 }
 
-/** Yields the keys of the history blocks that contain this job according to the index row, newest first. */
-export function* blocksIn(row: Buffer, job: JobPlace): Generator<BlockKey> {
-  const place = placeIn(job);
-  for (let at = row.length - ENTRY_BYTES; at >= 0; at -= ENTRY_BYTES) {
-    if (row.readUInt32BE(at) === place) yield readBlockKey(row, at + 4);
+/** An index row that is prepared for many lookups. A row may list hundreds of thousands of jobs. */
+export class SearchableRow {
+  private readonly places: Uint32Array;
+
+  constructor(private readonly row: Buffer) {
+    this.places = new Uint32Array(row.length / ENTRY_BYTES);
+    for (let entry = 0; entry < this.places.length; entry += 1)
+      this.places[entry] = row.readUInt32BE(entry * ENTRY_BYTES);
+  }
+
+  /** Returns the keys of the history blocks that contain this job, newest first. */
+  blocksOf(job: JobPlace): BlockKey[] {
+    const place = placeIn(job);
+    const blocks: BlockKey[] = [];
+    for (let entry = this.places.indexOf(place); entry >= 0; entry = this.places.indexOf(place, entry + 1))
+      blocks.unshift(readBlockKey(this.row, entry * ENTRY_BYTES + 4));
+    return blocks;
   }
 }
 

@@ -2,7 +2,16 @@ import { mkdirSync } from 'node:fs';
 import { readUint64, uint64Key, unseal } from './bytes.js';
 import { GroupIndex } from './history-group-index.js';
 import type { Update } from './history-group-index.js';
-import { addNewest, blockKey, blocksIn, indexRows, newestFirst, readBlockKey, rowKey, rowOf } from './history-index.js';
+import {
+  addNewest,
+  blockKey,
+  indexRows,
+  newestFirst,
+  readBlockKey,
+  rowKey,
+  rowOf,
+  SearchableRow,
+} from './history-index.js';
 import type { JobPlace } from './history-index.js';
 import { planRewrite } from './history-rewrite.js';
 import { countJobs } from './history-shares.js';
@@ -73,6 +82,15 @@ interface Summary {
   readonly blocks: readonly BlockSummary[];
 }
 
+/** The index row that one batch has added for a range of slots. */
+interface BatchRow {
+  readonly batch: BlockKey;
+  readonly entries: SearchableRow;
+}
+
+/** Enough for the tasks of a step, that step and its workflow. */
+const MAX_CACHED_RANGES = 4;
+
 /** Opens the history in `path`, or creates an empty one. The caller must ensure that only one process uses it. */
 export function openHistoryStore(path: string): HistoryStore {
   mkdirSync(path, { recursive: true });
@@ -102,6 +120,11 @@ class LmdbHistoryStore implements HistoryStore {
   readonly #groups: GroupIndex;
   /** The summary that was read last. A large batch is usually rewritten right after it has been read. */
   #lastSummary: Summary | undefined;
+  /**
+   * The index rows of the ranges that were searched last, until the next transaction. Jobs that are looked up together
+   * were usually submitted together, and reading their rows again for each of them would take quadratic time.
+   */
+  readonly #lastRanges = new Map<number, readonly BatchRow[]>();
   readonly notes = new Map<string, object>();
 
   constructor(
@@ -155,9 +178,8 @@ class LmdbHistoryStore implements HistoryStore {
   }
 
   *blocksOf(job: JobPlace): Generator<StoredBlock> {
-    const row = rowOf(job.slot);
-    for (const { entries, key } of this.#rows(row, row))
-      for (const { slot, part } of blocksIn(entries, job)) yield { slot, part, batch: readBlockKey(key, 8) };
+    for (const { batch, entries } of this.#searchableRows(rowOf(job.slot)))
+      for (const { slot, part } of entries.blocksOf(job)) yield { slot, part, batch };
   }
 
   jobsBelow(below: JobPlace | undefined, limit: number): readonly ListedJob[] {
@@ -360,6 +382,22 @@ class LmdbHistoryStore implements HistoryStore {
     }
   }
 
+  /** Returns the index rows for one range of slots, newest first. */
+  #searchableRows(row: number): readonly BatchRow[] {
+    this.#assertOpen();
+    const rows =
+      this.#lastRanges.get(row) ??
+      Array.from(this.#rows(row, row), ({ key, entries }) => ({
+        batch: readBlockKey(key, 8),
+        entries: new SearchableRow(entries),
+      }));
+    this.#lastRanges.delete(row);
+    this.#lastRanges.set(row, rows);
+    const [leastRecent = row] = this.#lastRanges.keys();
+    if (this.#lastRanges.size > MAX_CACHED_RANGES) this.#lastRanges.delete(leastRecent);
+    return rows;
+  }
+
   /**
    * Queues a transaction behind all earlier ones. `plan` returns its changes, or undefined if there is nothing to do.
    */
@@ -375,6 +413,7 @@ class LmdbHistoryStore implements HistoryStore {
         sink.put(this.environment.trees.head, HEAD_KEY, toJson(head));
       });
       this.head = head;
+      this.#lastRanges.clear();
       step.done?.();
     });
     this.#lastStep = done.catch(() => undefined);

@@ -11,7 +11,7 @@ describe('a dry run of a release', () => {
     const view = {
       hold: { backupMs: 1, restoredAtMs: 2, lostAfterMs: 3 },
       counts: () => ({ ready: 2, waiting: 1 }),
-      listJobs: () => jobs,
+      findJobs: () => ({ jobs, next: undefined }),
       scheduleIds: () => ['a', 'b'],
       schedule: (id: string) => ({ paused: id === 'b' }),
     } as unknown as ReleaseModules['view'];

@@ -6,7 +6,7 @@ import { expectReply } from '../../api/rpc-context.js';
 
 export interface ReleaseModules {
   readonly clock: Clock;
-  readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'listJobs' | 'job' | 'isStillStaged'>;
+  readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'findJobs' | 'job' | 'isStillStaged'>;
   readonly readPoint: () => Promise<unknown>;
   readonly propose: (command: Command) => Promise<CommandReply>;
 }
@@ -65,11 +65,11 @@ async function countMaybeStarted(
   const found = { waiting: 0, ready: 0 };
   let before: JobId | undefined;
   for (;;) {
-    const jobs = view.listJobs(filter, before, PAGE_SIZE);
+    const { jobs, next } = view.findJobs(filter, before, PAGE_SIZE, PAGE_SIZE);
     for (const { state, spec } of jobs)
       if (spec.mode === 'atMostOnce') found[state === 'ready' ? 'ready' : 'waiting'] += 1;
-    before = jobs.at(-1)?.jobId;
-    if (jobs.length < PAGE_SIZE) return found;
+    if (next === undefined) return found;
+    before = next;
     await new Promise((resolve) => setImmediate(resolve));
   }
 }

@@ -1,6 +1,8 @@
 import type { CallContext, UnaryHandler } from '@synod/rpc';
 import { TaskStoreError } from '@synod/task-store';
+import { VirtualClock } from '@synod/testkit';
 import { BULK_MAX_JOBS } from '@synod/wire';
+import { TimeSlices } from '../../kernel/time-slices.js';
 import { aFinishedJob, TestState } from '../../testing/basics.spec-support.js';
 import { bulkRpcs } from './bulk-actions.js';
 import type { BulkModules } from './bulk-actions.js';
@@ -64,6 +66,7 @@ describe('the search of a bulk deletion', () => {
       find: (jobId: string) => own.find((job) => job.jobId === jobId),
       scan: (_filter: unknown, before?: string) => [below(own, before)],
       horizon: () => ({ completeFromMs: 1 }),
+      timeSlices: new TimeSlices(new VirtualClock()),
     };
     const modules = { view: new TestState().machine, reads: { pass: () => Promise.resolve() }, ownHistory, listStored };
     const { handle } = bulkRpcs(modules as unknown as BulkModules).deleteJobs.handler as UnaryHandler<unknown, unknown>;

@@ -20,7 +20,7 @@ import { leaderWaitMs } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { History } from '../../kernel/history/history.js';
-import { MAX_HELD_BYTES, pacedFindJob } from '../../kernel/history/read-sizes.js';
+import { MAX_HELD_BYTES } from '../../kernel/history/read-sizes.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { cancelOfChild, changeOfChild } from '../workflows/index.js';
 import { BulkRetry } from './bulk-retry.js';
@@ -30,12 +30,13 @@ import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
 import { journalRetryModules } from './journal-retry.js';
 import { matchingJobs } from './matching-jobs.js';
+import { OwnAncestors } from './own-ancestors.js';
 import { matchingChildDates } from './runs-of-children.js';
 import { jobsOnlyInStore } from './stored-jobs.js';
 import type { StoredJobsModules } from './stored-jobs.js';
 
 export interface BulkModules extends DeleteModules, Pick<StoredJobsModules, 'listStored'> {
-  readonly ownHistory: Pick<History, 'find' | 'scan' | 'missing' | 'losses' | 'horizon'>;
+  readonly ownHistory: Pick<History, 'find' | 'scan' | 'missing' | 'losses' | 'horizon' | 'timeSlices'>;
   readonly workingMemory: Pick<WorkingMemory, 'waitForCheckpoint'>;
   readonly describe: (error: unknown) => StatusDescription | undefined;
 }
@@ -59,7 +60,7 @@ interface Action {
    * Returns why the cluster would refuse the action for a job. Unlike a `denial`, this reason is also reported for a
    * job that a filter found.
    */
-  readonly refusal?: (job: JobRecord) => string | undefined;
+  readonly refusal?: (job: JobRecord) => Promise<string | undefined> | string | undefined;
   /**
    * Applies the action to one job. Returns undefined on success, or a text that explains why the action had no effect.
    */
@@ -214,26 +215,21 @@ export function bulkRpcs(modules: BulkModules) {
             example: { filter: { queue: 'mail' }, dryRun: true },
           }),
         ),
-      handler: unary((request, call) =>
-        act(modules, deleteJobsFromWire(request), call, {
+      handler: unary((request, call) => {
+        const ancestors = new OwnAncestors(modules);
+        return act(modules, deleteJobsFromWire(request), call, {
           states: [...FINAL_JOB_STATES],
           searchesStore: true,
           denial: () => undefined,
-          refusal(job) {
-            const refusal = refusalOfDeletion(job, ownAncestorsOf(modules, job));
+          async refusal(job) {
+            const refusal = refusalOfDeletion(job, await ancestors.of(job));
             return refusal && reasonOf(modules, new CommandRefusedError(refusal));
           },
           apply: async (_jobModules, job) => void (await deleteJob(modules, job, call)),
-        }),
-      ),
+        });
+      }),
     },
   });
-}
-
-/** Returns a child job's parent and that job's parent, as far as this coordinator has them itself. */
-function ownAncestorsOf(modules: BulkModules, { part }: JobRecord): readonly JobRecord[] {
-  const parent = part && (modules.view.job(part.parent) ?? modules.ownHistory.find(part.parent));
-  return parent === undefined ? [] : [parent, ...ownAncestorsOf(modules, parent)];
 }
 
 async function act(
@@ -255,7 +251,7 @@ async function act(
   for (let at = 0; at < chosen.length;) {
     throwIfAborted(call);
     const jobModules = changingFor(modules, call);
-    const jobs = await loadBatch(pacedFindJob(jobModules.findJob), chosen.slice(at, at + BATCH_SIZE));
+    const jobs = await loadBatch(jobModules.findJob, chosen.slice(at, at + BATCH_SIZE));
     const batch = chosen.slice(at, at + jobs.length);
     at += jobs.length;
     const reasons = await Promise.all(
@@ -339,10 +335,10 @@ async function find(
   const reservedMs = call.remainingMs * RESERVED_SHARE;
   // One job more than a call can handle shows that there are more.
   const isFarEnough = (jobId: string) => jobId <= (jobIds[BULK_MAX_JOBS] ?? '');
-  const take = (jobs: readonly JobRecord[]): void => {
+  const take = async (jobs: readonly JobRecord[]): Promise<void> => {
     for (const job of jobs) {
       if (denialOf(job, action) !== undefined) continue;
-      const reason = action.refusal?.(job);
+      const reason = await action.refusal?.(job);
       if (reason === undefined) jobIds.push(job.jobId);
       else if (skipped.length < BULK_MAX_JOBS) skipped.push({ jobId: job.jobId, reason });
     }
@@ -350,7 +346,7 @@ async function find(
     throwIfAborted(call);
   };
   for await (const jobs of matchingJobs(modules, filter, call, { beforeJobId, isFarEnough })) {
-    take(jobs);
+    await take(jobs);
     if (call.remainingMs < reservedMs) throw searchTimedOut();
   }
   let searchedToJobId = '';
@@ -358,7 +354,7 @@ async function find(
     // A large store takes several calls to search. Each leaves half of its time for acting on the jobs that it found.
     const actingMs = call.remainingMs / 2;
     for await (const { records, nextBeforeJobId = '' } of jobsOnlyInStore(modules, filter, call, beforeJobId)) {
-      take(records);
+      await take(records);
       searchedToJobId = nextBeforeJobId;
       if (isFarEnough(searchedToJobId) || call.remainingMs < actingMs) break;
     }
@@ -395,7 +391,7 @@ async function actOn(
   if (!filter.states.includes(job.state)) return `its state is ${job.state}`;
   // A filter leaves out child jobs unless it asks for them. A child job that was named by its id is asked for.
   const isMatch = matchesFilter(job, job.part === undefined ? filter : { ...filter, parent: job.part.parent });
-  const denial = denialOf(job, action) ?? (isMatch ? action.refusal?.(job) : 'the filter does not find it');
+  const denial = denialOf(job, action) ?? (isMatch ? await action.refusal?.(job) : 'the filter does not find it');
   return denial !== undefined || dryRun ? denial : action.apply(jobModules, job);
 }
 

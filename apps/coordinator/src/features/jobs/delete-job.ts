@@ -9,11 +9,11 @@ import { SUBMIT } from '../../api/access/permissions.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
-import { pacedFindJob } from '../../kernel/history/read-sizes.js';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { isChildName } from '../workflows/index.js';
 import { changingFor } from './ended-jobs.js';
+import type { Ancestor } from './own-ancestors.js';
 
 export interface DeleteModules extends RpcContext {
   /** The clock that stamps log entries, and so the ends of jobs. */
@@ -56,7 +56,7 @@ export function deleteRpcs(modules: DeleteModules) {
 
 /** Deletes a job that the caller may see, and returns the command that did it. Throws if the deletion is refused. */
 export async function deleteJob(modules: DeleteModules, job: JobRecord, call: CallContext): Promise<DeleteJob> {
-  const findJob = pacedFindJob(modules.findJob);
+  const { findJob } = modules;
   const ancestors = await ancestorsOf(findJob, job);
   const refusal = refusalOfDeletion(job, ancestors);
   if (refusal !== undefined) throw new CommandRefusedError(refusal);
@@ -83,7 +83,7 @@ export async function deleteJob(modules: DeleteModules, job: JobRecord, call: Ca
 }
 
 /** Refuses a job that has not finished, or that belongs to such a job. `ancestors` starts with the job's parent. */
-export function refusalOfDeletion(job: JobRecord, ancestors: readonly JobRecord[]): CommandRefusal | undefined {
+export function refusalOfDeletion(job: JobRecord, ancestors: readonly Ancestor[]): CommandRefusal | undefined {
   const unfinished = [job, ...ancestors].findLast((it) => !isFinal(it));
   if (unfinished === undefined) return undefined;
   return { code: 'jobUnfinished', jobId: job.jobId, unfinishedId: unfinished.jobId, state: unfinished.state };

@@ -62,7 +62,7 @@ export interface JobRpcModules extends DeleteModules, SubmitStreamModules, Pick<
   readonly jobChanges: Pick<JobChanges, 'ended' | 'watch'>;
   readonly history: Pick<History, 'list' | 'horizon'>;
   /** The finished jobs on this coordinator's own disk. Excludes jobs that are kept only in an external database. */
-  readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing' | 'losses' | 'horizon'>;
+  readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing' | 'losses' | 'horizon' | 'timeSlices'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;
   readonly wallMs: () => number;
   /**

@@ -1,14 +1,10 @@
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { estimateShownJob, PAGE_MAX_BYTES, summaryOf } from '@synod/contracts';
 import type { ListJobsQuery } from '@synod/contracts';
 import { matchesFilter } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import type { JobsPage } from '../../kernel/history/list-jobs.js';
-import { pacedFindJob } from '../../kernel/history/read-sizes.js';
 import type { CountLoaded } from '../../kernel/memory/read-memory.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
-
-const SCANNED_PER_TURN = 100;
 
 /**
  * Returns a page of the jobs that a job's handler has called, in the order of its journal. The page token is a position
@@ -22,13 +18,11 @@ export async function listCalledJobs(
 ): Promise<JobsPage> {
   const { parent: _, ...filter } = query.filter;
   const children = caller.journal?.entries.flatMap((entry) => entry.children ?? []) ?? [];
-  const findInTurn = pacedFindJob(findJob);
   const jobs: JobRecord[] = [];
   let bytes = 0;
   for (let position = Number(query.beforeJobId ?? 0); position < children.length; position += 1) {
-    if (position % SCANNED_PER_TURN === 0) await nextTurn();
     const jobId = children[position]?.jobId;
-    const job = jobId === undefined ? undefined : await findInTurn(jobId);
+    const job = jobId === undefined ? undefined : await findJob(jobId);
     if (job === undefined || !matchesFilter(job, filter)) continue;
     const shown = query.summary ? summaryOf(job) : job;
     const shownBytes = estimateShownJob(shown);

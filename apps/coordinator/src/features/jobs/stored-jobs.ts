@@ -1,14 +1,15 @@
-import type { JobFilter, JobId, JobsView } from '@synod/jobs';
+import type { JobFilter, JobId, JobRecord, JobsView } from '@synod/jobs';
 import { failedPrecondition } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { TaskStoreError } from '@synod/task-store';
 import { maySeeSpec } from '../../api/access/caller.js';
+import { findOwnJob } from '../../kernel/history/find-own-job.js';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
 
 export interface StoredJobsModules {
   readonly view: Pick<JobsView, 'job'>;
-  readonly ownHistory: Pick<History, 'find' | 'horizon' | 'losses'>;
+  readonly ownHistory: Pick<History, 'find' | 'horizon' | 'losses' | 'timeSlices'>;
   /** Lists one page of the task store, and rejects while that store is unreachable. Undefined without a task store. */
   readonly listStored?:
     | ((filter: JobFilter, beforeJobId: JobId | undefined, limit: number) => Promise<HistoryPage>)
@@ -34,9 +35,11 @@ export async function* jobsOnlyInStore(
   do {
     const page = await listStored(filter, nextBeforeJobId, PAGE_SIZE).catch(refuseOutage);
     ({ nextBeforeJobId } = page);
-    const records = page.records.filter(
-      ({ jobId, spec }) => maySeeSpec(call, spec) && (view.job(jobId) ?? ownHistory.find(jobId)) === undefined,
-    );
+    const records: JobRecord[] = [];
+    for (const job of page.records.filter(({ spec }) => maySeeSpec(call, spec))) {
+      const own = await findOwnJob(view, ownHistory, job.jobId);
+      if (own === undefined) records.push(job);
+    }
     yield { records, nextBeforeJobId };
   } while (nextBeforeJobId !== undefined);
 }

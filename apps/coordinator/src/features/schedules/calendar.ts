@@ -7,7 +7,6 @@ import type { CallContext } from '@synod/rpc';
 import { writeFiringDecision } from '@synod/wire';
 import type { WireCalendarRowInput, WireGetCalendarResponseInput, WirePastTimeInput } from '@synod/wire';
 import { checkSpec, maySeeSpec } from '../../api/access/caller.js';
-import { pacedFindJob } from '../../kernel/history/read-sizes.js';
 import type { ScheduleTimes } from './schedule-times.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 
@@ -47,11 +46,10 @@ async function rowOf(
   { fromMs, toMs }: CalendarQuery,
 ): Promise<WireCalendarRowInput> {
   const { scheduleId, ledger, paused, decidedThroughMs } = record;
-  const findJob = pacedFindJob(modules.findJob);
   const past: WirePastTimeInput[] = [];
   const within = ledger.filter((decision) => decision.throughMs >= fromMs && decision.fromMs < toMs);
   for (const decision of within.sort((left, right) => left.fromMs - right.fromMs)) {
-    const job = decision.jobId === undefined ? undefined : await findJob(decision.jobId);
+    const job = decision.jobId === undefined ? undefined : await modules.findJob(decision.jobId);
     const run = job && runToWire(job);
     past.push({
       decision: writeFiringDecision(decision),

@@ -1,9 +1,9 @@
 import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
-import { estimateBytes, MAX_KEPT_DECISIONS, stepsOf } from '@synod/jobs';
+import { estimateBytes, MAX_KEPT_DECISIONS } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord, JobsView, ScheduleRecord } from '@synod/jobs';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
-import { MAX_HELD_BYTES, pacedFindJob } from '../../kernel/history/read-sizes.js';
+import { MAX_HELD_BYTES } from '../../kernel/history/read-sizes.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 
 export interface RunSources {
@@ -14,8 +14,6 @@ export interface RunSources {
 
 /** The most jobs in the state that one search examines. The history has a limit of its own. */
 const MAX_SCANNED_JOBS = 10_000;
-/** How many specs of jobs and steps are read before yielding to the event loop. */
-const SPECS_PER_TURN = 100;
 const RUNS_PER_SEARCH = 200;
 
 /**
@@ -23,12 +21,7 @@ const RUNS_PER_SEARCH = 200;
  * task, which makes a search costly. So the runs that the state still names are looked up by id.
  */
 export class RunReader {
-  private specsThisTurn = 0;
-  private readonly findJob: FindJob;
-
-  constructor(private readonly sources: RunSources) {
-    this.findJob = pacedFindJob(sources.findJob);
-  }
+  constructor(private readonly sources: RunSources) {}
 
   /** Yields the last `limit` runs that the state names, without those whose jobs are no longer kept. */
   recent(schedule: ScheduleRecord, limit: number): AsyncIterable<JobRecord> {
@@ -74,12 +67,8 @@ export class RunReader {
 
   private async *lookUp(jobIds: readonly JobId[]): AsyncGenerator<JobRecord> {
     for (const jobId of jobIds) {
-      const job = await this.findJob(jobId);
+      const job = await this.sources.findJob(jobId);
       if (job !== undefined) yield job;
-      this.specsThisTurn += 1 + (job === undefined ? 0 : stepsOf(job.spec).length);
-      if (this.specsThisTurn < SPECS_PER_TURN) continue;
-      this.specsThisTurn = 0;
-      await yieldToEventLoop();
     }
   }
 

@@ -5,7 +5,7 @@ import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { TaskStore } from '@synod/task-store';
 import type { HistoryPage } from '../../kernel/history/history-search.js';
 import type { History } from '../../kernel/history/history.js';
-import { MAX_HELD_BYTES, READ_BYTES_PER_TURN } from '../../kernel/history/read-sizes.js';
+import { MAX_HELD_BYTES, READ_BATCH_BYTES } from '../../kernel/history/read-sizes.js';
 import type { CountLoaded } from '../../kernel/memory/read-memory.js';
 
 export interface SharedHistoryModules {
@@ -88,7 +88,7 @@ export class SharedHistory {
       const listed = await this.modules.store.listRecords({
         ...before,
         limit: LIST_BATCH_SIZE,
-        maxBytes: READ_BYTES_PER_TURN,
+        maxBytes: READ_BATCH_BYTES,
       });
       const listedBytes = listed.reduce((sum, { bytes }) => sum + (bytes?.length ?? 0), 0);
       const decoded = listed.flatMap(({ bytes }) => (bytes === undefined ? [] : [decodeJobJson(bytes)]));
@@ -102,7 +102,7 @@ export class SharedHistory {
       heldBytes += matchingBytes;
       hasRoom = (await countLoaded?.(matchingBytes)) ?? true;
       const isPast = (decoded.at(-1)?.submittedAtMs ?? Infinity) < (filter.sinceMs ?? 0);
-      const isLast = listed.length < LIST_BATCH_SIZE && listedBytes < READ_BYTES_PER_TURN;
+      const isLast = listed.length < LIST_BATCH_SIZE && listedBytes < READ_BATCH_BYTES;
       from = isPast || isLast ? undefined : listed.at(-1)?.jobId;
       if (from === undefined) break;
     }

@@ -4,7 +4,7 @@ import { decodeJobJson } from '@synod/contracts';
 import type { JobId, JobRecord, JobsView } from '@synod/jobs';
 import { TaskStoreError } from '@synod/task-store';
 import type { FedTaskStore } from '@synod/task-store';
-import { READ_BYTES_PER_TURN } from '../../kernel/history/read-sizes.js';
+import { READ_BATCH_BYTES } from '../../kernel/history/read-sizes.js';
 import { LeaderLoop } from '../../kernel/leadership/leader-loop.js';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import type { RecordLifetimes } from './record-lifetimes.js';
@@ -116,7 +116,7 @@ export class StoreCleaner implements LeaderTask {
 
   private async continueScan(): Promise<boolean> {
     const { store, view } = this.modules;
-    const listed = await store.listRecords({ ...this.scan, limit: BATCH_SIZE, maxBytes: READ_BYTES_PER_TURN });
+    const listed = await store.listRecords({ ...this.scan, limit: BATCH_SIZE, maxBytes: READ_BATCH_BYTES });
     if (view.retentions !== this.retentions) return true;
     const oldest = listed.at(-1);
     const lifetimes = this.modules.lifetimes();

@@ -16,7 +16,6 @@ import {
 import type { ChildrenRecord, JobId, JobRecord, JobState, JobsView, PartState } from '@synod/jobs';
 import type { History } from '../../kernel/history/history.js';
 import { listJobs } from '../../kernel/history/list-jobs.js';
-import { pacedFindJob } from '../../kernel/history/read-sizes.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { withEarlierAttempts } from './earlier-attempts.js';
 
@@ -75,7 +74,6 @@ export function findingChildren(modules: ChildReaderModules): FindJob {
 export class ChildReader {
   readonly states: ChildStates;
   private readonly notes: ReadonlyMap<number, ChildrenRecord['notes'][number]>;
-  private readonly findJob: FindJob;
   private group: { readonly number: number; readonly ended: ReadonlyMap<number, JobRecord> } | undefined;
   /** The reader for the job that ran the same step before a retry. */
   private previous: Promise<ChildReader | undefined> | undefined;
@@ -86,7 +84,6 @@ export class ChildReader {
     private readonly parent: JobRecord,
     { size, states, notes }: ChildrenRecord,
   ) {
-    this.findJob = pacedFindJob(modules.findJob);
     this.states = new ChildStates(size, states);
     this.notes = new Map(notes.map((note) => [note.index, note]));
   }
@@ -100,13 +97,13 @@ export class ChildReader {
   async at(index: number): Promise<JobRecord> {
     const { view } = this.modules;
     const job = view.liveChild(this.parent.jobId, index) ?? (await this.recordOf(index)) ?? this.placeholder(index);
-    return withEarlierAttempts(this.findJob, job);
+    return withEarlierAttempts(this.modules.findJob, job);
   }
 
   private async recordOf(index: number): Promise<JobRecord | undefined> {
     const state = this.states.get(index);
     const jobId = this.notes.get(index)?.jobId;
-    if (jobId) return this.findJob(jobId);
+    if (jobId) return this.modules.findJob(jobId);
     if (state === 'waiting' || this.parent.spec.task.kind === 'workflow') return undefined;
     const newest = await this.newestEnded(index, MAX_KEPT_ATTEMPTS);
     // The parent job also tracks each child's state. If the child's own record disagrees with the parent, that record

@@ -16,13 +16,13 @@ export async function editBlock(
   block: BlockSummary,
   records: readonly JobRecord[],
   editJob: EditJob,
-  pace: (units: number) => Promise<void>,
+  pace: () => Promise<void>,
 ): Promise<BlockEdit> {
   const before = placementsOf(block.shares, records);
   const left: JobRecord[] = [];
   const placements: Placement[] = [];
   for (const [number, record] of records.entries()) {
-    await pace(1);
+    await pace();
     const current = before[number] as Placement;
     const edited = editJob(record, current.group) ?? current;
     if (edited === 'removed') continue;

@@ -1,13 +1,14 @@
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { parseJobId } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
 import type { BatchChange, BlockKey, BlockSummary, HistoryStore, StoredBlock } from '@synod/storage';
+import type { TimeSlices } from '../time-slices.js';
 import { editBlock } from './block-edits.js';
 import type { BlockEdit, EditJob } from './block-edits.js';
 import { NoteChanges } from './history-horizons.js';
 
 export interface HistoryEditorModules {
   readonly store: HistoryStore;
+  readonly timeSlices: TimeSlices;
   /** Returns a block's jobs: none if they are lost, and undefined if the block is damaged and may yet be repaired. */
   readonly read: (block: BlockKey) => readonly JobRecord[] | undefined;
   /** Called after blocks have changed. */
@@ -22,8 +23,6 @@ export interface BatchPlan {
   readonly planBlock: PlanBlock;
 }
 
-/** How much work is done in one turn of the event loop, in the units of `SlicedWork`: a few milliseconds. */
-const UNITS_PER_TURN = 200;
 /**
  * Roughly how many LMDB keys or pages one transaction changes, so that other writes can run in between. A transaction
  * takes at least one batch.
@@ -33,23 +32,15 @@ const KEYS_PER_BATCH = 10;
 /** Filtering this many jobs out of the index rows takes about as long as changing one key. */
 const JOBS_PER_KEY = 5;
 const PAGE_BYTES = 4_096;
-/** The work of looking up one job in the index, whose rows may list thousands. */
-const LOOKUP_UNITS = 5;
 
 /** Takes jobs out of the stored blocks, in transactions of bounded size, and without blocking the event loop. */
 export class HistoryEditor {
   private lastStep: Promise<unknown> = Promise.resolve();
-  private units = 0;
 
   constructor(private readonly modules: HistoryEditorModules) {}
 
-  /** Accounts for work, and lets the event loop turn when enough was done. */
-  readonly pace = async (units: number): Promise<void> => {
-    this.units += units;
-    if (this.units < UNITS_PER_TURN) return;
-    this.units = 0;
-    await yieldToEventLoop();
-  };
+  /** Await this between two steps of an edit. It lets the event loop turn when the slice of time is used up. */
+  readonly pace = (): Promise<void> => this.modules.timeSlices.run(() => undefined);
 
   /** Runs `step` after all earlier steps. Code that reads a block and writes it back must run this way. */
   exclusive<Result>(step: () => Promise<Result>): Promise<Result> {
@@ -83,7 +74,7 @@ export class HistoryEditor {
     const blocks: StoredBlock[] = [];
     for (const [jobId, throughSlot] of jobs) {
       for (const block of this.blocksOf(jobId)) if (block.slot <= throughSlot) blocks.push(block);
-      await this.pace(LOOKUP_UNITS);
+      await this.pace();
     }
     const editOf =
       ({ slot }: BlockKey): EditJob =>
@@ -125,14 +116,14 @@ export class HistoryEditor {
           const records = read({ slot: block.slot, part: block.part });
           isComplete &&= records !== undefined;
           edit = records && (await editBlock(block, records, plan, this.pace));
-          await this.pace(weightOf([block]));
+          await this.pace();
         }
         if (edit === 'removed') removed.push(block);
         else if (edit !== undefined) replaced.push(edit);
       }
       if (removed.length + replaced.length > 0) changes.push({ batch, removed, replaced });
       weight += KEYS_PER_BATCH + weightOf(blocks);
-      await this.pace(1 + blocks.length / 10);
+      await this.pace();
     }
     await this.commit(changes, notes);
     return isComplete;

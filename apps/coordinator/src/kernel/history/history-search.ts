@@ -1,9 +1,10 @@
-import { estimateBytes, matchesFilter, parseJobId, textSearchCost } from '@synod/jobs';
+import { estimateBytes, matchesFilter, parseJobId } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord } from '@synod/jobs';
 import type { BlockKey, HistoryStore, JobPlace, JobTerms } from '@synod/storage';
 import type { CountLoaded } from '../memory/read-memory.js';
+import type { TimeSlices } from '../time-slices.js';
 import { termsOfFilter } from './history-terms.js';
-import { MAX_HELD_BYTES, READ_BYTES_PER_TURN } from './read-sizes.js';
+import { MAX_HELD_BYTES, READ_BATCH_BYTES } from './read-sizes.js';
 
 /**
  * The most job records scanned for one page of results when no index applies to the filter. At this limit the search
@@ -13,11 +14,12 @@ const MAX_SCANNED_PER_PAGE = 10_000;
 const LISTED_AT_ONCE = 500;
 const MAX_LISTED_AT_ONCE = 20_000;
 const FOUND_BY_INDEX = 2_000;
-/** How many records are scanned before yielding to the event loop. */
-const SCANNED_AT_ONCE = 100;
+/** The most records that are scanned for one batch of a scan. */
+const SCANNED_PER_BATCH = 500;
 
 export interface SearchedHistory {
   readonly store: Pick<HistoryStore, 'jobsBelow' | 'jobsWith' | 'isIndexed' | 'isGrouped'>;
+  readonly timeSlices: TimeSlices;
   readonly idOf: (place: JobPlace) => JobId;
   /**
    * Returns the record of a finished job; the latest one if the job finished more than once. `block` is the storage
@@ -48,20 +50,18 @@ export async function searchHistory(
   limit: number,
   countLoaded?: CountLoaded,
 ): Promise<HistoryPage> {
-  const { store, idOf, recordOf } = history;
+  const { store, idOf } = history;
   const before = beforeJobId === undefined ? undefined : parseJobId(beforeJobId);
   const below = filter.untilMs === undefined ? before : await belowTime(history, filter.untilMs, before);
   // Version 0.2 stored no terms for unique keys. Its jobs get them in the same pass that puts them into groups.
   const terms = termsOfFilter(filter, store.isGrouped);
-  const places = terms.length > 0 && store.isIndexed ? placesWith(store, terms, below) : allPlaces(store, below);
+  const places = terms.length > 0 && store.isIndexed ? placesWith(history, terms, below) : allPlaces(store, below);
   const records: JobRecord[] = [];
   let bytes = 0;
   let hasRoom = true;
   let scanned = 0;
-  let work = 0;
   for await (const place of places) {
-    const jobId = idOf(place);
-    const record = recordOf(jobId, place.block);
+    const record = await readRecord(history, place);
     if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
     if (record !== undefined && matchesFilter(record, filter)) {
       records.push(record);
@@ -71,10 +71,7 @@ export async function searchHistory(
     }
     scanned += 1;
     const isFull = records.length >= limit || bytes >= MAX_HELD_BYTES || !hasRoom;
-    if (isFull || scanned >= MAX_SCANNED_PER_PAGE) return { records, nextBeforeJobId: jobId };
-    if ((work += costOf(record, filter)) < SCANNED_AT_ONCE) continue;
-    work = 0;
-    await yieldToEventLoop();
+    if (isFull || scanned >= MAX_SCANNED_PER_PAGE) return { records, nextBeforeJobId: idOf(place) };
   }
   return { records, nextBeforeJobId: undefined };
 }
@@ -85,31 +82,33 @@ export async function* scanHistory(
   filter: JobFilter,
   beforeJobId?: JobId,
 ): AsyncGenerator<readonly JobRecord[]> {
-  const { store, idOf, recordOf } = history;
   // Fetch the first `FOUND_BY_INDEX` matching jobs through the search index, which is the fastest way when few jobs
   // match. If more jobs match than that, scan the rest of the history sequentially, which is faster for many matches.
   const { records, nextBeforeJobId } = await searchHistory(history, filter, beforeJobId, FOUND_BY_INDEX);
   yield records;
   if (nextBeforeJobId === undefined) return;
   const batch: JobRecord[] = [];
-  let work = 0;
-  for await (const place of allPlaces(store, parseJobId(nextBeforeJobId))) {
-    const record = recordOf(idOf(place), place.block);
+  let scanned = 0;
+  let bytes = 0;
+  for await (const place of allPlaces(history.store, parseJobId(nextBeforeJobId))) {
+    const record = await readRecord(history, place);
     if (record !== undefined && record.submittedAtMs < (filter.sinceMs ?? 0)) break;
     if (record !== undefined && matchesFilter(record, filter)) batch.push(record);
-    if ((work += costOf(record, filter)) < LISTED_AT_ONCE) continue;
-    work = 0;
+    scanned += 1;
+    bytes += estimateBytes(record);
+    if (scanned < SCANNED_PER_BATCH && bytes < READ_BATCH_BYTES) continue;
+    scanned = 0;
+    bytes = 0;
     yield batch.splice(0);
-    await yieldToEventLoop();
   }
   yield batch;
 }
 
-/** The work of reading one record and checking it against the filter, as a number of ordinary records. */
-function costOf(record: JobRecord | undefined, { text }: JobFilter): number {
-  if (record === undefined) return 1;
-  const readCost = Math.floor((SCANNED_AT_ONCE * estimateBytes(record)) / READ_BYTES_PER_TURN);
-  return readCost + (text === undefined ? 1 : textSearchCost(record.spec.task));
+function readRecord(
+  { timeSlices, idOf, recordOf }: SearchedHistory,
+  place: FoundPlace,
+): Promise<JobRecord | undefined> {
+  return timeSlices.run(() => recordOf(idOf(place), place.block));
 }
 
 async function* allPlaces(
@@ -131,16 +130,15 @@ async function* allPlaces(
  * may be false matches that the caller must filter out.
  */
 async function* placesWith(
-  store: SearchedHistory['store'],
+  { store, timeSlices }: SearchedHistory,
   terms: JobTerms,
   below: JobPlace | undefined,
 ): AsyncGenerator<FoundPlace, void, undefined> {
   let from: number | undefined;
   do {
-    const { jobs, next } = store.jobsWith(terms, below, from);
+    const { jobs, next } = await timeSlices.run(() => store.jobsWith(terms, below, from));
     yield* jobs;
     from = next;
-    await yieldToEventLoop();
   } while (from !== undefined);
 }
 
@@ -150,10 +148,11 @@ async function* placesWith(
  * which works because job ids grow with submission time.
  */
 async function belowTime(
-  { store, idOf, recordOf }: SearchedHistory,
+  history: SearchedHistory,
   timeMs: number,
   before: JobPlace | undefined,
 ): Promise<JobPlace | undefined> {
+  const { store } = history;
   const [newest] = store.jobsBelow(before, 1);
   if (newest === undefined) return before;
   // Binary search for the first log slot with a job that was submitted at or after `timeMs`. All jobs in slots below
@@ -164,14 +163,9 @@ async function belowTime(
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
     const [place] = store.jobsBelow({ slot: middle, index: 0 }, 1);
-    const record = place && recordOf(idOf(place), place.block);
+    const record = place && (await readRecord(history, place));
     if (place === undefined || record === undefined || record.submittedAtMs < timeMs) low = middle;
     else high = place.slot;
-    await yieldToEventLoop();
   }
   return newest.slot <= low ? before : { slot: low + 1, index: 0 };
-}
-
-function yieldToEventLoop(): Promise<void> {
-  return new Promise((resolve) => setImmediate(resolve));
 }

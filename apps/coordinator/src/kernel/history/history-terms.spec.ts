@@ -1,4 +1,6 @@
 import { MemoryHistoryStore } from '@synod/storage';
+import { VirtualClock } from '@synod/testkit';
+import { TimeSlices } from '../time-slices.js';
 import type { JobRecord } from '@synod/jobs';
 import { mintJobId } from '@synod/jobs';
 import { aFinishedJob, aSpec } from '../../testing/basics.spec-support.js';
@@ -15,7 +17,7 @@ async function historyOf(records: readonly JobRecord[], indexed = records) {
   const byId = new Map(records.map((record) => [record.jobId, record]));
   const recordOf = jest.fn((jobId: string) => byId.get(jobId));
   const idOf = ({ slot, index }: { slot: number; index: number }) => mintJobId(0, slot, index);
-  return { store, idOf, recordOf };
+  return { store, timeSlices: new TimeSlices(new VirtualClock()), idOf, recordOf };
 }
 
 describe('the search terms of finished jobs', () => {

@@ -16,6 +16,7 @@ import type {
 } from '@synod/storage';
 import { Component } from '../components/component.js';
 import type { CountLoaded } from '../memory/read-memory.js';
+import { TimeSlices } from '../time-slices.js';
 import { DecodedBlocks } from './decoded-blocks.js';
 import { readableRecords, repairAndSelect } from './fetched-blocks.js';
 import { describeStoredBlock } from './history-blocks.js';
@@ -60,6 +61,8 @@ const PRUNE_INTERVAL_MS = 60_000;
  */
 export class History {
   readonly component: Component;
+  /** All loops that read job records share these slices. A loop calls `findOwnJob`, and never `find` itself. */
+  readonly timeSlices: TimeSlices;
   /** An external store that copies finished jobs from this history. Pruning waits for it, within a limit. */
   reader: HistoryReader | undefined;
   /** The replicated state, which has the queues' retention and the schedules' kept runs. */
@@ -89,6 +92,7 @@ export class History {
   ) {
     const { clock, timers, limits } = modules;
     this.component = new Component('history', modules);
+    this.timeSlices = new TimeSlices(clock);
     const writtenStore = {
       get extent() {
         return store.extent;
@@ -98,6 +102,7 @@ export class History {
     this.writer = new HistoryWriter({ store: writtenStore, component: this.component, clock, timers }, unwritten);
     this.editor = new HistoryEditor({
       store,
+      timeSlices: this.timeSlices,
       read: (block) => this.recordsToEdit(block),
       changed: () => (this.decoded = new DecodedBlocks(decodeJobRecords)),
     });
@@ -231,11 +236,11 @@ export class History {
   }
 
   private searched(): SearchedHistory {
-    const { store, modules } = this;
+    const { store, timeSlices, modules } = this;
     const idOf = ({ slot, index }: JobPlace): JobId => mintJobId(modules.groupId, slot, index);
     const recordOf = (jobId: JobId, block: BlockKey | undefined): JobRecord | undefined =>
       block === undefined ? this.findStored(jobId) : this.recordsOf(block).get(jobId);
-    return { store, idOf, recordOf };
+    return { store, timeSlices, idOf, recordOf };
   }
 
   /**

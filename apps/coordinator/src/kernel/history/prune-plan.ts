@@ -15,7 +15,7 @@ export interface PlannedCut {
 export interface PlanSources {
   readonly store: Pick<HistoryStore, 'groups' | 'sharesOf'>;
   /** Accounts for work, in the units of `SlicedWork`, and lets the event loop turn when enough was done. */
-  readonly pace: (units: number) => Promise<void>;
+  readonly pace: () => Promise<void>;
 }
 
 /** Which jobs a pass examines for their age. */
@@ -174,7 +174,7 @@ async function* sharesOf({ store, pace }: PlanSources, group: string): AsyncGene
   let after: BatchShare | undefined;
   for (let limit = 1; ; limit = Math.min(8 * limit, MAX_SHARES_PER_READ)) {
     const shares = store.sharesOf(group, after, limit);
-    await pace(1 + shares.length / 4);
+    await pace();
     yield* shares;
     if (shares.length < limit) return;
     after = shares.at(-1);

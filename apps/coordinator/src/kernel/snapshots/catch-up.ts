@@ -11,6 +11,7 @@ import { SnapshotServer } from './snapshot-server.js';
 import type { DeathCause } from '../replica/replica-host.js';
 import type { SnapshotInbox, SnapshotSource } from './snapshot-source.js';
 import { inFragments, withWholeBlocks } from '../history/history-fragments.js';
+import { findOwnJob } from '../history/find-own-job.js';
 import { HistoryGap } from '../history/history-gap.js';
 import { serveHistory } from '../history/history-server.js';
 import type { HistoryQuery } from '../history/history-server.js';
@@ -122,7 +123,7 @@ export function buildCatchUp(modules: CatchUpModules): CatchUp {
     server,
     fetcher,
     gap,
-    findJob: async (jobId) => view.job(jobId) ?? history.find(jobId) ?? findElsewhere(jobId),
+    findJob: async (jobId) => (await findOwnJob(view, history, jobId)) ?? findElsewhere(jobId),
     serveHistory: (request) => {
       const responses = serveHistory({ history, appliedSlot, timers }, request);
       return request.acceptsFragments ? inFragments(responses) : responses;

@@ -1,7 +1,7 @@
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { AttemptRecord, JobId, JobRecord } from '@synod/jobs';
 
-export function isFinal(job: JobRecord): boolean {
+export function isFinal(job: Pick<JobRecord, 'state'>): boolean {
   return FINAL_JOB_STATES.has(job.state);
 }
 
@@ -15,5 +15,5 @@ export function lastAttempt(job: JobRecord): AttemptRecord | undefined {
  */
 export type FoundAttempt = AttemptRecord & { readonly jobId?: JobId };
 
-/** Finds a job in the active state or among the finished jobs. */
+/** Finds a job in the active state or among the finished jobs. It starts with `findOwnJob`, and so paces a loop. */
 export type FindJob = (jobId: JobId) => Promise<JobRecord | undefined>;

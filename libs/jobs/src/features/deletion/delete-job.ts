@@ -49,8 +49,9 @@ function refusalOf(state: JobsState, { jobId, revision, ancestorIds, related }: 
 function otherChildrenInState({ jobs }: JobsState, named: readonly DeletedJob[]): readonly DeletedJob[] {
   if (named.every(({ childCount }) => childCount === 0)) return [];
   const namedIds = new Set(named.map(({ jobId }) => jobId));
-  return [...jobs.finishedChildren]
-    .filter(({ jobId, part }) => part !== undefined && namedIds.has(part.parent) && !namedIds.has(jobId))
+  return [...namedIds]
+    .flatMap((parentId) => jobs.finishedChildren.of(parentId))
+    .filter(({ jobId }) => !namedIds.has(jobId))
     .map(({ jobId, parts }) => ({ jobId, childCount: parts?.states.size ?? 0 }))
     .sort((left, right) => compareText(left.jobId, right.jobId));
 }

@@ -7,6 +7,7 @@ import { EMPTY_JOURNAL, hasEntries, withoutWaitsFor } from '../../records/journa
 import type { Journal } from '../../records/journal.js';
 import { MAX_KEPT_ATTEMPTS } from '../../records/options.js';
 import type { AttemptEntry } from '../../storage/attempt-entry.js';
+import { FinishedChildren } from './finished-children.js';
 import { FinishedJobs } from './finished-jobs.js';
 import { JobEntry } from '../../storage/job-entry.js';
 import type { JobRow } from '../../storage/job-entry.js';
@@ -71,8 +72,7 @@ export class JobTable {
   readonly timers: JobTimers;
   readonly runWaits: RunWaits;
   readonly retentionEnds: RetentionEnds;
-  /** The finished child jobs that stay in this table, in no particular order. */
-  readonly finishedChildren = new Set<JobEntry>();
+  readonly finishedChildren = new FinishedChildren();
   private readonly byState = noJobsByState();
   private readonly childrenByState = noJobsByState();
 
@@ -357,13 +357,13 @@ export class JobTable {
   private keepFinished(job: JobEntry): void {
     this.finishedOf(job).add(job);
     this.retentionEnds.add(job);
-    if (job.part !== undefined) this.finishedChildren.add(job);
+    this.finishedChildren.add(job);
   }
 
   private stopKeeping(job: JobEntry): void {
     this.finishedOf(job).remove(job);
     this.retentionEnds.remove(job);
-    this.finishedChildren.delete(job);
+    this.finishedChildren.remove(job);
   }
 
   /** Removes a finished job from the list that holds it, whether the job stays or is about to leave. */
