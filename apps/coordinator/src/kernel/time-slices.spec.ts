@@ -65,6 +65,24 @@ describe('time slices', () => {
     await loops;
   });
 
+  it('a step that overruns its slice is followed by turns without steps', async () => {
+    const { work, slices } = setUp();
+    let turns = 0;
+    let counting = setImmediate(function count() {
+      turns += 1;
+      counting = setImmediate(count);
+    });
+    const longStep = (): number => {
+      for (let piece = 0; piece < 5 * SLICE_MS; piece += 1) work.count();
+      return turns;
+    };
+    await slices.run(longStep);
+    const firstTurn = await slices.run(longStep);
+    const secondTurn = await slices.run(longStep);
+    clearImmediate(counting);
+    expect(secondTurn - firstTurn).toBe(5);
+  });
+
   it('a step that throws fails only its own caller', async () => {
     const { work, slices, loop } = setUp();
     await loop('first', SLICE_MS);

@@ -14,6 +14,9 @@ export const SLICE_MS = 10;
  *
  * A turn of the event loop has at most two slices. One is for the callers that had to wait, in the order of their
  * arrival. The other is for new callers, so that a short request doesn't queue behind a bulk action.
+ *
+ * A step can't be interrupted, and may overrun its slice. The waiting callers then get that much less of the following
+ * turns. Answering a request takes several turns, and would otherwise be delayed by such a step in each of them.
  */
 export class TimeSlices {
   /** Undefined until a step starts the next slice. */
@@ -38,14 +41,17 @@ export class TimeSlices {
 
   private async watchTurns(): Promise<void> {
     this.isWatchingTurns = true;
+    let overrunMs = 0;
     do {
       await nextTurn();
-      this.sliceEndMs = undefined;
+      const endMs = this.clock.monotonicMs() + SLICE_MS - overrunMs;
+      this.sliceEndMs = endMs;
       while (this.waiting.length > 0 && this.hasTimeLeft()) {
         this.waiting.shift()?.();
         // The caller goes on alone, which keeps the records that it reads in the caches.
         await pendingContinuations();
       }
+      overrunMs = Math.max(0, this.clock.monotonicMs() - endMs);
       this.sliceEndMs = undefined;
     } while (this.waiting.length > 0);
     this.isWatchingTurns = false;

@@ -1,8 +1,10 @@
 import { CHILD_JOBS_LABEL, MAX_FEATURE_LEVEL, matchesFilter } from '@synod/jobs';
 import type { AppliedEntry, AttemptEnd, Command, JobId, JobRecord, JobSpec, Step } from '@synod/jobs';
+import { VirtualClock } from '@synod/testkit';
 import { ChildReader, findingChildren } from '../features/workflows/child-reader.js';
 import type { ChildReaderModules, ReadChildren } from '../features/workflows/child-reader.js';
 import type { HistoryHorizon } from '../kernel/history/history-horizons.js';
+import { TimeSlices } from '../kernel/time-slices.js';
 import { aSpec, aWorker, TestState } from './basics.spec-support.js';
 
 export function aStep(name: string, needs: readonly string[] = [], more: Partial<Step> = {}): Step {
@@ -20,6 +22,7 @@ export class TestParent extends TestState {
   private readonly modules: ChildReaderModules = {
     view: this.machine,
     history: {
+      timeSlices: new TimeSlices(new VirtualClock()),
       horizon: () => this.horizon,
       list: (filter, beforeJobId) => {
         const records = [...this.history.values()]

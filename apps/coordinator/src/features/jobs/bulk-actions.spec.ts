@@ -9,6 +9,7 @@ import type { BulkModules } from './bulk-actions.js';
 
 const JOBS = 10;
 const MS_PER_JOB = 1_000;
+const timeSlices = new TimeSlices(new VirtualClock());
 
 /** Previews a bulk cancellation on a coordinator that takes a second to search each job. */
 function previewWithin(deadlineMs: number) {
@@ -19,7 +20,11 @@ function previewWithin(deadlineMs: number) {
     call.remainingMs -= MS_PER_JOB;
     return state.machine.findJobs(filter, before, limit, 1);
   };
-  const modules = { view: { findJobs }, reads: { pass: () => Promise.resolve() } } as unknown as BulkModules;
+  const modules = {
+    view: { findJobs },
+    ownHistory: { timeSlices },
+    reads: { pass: () => Promise.resolve() },
+  } as unknown as BulkModules;
   const { handle } = bulkRpcs(modules).cancelJobs.handler as UnaryHandler<unknown, unknown>;
   return handle({ jobIds: [], reason: '', dryRun: true }, call as CallContext);
 }
@@ -32,7 +37,11 @@ describe('the search of a bulk action', () => {
   it('continues from its cursor, and so reaches each job once', async () => {
     const state = new TestState();
     const jobIds = [...state.submit(BULK_MAX_JOBS), ...state.submit(2)];
-    const modules = { view: state.machine, reads: { pass: () => Promise.resolve() } } as unknown as BulkModules;
+    const modules = {
+      view: state.machine,
+      ownHistory: { timeSlices },
+      reads: { pass: () => Promise.resolve() },
+    } as unknown as BulkModules;
     const { handle } = bulkRpcs(modules).cancelJobs.handler as UnaryHandler<unknown, unknown>;
     const call = { remainingMs: Infinity, signal: new AbortController().signal } as CallContext;
     const preview = (cursor?: string) => handle({ jobIds: [], reason: '', dryRun: true, cursor }, call);
@@ -66,7 +75,7 @@ describe('the search of a bulk deletion', () => {
       find: (jobId: string) => own.find((job) => job.jobId === jobId),
       scan: (_filter: unknown, before?: string) => [below(own, before)],
       horizon: () => ({ completeFromMs: 1 }),
-      timeSlices: new TimeSlices(new VirtualClock()),
+      timeSlices,
     };
     const modules = { view: new TestState().machine, reads: { pass: () => Promise.resolve() }, ownHistory, listStored };
     const { handle } = bulkRpcs(modules as unknown as BulkModules).deleteJobs.handler as UnaryHandler<unknown, unknown>;

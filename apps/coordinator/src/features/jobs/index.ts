@@ -20,7 +20,7 @@ export interface JobsOptions {
   readonly propose: ProposeFor;
   readonly findJob: FindJob;
   /** Lists finished jobs, including those that are kept only in the external database (the task store). */
-  readonly finishedJobs: Pick<History, 'list' | 'horizon'>;
+  readonly finishedJobs: Pick<History, 'list' | 'horizon' | 'timeSlices'>;
   readonly listStored?: JobRpcModules['listStored'];
   readonly workers: Pick<Workers, 'livenessReader'>;
   readonly transport: Pick<Transport, 'jobClient'>;

@@ -60,7 +60,7 @@ export interface JobRpcModules extends DeleteModules, SubmitStreamModules, Pick<
   readonly memoryCheck: Pick<MemoryCheck, 'check'>;
   readonly workingMemory: Pick<WorkingMemory, 'enter' | 'beginRead' | 'waitForCheckpoint'>;
   readonly jobChanges: Pick<JobChanges, 'ended' | 'watch'>;
-  readonly history: Pick<History, 'list' | 'horizon'>;
+  readonly history: Pick<History, 'list' | 'horizon' | 'timeSlices'>;
   /** The finished jobs on this coordinator's own disk. Excludes jobs that are kept only in an external database. */
   readonly ownHistory: Pick<History, 'find' | 'list' | 'scan' | 'missing' | 'losses' | 'horizon' | 'timeSlices'>;
   readonly livenessReader: Pick<LivenessReader, 'ask'>;

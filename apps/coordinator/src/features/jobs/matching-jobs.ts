@@ -1,4 +1,3 @@
-import { setImmediate as yieldToEventLoop } from 'node:timers/promises';
 import { FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobFilter, JobId, JobRecord, JobsView } from '@synod/jobs';
 import { unavailable } from '@synod/rpc';
@@ -9,7 +8,7 @@ import { SeenJobIds } from './seen-job-ids.js';
 
 export interface MatchingModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job'>;
-  readonly ownHistory: Pick<History, 'scan' | 'missing'>;
+  readonly ownHistory: Pick<History, 'scan' | 'missing' | 'timeSlices'>;
 }
 
 /** Limits a search to a range of job ids. */
@@ -20,7 +19,7 @@ export interface SearchRange {
   readonly isFarEnough?: (jobId: JobId) => boolean;
 }
 
-/** How many jobs are scanned before yielding to the event loop. One batch takes a few milliseconds. */
+/** How many jobs are scanned in one step, which takes a few milliseconds. */
 const SCAN_BATCH_SIZE = 2_000;
 
 /**
@@ -41,11 +40,12 @@ export async function* matchingJobs(
   const seen = new SeenJobIds();
   let before = beforeJobId;
   do {
-    const { jobs, next } = view.findJobs(filter, before, SCAN_BATCH_SIZE, SCAN_BATCH_SIZE);
+    const { jobs, next } = await ownHistory.timeSlices.run(() =>
+      view.findJobs(filter, before, SCAN_BATCH_SIZE, SCAN_BATCH_SIZE),
+    );
     if (needsHistory) seen.add(jobs.map(({ jobId }) => jobId));
     yield jobs.filter(isVisible);
     before = next;
-    await yieldToEventLoop();
   } while (before !== undefined && !isFarEnough(before));
   if (!needsHistory) return;
   for await (const jobs of ownHistory.scan(filter, beforeJobId)) {

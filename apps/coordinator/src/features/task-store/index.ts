@@ -28,7 +28,7 @@ export interface TaskStoreOptions {
 export interface FinishedJobs {
   readonly findJob: FindJob;
   /** The horizon is that of the coordinator's own history. The task store may have older jobs. */
-  readonly history: Pick<History, 'list' | 'horizon'>;
+  readonly history: Pick<History, 'list' | 'horizon' | 'timeSlices'>;
   /** Undefined without a task store. */
   readonly listStored?: SharedHistory['listStored'] | undefined;
   /** Removes jobs and their children from the task store. Rejects while that store is unreachable. */
@@ -98,7 +98,11 @@ export function taskStoreFeature(
     rpcs: {},
     exports: {
       findJob,
-      history: { list: shared.list.bind(shared), horizon: history.horizon.bind(history) },
+      history: {
+        list: shared.list.bind(shared),
+        horizon: history.horizon.bind(history),
+        timeSlices: history.timeSlices,
+      },
       listStored: shared.listStored.bind(shared),
       deleteStored: (jobIds) => store.deleteRecords(jobIds),
     },

@@ -25,7 +25,7 @@ export interface ChildReaderModules {
    * This coordinator's local history of finished jobs. Child jobs are read from here because it is indexed by parent
    * job, which the external job store (the task store) is not.
    */
-  readonly history: Pick<History, 'list' | 'horizon'>;
+  readonly history: Pick<History, 'list' | 'horizon' | 'timeSlices'>;
   readonly findJob: FindJob;
 }
 

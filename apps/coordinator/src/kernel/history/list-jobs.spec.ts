@@ -1,6 +1,8 @@
 import { pageTokenToWire } from '@synod/contracts';
 import type { JobId } from '@synod/jobs';
+import { VirtualClock } from '@synod/testkit';
 import { TestState } from '../../testing/basics.spec-support.js';
+import { TimeSlices } from '../time-slices.js';
 import { listJobs } from './list-jobs.js';
 import type { ListJobsModules } from './list-jobs.js';
 
@@ -20,7 +22,10 @@ test('a search that runs out of time goes on in the next page, and skips no job'
       // Scanning one job at a time makes a small backlog as long to search as a huge one.
       findJobs: (filter, before, limit) => state.machine.findJobs(filter, before, limit, 1),
     },
-    history: { list: () => Promise.resolve({ records: retired, nextBeforeJobId: undefined }) },
+    history: {
+      timeSlices: new TimeSlices(new VirtualClock()),
+      list: () => Promise.resolve({ records: retired, nextBeforeJobId: undefined }),
+    },
   };
   const pageBefore = async (beforeJobId: JobId | undefined) => {
     const query = { filter: { states: [], queue: '', labels }, limit: 10, beforeJobId, summary: false };

@@ -8,11 +8,11 @@ import { MAX_HELD_BYTES } from './read-sizes.js';
 
 export interface ListJobsModules {
   readonly view: Pick<JobsView, 'findJobs' | 'job'>;
-  readonly history: Pick<History, 'list'>;
+  readonly history: Pick<History, 'list' | 'timeSlices'>;
 }
 
-/** How many active jobs are scanned before yielding to the event loop: a few milliseconds of work. */
-const SCANNED_AT_ONCE = 10_000;
+/** How many active jobs are scanned in one step, which takes a few milliseconds. */
+const SCANNED_AT_ONCE = 2_000;
 /** The first batch is smaller, so that a list of large jobs holds little while it waits for working memory. */
 const SCANNED_FIRST = 250;
 /** About how many bytes of jobs a later batch loads, judging by the jobs found so far. */
@@ -42,7 +42,7 @@ export async function listJobs(
   const { filter, limit, beforeJobId, summary } = query;
   // Read the active jobs before the history. A job that moves to the history between the two reads then appears in both
   // results. In the opposite order, it would appear in neither.
-  const active = await activeJobs(modules.view, query, isOutOfTime, countLoaded);
+  const active = await activeJobs(modules, query, isOutOfTime, countLoaded);
   const { records, nextBeforeJobId } = await modules.history.list(filter, beforeJobId, limit, countLoaded);
   // Either search may have stopped early. The page may only have jobs from the range that both have covered.
   const seenThrough = [active.next, nextBeforeJobId]
@@ -64,10 +64,10 @@ export async function listJobs(
 
 /**
  * Returns the active jobs that match the query. Some filters, such as labels, have no index, so this may have to scan
- * millions of jobs. It therefore scans in batches, and yields to the event loop between them.
+ * millions of jobs. It therefore scans in batches, within the history's time slices.
  */
 async function activeJobs(
-  view: ListJobsModules['view'],
+  { view, history }: ListJobsModules,
   query: ListJobsQuery,
   isOutOfTime: () => boolean,
   countLoaded: CountLoaded | undefined,
@@ -80,7 +80,7 @@ async function activeJobs(
   for (let maxScanned = SCANNED_FIRST; ; maxScanned = SCANNED_AT_ONCE) {
     const fitting = found.length === 0 ? Infinity : Math.ceil((LOADED_AT_ONCE_BYTES * found.length) / bytes);
     const limit = Math.min(fitting, query.limit - found.length);
-    const { jobs, next } = view.findJobs(query.filter, before, limit, maxScanned);
+    const { jobs, next } = await history.timeSlices.run(() => view.findJobs(query.filter, before, limit, maxScanned));
     found.push(...jobs);
     const loadedBytes = estimateBytes(jobs);
     bytes += loadedBytes;
@@ -88,7 +88,6 @@ async function activeJobs(
     const isFull = found.length >= query.limit || bytes >= maxBytes || !hasRoom;
     if (next === undefined || isFull || isOutOfTime()) return { jobs: found, next };
     before = next;
-    await new Promise((resolve) => setImmediate(resolve));
   }
 }
 
