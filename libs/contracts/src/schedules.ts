@@ -53,7 +53,7 @@ import { IDEMPOTENCY_KEY_RULE, REASON_RULE, SCHEDULE_ID_RULE } from './rules.js'
 import { shown, Violations } from './violations.js';
 import { readWebhook } from './webhook.js';
 import { readWorkdays, requireMovableTimes } from './workdays.js';
-import { refuseUniqueKey } from './unique-jobs.js';
+import { checkScheduledJob } from './scheduled-job.js';
 
 // Validates ScheduleService requests and converts them to commands and queries. Each function throws `invalidRequest`,
 // listing every problem. A schedule's cron expression or interval is not validated here, but by the code that computes
@@ -120,13 +120,10 @@ function readSpec(
     undefined,
     params,
   );
-  refuseUniqueKey(job, 'schedule', 'spec.job', violations);
+  checkScheduledJob(job, 'spec.job', violations);
   if (!violations.any && !fitsReply(job)) {
     const size = `takes more than ${REPLY_ITEM_MAX_BYTES} bytes with what each step inherits, so it could not be read back`;
     violations.add('spec.job', '', `${size}: send long scripts and values as files, or split the workflow`);
-  }
-  if (job.runAtMs !== undefined) {
-    violations.add('spec.job', 'run_at_ms', 'would be in the past at each firing but one: leave it out');
   }
   const catchUp = readCatchUp(wire.catchUp, violations, 'spec', 'catch_up');
   const days = readWorkdays(wire, 'spec', violations);

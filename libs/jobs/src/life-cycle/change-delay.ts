@@ -2,7 +2,7 @@ import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import { moveSleep } from './journal-waits.js';
-import { respecifyJob } from './respecify-job.js';
+import { redefineJob } from './redefine-job.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { endWait, waitUntil } from './transitions.js';
 import { waitProperties } from '../model/records/wait-reasons.js';
@@ -16,7 +16,7 @@ export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry
   // A spec's `delayMs` counts from the submission, so the new start is stored as a point in time.
   const { delayMs: _, ...spec } = job.spec;
   const runAtMs = entry.timeMs + delayMs;
-  respecifyJob(state, job, state.specs.share({ ...spec, runAtMs }));
+  redefineJob(state, job, { shared: state.specs.share({ ...spec, runAtMs }) });
   emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
   const { outlastsNewDelay, endTime } = waitProperties(job.waitReason);
   if (outlastsNewDelay) return;

@@ -23,7 +23,7 @@ import { hasChildren } from '../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../model/tables/jobs/parents.js';
 import { rememberJournal } from './remember-journal.js';
 import { rememberRun } from './remember-run.js';
-import { respecifyJob } from './respecify-job.js';
+import { redefineJob } from './redefine-job.js';
 import { resetChildren } from './retry-children.js';
 import type { ChildSelection } from './retry-children.js';
 import type { WorkerChoice } from '../model/records/placement.js';
@@ -186,7 +186,7 @@ export function reopenJob(state: JobsState, entry: EntryContext, job: JobEntry, 
 function dropDelay(state: JobsState, { timeMs }: EntryContext, job: JobEntry): void {
   if (notBeforeMs(job.terms, job.submittedAtMs) <= timeMs) return;
   const { delayMs: _, ...spec } = job.spec;
-  respecifyJob(state, job, state.specs.share({ ...spec, runAtMs: timeMs }));
+  redefineJob(state, job, { shared: state.specs.share({ ...spec, runAtMs: timeMs }) });
 }
 
 export function assignJob(

@@ -100,7 +100,7 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
     case 'deregisterNode':
       return deregisterNode(state, entry, body);
     case 'setFeatureLevel':
-      return setFeatureLevel(state, body);
+      return setFeatureLevel(state, entry, body);
     case 'setWorkerScheduling':
       return setWorkerScheduling(state, entry, body);
     case 'setWorkerHolds':

@@ -1,6 +1,6 @@
 import { RECOVERY_HOLD_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { setFeatureLevel } from '../feature-levels/set-feature-level.js';
+import { raiseFeatureLevel } from '../feature-levels/set-feature-level.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { JobSpec } from '../../model/records/job.js';
 import { stepsOf } from '../../model/records/step-graph.js';
@@ -24,7 +24,7 @@ export function holdAfterRestore(state: JobsState, restoredAtMs: number): void {
 export function holdAfterRecovery(state: JobsState, restoredAtMs: number, omission: Omission): void {
   // An older coordinator would take the hold's new field for damage, and discard the checkpoint. With the higher level,
   // it asks for a newer version instead. The new group has a single member, so no other member has to agree.
-  setFeatureLevel(state, { type: 'setFeatureLevel', level: RECOVERY_HOLD_LEVEL });
+  raiseFeatureLevel(state, RECOVERY_HOLD_LEVEL);
   const earlier = state.hold;
   if (earlier !== undefined && earlier.recovery === undefined) return holdAfterRestore(state, restoredAtMs);
   const lostAfterMs = Math.max(omission.lostAfterMs ?? longestLostAfterMs(state), earlier?.lostAfterMs ?? 0);

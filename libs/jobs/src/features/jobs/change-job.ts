@@ -10,7 +10,7 @@ import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { JobId, JobRecord, JobSpec } from '../../model/records/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { respecifyJob } from '../../life-cycle/respecify-job.js';
+import { redefineJob } from '../../life-cycle/redefine-job.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { WORKFLOW_CORRECTIONS_LEVEL } from '../../model/records/feature-levels.js';
 import { changeParent, changeWaitingStep, hasPendingChildren, isWaitingStep } from '../workflows/change-parent.js';
@@ -201,7 +201,7 @@ function changePriorityOrQueue(state: JobsState, entry: EntryContext, job: JobEn
   if (next === spec) return changed(job);
   // Below feature level 10, a workflow can't change queues, because its steps would stay in their own queues.
   if (spec.task.kind === 'workflow' && next.queue !== spec.queue) return unfit(job);
-  respecifyJob(state, job, state.specs.share(next));
+  redefineJob(state, job, { shared: state.specs.share(next) });
   const { jobId, priority } = job;
   emitJobEvent(entry, job, { type: 'jobChanged', jobId, priority, queue: next.queue });
   return changed(job);

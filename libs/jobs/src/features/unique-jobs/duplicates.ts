@@ -4,7 +4,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { createJob } from '../../life-cycle/create-job.js';
 import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import { notBeforeMs, startTimeMs } from '../../model/records/job-times.js';
-import type { JobId, JobSpec } from '../../model/records/job.js';
+import type { Firing, JobId, JobSpec } from '../../model/records/job.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
@@ -13,6 +13,8 @@ import { ChildrenEntry, isParent } from '../../model/storage/children-entry.js';
 import type { DuplicateJobs } from '../../model/records/unique-job.js';
 import { hasUniqueKey, scopedKey } from '../../model/tables/jobs/unique-keys.js';
 import { waitProperties } from '../../model/records/wait-reasons.js';
+import { redefineJob } from '../../life-cycle/redefine-job.js';
+import { resumeAfterReplacedRun } from '../../life-cycle/replaced-runs.js';
 
 /** Returns the specs for which {@link createOrMergeJobs} would create a job. Only these count against limits. */
 export function withoutDuplicates(state: JobsState, specs: readonly JobSpec[]): readonly JobSpec[] {
@@ -51,6 +53,7 @@ function mergeJobs(
   let duplicates: Record<number, JobId> | undefined;
   const created = new Set<JobEntry>();
   const replaced = new Set<JobEntry>();
+  const replacedRuns: Firing[] = [];
   for (const [position, shared] of specs.entries()) {
     const target = state.jobs.unique.mergeTarget(shared.spec);
     if (target === undefined) {
@@ -60,12 +63,14 @@ function mergeJobs(
     duplicates ??= {};
     duplicates[position] = target.jobId;
     if (shared.spec.onDuplicate !== 'replace') continue;
+    if (target.firing !== undefined) replacedRuns.push(target.firing);
     replaceJob(state, entry, target, shared.spec, origin);
     if (!created.has(target)) replaced.add(target);
   }
   // Jobs begin only now. Otherwise a workflow would start before its duplicates in the same submission were merged.
   for (const job of created) beginJob(state, entry, job);
   for (const job of replaced) reschedule(state, entry, job);
+  for (const firing of replacedRuns) resumeAfterReplacedRun(state, entry, firing);
   return duplicates;
 }
 
@@ -73,15 +78,15 @@ function mergeJobs(
 function replaceJob(state: JobsState, entry: EntryContext, job: JobEntry, given: JobSpec, origin: JobOrigin): void {
   const shared = state.specs.share(withStartTime(given, job, entry.timeMs));
   const { spec } = shared;
-  state.bundles.retain(spec);
-  state.bundles.release(job.spec);
   // A workflow or array is never `ready`, because no worker runs it.
   if (job.state === 'ready' && isParent(spec)) state.jobs.move(job, 'waiting');
   // Early signals were given to the earlier definition.
   if (job.journal !== undefined) replaceJournal(state, job, undefined);
-  state.backlog.remove(job);
-  state.jobs.replace(job, shared, origin, isParent(spec) ? new ChildrenEntry(spec) : undefined);
-  state.backlog.add(job);
+  // A job that left its queue with every replacement could lose its key's turn each time.
+  const keepsPlace =
+    shared.classKey === job.classKey && (spec.priority ?? 0) === job.priority && spec.limitKey === job.terms.limitKey;
+  const parts = isParent(spec) ? new ChildrenEntry(spec) : undefined;
+  redefineJob(state, job, { shared, replacement: { origin, parts }, keepsPlace });
   emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
 }
 

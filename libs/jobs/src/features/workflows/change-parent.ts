@@ -1,7 +1,7 @@
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { respecifyJob } from '../../life-cycle/respecify-job.js';
+import { redefineJob } from '../../life-cycle/redefine-job.js';
 import { changedSpec } from '../../life-cycle/changed-spec.js';
 import type { SpecChange } from '../../life-cycle/changed-spec.js';
 import type { JobSpec, Step } from '../../model/records/job.js';
@@ -88,7 +88,7 @@ function withMovedSteps(spec: JobSpec, oldQueue: string): JobSpec {
 }
 
 function respecify(state: JobsState, entry: EntryContext, job: JobEntry, shared: SharedSpec): void {
-  respecifyJob(state, job, shared);
+  redefineJob(state, job, { shared });
   if (job.part?.quiet) return;
   const { jobId, priority } = job;
   emitJobEvent(entry, job, { type: 'jobChanged', jobId, priority, queue: shared.spec.queue });

@@ -8,6 +8,7 @@ import { arraySpec } from '../../model/records/workflow.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import { dropOutdatedJournals } from './outdated-journals.js';
 import { forgetFailedRun, markOtherValues } from '../run-days/record-days.js';
+import { redefineJob } from '../../life-cycle/redefine-job.js';
 
 /**
  * Whether `corrected` may replace the spec of a workflow that has run. The states and results of steps are stored by
@@ -78,5 +79,6 @@ export function correctWorkflow(
     : workflow.firing && markOtherValues(state, workflow.firing, corrected.inputs);
   // With other values, the run no longer stands for its day, so a waiting step must not advise retrying it.
   if (firing?.otherValues) forgetFailedRun(state, { scheduleId: firing.scheduleId, runId: workflow.jobId });
-  state.jobs.redefine(workflow, shared, state.jobs.origins.of(principal, source, firing), parts);
+  const origin = state.jobs.origins.of(principal, source, firing);
+  redefineJob(state, workflow, { shared, replacement: { origin, parts } });
 }

@@ -183,15 +183,10 @@ export class JobEntry implements Summed {
     return hasEntries(this.journal) ? `${this.specClassKey} with journal` : this.specClassKey;
   }
 
-  /** Replaces the job's spec, which may change the job's class. */
-  respecify({ spec, classKey }: ClassifiedSpec): void {
+  /** Replaces the job's spec, and optionally the record of who submitted it. Call it through `redefineJob`. */
+  redefine({ spec, classKey }: ClassifiedSpec, origin = this.origin): void {
     this.spec = spec;
     this.specClassKey = classKey;
-  }
-
-  /** Replaces the job's definition, and the record of who submitted it. */
-  redefine(shared: ClassifiedSpec, origin: JobOrigin): void {
-    this.respecify(shared);
     this.origin = origin;
   }
 

@@ -41,6 +41,15 @@ export interface FinishedBounds {
   readonly isFair: boolean;
 }
 
+/** A job's new definition. What it leaves out stays as it is. */
+export interface Redefinition {
+  readonly shared: SharedSpec;
+  /** Set if the job gets another submitter, and with that another task, whose child jobs `parts` tracks. */
+  readonly replacement?: { readonly origin: JobOrigin; readonly parts: ChildrenEntry | undefined };
+  /** If true, the job keeps its place among the ready jobs. Its class, priority and limit key must then stay the same. */
+  readonly keepsPlace?: boolean;
+}
+
 /**
  * All jobs in the replicated state, in order of creation. Also keeps counts by job state and lists of the ready and
  * finished jobs.
@@ -221,20 +230,31 @@ export class JobTable {
   }
 
   /**
-   * Replaces the job's spec, which may change its queue, its worker requirements and its priority. Not allowed while an
-   * attempt is active.
+   * Gives a job another definition. The job leaves every index under its old definition, and enters every index under its
+   * new one, so this method needn't know what has changed. Call it through `redefineJob`.
    */
-  respecify(job: JobEntry, shared: SharedSpec): void {
+  redefine(job: JobEntry, { shared, replacement, keepsPlace = false }: Redefinition): void {
     assert(job.activeAttempt === undefined, 'limits held by an attempt stay', () => job.jobId);
-    const before = this.queues.of(job);
-    before.moved(job, job.state, undefined);
-    this.index.queues.remove(job.terms.queue, job);
+    const queueBefore = this.queues.of(job);
+    const isKeptFinished = FINAL_JOB_STATES.has(job.state) && !this.leaving.includes(job);
+
+    if (!keepsPlace) queueBefore.moved(job, job.state, undefined);
+    if (isKeptFinished) this.stopKeeping(job);
+    this.index.remove(job);
     this.unique.remove(job);
-    job.respecify(shared);
-    if (isIndexed(job)) this.index.queues.add(shared.spec.queue, job);
-    this.queues.of(job).moved(job, undefined, job.state);
-    this.queues.dropIfEmpty(before);
-    this.touch(job);
+    this.timers.remove(job);
+    this.schedules.unfile(job);
+
+    job.redefine(shared, replacement?.origin);
+    if (replacement !== undefined) job.parts = replacement.parts;
+
+    if (!keepsPlace) this.queues.of(job).moved(job, undefined, job.state);
+    if (isKeptFinished) this.keepFinished(job);
+    this.index.add(job);
+    this.unique.update(job);
+    this.timers.update(job);
+    this.schedules.file(job);
+    this.queues.dropIfEmpty(queueBefore);
   }
 
   /** Replaces the journal of an unfinished job. A ready job moves to another class if that changes what it needs. */
@@ -244,32 +264,6 @@ export class JobTable {
     job.journal = journal;
     if (isRefiled) this.queues.of(job).moved(job, undefined, 'ready');
     this.touch(job);
-  }
-
-  /** Gives a job that has never started a new definition with the same queue and unique key. */
-  replace(job: JobEntry, shared: SharedSpec, origin: JobOrigin, parts: ChildrenEntry | undefined): void {
-    const { priority = 0, limitKey } = shared.spec;
-    // A job that left its queue with every replacement could lose its key's turn each time.
-    const keepsPlace = shared.classKey === job.classKey && priority === job.priority && limitKey === job.terms.limitKey;
-    const queue = this.queues.of(job);
-    if (!keepsPlace) queue.moved(job, job.state, undefined);
-    job.redefine(shared, origin);
-    job.parts = parts;
-    if (!keepsPlace) queue.moved(job, undefined, job.state);
-    this.touch(job);
-  }
-
-  /** Gives a finished workflow a new definition in the same queue. The caller then reopens the workflow. */
-  redefine(job: JobEntry, shared: SharedSpec, origin: JobOrigin, parts: ChildrenEntry): void {
-    assert(FINAL_JOB_STATES.has(job.state), 'a job is redefined after it has ended', () => job.jobId);
-    // The lists of finished jobs track the size of their jobs' text, which changes here.
-    const list = this.leaving.includes(job) ? undefined : this.finishedOf(job);
-    list?.remove(job);
-    this.index.uniqueKeys.remove(job);
-    job.redefine(shared, origin);
-    job.parts = parts;
-    this.index.uniqueKeys.add(job);
-    list?.add(job);
   }
 
   /**

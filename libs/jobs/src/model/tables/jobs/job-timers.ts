@@ -52,6 +52,12 @@ export class JobTimers {
     if (nextDueMs !== undefined) this.jobs.insert(handle);
   }
 
+  remove(job: JobEntry): void {
+    if (job.dueMs !== undefined) assert(this.jobs.remove(job.handle), 'J10 a timer is in the index', () => job.jobId);
+    job.dueMs = undefined;
+    this.dueTimes.set(job.handle, 0);
+  }
+
   /** Sets the timer of a job from a checkpoint. It takes effect in `finishRestore`. */
   restore(job: JobEntry): void {
     job.dueMs = job.nextDueMs;

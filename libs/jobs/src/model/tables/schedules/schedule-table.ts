@@ -94,12 +94,21 @@ export class ScheduleTable {
 
   /** Updates the index of unfinished jobs after a job was created or changed state. */
   file(job: JobEntry): void {
+    this.setFiled(job, job.finishedOrder === 0);
+  }
+
+  /** Takes a run out of its schedule's lists, whatever its state. */
+  unfile(job: JobEntry): void {
+    this.setFiled(job, false);
+  }
+
+  private setFiled(job: JobEntry, isFiled: boolean): void {
     if (job.firing === undefined) return;
     const { scheduleId } = job.firing;
     const known = this.unfinished.get(scheduleId);
-    if (known === undefined && job.finishedOrder > 0) return;
+    if (known === undefined && !isFiled) return;
     const runs = known ?? new UnfinishedRuns(this.store.handles);
-    runs.file(job);
+    runs.setFiled(job, isFiled);
     if (runs.isEmpty) this.unfinished.delete(scheduleId);
     else if (known === undefined) this.unfinished.set(scheduleId, runs);
     if (this.unfinishedCount(scheduleId, 'makeUp') > 0) this.withMakeUpRuns.add(scheduleId);

@@ -51,21 +51,21 @@ export class UnfinishedRuns {
     return this.byDate.get(date);
   }
 
-  /** Updates the index after a run was created or has changed. */
-  file(job: JobEntry): void {
+  /** Puts a run into the lists that suit its state, or takes it out of all lists. */
+  setFiled(job: JobEntry, isFiled: boolean): void {
     const lane = laneOf(job);
     const ofLane = (this.lanes[lane] ??= this.createLists());
     const activeBefore = countActive(ofLane);
-    fileIn(this.all, job);
-    fileIn(ofLane, job);
+    fileIn(this.all, job, isFiled);
+    fileIn(ofLane, job, isFiled);
     if (lane === 'makeUp') this.countLimit(maxRunningOf(job), countActive(ofLane) - activeBefore);
-    this.fileByDate(job);
+    this.fileByDate(job, isFiled);
   }
 
-  private fileByDate({ firing, finishedOrder, handle }: JobEntry): void {
+  private fileByDate({ firing, handle }: JobEntry, isFiled: boolean): void {
     if (firing?.date === undefined || firing.otherValues) return;
     const runs = this.byDate.get(firing.date) ?? new JobList(this.handles);
-    setListed(runs, handle, finishedOrder === 0);
+    setListed(runs, handle, isFiled);
     if (runs.size === 0) this.byDate.delete(firing.date);
     else this.byDate.set(firing.date, runs);
   }
@@ -83,15 +83,14 @@ export class UnfinishedRuns {
   }
 }
 
-function fileIn(lists: RunLists, job: JobEntry): void {
+function fileIn(lists: RunLists, job: JobEntry, isFiled: boolean): void {
   const { handle, parts } = job;
-  const isUnfinished = job.finishedOrder === 0;
   const waits = job.waitReason === 'overlap';
-  setListed(lists.waiting, handle, isUnfinished && waits);
-  setListed(lists.started, handle, isUnfinished && !waits);
+  setListed(lists.waiting, handle, isFiled && waits);
+  setListed(lists.started, handle, isFiled && !waits);
   if (parts === undefined) return;
-  setListed(lists.withoutTurn, handle, isUnfinished && lacksTurn(parts.turn));
-  setListed(lists.returning, handle, isUnfinished && parts.turn === 'wanted');
+  setListed(lists.withoutTurn, handle, isFiled && lacksTurn(parts.turn));
+  setListed(lists.returning, handle, isFiled && parts.turn === 'wanted');
 }
 
 function setListed(list: JobList, handle: JobHandle, isListed: boolean): void {
