@@ -9,6 +9,8 @@ const MEMORY = { kind: 'heap', memberId: 'c2', limitBytes: 5, usedBytes: 2 } as 
 const refusals: [CommandRefusal, string][] = [
   [{ code: 'jobUnknown', jobId: 'j' }, 'NOT_FOUND JOB_UNKNOWN'],
   [{ code: 'incarnationOutdated', newest: 9 }, 'FAILED_PRECONDITION INCARNATION_OUTDATED'],
+  [{ code: 'workerClosing', workerId: 'w1' }, 'UNAVAILABLE WORKER_CLOSING'],
+  [{ code: 'parentChanging', jobId: 'j2', parentId: 'j1' }, 'FAILED_PRECONDITION JOB_STATE_UNFIT'],
   [{ code: 'workerUnknown', workerId: 'w' }, 'NOT_FOUND WORKER_UNKNOWN'],
   [{ code: 'scheduleUnknown', scheduleId: 's' }, 'NOT_FOUND SCHEDULE_UNKNOWN'],
   [{ code: 'sessionEvicted' }, 'ABORTED SESSION_EVICTED'],

@@ -83,6 +83,20 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
       return workerUnknown(refusal.workerId);
     case 'incarnationOutdated':
       return incarnationOutdated(refusal.newest);
+    case 'workerClosing':
+      return status(
+        'UNAVAILABLE',
+        'WORKER_CLOSING',
+        `Worker ${refusal.workerId} was offline, and the cluster is still taking back its jobs: connect again in a moment.`,
+        { metadata: { workerId: refusal.workerId } },
+      );
+    case 'parentChanging':
+      return status(
+        'FAILED_PRECONDITION',
+        'JOB_STATE_UNFIT',
+        `Job ${refusal.jobId} belongs to ${refusal.parentId}, whose own change has not reached all of its jobs yet: try again in a few seconds.`,
+        { metadata: { jobId: refusal.jobId, parentId: refusal.parentId } },
+      );
     case 'scheduleUnknown':
       return status(
         'NOT_FOUND',

@@ -238,6 +238,7 @@ export { areDifferentStates } from './model/rows/state-hash.js';
 export { isStoredPack, jsonOfStoredPack } from './model/storage/stored-pack.js';
 export { StateCheck } from './checkpoints/state-check.js';
 export { beginJobsRestore, createJobsStateMachine, restoreJobsStateMachine } from './state-machine/state-machine.js';
+export { BUDGET_SHARES } from './model/entry-budget.js';
 export type { CheckedJobsStateMachine, JobsRestore } from './state-machine/state-machine.js';
 export { PLACEMENT_POLICIES, placementOf } from './model/records/placement.js';
 export type { Placement, PlacementOptions, PlacementPolicy, PlacementRequest } from './model/records/placement.js';

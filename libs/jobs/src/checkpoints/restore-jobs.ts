@@ -80,7 +80,7 @@ export class JobsOfCheckpoint {
     if (job.part === undefined) state.bundles.retain(job.specWithoutPackedPayload);
     else this.liveChildren.push(job);
     state.backlog.add(job, hasPlainTexts);
-    if (job.state === 'running' && hasChildren(job)) state.parents.running.set(job.jobId, job);
+    if (job.state === 'running' && hasChildren(job)) state.parents.addRunning(job);
     return state.jobs.restore(job);
   }
 }

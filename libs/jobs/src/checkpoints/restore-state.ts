@@ -18,6 +18,7 @@ import type { WorkerEntry, WorkerRow } from '../model/tables/workers/worker-entr
 import { check, requireRestored } from './checks.js';
 import { JobsOfCheckpoint } from './restore-jobs.js';
 import type { RestoreChecks } from './restore-jobs.js';
+import { pendingLossOf } from '../features/workers/abandoned-attempts.js';
 
 /**
  * Rebuilds the state from checkpoint records, which may arrive in any order. Once all have arrived, `finish` links the
@@ -235,8 +236,10 @@ export class StateRestore {
       const { workerId, workerIncarnation, fencingToken } = job.activeAttempt as AttemptEntry;
       const worker = state.workers.get(workerId);
       const isMinted = fencingToken.counter > previous && fencingToken.counter <= lastToken;
-      const isThere = worker?.state === 'online' && worker.incarnation === workerIncarnation;
-      if (!isMinted || !isThere) throw checkpointDamaged(job.jobId, 'has an active attempt that its worker denies');
+      const isHeld = worker?.state === 'online' && worker.incarnation === workerIncarnation;
+      const awaitsLoss = pendingLossOf(state, workerId) !== undefined;
+      if (!isMinted || worker === undefined || !(isHeld || awaitsLoss))
+        throw checkpointDamaged(job.jobId, 'has an active attempt that its worker denies');
       previous = fencingToken.counter;
       worker.restoreActive(job);
       state.activeByQueue.add(job.spec.queue, workerId);

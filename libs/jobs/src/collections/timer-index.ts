@@ -42,6 +42,17 @@ export class TimerIndex {
     return first !== undefined && first.dueMs <= timeMs ? first : undefined;
   }
 
+  /** Returns the first `limit` of the records whose timers are due at or before `timeMs`, in order. */
+  earliestDue(timeMs: number, limit: number): Timed[] {
+    const taken: { timed: Timed; dueMs: number }[] = [];
+    for (let timed = this.firstDue(timeMs); timed && taken.length < limit; timed = this.firstDue(timeMs)) {
+      taken.push({ timed, dueMs: timed.dueMs });
+      this.remove(timed);
+    }
+    for (const { timed, dueMs } of taken) this.set(timed, dueMs);
+    return taken.map(({ timed }) => timed);
+  }
+
   /** Sets or moves the record's only timer. An undefined `dueMs` clears the timer. */
   set(timed: Timed, dueMs: number | undefined): void {
     if (dueMs === undefined) {

@@ -17,7 +17,7 @@ import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
 import { setOnFailureScope } from './journal-scope.js';
 import { onFailureSpec } from './on-failure.js';
 import { mustAwaitTurn, nextInTurn, restartStartTimeout, suspendStartTimeout } from './turns.js';
-import { WorkBudget } from '../model/tables/backlog/work-budget.js';
+import { budgetFor } from '../model/entry-budget.js';
 import { timeoutText } from '../model/records/timeout-text.js';
 import { hasChildren } from '../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../model/tables/jobs/parents.js';
@@ -79,7 +79,7 @@ function makeReady(state: JobsState, entry: EntryContext, job: JobEntry): void {
   job.parts.deadlineMs = timeoutMs === 0 ? 0 : entry.timeMs + timeoutMs;
   if (state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) job.parts.startedAtMs = 0;
   state.jobs.move(job, 'running');
-  state.parents.running.set(job.jobId, job);
+  state.parents.addRunning(job);
   state.parents.changed.add(job);
   state.parents.childMoved(job, 'running');
 }
@@ -340,31 +340,6 @@ export function takeBackAttempt(state: JobsState, entry: EntryContext, job: JobE
 }
 
 /**
- * Marks as lost each of the worker's active attempts for which `isLost` returns true, in the order in which they were
- * assigned. Returns the number of attempts marked.
- */
-export function loseAttemptsOf(
-  state: JobsState,
-  entry: EntryContext,
-  worker: WorkerEntry,
-  message: string,
-  isLost: (job: JobEntry, attempt: AttemptEntry) => boolean,
-  drained = false,
-  neverBegun: (attempt: AttemptEntry) => boolean = () => false,
-): number {
-  const lost = [...worker.activeJobs].filter((job) => {
-    const attempt = job.activeAttempt;
-    assert(attempt?.workerId === worker.workerId, 'J2 a worker lists only its own attempts', () => job.jobId);
-    return isLost(job, attempt);
-  });
-  for (const job of lost) {
-    const begun = job.activeAttempt === undefined || !neverBegun(job.activeAttempt);
-    loseAttempt(state, entry, job, lostEnd(message), undefined, drained, !begun);
-  }
-  return lost.length;
-}
-
-/**
  * Asks a worker that is being drained (taken out of service) to stop this attempt. The attempt stays active until the
  * worker has stopped it.
  */
@@ -440,9 +415,9 @@ export function beginNextRuns(state: JobsState, entry: EntryContext, scheduleId:
     beginTurn(state, entry, next);
     next = nextInTurn(state, scheduleId);
     if (next === undefined) return;
-    entry.turnBudget ??= new WorkBudget(state);
-    if (entry.turnBudget.isSpent) return;
-    entry.turnBudget.spendOn(next);
+    const budget = budgetFor(state, entry, 'turns');
+    if (budget.isSpent) return;
+    budget.spendOn(next);
   }
 }
 
@@ -469,7 +444,8 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (hasChildren(job)) {
     job.parts.close();
     job.parts.turn = undefined;
-    state.parents.running.delete(job.jobId);
+    job.parts.pendingChange = undefined;
+    state.parents.removeRunning(job);
   }
   const final = job.part === undefined ? wanted : state.parents.childEnds(job, job.part, wanted);
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
@@ -483,6 +459,8 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
   if (job.part === undefined) state.bundles.release(job.spec);
   const hasJournals = job.journal !== undefined || (job.parts?.journalBytes ?? 0) > 0;
   if (job.calledBy !== undefined || hasJournals) (entry.finishedInCalls ??= []).push(job);
+  // The caller learns of the outcome after the command. Loading it now makes the current loop's budget pay for that.
+  if (job.calledBy !== undefined) state.jobs.find(job.calledBy.jobId);
   if (job.leavesNoRecord) return;
   const event = { type: 'jobFinished', jobId: job.jobId, state: final } as const;
   emitJobEvent(entry, job, job.firing === undefined ? event : { ...event, scheduleId: job.firing.scheduleId });

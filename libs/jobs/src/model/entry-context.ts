@@ -4,12 +4,32 @@ import type { ChildPlace } from './records/workflow.js';
 import type { JobEntry } from './storage/job-entry.js';
 import type { WorkBudget } from './tables/backlog/work-budget.js';
 
+/** The kinds of work that share the budget of a log entry. See `budgetFor`. */
+export type WorkKind =
+  /** Firing the timers of jobs. */
+  | 'timers'
+  /** Moving finished jobs to the history, because their retention has ended or memory is short. */
+  | 'retention'
+  /** Going through the jobs of a queue, a schedule or a restored cluster. */
+  | 'sweeps'
+  /** Advancing workflows and arrays. */
+  | 'parents'
+  /** Creating and ending their child jobs. */
+  | 'children'
+  /** Giving their child jobs a new priority or queue. */
+  | 'changes'
+  /** Cancelling the jobs that a finished job has called. */
+  | 'calls'
+  /** Starting runs beside other runs of their backfill. */
+  | 'turns'
+  /** Losing or evicting the attempts of workers. */
+  | 'workers';
+
 /** How many called jobs one log entry has created, and how many it has visited to cancel them. */
 export interface CallWork {
   createdJobs: number;
   readonly creationBudget: WorkBudget;
   visitedJobs: number;
-  readonly visitBudget: WorkBudget;
 }
 
 /** Temporary state that exists while one log entry is applied. It collects the entry's events and other results. */
@@ -29,10 +49,8 @@ export interface EntryContext {
   readUnits?: number;
   /** How many workflow steps got their jobs in this log entry. Used to limit the work done per entry. Absent means 0. */
   createdSteps?: number;
-  /** Bounds the child jobs that this log entry creates and cancels. Absent until the first of them. */
-  childBudget?: WorkBudget;
-  /** Bounds the runs that this log entry starts beside other runs of their backfill. Absent until the first of them. */
-  turnBudget?: WorkBudget;
+  /** The shares of this log entry's budget that it has begun to spend. */
+  budgets?: Partial<Record<WorkKind, WorkBudget>>;
   /** Bounds the called jobs that this log entry creates and cancels. Absent until the first of them. */
   callWork?: CallWork;
   /** The jobs that the current command has finished, and that were called or may have called others. */

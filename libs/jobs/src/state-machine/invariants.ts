@@ -19,6 +19,7 @@ import { checkBacklog } from '../features/backlog/backlog-invariants.js';
 import { checkCalls } from '../features/calls/call-invariants.js';
 import { checkRunWaits } from '../features/run-waits/run-wait-invariants.js';
 import { checkJournals } from '../features/journals/journal-invariants.js';
+import { pendingLossOf } from '../features/workers/abandoned-attempts.js';
 
 const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
 
@@ -27,7 +28,7 @@ const ACTIVE_STATES: ReadonlySet<JobState> = new Set(['assigned', 'running']);
  * where only the cheap checks are asserted, at the places where they could break.
  *
  * - J1: A finished job never changes.
- * - J2: A job has at most one active attempt, which is on exactly one online worker.
+ * - J2: A job has at most one active attempt. Its worker is online, or else a sweep is about to lose the attempt.
  * - J3: A worker's capacity is never exceeded, except by a bounded number of prefetched attempts.
  * - J4: A job has an active attempt exactly while it is assigned or running.
  * - J5: Fencing tokens increase, and none is used twice.
@@ -155,11 +156,9 @@ function checkAttempts(state: JobsState, job: JobEntry, tokens: Set<number>): vo
   if (active === undefined) return;
   const worker = state.workers.get(active.workerId);
   assert(worker?.activeJobs.has(job) === true, 'J2 an active attempt is on its worker', () => jobId);
-  assert(
-    active.workerIncarnation === worker.incarnation,
-    'J2 an active attempt is of the current incarnation',
-    () => jobId,
-  );
+  const isCurrent = active.workerIncarnation === worker.incarnation;
+  const awaitsLoss = pendingLossOf(state, worker.workerId) !== undefined;
+  assert(isCurrent || awaitsLoss, 'J2 an active attempt is of the current incarnation', () => jobId);
   assert((active.startedAtMs !== undefined) === (job.state === 'running'), 'running means started', () => jobId);
 }
 
@@ -183,6 +182,7 @@ function checkTimers(state: JobsState): void {
   for (const { rates } of state.queues.entries()) timed += rates?.size ?? 0;
   assert(timed === state.timers.size, 'J10 every timer is of a record that is there', () => `${timed}`);
   state.timers.check();
+  state.jobs.timers.check();
 }
 
 function checkWorkers(state: JobsState): void {
@@ -191,7 +191,10 @@ function checkWorkers(state: JobsState): void {
     const { workerId, activeJobs } = worker;
     active += activeJobs.size;
     checkCapacity(worker);
-    assert(worker.state === 'online' || activeJobs.size === 0, 'J2 an offline worker holds nothing', () => workerId);
+    const pendingLoss = pendingLossOf(state, workerId);
+    const isClosing = pendingLoss !== undefined && pendingLoss !== 'restarted';
+    const isFit = worker.state === 'online' ? !isClosing : isClosing || activeJobs.size === 0;
+    assert(isFit, 'J2 an offline worker holds only attempts that a sweep will lose', () => workerId);
     checkScheduling(worker);
     assert((worker.offlineOrder === 0) === (worker.state === 'online'), 'offline workers are in order', () => workerId);
     let previous = 0;
@@ -297,7 +300,8 @@ function checkBounds(state: JobsState): void {
   assert(deadLetters.textUnits <= options.maxDeadLetterTextUnits, 'J8 text of dead letters is bounded');
   assert(state.queues.setupCount <= options.maxQueues, 'J8 queues are bounded');
   assert(state.staged.jobCount <= options.maxStagedJobs, 'J8 staged jobs are bounded');
-  assert(workers.offlineCount <= options.maxOfflineWorkers, 'J8 offline workers are bounded');
+  const closing = [...workers.values()].filter((it) => it.state !== 'online' && it.activeJobs.size > 0);
+  assert(workers.offlineCount <= options.maxOfflineWorkers || closing.length > 0, 'J8 offline workers are bounded');
   assert(Math.max(...keys.earlier.sizes) <= options.maxIdempotencyKeys, 'J8 idempotency keys are bounded');
   assert(keys.pools.generated.size <= Math.max(1, options.maxIdempotencyKeys), 'J8 generated keys are bounded');
   assert(keys.pools.user.size <= Math.max(1, options.maxUserKeys), "J8 users' keys are bounded");

@@ -129,7 +129,10 @@ export interface JobsView {
    * it may differ between replicas.
    */
   readonly workersRevision: number;
-  /** Returns this worker's unfinished attempts, in the order in which they were assigned (ascending fencing token). */
+  /**
+   * Returns this worker's unfinished attempts, in the order in which they were assigned (ascending fencing token). It
+   * leaves out those that are about to be lost, because the worker is offline or has restarted without them.
+   */
   activeAttempts(workerId: string): readonly ActiveAttempt[];
   /** Returns this job's unfinished attempt, or undefined if the job has none. */
   activeAttempt(jobId: JobId): ActiveAttempt | undefined;
@@ -141,6 +144,8 @@ export interface JobsView {
   journalScope(job: ScopedJob): string;
   /** Returns the child job at this index if it has been created and has not finished. */
   liveChild(parent: JobId, index: number): JobRecord | undefined;
+  /** Whether a new priority or queue of this workflow or array has yet to reach some of its child jobs. */
+  isChangingChildren(jobId: JobId): boolean;
   /** The ids of up to `limit` running workflows and arrays, including workflow steps that have tasks. */
   runningParentIds(limit: number): readonly JobId[];
   /** Counts this queue's active attempts per worker id. Workers without any are left out. */

@@ -39,6 +39,7 @@ import type { ScheduleJobs, ScheduleRecord } from '../model/records/schedule.js'
 import { workerHoldsView } from '../features/worker-holds/worker-holds-view.js';
 import { backlogUsage } from '../features/backlog/limits.js';
 import { finishedBounds } from '../features/backlog/memory-limits.js';
+import { budgetFromLevel14 } from '../model/entry-budget.js';
 import { memoryView } from './memory-view.js';
 import type { BacklogUsage, MemoryLimit } from '../model/records/backlog.js';
 import { assignOnSubmission } from '../features/jobs/assign-on-submission.js';
@@ -60,6 +61,7 @@ import { submittedJobs } from '../features/jobs/submitted-jobs.js';
 import type { KeyInQueue } from '../model/tables/jobs/unique-keys.js';
 import { scheduleDay } from '../features/run-days/schedule-day.js';
 import type { ScheduleDay } from '../features/run-days/schedule-day.js';
+import { isChangingChildren } from '../features/workflows/change-parent.js';
 
 /** The state machine, with additional checks for tests and the simulator. */
 export interface CheckedJobsStateMachine extends JobsStateMachine {
@@ -256,7 +258,11 @@ class StateMachine implements CheckedJobsStateMachine {
     assignOnSubmission(state, entry);
     this.currentEntry = undefined;
     if (entry.hasDeleted) redactAlerts(state);
-    const retired = state.jobs.retire(finishedBounds(state));
+    const retired = state.jobs.retire(
+      finishedBounds(state),
+      this.options,
+      budgetFromLevel14(state, entry, 'retention'),
+    );
     state.jobRows.repackLoaded();
     state.appliedSlot = slot;
     return { slot, timeMs: state.timeMs, replies, events: entry.events, eventQueues: entry.eventQueues, retired };
@@ -382,6 +388,11 @@ class StateMachine implements CheckedJobsStateMachine {
 
   liveChild(parent: JobId, index: number): JobRecord | undefined {
     return this.state.parents.running.get(parent)?.parts.live.get(index)?.toRecord();
+  }
+
+  isChangingChildren(jobId: JobId): boolean {
+    const parent = this.state.parents.running.get(jobId);
+    return parent !== undefined && isChangingChildren(parent);
   }
 
   runningParentIds(limit: number): readonly JobId[] {

@@ -2,7 +2,7 @@ import type { ExecTask, InnerSpec, JobId, JobSpec } from '../model/records/job.j
 import { NO_QUEUE_SETTINGS } from '../model/records/queue.js';
 import type { OverlapPolicy } from '../model/records/schedule.js';
 import { anArray, aStep, aWorkflow, WorkflowDriver } from '../features/workflows/workflows.spec-support.js';
-import { aScheduleSpec, aSpec } from '../testing/machine.spec-support.js';
+import { aScheduleSpec, aSpec, Driver } from '../testing/machine.spec-support.js';
 import { LARGE_BACKLOG_LEVEL } from '../model/records/feature-levels.js';
 import type { AppliedEntry } from './state-machine-port.js';
 
@@ -63,7 +63,8 @@ describe('a firing that replaces large runs', () => {
       expect(driver.job(replacement).waitReason).toBe('overlap');
 
       const entries = driver.settle();
-      expect(countEvents('jobFinished', entries)).toEqual([4, 3, 2]);
+      // Once no run is active, each cancellation also loads the next run in line.
+      expect(countEvents('jobFinished', entries)).toEqual([4, 2, 2, 1]);
       expect(driver.countIn('cancelled', runs)).toBe(12);
       expect(driver.events.filter(({ type }) => type === 'jobReady')).toEqual([
         { type: 'jobReady', jobId: replacement },
@@ -117,6 +118,68 @@ describe('timers', () => {
     driver.submitMany(8, { ...spec, scheduleToStartTimeoutMs: 1_000 });
     driver.nowMs += 1_000;
     expect(countEvents('jobFinished', driver.settle())).toEqual(expected);
+  });
+});
+
+describe('a flood of due jobs', () => {
+  function flooded(level?: number): { driver: Driver; other: readonly JobId[] } {
+    const driver = new Driver();
+    driver.raiseLevel(level);
+    driver.submit(...Array.from({ length: 600 }, () => aSpec({ queue: 'flood', delayMs: 1_000 })));
+    const other = driver.submit(...Array.from({ length: 20 }, () => aSpec({ queue: 'other', delayMs: 2_000 })));
+    driver.nowMs += 2_000;
+    return { driver, other };
+  }
+
+  it('in one queue delays no job of another queue, and gets the rest of each command', () => {
+    const { driver, other } = flooded();
+    expect(driver.command({ type: 'advanceTime' })).toEqual({ type: 'timeAdvanced', fired: 250, moreDue: true });
+    expect(other.map((jobId) => driver.job(jobId).state)).toEqual(other.map(() => 'ready'));
+  });
+
+  it('goes first below feature level 14', () => {
+    const { driver } = flooded(13);
+    driver.command({ type: 'advanceTime' });
+    expect(driver.machine.queue('other')?.counts.ready).toBe(0);
+  });
+
+  it('shares each command equally with a flood in another queue', () => {
+    const driver = new Driver();
+    driver.raiseLevel();
+    for (const queue of ['a', 'b']) driver.submit(...Array.from({ length: 300 }, () => aSpec({ queue, delayMs: 1 })));
+    driver.nowMs += 1;
+    driver.command({ type: 'advanceTime' });
+    expect(driver.machine.queues().map(({ counts }) => counts.ready)).toEqual([125, 125]);
+  });
+
+  it('of large jobs leaves the budget to the job of another queue first', () => {
+    const driver = new BudgetDriver();
+    driver.submitMany(8, { ...LARGE, queue: 'flood', delayMs: 1 });
+    const other = driver.submitOne({ queue: 'other', delayMs: 2 });
+    driver.pass(2);
+    expect(driver.job(other).state).toBe('ready');
+  });
+});
+
+describe('the budget of a log entry', () => {
+  it('is shared by all of its commands', () => {
+    const driver = new WorkflowDriver({ maxJobsPerSlice: 4 });
+    driver.submit(...Array.from({ length: 20 }, () => aSpec({ delayMs: 1 })));
+    driver.nowMs += 1;
+    driver.apply(driver.envelope({ type: 'advanceTime' }), driver.envelope({ type: 'advanceTime' }));
+    expect(driver.machine.readyCount()).toBe(4);
+  });
+
+  it('ends a chain of runs that each finish without creating a job', () => {
+    const driver = new WorkflowDriver({ maxJobsPerSlice: 4 });
+    const job = aSpec({ broadcast: true, workerLabels: { nobody: 'has this' } });
+    driver.command({ type: 'setSchedule', scheduleId: 's', spec: aScheduleSpec({ job }), paused: false });
+    const nominalMs = Array.from({ length: 20 }, (_, at) => at + 1);
+    const revision = driver.machine.schedule('s')?.revision ?? 0;
+    driver.command({ type: 'backfillSchedule', scheduleId: 's', revision, nominalMs, overlap: 'bufferAll' });
+    expect(driver.machine.counts().failed).toBeLessThanOrEqual(4);
+    while (driver.machine.nextDueMs !== undefined) driver.pass(1);
+    expect(driver.machine.counts().failed).toBe(20);
   });
 });
 

@@ -10,9 +10,11 @@ import { cancelOfChild, changeOfChild } from '../workflows/index.js';
 import { cancelJob, changeJob, changingFor } from './ended-jobs.js';
 import { handleRetry } from './retry-job.js';
 import { signalJob } from './signal-job.js';
+import { untilChildrenChanged } from './waits.js';
+import type { WaitModules } from './waits.js';
 
 /** The RPCs that cancel, retry, signal or change a single job, which may be a child job. */
-export function changeRpcs(context: RpcContext) {
+export function changeRpcs(context: RpcContext & WaitModules) {
   const modulesFor = (call: CallContext) => ({
     ...changingFor(context, call),
     readPoint: () => context.reads.pass(leaderWaitMs(call.remainingMs)),
@@ -79,7 +81,11 @@ export function changeRpcs(context: RpcContext) {
       },
       handler: unary(async (request, call) => {
         const modules = modulesFor(call);
-        return { revision: await changeJob(modules, await changeOfChild(modules, changeJobFromWire(request))) };
+        const command = await changeOfChild(modules, changeJobFromWire(request));
+        const waitMs = leaderWaitMs(call.remainingMs) / 2;
+        const revision = await changeJob(modules, command);
+        await untilChildrenChanged(context, command.jobId, call, waitMs);
+        return { revision };
       }),
     },
   });

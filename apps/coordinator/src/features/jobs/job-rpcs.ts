@@ -53,7 +53,7 @@ import type { Submissions, Submitted } from './submissions.js';
 import { submitRoute } from './submit-route.js';
 import { submitStreamHandler } from './submit-stream.js';
 import type { SubmitStreamModules } from './submit-stream.js';
-import { untilEnded } from './until-ended.js';
+import { untilEnded } from './waits.js';
 
 export interface JobRpcModules extends DeleteModules, SubmitStreamModules, Pick<StoredJobsModules, 'listStored'> {
   readonly submissions: Submissions;

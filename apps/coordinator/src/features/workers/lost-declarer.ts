@@ -19,10 +19,10 @@ export interface LostDeclarerModules {
 }
 
 /**
- * The most attempts that one command may mark as lost. Each attempt adds about 100 bytes to the command, which must fit
- * in a log entry of 4 MiB.
+ * The most attempts that one check names. A log entry loses no more than its budget allows, so naming more would only
+ * fill the log. The next check names the rest, unless closing their worker has taken care of them.
  */
-const MAX_ATTEMPTS_PER_COMMAND = 5_000;
+const MAX_ATTEMPTS_PER_CHECK = 1_000;
 /** The most commands that one check for lost workers proposes. Any remaining losses are declared by the next check. */
 const MAX_COMMANDS = 500;
 
@@ -78,10 +78,10 @@ function isEmpty({ attempts, workers }: LostFindings): boolean {
 
 function commandsFor({ attempts, workers }: LostFindings): Command[] {
   const commands: Command[] = [];
-  for (let from = 0; from < attempts.length; from += MAX_ATTEMPTS_PER_COMMAND) {
+  if (attempts.length > 0) {
     commands.push({
       type: 'loseAttempts',
-      attempts: attempts.slice(from, from + MAX_ATTEMPTS_PER_COMMAND),
+      attempts: attempts.slice(0, MAX_ATTEMPTS_PER_CHECK),
       reason: 'the worker was not heard for lostAfter',
     });
   }

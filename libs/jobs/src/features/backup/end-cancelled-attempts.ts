@@ -1,8 +1,8 @@
 import { compareText } from '../../collections/compare.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import { loseAttempt, lostEnd, requestCancel } from '../../life-cycle/transitions.js';
+import { budgetFor } from '../../model/entry-budget.js';
 
 const MESSAGE = 'its report was not awaited, because the cluster was recovered';
 
@@ -11,15 +11,16 @@ const MESSAGE = 'its report was not awaited, because the cluster was recovered';
  * be what stopped the cluster, and it is stale afterwards. Returns false if some jobs are left for a later command.
  */
 export function endCancelledAttempts(state: JobsState, entry: EntryContext): boolean {
-  const budget = new WorkBudget(state);
+  const budget = budgetFor(state, entry, 'sweeps');
   const workers = [...state.workers.values()].sort((left, right) => compareText(left.workerId, right.workerId));
   for (const job of workers.flatMap((worker) => [...worker.activeJobs])) {
     if (!job.cancelRequested && !state.parents.willCancel(job)) continue;
     if (budget.isSpent) return false;
-    budget.spendOn(job);
     entry.subject = job;
-    if (!job.cancelRequested) requestCancel(state, entry, job, 'its workflow or array was stopped');
-    loseAttempt(state, entry, job, lostEnd(MESSAGE), undefined);
+    budget.spend(job, () => {
+      if (!job.cancelRequested) requestCancel(state, entry, job, 'its workflow or array was stopped');
+      loseAttempt(state, entry, job, lostEnd(MESSAGE), undefined);
+    });
   }
   return true;
 }

@@ -7,7 +7,6 @@ import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import { finishJob } from '../../life-cycle/transitions.js';
 import { passOver } from '../schedules/handlers.js';
 import { endSlice } from '../jobs/staged-jobs.js';
@@ -18,6 +17,7 @@ import { stepsOf } from '../../model/records/step-graph.js';
 import { endCancelledAttempts } from './end-cancelled-attempts.js';
 import { failAssigned, RECOVERED } from './fail-assigned.js';
 import type { Hold, Recovery, ReleaseProgress } from '../../model/tables/hold-row.js';
+import { budgetFor } from '../../model/entry-budget.js';
 
 /**
  * The commands that a cluster refuses after it was restored from a backup, until an operator runs `synod cluster
@@ -80,7 +80,7 @@ export function release(state: JobsState, entry: EntryContext, { decidedAtMs }: 
     return { type: 'released', failedJobs, schedules: resumeSchedules(state, entry, recovery) };
   }
   const reason = recovery === undefined ? RESTORED : RECOVERED;
-  const { affected, next } = loadAffectedJobs(state, progress);
+  const { affected, next } = loadAffectedJobs(state, entry, progress);
   let { failedJobs } = progress;
   for (const job of affected) {
     if (hasChildren(job) && job.parts.states.size > 0) {
@@ -152,10 +152,11 @@ function createStagedJobs(state: JobsState, entry: EntryContext): boolean {
  */
 function loadAffectedJobs(
   state: JobsState,
+  entry: EntryContext,
   progress: ReleaseProgress,
 ): { readonly affected: readonly JobEntry[]; readonly next: JobOrder | undefined } {
   const affected: JobEntry[] = [];
-  const budget = new WorkBudget(state);
+  const budget = budgetFor(state, entry, 'sweeps');
   let visited = 0;
   for (const job of state.jobs.values(progress.next)) {
     if (visited === sliceSize(state) || budget.isSpent) return { affected, next: { slot: job.slot, index: job.index } };

@@ -90,14 +90,15 @@ describe('the end of a caller', () => {
       counts.push(unfinishedCount(driver));
     }
 
-    expect(counts).toEqual([46, 36, 26, 16, 6, 0]);
+    // The first entry also pays for the two callers, which are still in the state.
+    expect(counts).toEqual([48, 38, 28, 18, 8, 0]);
     expect(restarted.stateHash()).toBe(driver.machine.stateHash());
   });
 
   it('a slice ends early when its jobs are large', () => {
     const driver = new CallDriver({ maxBytesPerSlice: 2_000 });
     driver.cancel(...startCallers(driver, 1, 5));
-    expect(unfinishedCount(driver)).toBe(3);
+    expect(unfinishedCount(driver)).toBe(4);
   });
 
   it('no worker gets a called job that a sweep has yet to cancel', () => {

@@ -15,6 +15,7 @@ import { isInRange, joinRanges } from '../../model/storage/job-range.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
 import { callWorkOf } from './call-work.js';
 import { isAwaited } from './record-outcomes.js';
+import { budgetFor } from '../../model/entry-budget.js';
 
 const CALL_ACTIONS = ['terminateCalled', 'cancelCalled'] as const;
 
@@ -28,7 +29,7 @@ export function cancelCalledJobs(state: JobsState, entry: EntryContext, caller: 
   }
 }
 
-export function isSweepOfCalls({ action }: SweepTask): boolean {
+function isSweepOfCalls({ action }: SweepTask): boolean {
   return action === 'cancelCalled' || action === 'terminateCalled';
 }
 
@@ -77,25 +78,26 @@ function rangesOfWaitingCalls(journal: Journal | undefined): Iterable<JobRange> 
 
 function cancelSlice(state: JobsState, entry: EntryContext, task: SweepTask, range: JobRange): void {
   const work = callWorkOf(state, entry);
+  const budget = budgetFor(state, entry, 'calls');
   const { store } = state.jobs;
   const limit = mayVisitMore(state, entry) ? sliceSize(state) - work.visitedJobs : 0;
   const remaining = state.jobs.visitSlice(range, limit, (handle) => {
     const job = store.load(handle);
     entry.subject = job;
     work.visitedJobs += 1;
-    work.visitBudget.spendOn(job);
-    const isOfCaller = job.calledBy !== undefined && sweepName(job.calledBy.jobId, job.slot) === task.name;
-    // A caller that has been retried meanwhile may wait for the job again.
-    if (isOfCaller && !FINAL_JOB_STATES.has(job.state) && !isAwaited(state, job))
-      cancel(state, entry, job, task.action === 'terminateCalled');
-    return !work.visitBudget.isSpent;
+    budget.spend(job, () => {
+      const isOfCaller = job.calledBy !== undefined && sweepName(job.calledBy.jobId, job.slot) === task.name;
+      // A caller that has been retried meanwhile may wait for the job again.
+      if (isOfCaller && !FINAL_JOB_STATES.has(job.state) && !isAwaited(state, job))
+        cancel(state, entry, job, task.action === 'terminateCalled');
+    });
+    return !budget.isSpent;
   });
   saveProgress(state, task, remaining);
 }
 
 function mayVisitMore(state: JobsState, entry: EntryContext): boolean {
-  const { visitedJobs, visitBudget } = callWorkOf(state, entry);
-  return visitedJobs < sliceSize(state) && !visitBudget.isSpent;
+  return callWorkOf(state, entry).visitedJobs < sliceSize(state) && !budgetFor(state, entry, 'calls').isSpent;
 }
 
 function cancel(state: JobsState, entry: EntryContext, job: JobEntry, withoutGrace: boolean): void {

@@ -90,15 +90,19 @@ describe.each([
   it('gets the result of a called job that has moved to the history', () => {
     const driver = new RetryDriver({ ...KEEPS_NO_FINISHED_JOBS, maxBytesPerSlice: 1 });
     const parent = driver.submitOne(aWorkflow(handlerStep('first'), handlerStep('order', job)));
-    const caller = (): JobId => {
-      for (let level = 0; level <= path.length; level += 1) {
+    const settle = (): void => {
+      while ((driver.machine.nextDueMs ?? Infinity) <= driver.nowMs + 1) {
         driver.nowMs += 1;
         driver.command({ type: 'advanceTime' });
       }
+    };
+    const caller = (): JobId => {
+      settle();
       return driver.child(parent, 1, ...path);
     };
     driver.attempt(driver.child(parent, 0), 'failed');
     const called = failCall(driver, caller());
+    settle();
     driver.retryWith(parent);
     driver.run([called], returning('42'));
     expect(driver.machine.liveChild(parent, 1)).toBeUndefined();
@@ -123,4 +127,21 @@ it('a result for which the array has no room fails the call with advice, and the
   driver.finish('w', driver.assign(driver.child(array, 5), 'w'), anEnd('failed'));
   driver.retryWith(array, { calledJobs: [driver.job(called)] });
   expect(replayCall(driver, driver.child(array, 5))?.children).toMatchObject([{ result: base64(result) }]);
+});
+
+it('the called jobs that nobody claims are cancelled in slices when their array ends', () => {
+  const driver = new RetryDriver({ maxJobsPerSlice: 3, maxDeadLetters: 100 });
+  const array = driver.submitOne(aHandlerJob(anArray(2, 1)));
+  driver.attempt(driver.child(array, 0), 'failed');
+  const caller = driver.child(array, 1);
+  const called = driver.callAndWait(driver.assign(caller, 'w'), handlerJobs(8));
+  driver.run(called, anEnd('failed'));
+  driver.attempt(caller, 'failed');
+  driver.retryWith(array);
+  const cancelledCount = () => driver.statesOf(called).filter((state) => state === 'cancelled').length;
+
+  driver.cancel(array);
+  expect(cancelledCount()).toBeLessThanOrEqual(3);
+  while (driver.machine.nextDueMs !== undefined) driver.command({ type: 'advanceTime' });
+  expect(cancelledCount()).toBe(8);
 });

@@ -150,6 +150,7 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   if (delayMs !== undefined && job.state !== 'waiting' && job.state !== 'ready') return unfit(job);
   const { terms: before } = job;
   const reply =
+    refuseDuringParentsChange(state, job) ??
     refuseMoveToTakenKey(state, job, command) ??
     refuseMove(state, job, command) ??
     changePriorityOrQueue(state, entry, job, command);
@@ -159,6 +160,12 @@ export function changeJob(state: JobsState, entry: EntryContext, command: Change
   releaseUniqueKey(state, entry, before);
   releaseUniqueKey(state, entry, job.terms);
   return changed(job);
+}
+
+/** The earlier change of a workflow or array would overwrite this one when it reaches the job. */
+function refuseDuringParentsChange({ parents }: JobsState, job: JobEntry): StoredReply | undefined {
+  const parent = FINAL_JOB_STATES.has(job.state) ? undefined : parents.changingAncestor(job);
+  return parent && { type: 'refused', refusal: { code: 'parentChanging', jobId: job.jobId, parentId: parent.jobId } };
 }
 
 /** Refuses to move a job or a step into a queue that is not granted its named secrets, or that is at its cap. */

@@ -5,18 +5,21 @@ import type { StoredReply } from '../../model/commands/replies.js';
 import { loseAttempt, lostEnd } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
 import { recordLoss } from '../workers/record-loss.js';
+import { budgetFor } from '../../model/entry-budget.js';
 
 /**
  * Marks attempts as lost after their worker was unreachable for too long. Attempts that have since finished are
- * skipped.
+ * skipped. The leader names those that exceed the log entry's budget again.
  */
 export function loseAttempts(state: JobsState, entry: EntryContext, command: LoseAttempts): StoredReply {
+  const budget = budgetFor(state, entry, 'workers');
   let lost = 0;
   for (const ref of command.attempts) {
+    if (budget.isSpent) break;
     const job = state.jobs.find(ref.jobId);
     const attempt = job?.activeAttempt;
     if (job === undefined || attempt === undefined || !refersTo(ref, attempt)) continue;
-    loseAttempt(state, entry, job, lostEnd(command.reason), undefined);
+    budget.spend(job, () => loseAttempt(state, entry, job, lostEnd(command.reason), undefined));
     recordLoss(state, entry, state.workers.get(attempt.workerId), [job]);
     lost += 1;
   }

@@ -4,7 +4,6 @@ import { queuesOfSpec } from '../../model/records/step-graph.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { refuseOverCaps } from '../queues/unfinished-cap.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import { isInOpenCall } from '../calls/record-outcomes.js';
 import { needsOwnRetry, prepareRetry } from '../journal-retry/prepare-retry.js';
 import { reopenWithJournals } from '../journal-retry/reopen-with-journals.js';
@@ -14,6 +13,7 @@ import type { RedriveQueue } from '../../model/commands/commands.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { budgetFor } from '../../model/entry-budget.js';
 
 /**
  * Retries a queue's failed and expired jobs, in the order in which they finished. Cancelled jobs are not retried,
@@ -40,7 +40,7 @@ export function redriveQueue(
   let filesExpired = 0;
   let duplicates = 0;
   let needOwnRetry = 0;
-  const budget = new WorkBudget(state);
+  const budget = budgetFor(state, entry, 'sweeps');
   const foundKeys = new Set<string>();
   for (const job of state.jobs.finishedJobs.deadLetters.values()) {
     if (job.spec.queue !== queue || job.part !== undefined) continue;
@@ -78,7 +78,7 @@ export function redriveQueue(
       redriven += 1;
       continue;
     }
-    if (budget.isSpent) {
+    if (redriven > 0 && budget.isSpent) {
       more = true;
       break;
     }

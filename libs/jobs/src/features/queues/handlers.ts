@@ -15,7 +15,7 @@ export function setQueue(state: JobsState, entry: EntryContext, command: SetQueu
   const known = state.queues.ensure(queue);
   const before = known.setup?.settings ?? NO_QUEUE_SETTINGS;
   state.queues.set(known, copyOf(command.settings), entry.timeMs);
-  reindexIfNeeded(state, known, before);
+  reindexIfNeeded(state, entry, known, before);
   return changed(entry, known);
 }
 
@@ -43,7 +43,7 @@ export function resetQueue(state: JobsState, entry: EntryContext, { queue, ifRev
   if (known?.setup === undefined) return { type: 'queueChanged', revision: 0 };
   const before = known.setup.settings;
   state.queues.reset(known, entry.timeMs);
-  reindexIfNeeded(state, known, before);
+  reindexIfNeeded(state, entry, known, before);
   return changed(entry, known);
 }
 

@@ -3,21 +3,22 @@
 // a replica that loads a checkpoint meanwhile indexes the same jobs as the others. Until the range is empty, the queue
 // starts nothing: it knows neither its first job, nor how many jobs of each key are running.
 import type { JobsState } from '../../model/jobs-state.js';
-import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
 import type { QueueEntry } from '../../model/tables/queues/queue-entry.js';
 import type { QueueSettings } from '../../model/records/queue.js';
 import { NO_QUEUE_SETTINGS, queueSettings } from '../../model/records/queue.js';
+import { budgetFor } from '../../model/entry-budget.js';
+import type { EntryContext } from '../../model/entry-context.js';
 
 /** Starts re-indexing a queue if its settings, which have just replaced `before`, need other indexes. */
-export function reindexIfNeeded(state: JobsState, queue: QueueEntry, before: QueueSettings): void {
+export function reindexIfNeeded(state: JobsState, entry: EntryContext, queue: QueueEntry, before: QueueSettings): void {
   if (needSameIndexes(before, queue.setup?.settings ?? NO_QUEUE_SETTINGS)) return;
   queue.clearIndexes();
-  reindexSlice(state, queue);
+  reindexSlice(state, entry, queue);
 }
 
-export function reindexSlice(state: JobsState, queue: QueueEntry): void {
-  queue.indexSlice(sliceSize(state), { budget: new WorkBudget(state) });
+export function reindexSlice(state: JobsState, entry: EntryContext, queue: QueueEntry): void {
+  queue.indexSlice(sliceSize(state), { budget: budgetFor(state, entry, 'sweeps') });
   saveProgress(state, { action: 'reindex', name: queue.queue }, queue.unindexed);
   state.queues.dropIfEmpty(queue);
 }

@@ -61,13 +61,14 @@ export function advanceRunWaits(
     isIdle = false;
     if (outcome !== undefined && !claimTurn(state, entry, workflow)) continue;
     if (budget.isSpent) return postpone(entry, workflow);
-    budget.spendOn(step);
-    if (outcome === undefined) {
-      failJob(state, entry, step, `it waited for the schedule ${awaited.scheduleId}, which was deleted`);
-    } else {
-      parts.setAwaited(index, { ...awaited, outcome });
-      finishJob(state, entry, step, 'succeeded');
-    }
+    budget.spend(step, () => {
+      if (outcome === undefined) {
+        failJob(state, entry, step, `it waited for the schedule ${awaited.scheduleId}, which was deleted`);
+      } else {
+        parts.setAwaited(index, { ...awaited, outcome });
+        finishJob(state, entry, step, 'succeeded');
+      }
+    });
   }
   if (isIdle && parts.resumeAtMs === 0) giveUpTurn(state, entry, workflow, budget);
 }

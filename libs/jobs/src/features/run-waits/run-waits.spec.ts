@@ -100,13 +100,15 @@ describe('a step that waits for a run', () => {
   it('is woken in slices when many steps wait for one run', () => {
     const driver = pipelines({ overlap: 'allowAll' }, {}, { maxJobsPerSlice: 2 });
     const reports = Array.from({ length: 5 }, () => driver.trigger('report', day(1)));
-    const woken = () => reports.filter((report) => driver.states(report) === GONE_ON).length;
+    const woken = () => reports.filter((report) => driver.states(report).startsWith('running: succeeded')).length;
     driver.finish('w1', driver.assign(driver.fire('orders', day(1)), 'w1'));
     const counts = Array.from({ length: 3 }, () => {
       driver.pass(1);
       return woken();
     });
     expect(counts).toEqual([2, 4, 5]);
+    driver.settle();
+    expect(reports.map((report) => driver.states(report))).toEqual(reports.map(() => GONE_ON));
   });
 
   it('needs feature level 13', () => {

@@ -1,7 +1,7 @@
 import type { EntryContext } from '../../model/entry-context.js';
 import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { WorkBudget } from '../../model/tables/backlog/work-budget.js';
+import type { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobOrder } from '../../model/storage/ordered-jobs.js';
@@ -11,6 +11,7 @@ import { saveProgress, sliceSize } from '../sweeps/progress.js';
 import { sweepKey } from '../../model/records/sweep.js';
 import type { RunLane } from '../../model/records/run-lanes.js';
 import type { JobRange, SweepTask } from '../../model/records/sweep.js';
+import { budgetFor } from '../../model/entry-budget.js';
 
 const REASON = 'a newer firing of its schedule takes its place';
 
@@ -37,7 +38,7 @@ export function endOthers(
  */
 function endFirstSlice(state: JobsState, entry: EntryContext, task: SweepTask): void {
   const { name: scheduleId, lane } = task;
-  const budget = new WorkBudget(state);
+  const budget = budgetFor(state, entry, 'sweeps');
   // One command may fire a schedule many times, so further firings only extend the range of jobs left to cancel.
   const isSweeping = state.sweeps.get(sweepKey(task)) !== undefined;
   const waiting = rangeOf(state.schedules.waiting(scheduleId, lane), state.jobs.store.handles);
@@ -52,7 +53,7 @@ function endFirstSlice(state: JobsState, entry: EntryContext, task: SweepTask): 
 
 /** Cancels the next slice of the jobs that {@link endOthers} has left to a sweep. */
 export function endOthersSlice(state: JobsState, entry: EntryContext, task: SweepTask, range: JobRange): void {
-  const budget = new WorkBudget(state);
+  const budget = budgetFor(state, entry, 'sweeps');
   const { last } = range;
   cancelWaiting(state, entry, task, last, budget);
   const remaining = cancelActive(state, entry, task, range, budget);
@@ -90,8 +91,7 @@ function cancelActive(
 }
 
 function cancel(state: JobsState, entry: EntryContext, task: SweepTask, job: JobEntry, budget: WorkBudget): void {
-  budget.spendOn(job);
-  cancelUnfinished(state, entry, job, REASON, task.action === 'terminate');
+  budget.spend(job, () => cancelUnfinished(state, entry, job, REASON, task.action === 'terminate'));
 }
 
 function firstWaitingThrough(state: JobsState, { name, lane }: SweepTask, last: JobOrder): JobEntry | undefined {

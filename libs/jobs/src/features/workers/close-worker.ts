@@ -2,18 +2,9 @@ import type { CloseWorker } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { FAIR_POOLS_LEVEL } from '../../model/records/feature-levels.js';
 import { noteWorkerLost } from '../notifications/alerts.js';
-import { failBroadcastsTo } from '../workflows/create-children.js';
-import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { loseAttemptsOf } from '../../life-cycle/transitions.js';
-import { recordLoss } from './record-loss.js';
-
-const MESSAGES: Readonly<Record<CloseWorker['cause'], (workerId: string) => string>> = {
-  left: (workerId) => `worker ${workerId} left before the attempt had ended`,
-  lost: (workerId) => `worker ${workerId} was not heard from for too long`,
-  guardEnded: (workerId) => `the agent of worker ${workerId} died, and its guard ended the attempt`,
-};
+import { loseAbandonedAttempts } from './abandoned-attempts.js';
 
 /** Takes a worker offline and marks its active attempts as lost. Does nothing if the worker has since restarted. */
 export function closeWorker(state: JobsState, entry: EntryContext, command: CloseWorker): StoredReply {
@@ -25,16 +16,9 @@ export function closeWorker(state: JobsState, entry: EntryContext, command: Clos
   // True if the worker was being drained and has now shut down cleanly. In that case, the jobs that were assigned to it
   // but never started go back to their queues.
   const drained = cause === 'left' && worker.scheduled.scheduling === 'draining';
-  // A worker that shuts down cleanly has reported every start, so an attempt without a start time never ran.
-  const neverBegun = (attempt: AttemptEntry): boolean => cause === 'left' && attempt.startedAtMs === undefined;
-  const jobs = [...worker.activeJobs];
-  loseAttemptsOf(state, entry, worker, MESSAGES[cause](workerId), () => true, drained, neverBegun);
-  failBroadcastsTo(state, entry, workerId);
+  loseAbandonedAttempts(state, entry, workerId, drained ? 'drained' : cause);
   const gone = cause === 'left' ? 'left' : 'lost';
-  if (gone === 'lost') {
-    recordLoss(state, entry, worker, jobs);
-    noteWorkerLost(state, workerId, worker.description.host);
-  }
+  if (gone === 'lost') noteWorkerLost(state, workerId, worker.description.host);
   state.workers.goOffline(worker, gone, state.nextOrder(), state.featureLevel >= FAIR_POOLS_LEVEL);
   entry.events.push({ type: 'workerChanged', workerId, incarnation: worker.incarnation, state: gone });
   return { type: 'workerClosed' };

@@ -1,14 +1,13 @@
 import type { AttemptRef, CommandEnvelope, OpenAgentSession } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { noteWorkerBack } from '../notifications/alerts.js';
-import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import { ACTIVE_SCHEDULING } from '../../model/tables/workers/worker-entry.js';
 import type { WorkerEntry } from '../../model/tables/workers/worker-entry.js';
-import { loseAttemptsOf } from '../../life-cycle/transitions.js';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
+import { loseAbandonedAttempts, pendingLossOf } from './abandoned-attempts.js';
 
 /**
  * Brings a new or reconnecting worker online. If the worker has restarted, it keeps only the attempts that it says it
@@ -21,17 +20,22 @@ export function openAgentSession(
   { origin }: CommandEnvelope,
 ): StoredReply {
   const described = command.worker;
-  const known = state.workers.get(described.workerId);
-  if (known !== undefined && described.incarnation < known.incarnation) {
-    return { type: 'refused', refusal: { code: 'incarnationOutdated', newest: known.incarnation } };
+  const newest = state.workers.get(described.workerId)?.incarnation;
+  if (newest !== undefined && described.incarnation < newest) {
+    return { type: 'refused', refusal: { code: 'incarnationOutdated', newest } };
   }
+  if (!finishClosing(state, entry, described.workerId)) {
+    return { type: 'refused', refusal: { code: 'workerClosing', workerId: described.workerId } };
+  }
+  const known = state.workers.get(described.workerId);
   const isNew = known === undefined || described.incarnation > known.incarnation;
   if (known?.state === 'lost') noteWorkerBack(state, known.workerId);
   const worker = known ?? state.workers.add(described);
-  if (isNew) takeOver(state, entry, worker, described.incarnation, command.held);
+  if (isNew) takeOver(state, worker, described.incarnation, command.held);
   const registeredAtMs = isNew ? entry.timeMs : worker.registeredAtMs;
   state.workers.goOnline(worker, described, origin.nodeId, registeredAtMs);
   const { workerId, incarnation } = worker;
+  if (isNew) loseAbandonedAttempts(state, entry, workerId, 'restarted');
   const scheduledBy = worker.scheduled.incarnation;
   if (scheduledBy !== undefined && scheduledBy < incarnation) {
     // The worker's previous process had asked to be drained so that it could shut down. That request ends with the
@@ -50,30 +54,33 @@ export function openAgentSession(
 }
 
 /**
- * Handles a worker's restart. `held` lists the attempts that the worker still has. Those continue under its new
- * process, and its other active attempts are marked as lost. An attempt in `held` that is no longer active is ignored
- * here; the coordinator separately tells the worker to stop it.
+ * An offline worker comes back only once all of its earlier attempts are lost. Returns whether they are. Each try
+ * continues that work, because no sweep advances while the cluster is on hold.
  */
-function takeOver(
-  state: JobsState,
-  entry: EntryContext,
-  worker: WorkerEntry,
-  incarnation: number,
-  held: readonly AttemptRef[],
-): void {
+function finishClosing(state: JobsState, entry: EntryContext, workerId: string): boolean {
+  const cause = pendingLossOf(state, workerId);
+  if (cause === undefined || cause === 'restarted') return true;
+  loseAbandonedAttempts(state, entry, workerId, cause);
+  return pendingLossOf(state, workerId) === undefined;
+}
+
+/**
+ * Hands the attempts that a restarted worker still holds over to its new process. Its other attempts are abandoned. An
+ * attempt in `held` that is no longer active is ignored here; the coordinator separately tells the worker to stop it.
+ */
+function takeOver(state: JobsState, worker: WorkerEntry, incarnation: number, held: readonly AttemptRef[]): void {
+  if (held.length === 0) return;
   const heldByJob = new Map<string, AttemptRef[]>();
   for (const ref of held) {
     const refs = heldByJob.get(ref.jobId);
     if (refs === undefined) heldByJob.set(ref.jobId, [ref]);
     else refs.push(ref);
   }
-  const isHeld = (job: JobEntry, attempt: AttemptEntry): boolean =>
-    heldByJob.get(job.jobId)?.some((ref) => refersTo(ref, attempt)) ?? false;
-
-  const message = `worker ${worker.workerId} restarted and no longer holds the attempt`;
-  loseAttemptsOf(state, entry, worker, message, (job, attempt) => !isHeld(job, attempt));
   for (const job of worker.activeJobs) {
-    (job.activeAttempt as AttemptEntry).workerIncarnation = incarnation;
+    const attempt = job.activeAttempt as AttemptEntry;
+    const isHeld = heldByJob.get(job.jobId)?.some((ref) => refersTo(ref, attempt)) ?? false;
+    if (!isHeld || worker.hasRestartedWithout(job)) continue;
+    attempt.workerIncarnation = incarnation;
     state.jobs.touch(job);
   }
 }

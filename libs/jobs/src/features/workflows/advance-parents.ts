@@ -3,7 +3,8 @@ import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { cancelUnfinished, finishJob } from '../../life-cycle/transitions.js';
-import { childBudgetOf } from './child-budget.js';
+import { budgetFor } from '../../model/entry-budget.js';
+import { continueChange } from './change-parent.js';
 import { runCleanUp } from './clean-up.js';
 import { createArrayTasks, createSteps } from './create-children.js';
 import { countFatalFailures } from './fatal-failures.js';
@@ -17,15 +18,26 @@ import { advanceRunWaits } from '../run-waits/run-wait-step.js';
  * Updates each workflow or array job (a "parent") whose child jobs were affected by the last command. The parent
  * creates its next child jobs, cancels its remaining ones, or finishes. This runs once after each command, so a command
  * that finishes a thousand children updates their parent only once. If updating one parent affects another, the loop
- * handles that parent too.
+ * handles that parent too. The parents that exceed the log entry's budget are left to their timers.
  */
 export function advanceParents(state: JobsState, entry: EntryContext): void {
   const { changed } = state.parents;
+  if (changed.size === 0) return;
+  const budget = budgetFor(state, entry, 'parents');
   for (const parent of changed) {
     changed.delete(parent);
+    if (parent.state !== 'running') continue;
     entry.subject = parent;
-    if (parent.state === 'running') advance(state, entry, parent);
+    if (budget.isSpent) postpone(state, entry, parent);
+    else budget.spend(parent, () => advance(state, entry, parent));
   }
+}
+
+/** An earlier time stays, or a parent that changes in every entry would never be due. */
+function postpone(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+  const { parts } = parent;
+  parts.resumeAtMs = Math.min(parts.resumeAtMs || Infinity, entry.timeMs + 1);
+  state.jobs.touch(parent);
 }
 
 function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
@@ -37,7 +49,8 @@ function advance(state: JobsState, entry: EntryContext, parent: ParentEntry): vo
   if (isStopping(parent)) cancelRest(state, entry, parent);
   else if (parts.steps.length > 0) createSteps(state, entry, parent);
   else createArrayTasks(state, entry, parent);
-  if (upstreamsOf(spec).length > 0) advanceRunWaits(state, entry, parent, childBudgetOf(state, entry));
+  if (upstreamsOf(spec).length > 0) advanceRunWaits(state, entry, parent, budgetFor(state, entry, 'children'));
+  continueChange(state, entry, parent);
   if (parts.states.counts.waiting + parts.live.size > 0 || parts.resumeAtMs > 0) {
     state.jobs.touch(parent);
     if (parts.live.size > 0) emitJobEvent(entry, parent, { type: 'jobProgressed', jobId: parent.jobId });
@@ -69,14 +82,13 @@ function cancelRest(state: JobsState, entry: EntryContext, parent: ParentEntry):
     ([index, job]) => !parts.isCleanUp(index) && (!job.cancelRequested || (terminated && !job.terminated)),
   );
   notYetCancelled.sort(([left], [right]) => left - right);
-  const budget = childBudgetOf(state, entry);
+  const budget = budgetFor(state, entry, 'children');
   for (const [, job] of notYetCancelled) {
     if (budget.isSpent) {
       parts.resumeAtMs = entry.timeMs + 1;
       return;
     }
-    budget.spendOn(job);
-    cancelUnfinished(state, entry, job, reason, terminated);
+    budget.spend(job, () => cancelUnfinished(state, entry, job, reason, terminated));
   }
   if (parts.stoppedAtMs > 0) runCleanUp(state, entry, parent);
 }

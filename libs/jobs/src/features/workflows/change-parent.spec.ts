@@ -147,3 +147,64 @@ it('below feature level 10, a started array and the queue of a workflow can not 
   expect(change(driver, delayed, { queue: 'night' })).toMatchObject(unfit);
   expect(change(driver, delayed, { priority: 1 })).toMatchObject({ type: 'jobChanged' });
 });
+
+describe('changing more child jobs than one log entry may', () => {
+  const TASKS = 6;
+
+  function withTwoArrays(level?: number) {
+    const driver = new WorkflowDriver({ maxJobsPerSlice: 4 }, level);
+    const steps = ['a', 'b'].map((name) => aStep(name, {}, withJob(anArray(TASKS))));
+    const workflow = driver.submitOne(aWorkflow(...steps));
+    const settle = (): void => {
+      while (driver.machine.nextDueMs !== undefined) driver.pass(1);
+    };
+    settle();
+    const tasks = [0, 1].flatMap((step) =>
+      Array.from({ length: TASKS }, (_, index) => driver.part(driver.part(workflow, step), index)),
+    );
+    const countWith = (terms: string) => tasks.filter((task) => termsOf(driver, task) === terms).length;
+    return { driver, workflow, lastTask: tasks.at(-1) as JobId, settle, countWith };
+  }
+
+  it('changes one slice at once, and the others in later entries', () => {
+    const { driver, workflow, settle, countWith } = withTwoArrays();
+    change(driver, workflow, { priority: 5 });
+    expect(countWith('default 5')).toBe(3);
+    expect(driver.machine.isChangingChildren(workflow)).toBe(true);
+    settle();
+    expect(countWith('default 5')).toBe(2 * TASKS);
+    expect(driver.machine.isChangingChildren(workflow)).toBe(false);
+  });
+
+  it('changes them all at once below feature level 14', () => {
+    const { driver, workflow, countWith } = withTwoArrays(13);
+    change(driver, workflow, { priority: 5 });
+    expect(countWith('default 5')).toBe(2 * TASKS);
+  });
+
+  it('finishes an earlier change together with a later one', () => {
+    const { driver, workflow, settle, countWith } = withTwoArrays();
+    change(driver, workflow, { queue: 'night' });
+    change(driver, workflow, { priority: 5 });
+    settle();
+    expect(countWith('night 5')).toBe(2 * TASKS);
+  });
+
+  it('starts no job in the queue that it is about to leave', () => {
+    const { driver, workflow, lastTask } = withTwoArrays();
+    change(driver, workflow, { queue: 'night' });
+    const assignments = [driver.proposal(lastTask, 'w1')];
+    expect(driver.command({ type: 'assignJobs', assignments })).toMatchObject({ refusals: ['jobChanged'] });
+  });
+
+  it('refuses the change of a single job meanwhile, because it would be overwritten', () => {
+    const { driver, workflow, lastTask, settle } = withTwoArrays();
+    change(driver, workflow, { priority: 5 });
+    expect(change(driver, lastTask, { priority: 9 })).toMatchObject({
+      refusal: { code: 'parentChanging', parentId: workflow },
+    });
+    settle();
+    change(driver, lastTask, { priority: 9 });
+    expect(termsOf(driver, lastTask)).toBe('default 9');
+  });
+});

@@ -9,6 +9,10 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import { budgetFor } from '../../model/entry-budget.js';
+import type { PendingChange } from '../../model/records/workflow.js';
+import { stepsOf } from '../../model/records/step-graph.js';
+import type { ChildrenEntry } from '../../model/storage/children-entry.js';
 
 /** Whether the workflow or array has a child job, created or not, that has yet to be assigned to a worker. */
 export function hasPendingChildren({ parts }: ParentEntry): boolean {
@@ -20,21 +24,52 @@ export function hasPendingChildren({ parts }: ParentEntry): boolean {
 
 /**
  * Changes the priority or queue of an unfinished workflow or array, and of its child jobs that no worker has. Child jobs
- * that are created later get the new values from the parent's spec.
+ * that are created later get the new values from the parent's spec. Those that exceed the log entry's budget follow
+ * when the parent advances.
  */
 export function changeParent(state: JobsState, entry: EntryContext, parent: ParentEntry, change: SpecChange): void {
   const { spec: before, parts } = parent;
-  const { steps } = parts;
   const after = withMovedSteps(changedSpec(before, change), before.queue);
   if (after !== before) {
     respecify(state, entry, parent, state.specs.share(after));
     parts.respecify(parent.spec);
   }
+  const priority = change.priority ?? parts.pendingChange?.priority;
+  const queue = change.queue ?? parts.pendingChange?.queue;
+  const wasPending = parts.pendingChange !== undefined;
+  changeChildren(state, entry, parent, before, { priority, queue, nextIndex: 0 });
+  if (wasPending || parts.pendingChange !== undefined) state.jobs.touch(parent);
+}
+
+/** Changes the next child jobs of a parent whose change is under way. The caller then records the parent's change. */
+export function continueChange(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
+  const { pendingChange } = parent.parts;
+  if (pendingChange !== undefined) changeChildren(state, entry, parent, parent.spec, pendingChange);
+}
+
+/** `definition` is the spec of the parent that says which steps have a priority or a queue of their own. */
+function changeChildren(
+  state: JobsState,
+  entry: EntryContext,
+  { parts }: ParentEntry,
+  definition: JobSpec,
+  change: PendingChange,
+): void {
+  const budget = budgetFor(state, entry, 'changes');
+  const steps = stepsOf(definition);
   // The tasks of an array share one spec, which may be large. Change and hash it only once.
   const changedSpecs = new Map<JobSpec, SharedSpec>();
-  for (const [index, child] of [...parts.live].sort(([left], [right]) => left - right)) {
+  parts.pendingChange = undefined;
+  for (const index of remainingIndexes(parts, change)) {
+    if (budget.isSpent) {
+      parts.pendingChange = { ...change, nextIndex: index };
+      parts.resumeAtMs = Math.min(parts.resumeAtMs || Infinity, entry.timeMs + 1);
+      return;
+    }
+    const child = parts.live.get(index) as JobEntry;
     const step = steps[index];
-    const inherited = step === undefined ? change : inheritedBy(step, change, before.queue);
+    const inherited = step === undefined ? change : inheritedBy(step, change, definition.queue);
+    budget.spendOn(child);
     if (hasChildren(child)) {
       changeParent(state, entry, child, inherited);
     } else if (child.activeAttempt === undefined) {
@@ -46,6 +81,16 @@ export function changeParent(state: JobsState, entry: EntryContext, parent: Pare
       respecify(state, entry, child, shared);
     }
   }
+}
+
+function remainingIndexes({ live }: ChildrenEntry, { nextIndex }: PendingChange): number[] {
+  return [...live.keys()].filter((index) => index >= nextIndex).sort((left, right) => left - right);
+}
+
+/** Whether a change of the parent has yet to reach some of the jobs below it. */
+export function isChangingChildren({ parts }: ParentEntry): boolean {
+  if (parts.pendingChange !== undefined) return true;
+  return parts.steps.length > 0 && [...parts.live.values()].some((step) => step.parts?.pendingChange !== undefined);
 }
 
 /** Whether the workflow has a step with this index whose job is still to be created. */

@@ -4,6 +4,7 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
 import { cancelUnfinished } from '../../life-cycle/transitions.js';
 import { createSteps } from './create-children.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
+import { budgetFromLevel14 } from '../../model/entry-budget.js';
 
 /**
  * How long a stopped workflow waits for a clean-up step that has no timeout of its own, or that no worker takes. The
@@ -19,8 +20,11 @@ export const CLEAN_UP_LIMIT_MS = 3_600_000;
 export function runCleanUp(state: JobsState, entry: EntryContext, parent: ParentEntry): void {
   const { parts } = parent;
   const limitOf = (job: JobEntry): number => Math.max(parts.stoppedAtMs, job.submittedAtMs) + CLEAN_UP_LIMIT_MS;
+  const budget = budgetFromLevel14(state, entry, 'children');
+  // An overdue step that exceeds the budget makes the workflow's deadline due again.
   for (const job of limitedSteps(parent)) {
-    if (limitOf(job) <= entry.timeMs) cancelUnfinished(state, entry, job, overdueReason(job), false);
+    if (limitOf(job) > entry.timeMs || budget.isSpent) continue;
+    budget.spend(job, () => cancelUnfinished(state, entry, job, overdueReason(job), false));
   }
   createSteps(state, entry, parent);
   const limits = limitedSteps(parent).map(limitOf);

@@ -15,7 +15,8 @@ import { isSchedulable } from '../../model/records/worker.js';
 import { beginWait } from '../signals/wait-step.js';
 import { decideStep, readUnitsOf } from './decide-step.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
-import { childBudgetOf } from './child-budget.js';
+import { budgetFor } from '../../model/entry-budget.js';
+import type { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import { arrayTaskSpec, pinnedSpec, stepSpec } from '../../model/records/child-specs.js';
 import { hasItems } from '../../model/storage/children-entry.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
@@ -165,14 +166,19 @@ function wantedReady({ poll }: JobSpec, { states, suspended }: ChildrenEntry): n
 
 /**
  * Fails the broadcast tasks that belong to a worker that has gone offline. A broadcast job runs one task on each
- * worker, so no other worker can run these tasks. Call this only when the worker has no active attempts.
+ * worker, so no other worker can run these tasks. Call this only when the worker has no active attempts. Returns false
+ * if the budget was spent before all had failed.
  */
-export function failBroadcastsTo(state: JobsState, entry: EntryContext, workerId: string): void {
-  const pinned = [...state.parents.running.values()].flatMap(({ spec, parts }) =>
-    spec.broadcast ? (parts.live.get(parts.items.indexOf(workerId)) ?? []) : [],
+export function failBroadcastsTo(state: JobsState, entry: EntryContext, workerId: string, budget: WorkBudget): boolean {
+  const pinned = [...state.parents.broadcasts].flatMap(
+    ({ parts }) => parts.live.get(parts.items.indexOf(workerId)) ?? [],
   );
   pinned.sort((left, right) => (isOlder(left, right) ? -1 : 1));
-  for (const job of pinned) failJob(state, entry, job, gone(workerId));
+  for (const job of pinned) {
+    if (budget.isSpent) return false;
+    budget.spend(job, () => failJob(state, entry, job, gone(workerId)));
+  }
+  return true;
 }
 
 function gone(workerId: string): string {
@@ -203,7 +209,7 @@ function isEntryFull(state: JobsState, entry: EntryContext): boolean {
   return (
     entry.nextJobIndex >= MAX_JOBS_BEFORE_DEFERRING ||
     (entry.readUnits ?? 0) >= MAX_READ_UNITS ||
-    childBudgetOf(state, entry).isSpent
+    budgetFor(state, entry, 'children').isSpent
   );
 }
 
@@ -221,7 +227,7 @@ function createChild(
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
   inheritJournal(state, parent, place.index, job);
-  childBudgetOf(state, entry).spendOn(job);
+  budgetFor(state, entry, 'children').spendOn(job);
   parts.states.set(part.index, 'ready');
   parts.live.set(part.index, job);
   return job;

@@ -69,6 +69,10 @@ const commandRefusal = choice('code', {
   /** A newer process has registered with this worker's id, so the older process must stop. */
   incarnationOutdated: record({ code: only('incarnationOutdated'), newest: integer }),
   workerUnknown: record({ code: only('workerUnknown'), workerId: text }),
+  /** The worker went offline, and its attempts are still being lost. Available since feature level 14. */
+  workerClosing: record({ code: only('workerClosing'), workerId: text }),
+  /** The job's workflow or array `parentId` is still changing its child jobs. Available since feature level 14. */
+  parentChanging: record({ code: only('parentChanging'), jobId: text, parentId: text }),
   /** The job, queue or schedule changed after the caller read it. `revision` is the current revision. */
   revisionMismatch: record({ code: only('revisionMismatch'), revision: count }),
   /** The job's current state does not allow the requested action. */

@@ -193,5 +193,8 @@ export const DURABLE_STEPS_LEVEL = 13;
 /** The feature level from which a run that is replaced by a duplicate passes its turn on to the next run. */
 export const REPLACED_RUNS_LEVEL = 14;
 
+/** The feature level from which all work of a log entry has one budget, and queues take turns at firing timers. */
+export const ENTRY_BUDGET_LEVEL = 14;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 14;

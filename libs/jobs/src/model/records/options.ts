@@ -34,14 +34,11 @@ export interface JobsOptions {
    */
   readonly maxStagedJobs: number;
   /**
-   * The most jobs that one command visits when it re-indexes a queue, replaces a schedule's jobs or releases a restored
-   * cluster. Default 1,000. Later commands do the rest. Applies from feature level 12.
+   * How many jobs one log entry may load or change for each kind of work, apart from those that its commands name. Later
+   * entries do the rest. Default 1,000. At feature levels 12 and 13, it bounds only sweeps and a release.
    */
   readonly maxJobsPerSlice: number;
-  /**
-   * The size of the jobs after which such a slice ends early. It also bounds the timers that one command fires, and the
-   * child jobs that one entry creates or cancels. Default 16 MiB. Applies from feature level 13.
-   */
+  /** The size of the jobs after which such a slice ends early. Default 16 MiB. Applies from feature level 13. */
   readonly maxBytesPerSlice: number;
   /**
    * The maximum number of unfinished jobs. Default 10,000,000, and at most 2,000,000 below feature level 12. At the

@@ -1,4 +1,14 @@
-import { added, count, only, optional, text, texts, word } from '../../record-declarations/cells.js';
+import {
+  added,
+  count,
+  integer,
+  only,
+  optional,
+  orUndefined,
+  text,
+  texts,
+  word,
+} from '../../record-declarations/cells.js';
 import { hashedOnce, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
 import { signalRecord } from './signal.js';
@@ -143,6 +153,15 @@ const childNote = record({
 });
 export type ChildNote = ValueOf<typeof childNote>;
 
+const pendingChange = record({
+  priority: orUndefined(integer),
+  queue: orUndefined(text),
+  /** The index of the first child job that has yet to be changed. */
+  nextIndex: count,
+});
+/** A parent's new priority or queue, which has not reached all of its child jobs yet. */
+export type PendingChange = ValueOf<typeof pendingChange>;
+
 export const childrenRecord = record({
   size: count,
   /** The state of each child job, in the encoding of the class `ChildStates`. */
@@ -186,6 +205,8 @@ export const childrenRecord = record({
   journalScope: added(text, 'journalScope'),
   /** Set if any task's journal is missing, where `lost` takes precedence. Available since feature level 13. */
   missingJournal: added(missingJournal, 'missingJournal'),
+  /** Available since feature level 14. */
+  pendingChange: added(pendingChange, 'pendingChange'),
 });
 /** The progress of the child jobs of one workflow, array or broadcast. */
 export type ChildrenRecord = ValueOf<typeof childrenRecord>;

@@ -4,7 +4,7 @@ import type { JobEntry } from './job-entry.js';
 import type { SharedSpec } from './shared-specs.js';
 import { hasEnded, ChildStates } from '../records/child-states.js';
 import type { PartState } from '../records/child-states.js';
-import type { ChildNote, ChildrenRecord, MissingJournal, TasksRecord } from '../records/workflow.js';
+import type { ChildNote, ChildrenRecord, MissingJournal, PendingChange, TasksRecord } from '../records/workflow.js';
 import { journalBytesOfNote, journalFieldsOf } from '../records/kept-journals.js';
 import { graphOf, stepsOf } from '../records/step-graph.js';
 import type { AwaitedRun } from '../records/awaited-run.js';
@@ -60,6 +60,7 @@ export class ChildrenEntry {
   turn: TurnState | undefined;
   journalScope: string | undefined;
   missingJournal: MissingJournal | undefined;
+  pendingChange: PendingChange | undefined;
   /** The child jobs that have been created and have not finished, by index. */
   readonly live = new Map<number, JobEntry>();
   /** The indexes of the live child jobs whose handlers are suspended. Their state in `states` is `ready`. */
@@ -91,6 +92,7 @@ export class ChildrenEntry {
     this.turn = record?.turn;
     this.journalScope = record?.journalScope;
     this.missingJournal = record?.missingJournal;
+    this.pendingChange = record?.pendingChange;
     for (const note of record?.notes ?? []) this.note(note.index, note);
   }
 
@@ -258,6 +260,7 @@ export class ChildrenEntry {
       ...(this.turn && { turn: this.turn }),
       ...(this.journalScope !== undefined && { journalScope: this.journalScope }),
       ...(this.missingJournal && { missingJournal: this.missingJournal }),
+      ...(this.pendingChange && { pendingChange: this.pendingChange }),
     };
   }
 

@@ -12,7 +12,7 @@ export class UnsortedJobs {
   private count = 0;
 
   constructor(
-    private readonly list: JobList,
+    private readonly list: Pick<JobList, 'insert'>,
     private readonly ranks: Column,
   ) {}
 

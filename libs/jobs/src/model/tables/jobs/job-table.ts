@@ -31,6 +31,8 @@ import { RetentionEnds } from './retention-ends.js';
 import { UniqueKeys } from './unique-keys.js';
 import type { JobOrder } from '../../storage/ordered-jobs.js';
 import { RunWaits } from './run-waits.js';
+import { UNLIMITED } from '../backlog/work-budget.js';
+import type { WorkBudget } from '../backlog/work-budget.js';
 
 export interface FinishedBounds {
   readonly maxFinishedJobs: number;
@@ -446,23 +448,30 @@ export class JobTable {
   /**
    * Removes finished jobs from this table at the end of a log entry, and returns their records in finishing order. It
    * removes the jobs that have just finished and are no longer needed. It also evicts finished jobs while there
-   * are more than `bounds` allows.
+   * are more than `bounds` allows. A voter with little memory lowers those bounds at a stroke. So once the budget is
+   * spent, only the jobs that exceed `hardBounds` are evicted, and later entries evict the others.
    */
-  retire(bounds: FinishedBounds): JobRecord[] {
+  retire(
+    bounds: FinishedBounds,
+    hardBounds: Pick<FinishedBounds, 'maxFinishedJobs' | 'maxFinishedTextUnits'>,
+    budget: WorkBudget,
+  ): JobRecord[] {
     const { finished, deadLetters } = this;
     const retired = this.leaving.splice(0);
     for (const job of retired) this.drop(job);
     const settled = retired.length;
-    const take = (jobs: FinishedJobs, maxJobs: number, maxTextUnits: number): void => {
+    const take = (jobs: FinishedJobs, maxJobs: number, maxTextUnits: number, within = UNLIMITED): void => {
       for (;;) {
         const job = jobs.nextToEvict(maxJobs, maxTextUnits, bounds.isFair);
-        if (job === undefined) return;
+        if (job === undefined || within.isSpent) return;
+        within.spendOn(job);
         this.stopKeeping(job);
         this.drop(job);
         retired.push(job);
       }
     };
-    take(finished, bounds.maxFinishedJobs, bounds.maxFinishedTextUnits);
+    take(finished, bounds.maxFinishedJobs, bounds.maxFinishedTextUnits, budget);
+    take(finished, hardBounds.maxFinishedJobs, hardBounds.maxFinishedTextUnits);
     take(deadLetters, bounds.maxDeadLetters, bounds.maxDeadLetterTextUnits);
     if (retired.length > settled) retired.sort((left, right) => left.finishedOrder - right.finishedOrder);
     return retired.filter((job) => !job.leavesNoRecord).map((job) => job.toRecord());

@@ -29,8 +29,20 @@ export function isStopping({ cancelRequested, parts }: ParentEntry): boolean {
  */
 export class Parents {
   readonly running = new Map<JobId, ParentEntry>();
+  /** The running broadcasts, in an order that may differ between replicas. */
+  readonly broadcasts = new Set<ParentEntry>();
   /** The parent jobs that the current command has changed. `advanceParents` processes them and empties the set. */
   readonly changed = new Set<ParentEntry>();
+
+  addRunning(parent: ParentEntry): void {
+    this.running.set(parent.jobId, parent);
+    if (parent.terms.broadcast) this.broadcasts.add(parent);
+  }
+
+  removeRunning(parent: ParentEntry): void {
+    this.running.delete(parent.jobId);
+    this.broadcasts.delete(parent);
+  }
 
   /** Returns the parent job of a child job. The child must not have finished yet. */
   of({ parent }: ChildPlace): ParentEntry {
@@ -44,6 +56,21 @@ export class Parents {
     if (part === undefined) return false;
     const parent = this.of(part);
     return (isStopping(parent) && !parent.parts.isCleanUp(part.index)) || this.willCancel(parent);
+  }
+
+  /** Returns the workflow or array above this unfinished job that is still changing its child jobs, if there is one. */
+  changingAncestor({ part }: JobEntry): ParentEntry | undefined {
+    if (part === undefined) return undefined;
+    const parent = this.of(part);
+    return this.changingAncestor(parent) ?? (parent.parts.pendingChange && parent);
+  }
+
+  /** Whether a workflow or array above this unfinished job may yet move it to another queue. */
+  mayMove({ part }: JobEntry): boolean {
+    if (part === undefined) return false;
+    const parent = this.of(part);
+    const change = parent.parts.pendingChange;
+    return (change?.queue !== undefined && part.index >= change.nextIndex) || this.mayMove(parent);
   }
 
   /**

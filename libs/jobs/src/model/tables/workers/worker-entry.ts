@@ -173,8 +173,16 @@ export class WorkerEntry extends Row {
     return this.record;
   }
 
+  /** Whether the job's active attempt belongs to an earlier process of this worker, and is about to be lost. */
+  hasRestartedWithout(job: JobEntry): boolean {
+    return (job.activeAttempt as AttemptEntry).workerIncarnation !== this.incarnation;
+  }
+
+  /** Leaves out the attempts that the worker has abandoned, which stay active only until a sweep loses them. */
   activeAttempts(): readonly ActiveAttempt[] {
-    return Array.from(this.activeJobs, (job) => (job.activeAttempt as AttemptEntry).toActive(job));
+    if (this.state !== 'online') return [];
+    const held = [...this.activeJobs].filter((job) => !this.hasRestartedWithout(job));
+    return held.map((job) => (job.activeAttempt as AttemptEntry).toActive(job));
   }
 
   toRow(): WorkerRow {

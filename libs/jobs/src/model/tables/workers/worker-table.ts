@@ -117,12 +117,8 @@ export class WorkerTable {
     this.changed(worker);
   }
 
-  /**
-   * Marks the worker as offline. If that makes more than `maxOffline` offline workers, forgets the worker that has been
-   * offline longest: in the largest group of workers if `isFair`, and otherwise of all.
-   */
+  /** Marks the worker as offline, which may make the table forget another offline worker. */
   goOffline(worker: WorkerEntry, state: Exclude<WorkerState, 'online'>, order: number, isFair: boolean): void {
-    assert(worker.activeJobs.size === 0, 'offline worker holds no attempt', () => worker.workerId);
     this.removeOffline(worker);
     this.setHold(worker.workerId, undefined);
     worker.state = state;
@@ -130,7 +126,24 @@ export class WorkerTable {
     this.addOffline(worker);
     worker.forgetRecord();
     this.changed(worker);
-    if (this.offline.size > this.maxOffline) this.dropLongestGone(isFair);
+    this.forgetSurplusOffline(isFair);
+  }
+
+  /**
+   * While there are more than `maxOffline` offline workers, forgets the one that has been offline longest: in the largest
+   * group of workers if `isFair`, and otherwise of all. It stops at a worker whose attempts are still being lost.
+   */
+  forgetSurplusOffline(isFair: boolean): void {
+    while (this.offline.size > this.maxOffline) {
+      const [ofAll] = this.offline;
+      const longestGone = isFair ? this.offlineByGroup.nextToEvict({ maxCount: this.maxOffline }) : ofAll;
+      assert(longestGone !== undefined, 'there is an offline worker to drop');
+      if (longestGone.activeJobs.size > 0) return;
+      this.removeOffline(longestGone);
+      this.byId.delete(longestGone.workerId);
+      this.sorted = undefined;
+      this.rows.remove(longestGone);
+    }
   }
 
   /**
@@ -177,16 +190,6 @@ export class WorkerTable {
   private removeOffline(worker: WorkerEntry): void {
     this.offline.delete(worker);
     this.offlineByGroup.remove(worker);
-  }
-
-  private dropLongestGone(isFair: boolean): void {
-    const [ofAll] = this.offline;
-    const longestGone = isFair ? this.offlineByGroup.nextToEvict({ maxCount: this.maxOffline }) : ofAll;
-    assert(longestGone !== undefined, 'there is an offline worker to drop');
-    this.removeOffline(longestGone);
-    this.byId.delete(longestGone.workerId);
-    this.sorted = undefined;
-    this.rows.remove(longestGone);
   }
 
   private changed(worker: WorkerEntry): void {

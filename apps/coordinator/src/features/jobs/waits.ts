@@ -4,11 +4,12 @@ import type { JobChanges } from '../../kernel/state/job-changes.js';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import { isChildName } from '../workflows/index.js';
 
-interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
+export interface WaitModules extends Pick<RpcContext, 'view' | 'findJob'> {
   readonly jobChanges: Pick<JobChanges, 'ended'>;
 }
 
 const CHILD_POLL_MS = 250;
+const CHANGE_POLL_MS = 50;
 
 /**
  * Waits up to `waitMs` for a job to finish, normally by listening for the job's events. Two kinds of child job emit no
@@ -27,5 +28,19 @@ export async function untilEnded(
     if (job?.part === undefined || isFinal(job)) return;
     if (!isChildName(job.jobId) && !job.part.quiet) return jobChanges.ended(job.jobId, view, signal, leftMs);
     await jobChanges.ended(job.part.parent, view, signal, Math.min(leftMs, CHILD_POLL_MS));
+  }
+}
+
+/** Waits up to `waitMs` until the new priority or queue of a workflow or array has reached all of its child jobs. */
+export async function untilChildrenChanged(
+  { jobChanges, view }: WaitModules,
+  jobId: string,
+  call: CallContext,
+  waitMs: number,
+): Promise<void> {
+  // Polls come late while the coordinator is busy with the change, so the call's own deadline counts too.
+  for (let leftMs = waitMs; leftMs > 0 && call.remainingMs > waitMs; leftMs -= CHANGE_POLL_MS) {
+    if (call.signal.aborted || !view.isChangingChildren(jobId)) return;
+    await jobChanges.ended(jobId, view, call.signal, CHANGE_POLL_MS);
   }
 }
