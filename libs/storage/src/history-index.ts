@@ -126,26 +126,25 @@ export function entriesWhere(
 }
 
 /**
- * Reads an index row into `jobs`, which maps each job to the newest block that stores it. A job that is already in
- * `jobs` is left unchanged, so pass newer rows first.
+ * Yields the jobs of the index rows for one range of log slots, newest first, each with the newest block that stores it.
+ * `row` is the index of that range, and `rows` starts with the newest. A range may have far more jobs than a caller
+ * wants, so only numbers are sorted, and a job gets an object when it is yielded.
  */
-export function addNewest(jobs: Map<number, BlockKey>, row: Buffer): void {
-  for (let at = row.length - ENTRY_BYTES; at >= 0; at -= ENTRY_BYTES) {
-    const place = row.readUInt32BE(at);
-    if (!jobs.has(place)) jobs.set(place, readBlockKey(row, at + 4));
-  }
-}
-
-/**
- * Lists the jobs in `jobs`, newest first, each with the storage block that holds its record. `jobs` is the map that
- * {@link addNewest} filled. `row` is the index of the range of log slots in which those jobs were submitted.
- */
-export function newestFirst(row: number, jobs: ReadonlyMap<number, BlockKey>): (JobPlace & { block: BlockKey })[] {
-  return [...jobs]
-    .sort(([left], [right]) => right - left)
-    .map(([place, block]) => ({
+export function* newestFirst(row: number, rows: readonly Buffer[]): Generator<JobPlace & { block: BlockKey }> {
+  const entries = Buffer.concat(rows.toReversed());
+  const count = entries.length / ENTRY_BYTES;
+  // Sorting these numbers orders the entries by job, and those of one job by their position.
+  const sorted = new Float64Array(count).map((_, entry) => entries.readUInt32BE(entry * ENTRY_BYTES) * count + entry);
+  let previous: number | undefined;
+  for (const number of sorted.sort().reverse()) {
+    const entry = number % count;
+    const place = (number - entry) / count;
+    if (place === previous) continue;
+    previous = place;
+    yield {
       slot: row * SLOTS_PER_ROW + Math.floor(place / INDEXES_PER_SLOT),
       index: place % INDEXES_PER_SLOT,
-      block,
-    }));
+      block: readBlockKey(entries, entry * ENTRY_BYTES + 4),
+    };
+  }
 }

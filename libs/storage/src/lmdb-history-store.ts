@@ -2,16 +2,7 @@ import { mkdirSync } from 'node:fs';
 import { readUint64, uint64Key, unseal } from './bytes.js';
 import { GroupIndex } from './history-group-index.js';
 import type { Update } from './history-group-index.js';
-import {
-  addNewest,
-  blockKey,
-  indexRows,
-  newestFirst,
-  readBlockKey,
-  rowKey,
-  rowOf,
-  SearchableRow,
-} from './history-index.js';
+import { blockKey, indexRows, newestFirst, readBlockKey, rowKey, rowOf, SearchableRow } from './history-index.js';
 import type { JobPlace } from './history-index.js';
 import { planRewrite } from './history-rewrite.js';
 import { countJobs } from './history-shares.js';
@@ -186,19 +177,11 @@ class LmdbHistoryStore implements HistoryStore {
     const listed: ListedJob[] = [];
     const isBelow = ({ slot, index }: JobPlace): boolean =>
       below === undefined || slot < below.slot || (slot === below.slot && index < below.index);
-    let row = 0;
-    let jobs = new Map<number, BlockKey>();
-    for (const found of this.#rows(below === undefined ? Infinity : rowOf(below.slot), 0)) {
-      if (found.row !== row) {
-        // Push one by one: there may be more jobs than a spread call can take as arguments.
-        for (const job of newestFirst(row, jobs)) if (isBelow(job)) listed.push(job);
-        if (listed.length >= limit) return listed.slice(0, limit);
-        row = found.row;
-        jobs = new Map();
-      }
-      addNewest(jobs, found.entries);
+    for (const job of this.#jobsFrom(below === undefined ? Infinity : rowOf(below.slot))) {
+      if (isBelow(job)) listed.push(job);
+      if (listed.length >= limit) break;
     }
-    return [...listed, ...newestFirst(row, jobs).filter(isBelow)].slice(0, limit);
+    return listed.slice(0, limit);
   }
 
   get isIndexed(): boolean {
@@ -380,6 +363,19 @@ class LmdbHistoryStore implements HistoryStore {
       const entries = unseal(value);
       if (entries !== undefined) yield { row: readUint64(key, 0) ?? 0, key, entries };
     }
+  }
+
+  /** Yields the jobs of one range of slots and of all earlier ranges, newest first. */
+  *#jobsFrom(highest: number): Generator<ListedJob> {
+    let range = { row: highest, rows: [] as Buffer[] };
+    for (const { row, entries } of this.#rows(highest, 0)) {
+      if (row !== range.row) {
+        yield* newestFirst(range.row, range.rows);
+        range = { row, rows: [] };
+      }
+      range.rows.push(entries);
+    }
+    yield* newestFirst(range.row, range.rows);
   }
 
   /** Returns the index rows for one range of slots, newest first. */
