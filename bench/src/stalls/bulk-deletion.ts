@@ -22,11 +22,10 @@ export async function measureBulkDeletion(cluster: LocalCluster, runs: number, s
   }
   await untilTrue('all steps to be ready', async () => (await queues.get('default')).ready >= runs * stepCount);
   const filter = { schedule: SCHEDULE };
-  await bulk.cancel({ filter }, { deadlineMs: LIMIT_MS });
-  await untilTrue(
-    'all runs to end',
-    async () => (await bulk.count({ ...filter, states: ['cancelled'] })).total === runs,
-  );
+  await untilTrue('all runs to be cancelled', async () => {
+    await bulk.cancel({ filter }, { deadlineMs: LIMIT_MS });
+    return (await bulk.count({ ...filter, states: ['cancelled'] })).total === runs;
+  });
   await checkpointsWritten(cluster);
 
   return watchStalls(cluster, async () => {

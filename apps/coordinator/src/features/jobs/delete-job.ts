@@ -1,7 +1,7 @@
 import type { Clock, Timers } from '@synod/base';
 import { CommandRefusedError, deleteJobFromWire, RequestRefusedError } from '@synod/contracts';
-import { queuesOfSpec } from '@synod/jobs';
-import type { CommandRefusal, DeletedJob, DeleteJob, JobId, JobRecord, JobSpec } from '@synod/jobs';
+import { hasItems, queuesOfSpec } from '@synod/jobs';
+import type { CommandRefusal, DeletedJob, DeleteJob, JobId, JobRecord, JobSpec, Step } from '@synod/jobs';
 import { failedPrecondition, unary } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 import { findJobFor } from '../../api/access/caller.js';
@@ -102,7 +102,10 @@ async function ancestorsOf(findJob: FindJob, { part }: JobRecord): Promise<reado
 async function relatedJobs(findJob: FindJob, job: JobRecord): Promise<readonly DeletedJob[]> {
   const related = await withEarlierJobs(findJob, job.part?.previous?.jobId);
   if (job.spec.task.kind !== 'workflow') return related;
-  for (const { jobId, lastRun } of job.parts?.notes ?? []) {
+  const { steps } = job.spec.task;
+  for (const { index, jobId, lastRun } of job.parts?.notes ?? []) {
+    // A step without items has no children. After a retry, its earlier jobs may have some, if it was corrected.
+    if (job.retriedAtMs === undefined && !hasItems(steps[index] as Step)) continue;
     // A step's newest job may have been deleted, or may never have run.
     const newestId = jobId !== '' && (await findJob(jobId)) !== undefined ? jobId : lastRun?.jobId;
     related.push(...(await withEarlierJobs(findJob, newestId)).filter(({ childCount }) => childCount > 0));

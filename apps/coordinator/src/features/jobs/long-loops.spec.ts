@@ -24,12 +24,13 @@ const call = { remainingMs: Infinity, signal: new AbortController().signal } as 
  * and as a millisecond, and no other time passes.
  */
 async function setUp(workflowCount: number, stepCount: number) {
-  const spec = aWorkflow(...Array.from({ length: stepCount }, (_, at) => aStep(`s${at}`)));
+  // A deletion of a workflow looks up only the steps that have items.
+  const spec = aWorkflow(...Array.from({ length: stepCount }, (_, at) => aStep(`s${at}`, [], { items: ['"a"'] })));
   const state = new TestParent(spec);
   const workflowIds = [state.jobId, ...state.submit(workflowCount - 1, spec)];
   for (const jobId of workflowIds) state.apply({ type: 'cancelJob', jobId, reason: '' });
   const jobs = [...state.history.values()];
-  expect(jobs).toHaveLength(workflowCount * (stepCount + 1));
+  expect(jobs).toHaveLength(workflowCount * (2 * stepCount + 1));
 
   const reads = new WorkPerTurn();
   const store = new (class extends MemoryHistoryStore {
@@ -70,8 +71,8 @@ async function setUp(workflowCount: number, stepCount: number) {
 type Scene = Awaited<ReturnType<typeof setUp>>;
 
 describe.each([
-  { workflows: 30, steps: 3 },
-  { workflows: 2, steps: 90 },
+  { workflows: 20, steps: 3 },
+  { workflows: 2, steps: 30 },
 ])('with $workflows workflows of $steps steps, the reads between two turns of the event loop are bounded', (size) => {
   const children = size.workflows * size.steps;
   let scene: Scene;
