@@ -1,4 +1,3 @@
-import type { BulkResult } from '@synod/client';
 import type { LocalCluster } from '@synod/e2e';
 import { checkpointsWritten } from '../backlog/separate-jobs.js';
 import { watchStalls } from './stall-watch.js';
@@ -30,14 +29,8 @@ export async function measureBulkDeletion(cluster: LocalCluster, runs: number, s
 
   return watchStalls(cluster, async () => {
     const startMs = performance.now();
-    // A gRPC client drops the connection to a coordinator that stalls for long, so this request uses HTTP.
-    const response = await fetch(`${cluster.httpOf('c1')}/v1/jobs:delete`, {
-      method: 'POST',
-      headers: { 'content-type': 'application/json' },
-      body: JSON.stringify({ filter }),
-    });
-    const answer = (await response.json()) as Partial<BulkResult>;
-    if (answer.jobIds?.length !== runs) throw new Error(`not all runs were deleted: ${JSON.stringify(answer)}`);
+    const { jobIds } = await bulk.delete({ filter }, { deadlineMs: LIMIT_MS });
+    if (jobIds.length !== runs) throw new Error(`only ${jobIds.length} of ${runs} runs were deleted`);
     return [{ metric: 'until the answer', value: (performance.now() - startMs) / 1_000, unit: 's' }];
   });
 }

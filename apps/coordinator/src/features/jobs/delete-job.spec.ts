@@ -39,7 +39,13 @@ describe('the deletion of a workflow', () => {
   it('names the earlier job of a step whose items a corrected retry has removed', async () => {
     const { run, listId } = await cancelledWorkflow();
     const corrected = aSpec(aWorkflow(aStep('plain'), aStep('list')));
-    const { replies } = run.apply({ type: 'retryJob', jobId: run.jobId, ended: await run.job(), corrected });
+    const { replies } = run.apply({
+      type: 'retryJob',
+      jobId: run.jobId,
+      ifRevision: undefined,
+      ended: await run.job(),
+      corrected,
+    });
     expect(replies).toMatchObject([{ type: 'jobChanged' }]);
     run.apply({ type: 'cancelJob', jobId: run.jobId, reason: '' });
     expect((await deleteWorkflow(run)).related).toEqual([{ jobId: listId, childCount: 2 }]);
