@@ -28,7 +28,7 @@ const SCOPES = {
   // `client` is published on npm, so it must not depend on the projects of the `core` layer. `client` imports `rpc`, so
   // the same rule applies to `rpc`.
   rpc: ['base', 'wire'],
-  client: ['base', 'wire', 'rpc', 'bundles'],
+  client: ['base', 'wire', 'rpc', 'bundles', 'observability'],
   bundles: ['base', 'wire'],
   'job-file': ['base', 'wire', 'contracts', 'client', 'config', 'cron'],
   certificates: ['base'],

@@ -142,7 +142,7 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
     }
     const { fault, advice } = splitRetryAdvice(error);
     const { line, status } = describeFailure(withFlagAdvice(fault, root, words), running);
-    const message = isUnreachable(fault) ? await unreachableLine(fault.facts.addresses, session.security) : line;
+    const message = isUnreachable(fault) ? await unreachableLine(fault, session.security) : line;
     session.note(message + advice);
     return status === EXIT.failure ? session.failureStatus : status;
   } finally {

@@ -1,7 +1,7 @@
 import { VERSION } from '@synod/base';
 import { backupPassphrase, restrictDirectory, rpcSecurity } from '@synod/config';
 import { FIRST_FEATURE_LEVEL, MAX_FEATURE_LEVEL } from '@synod/jobs';
-import { createLogger, systemClock, systemTimers } from '@synod/observability';
+import { createLogger, standardError, systemClock, systemTimers } from '@synod/observability';
 import type { AppContext, RunningApp } from '@synod/observability';
 import { checkOwnIdentity, followCertificate, httpsCredentials } from '@synod/rpc';
 import { loadWire } from '@synod/wire';
@@ -17,7 +17,7 @@ import { Keyring } from './features/secrets/keyring.js';
 import { secretsKeySource } from './features/secrets/keys/key-options.js';
 import { checkStores } from './features/task-store/store-options.js';
 import { webhookSettings } from './features/webhooks/webhook-options.js';
-import { endProcess, writeToStderr } from './kernel/death.js';
+import { endProcess } from './kernel/death.js';
 import { historyLimits } from './kernel/history/history-limits.js';
 import { openMember } from './open-member.js';
 import {
@@ -91,7 +91,7 @@ export async function bootstrap(
     backupKey: backupPassphrase(options),
     secretsKeyFile: options.secretsKeyFile,
     recovery: recovering(options),
-    print: writeToStderr,
+    print: (text) => standardError().write(text),
   });
   const { nodeId } = durable.log.identity;
   let archiveFailure: { readonly error: unknown } | undefined;

@@ -17,6 +17,7 @@ import type { Rpcs } from './api/rpc.js';
 import { createFeatures } from './features.js';
 import type { FeatureOptions } from './features.js';
 import { KEYS_COMPONENT } from './features/secrets/index.js';
+import { DESCRIPTORS_COMPONENT, DescriptorWatch, measureDescriptors } from './kernel/components/descriptor-watch.js';
 import type { Components } from './kernel/components/components.js';
 import { guardedMetrics } from './kernel/components/guarded-metrics.js';
 import { CoordinatorKernel, logFailures } from './kernel/coordinator-kernel.js';
@@ -61,6 +62,7 @@ export class Coordinator {
   readonly rpcs: Rpcs;
   private readonly transport: Transport;
   private readonly disk: DiskWatch;
+  private readonly descriptors: DescriptorWatch;
   private readonly kernel: CoordinatorKernel;
   private readonly accessCheck: AccessCheck;
   private readonly leaderHints: LeaderHints;
@@ -141,6 +143,8 @@ export class Coordinator {
     this.rpcs = rpcs;
     this.transport = transport;
     this.disk = disk;
+    const component = kernel.components.get(DESCRIPTORS_COMPONENT);
+    this.descriptors = new DescriptorWatch({ timers, component, measure: measureDescriptors });
     this.kernel = kernel;
     this.accessCheck = accessCheck;
     this.leaderHints = leaderHints;
@@ -187,6 +191,7 @@ export class Coordinator {
     kernel.start(recovered);
     durable.history.start();
     this.started = true;
+    this.descriptors.start();
     this.followStartup();
     this.leaderHints.start(() => this.grpc.setServing(LEADER_HEALTH_NAME, this.leaderHints.invitesCallers));
 
@@ -225,6 +230,7 @@ export class Coordinator {
   private async stopOnce(): Promise<void> {
     this.stopStartupChecks?.();
     this.leaderHints.stop();
+    this.descriptors.stop();
     const { kernel } = this;
     const { durable, logger } = this.options;
     await kernel.handOver();

@@ -216,3 +216,34 @@ test('a call that is refused until its deadline fails with the refusal, whenever
     await expect(refused).rejects.toMatchObject({ code: 'resourceExhausted' });
   }
 });
+
+describe('the error of a call without an answer', () => {
+  const timeout = rpcError('DEADLINE_EXCEEDED', 'DEADLINE_EXCEEDED', 'no answer in time');
+  const connectTimeout = rpcError('UNAVAILABLE', 'CONNECT_TIMEOUT', 'no connection in time');
+  const refused = rpcError('UNAVAILABLE', 'UNREACHABLE', 'connect ECONNREFUSED');
+  const noDescriptor = rpcError('UNAVAILABLE', 'UNREACHABLE', 'No connection established. Last error: connect EMFILE');
+  const noLeader = rpcError('UNAVAILABLE', 'NO_LEADER', 'there is no leader');
+
+  it.each([
+    ['a slow coordinator', timeout, 0, 'UNREACHABLE', /^a coordinator was connected, but did not answer in time/],
+    [
+      'a blocked event loop',
+      timeout,
+      900,
+      'UNREACHABLE',
+      /this process was overloaded: its event loop ran 900 ms late/,
+    ],
+    ['a blocked event loop while connecting', connectTimeout, 900, 'UNREACHABLE', /this process was overloaded/],
+    ['a lack of descriptors', noDescriptor, 0, 'OUT_OF_DESCRIPTORS', /^this process is out of file descriptors/],
+    ['a missing leader', noLeader, 0, 'NO_LEADER', /^there is no leader .*synod cluster status`$/],
+    ['a closed port, even if the event loop was blocked', refused, 900, 'UNREACHABLE', /start the cluster/],
+  ])('names %s', async (_cause, error, lateMs, reason, message) => {
+    const time = new VirtualClock();
+    const call = callsOn(['c1'], withoutPauses(time)).withFailover(async (_coordinator, { deadlineMs }) => {
+      time.advance(deadlineMs + lateMs);
+      throw error;
+    });
+    await expect(call).rejects.toMatchObject({ code: 'unavailable', facts: { reason } });
+    await expect(call).rejects.toThrow(message);
+  });
+});

@@ -5,7 +5,8 @@ import { Backoff } from './backoff.js';
 import { warnIfRejected } from './callbacks.js';
 import type { Channels, Coordinator } from './channels.js';
 import { abortedError, clientError, type SynodClientError } from './errors.js';
-import { isRetryable, isUnreachable, mayHaveTakenEffect, toClientError } from './faults.js';
+import { isRetryable, isTimeout, isUnreachable, mayHaveTakenEffect, toClientError } from './faults.js';
+import { diagnose } from './no-answer.js';
 
 /**
  * The timeout of a call's first try. It is short, so that the client quickly moves on from a coordinator that hangs.
@@ -176,7 +177,7 @@ export class Calls {
     const coordinator = this.channels.current();
     const triedAtMs = this.time.monotonicMs();
     try {
-      const deadlineMs = outage.tryMs(this.answerTimes.enoughMs, enoughMs);
+      const deadlineMs = outage.startTry(this.answerTimes.enoughMs, enoughMs);
       const answer = await unlessAborted(once(coordinator, { deadlineMs }), signal);
       this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
       this.answered();
@@ -245,6 +246,10 @@ export class Outage {
    * rather than unreachable. An address is removed when a try there fails with an error other than a timeout.
    */
   private readonly busy = new Set<string>();
+  /** When the running try should time out. Undefined for a stream, which has no timeout. */
+  private tryEndsAtMs: number | undefined;
+  /** The longest delay with which this process has noticed a timeout. */
+  private stallMs = 0;
   private readonly backoff: Backoff;
 
   constructor(
@@ -263,13 +268,15 @@ export class Outage {
   }
 
   /**
-   * Returns the timeout for the next try. The timeout starts at `FIRST_TRY_MS` and doubles after each try that timed
+   * Starts a try and returns its timeout. The timeout starts at `FIRST_TRY_MS` and doubles after each try that timed
    * out. It is raised to `recentMs`, the time that recent calls took, and then capped at `LONGEST_TRY_MS`. The caller
    * can demand a longer timeout with `neededMs`. The timeout never extends past the call's deadline.
    */
-  tryMs(recentMs: number, neededMs = 0): number {
+  startTry(recentMs: number, neededMs = 0): number {
     const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, recentMs), LONGEST_TRY_MS);
-    return Math.max(1, Math.min(Math.max(usualMs, neededMs, this.settings.minTryMs ?? 0), this.leftMs()));
+    const tryMs = Math.max(1, Math.min(Math.max(usualMs, neededMs, this.settings.minTryMs ?? 0), this.leftMs()));
+    this.tryEndsAtMs = this.time.monotonicMs() + tryMs;
+    return tryMs;
   }
 
   /** Resets the retry state after a successful response. */
@@ -279,6 +286,7 @@ export class Outage {
     this.timedOutTries = 0;
     this.lastServerError = undefined;
     this.busy.clear();
+    this.stallMs = 0;
     this.backoff.reset();
   }
 
@@ -288,6 +296,7 @@ export class Outage {
     const fault = toClientError(error);
     if (!isRetryable(fault)) throw fault;
     this.failedTries += 1;
+    this.measureStall(fault);
     if (fault.code === 'deadlineExceeded') {
       this.timedOutTries += 1;
       if (mayHaveTakenEffect(fault)) this.busy.add(coordinator.address);
@@ -323,12 +332,19 @@ export class Outage {
     return this.backoff.pause({ signal });
   }
 
+  private measureStall(fault: SynodClientError): void {
+    const lateMs = this.time.monotonicMs() - (this.tryEndsAtMs ?? Infinity);
+    if (isTimeout(fault)) this.stallMs = Math.max(this.stallMs, lateMs);
+    this.tryEndsAtMs = undefined;
+  }
+
   private unavailableError(fault: SynodClientError): SynodClientError {
     if (fault.code === 'resourceExhausted') return fault;
     const addresses = this.channels.addresses;
-    const reason = isUnreachable(fault) ? 'UNREACHABLE' : fault.facts.reason;
-    const problem = isUnreachable(fault) ? 'no coordinator could be reached' : fault.message;
-    const message = `${problem} (tried ${addresses.join(', ')}): start the cluster, or check the addresses`;
+    const { reason, problem, advice } = isUnreachable(fault)
+      ? diagnose({ fault, stallMs: this.stallMs, wasConnected: this.busy.size > 0 })
+      : { reason: fault.facts.reason, problem: fault.message, advice: 'see `synod cluster status`' };
+    const message = `${problem} (tried ${addresses.join(', ')}): ${advice}`;
     return clientError('unavailable', message, { reason, addresses, cause: fault });
   }
 }

@@ -2,7 +2,7 @@ import { TypedError } from '@synod/base';
 
 /** Identifies the kind of error. The codes are stable, so programs can match on them. */
 export type SynodClientErrorCode =
-  /** No coordinator is reachable or serving. Start the cluster, or check the addresses. */
+  /** No coordinator is reachable or serving, or this process is overloaded. The message says which. */
   | 'unavailable'
   | 'deadlineExceeded'
   /** The request is invalid. See `violations` for details. */
@@ -44,8 +44,8 @@ export interface FieldViolation {
 export interface SynodClientErrorFacts {
   readonly code: SynodClientErrorCode;
   /**
-   * The coordinator's reason code, in UPPER_SNAKE_CASE. `UNREACHABLE` if no coordinator responded, and empty if the
-   * coordinator gave no reason.
+   * The coordinator's reason code, in UPPER_SNAKE_CASE. `UNREACHABLE` if no coordinator responded, `OUT_OF_DESCRIPTORS`
+   * if this process had no file descriptor to connect with, and empty if the coordinator gave no reason.
    */
   readonly reason: string;
   /** The coordinators that were tried. Set when the code is `unavailable`. */

@@ -81,6 +81,11 @@ export function isUnreachable(fault: SynodClientError): boolean {
   return ['', 'UNREACHABLE', 'CONNECT_TIMEOUT', 'DEADLINE_EXCEEDED', 'STREAM_CLOSED'].includes(fault.facts.reason);
 }
 
+/** Whether a try ran out of time, with or without a connection. */
+export function isTimeout({ code, facts }: SynodClientError): boolean {
+  return code === 'deadlineExceeded' || facts.reason === 'CONNECT_TIMEOUT';
+}
+
 /** Matches the grpc-js error messages for a call that never got a connection. */
 const NEVER_SENT = /No connection established|Name resolution failed|Waiting for/;
 

@@ -1,10 +1,12 @@
 import { spawnSync } from 'node:child_process';
+import { flushOutput } from './output/standard-streams.js';
 
 /** How long to wait for `prlimit`, and then for the kernel to enforce the limit. */
 const WAIT_MS = 2_000;
 
 /**
- * Ends this process with SIGKILL. No exit hook runs, and no further JavaScript.
+ * Ends this process with SIGKILL. No exit hook runs, and no further JavaScript. Log lines that still wait for their
+ * reader get one second first.
  *
  * The first process of a PID namespace, such as a container without an init, can't do that with `kill`: the kernel
  * drops the signal. It does deliver its own SIGKILL to a process that is over its limit of CPU time, so that limit is
@@ -12,6 +14,7 @@ const WAIT_MS = 2_000;
  * disk.
  */
 export function killSelf(): never {
+  flushOutput();
   process.kill(process.pid, 'SIGKILL');
   const limits = ['--pid', String(process.pid), '--core=0', '--cpu=0'];
   const { status } = spawnSync('prlimit', limits, { stdio: 'ignore', timeout: WAIT_MS, killSignal: 'SIGKILL' });

@@ -1,6 +1,7 @@
 import type { LogFields, Logger } from '@synod/base';
-import { destination, pino, stdTimeFunctions } from 'pino';
+import { pino, stdTimeFunctions } from 'pino';
 import type { DestinationStream, Logger as PinoLogger } from 'pino';
+import { standardError } from './output/standard-streams.js';
 import { loggable } from './redact.js';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';
@@ -12,12 +13,9 @@ export interface LoggerSettings {
   readonly level?: LogLevel;
   /** Fields added to every line, such as the node's id. */
   readonly fields?: LogFields;
-  /** Where lines are written. Default: stderr, synchronously, so that the last line before a SIGKILL isn't lost. */
+  /** Where lines are written. Default: stderr, without ever waiting for its reader. */
   readonly destination?: DestinationStream;
 }
-
-/** Lines that can't be written, as on a full disk, are buffered up to this size and dropped beyond it. */
-const MAX_UNWRITTEN_BYTES = 1024 * 1024;
 
 /**
  * Creates a logger that writes JSON lines with `level` (a name), `time` (ISO 8601) and `message`. Secrets in fields are
@@ -35,13 +33,6 @@ export function createLogger(settings: LoggerSettings): Logger {
     settings.destination ?? standardError(),
   );
   return wrap(root);
-}
-
-/** Opens stderr and ignores write errors: a closed terminal or a full disk must not end the process. */
-function standardError(): DestinationStream {
-  const stderr = destination({ fd: 2, sync: true, maxLength: MAX_UNWRITTEN_BYTES });
-  stderr.on('error', () => undefined);
-  return stderr;
 }
 
 function wrap(logger: PinoLogger): Logger {

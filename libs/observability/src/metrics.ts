@@ -2,6 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { assert } from '@synod/base';
 import type { MetricLabels, Metrics } from '@synod/base';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
+import { standardError } from './output/standard-streams.js';
 
 /** The {@link Metrics} interface, extended with what is needed to serve the `/metrics` endpoint. */
 export interface ExposedMetrics extends Metrics {
@@ -23,7 +24,7 @@ export interface ObservedValue {
 
 export interface MetricsSettings {
   /**
-   * Whether to measure the process's CPU, memory, event loop and garbage collection. Default true. Measuring starts
+   * Whether to measure the process's CPU, memory, event loop and dropped log lines. Default true. Measuring starts
    * with the first scrape, because monitoring the event loop wakes the process a hundred times a second.
    */
   readonly processMetrics?: boolean;
@@ -99,6 +100,15 @@ export function createMetrics(settings: MetricsSettings = {}): ExposedMetrics {
 async function measureProcess(register: Registry): Promise<void> {
   collectDefaultMetrics({ register, eventLoopMonitoringPrecision: EVENT_LOOP_SAMPLES_MS });
   for (const name of MISNAMED_GAUGES) register.removeSingleMetric(name);
+  new Counter({
+    name: 'synod_logging_dropped_lines_total',
+    help: 'Log lines that were dropped, because stderr did not take them',
+    registers: [register],
+    collect() {
+      this.reset();
+      this.inc(standardError().droppedLines);
+    },
+  });
   // Wait for the first event loop samples. Until then the delay metrics would be NaN.
   for (let turn = 0; turn < 3; turn += 1) await setTimeout(2 * EVENT_LOOP_SAMPLES_MS);
 }

@@ -1,8 +1,8 @@
-import { writeSync } from 'node:fs';
 import { TypedError } from '@synod/base';
 import type { Logger } from '@synod/base';
 import { killSelf } from './kill-self.js';
 import { createLogger } from './logger.js';
+import { standardError, standardOutput } from './output/standard-streams.js';
 import { onSignals } from './signals.js';
 
 /** An app that has started and is ready. */
@@ -60,9 +60,7 @@ export async function runApp(settings: AppSettings): Promise<void> {
   const { name } = settings;
   const logger = createLogger({ name });
   const onEscapedError = dieOnEscapedErrors(logger);
-  // Ignore errors on stdout. A parent process may close the pipe once it has read the line that says the app is ready,
-  // and that must not end this process.
-  process.stdout.on('error', () => undefined);
+  logWarnings(logger);
   const starting = new AbortController();
   const fail = (error: unknown): void => stopper.stop(() => reportFailure(name, error, logger));
   const app = Promise.resolve().then(() => settings.start({ signal: starting.signal, fail, onEscapedError }));
@@ -87,7 +85,7 @@ export async function runApp(settings: AppSettings): Promise<void> {
     const running = await app;
     if (starting.signal.aborted) return;
     const { id, address, httpAddress } = running;
-    process.stdout.write(`${JSON.stringify({ ready: true, id, address, httpAddress })}\n`);
+    standardOutput().write(`${JSON.stringify({ ready: true, id, address, httpAddress })}\n`);
   } catch (error) {
     if (!starting.signal.aborted) process.exit(reportFailure(name, error, logger));
   }
@@ -99,23 +97,21 @@ export async function runApp(settings: AppSettings): Promise<void> {
  */
 export function reportFailure(name: string, error: unknown, logger: Logger): number {
   if (error instanceof Error && 'exitStatus' in error && typeof error.exitStatus === 'number') {
-    if ('output' in error && typeof error.output === 'string') writeAll(1, error.output);
-    else writeAll(2, `${name}: ${error.message}\n`);
+    if ('output' in error && typeof error.output === 'string') standardOutput().write(error.output);
+    else standardError().write(`${name}: ${error.message}\n`);
     return error.exitStatus;
   }
-  if (error instanceof TypedError) writeAll(2, `${name}: ${error.message.replace(/\s*\n\s*/g, ' ')}\n`);
+  if (error instanceof TypedError) standardError().write(`${name}: ${error.message.replace(/\s*\n\s*/g, ' ')}\n`);
   else logger.error({ error }, 'start failed');
   return 1;
 }
 
-/** Writes synchronously, because the process is about to exit. Gives up if the reader is gone or stuck. */
-function writeAll(fd: number, text: string): void {
-  let rest = Buffer.from(text);
-  try {
-    while (rest.length > 0) rest = rest.subarray(writeSync(fd, rest));
-  } catch {
-    // Ignore the error. Writing the output is what failed, so there is nowhere to report it.
-  }
+/** Logs process warnings. Node's own listener prints them through `process.stderr`, which can block. */
+function logWarnings(logger: Logger): void {
+  // Node has no listener if it was started with --no-warnings.
+  if (process.listenerCount('warning') === 0) return;
+  process.removeAllListeners('warning');
+  process.on('warning', (error) => logger.warn({ error }, 'process warning'));
 }
 
 /**

@@ -1,4 +1,4 @@
-import { killSelf } from '@synod/observability';
+import { killSelf, standardError } from '@synod/observability';
 import { StorageError, storeClosed } from './storage-error.js';
 
 export interface GroupCommitOptions<Item> {
@@ -28,7 +28,7 @@ interface Waiting<Item> {
  * make the lost data look durable (pitfall P16).
  */
 export function killOwnProcess(error: Error): void {
-  process.stderr.write(`synod: a durable commit failed, killing this process: ${error.message}\n`);
+  standardError().write(`synod: a durable commit failed, killing this process: ${error.message}\n`);
   killSelf();
 }
 

@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
+import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import { CliError, EXIT } from '../errors/failure.js';
 import type { CliIo } from '../io/io.js';
@@ -18,8 +19,9 @@ export async function runCoordinator(io: CliIo, appsDir: string, args: readonly 
     detached: true,
     env: { ...io.env },
   });
-  child.stdout.on('data', (data: Buffer) => io.stdout.write(data));
-  child.stderr.on('data', (data: Buffer) => io.stderr.write(data));
+  io.useOutputAsLog();
+  createInterface({ input: child.stdout }).on('line', (line) => io.stdout.write(`${line}\n`));
+  createInterface({ input: child.stderr }).on('line', (line) => io.stderr.write(`${line}\n`));
   const stopListening = io.onInterrupt(() => child.kill('SIGTERM'));
   try {
     return await new Promise<number>((resolve, reject) => {

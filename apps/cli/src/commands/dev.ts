@@ -187,6 +187,7 @@ async function runDev(
     { ...modules, env, note: (line) => session.note(line) },
   );
   session.io.runAsService();
+  session.io.useOutputAsLog();
   let stopping = false;
   let stopped: () => void = () => undefined;
   const stopAsked = new Promise<void>((resolve) => (stopped = resolve));
@@ -196,7 +197,6 @@ async function runDev(
     stopping = true;
     stopped();
   });
-  const dropReader = session.io.onBrokenPipe(() => undefined);
   try {
     const starting = cluster.start().then(() => demo?.start(cluster.connection));
     starting.catch(() => undefined);
@@ -209,7 +209,6 @@ async function runDev(
     await demo?.stop();
     await cluster.stop();
     stopListening();
-    dropReader();
   }
 }
 

@@ -1,4 +1,4 @@
-import type { SynodClientError } from '@synod/client';
+import { SynodClientError } from '@synod/client';
 import { probe, type Finding, type ProbeSecurity } from './probe.js';
 
 /**
@@ -74,8 +74,11 @@ export function isUnreachable(error: unknown): error is SynodClientError {
 /**
  * Probes addresses at which no coordinator answered. Returns one line that says what was found there and how to fix it.
  */
-export async function unreachableLine(addresses: readonly string[], security: ProbeSecurity): Promise<string> {
+export async function unreachableLine(error: SynodClientError, security: ProbeSecurity): Promise<string> {
+  const { addresses } = error.facts;
   const found = await Promise.all(addresses.map((address) => probe(address, security)));
+  // The address is right, and the library's message says what was too slow.
+  if (found.includes('answers') && hasTimedOut(error)) return error.message;
   const order = Object.keys(FINDINGS) as Finding[];
   const present = order.filter((finding) => found.includes(finding));
   const parts = present.map((finding) =>
@@ -83,4 +86,8 @@ export async function unreachableLine(addresses: readonly string[], security: Pr
   );
   const [first = 'refused'] = present;
   return `no coordinator reachable: ${parts.join('; ')}; ${FINDINGS[first].advice}`;
+}
+
+function hasTimedOut({ cause }: SynodClientError): boolean {
+  return cause instanceof SynodClientError && cause.code === 'deadlineExceeded';
 }

@@ -93,6 +93,7 @@ export function describeFailure(error: unknown, command?: Command): { readonly l
 
 function clientLine(error: SynodClientError, command: Command | undefined): string {
   const { addresses, violations } = error.facts;
+  if (error.facts.reason === 'OUT_OF_DESCRIPTORS') return firstLine(error);
   if (error.code === 'unavailable' && addresses.length > 0) {
     const tried = addresses.join(', ');
     return error.facts.reason === 'UNREACHABLE'

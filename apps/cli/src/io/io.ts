@@ -31,6 +31,11 @@ export interface CliIo {
    */
   runAsService(): void;
   /**
+   * From now on, stdout and stderr are logs: a write takes whole lines and never waits for the reader. A command that
+   * runs a cluster calls this, so that a stalled reader can't keep it from restarting or stopping the processes.
+   */
+  useOutputAsLog(): void;
+  /**
    * Calls the listener with an exit status when output can no longer be written, because the reader has exited or the
    * disk is full. Without a listener, the process exits.
    */

@@ -1,8 +1,8 @@
 import { constants } from 'node:os';
 import { createInterface } from 'node:readline';
-import { killSelf, outliveTerminal } from '@synod/observability';
+import { killSelf, outliveTerminal, standardError, standardOutput } from '@synod/observability';
 import { EXIT } from '../errors/failure.js';
-import type { CliIo } from './io.js';
+import type { CliIo, Sink } from './io.js';
 import { whenNpxIsKilled } from './npx.js';
 
 /** Creates the {@link CliIo} of the real process. */
@@ -21,9 +21,15 @@ export function processIo(): CliIo {
   process.stdout.on('error', onError);
   process.stderr.on('error', onError);
   if (process.pid === 1) exitOnUnhandledSignals();
+  let stdout: Sink = process.stdout;
+  let stderr: Sink = process.stderr;
   return {
-    stdout: process.stdout,
-    stderr: process.stderr,
+    get stdout() {
+      return stdout;
+    },
+    get stderr() {
+      return stderr;
+    },
     stdin: process.stdin,
     askHidden: process.stdin.isTTY ? askHidden : undefined,
     env: process.env,
@@ -45,9 +51,23 @@ export function processIo(): CliIo {
       // process exit. So stop watching npx at that point.
       outliveTerminal(stopPolling);
     },
+    useOutputAsLog() {
+      stdout = logSink(standardOutput());
+      stderr = logSink(standardError());
+    },
     onBrokenPipe(listener) {
       listeners.add(listener);
       return () => listeners.delete(listener);
+    },
+  };
+}
+
+function logSink(writer: { write(line: string): void }): Sink {
+  return {
+    write(data, done) {
+      if (data.length > 0) writer.write(Buffer.from(data).toString());
+      done?.();
+      return true;
     },
   };
 }

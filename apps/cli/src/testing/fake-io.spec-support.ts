@@ -60,6 +60,8 @@ export class FakeIo implements CliIo {
 
   runAsService(): void {}
 
+  useOutputAsLog(): void {}
+
   onBrokenPipe(listener: (status: number) => void): () => void {
     this.pipeListeners.add(listener);
     return () => this.pipeListeners.delete(listener);

@@ -1,6 +1,5 @@
-import { writeSync } from 'node:fs';
 import type { Slot } from '@synod/consensus';
-import { killSelf } from '@synod/observability';
+import { killSelf, standardError } from '@synod/observability';
 import type { DeathCause } from './replica/replica-host.js';
 
 /**
@@ -30,7 +29,7 @@ export interface Death {
  */
 export function endProcess(death: Death): void {
   const { cause } = death;
-  writeToStderr(`coordinator: ${advice(death)}\n`);
+  standardError().write(`coordinator: ${advice(death)}\n`);
   if (cause in EXIT_STATUS) process.exit(EXIT_STATUS[cause as keyof typeof EXIT_STATUS]);
   killSelf();
 }
@@ -78,13 +77,4 @@ export function howToReplace(nodeId: string, addresses: readonly string[] = ['HO
     `let this host join under a new id: \`synod cluster invite\` prints a join token, and the coordinator starts with an empty --data directory and ` +
     `--id NEW --join ${addresses.join(',')} --join-token TOKEN --replaces ${nodeId}, without --initial-members`
   );
-}
-
-/** Writes synchronously, so that the text is out even if the process ends at once. */
-export function writeToStderr(text: string): void {
-  try {
-    writeSync(2, text);
-  } catch {
-    // Standard error is closed, so there is nowhere to report the failure.
-  }
 }

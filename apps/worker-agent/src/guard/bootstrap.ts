@@ -1,5 +1,4 @@
-import { writeSync } from 'node:fs';
-import { killSelf, limitingMemoryGroup } from '@synod/observability';
+import { killSelf, limitingMemoryGroup, standardError } from '@synod/observability';
 import { dataDirectory, guardSocketPath } from '../storage/data-directory.js';
 import { hostClock, hostTimers, jsonLogger, messageOf } from '../platform/platform.js';
 import { localHost } from '../execution/attempt-host.js';
@@ -16,22 +15,11 @@ import type { GuardArguments } from './options.js';
 import { listenForAgents } from './server.js';
 import { Watchdog } from './watchdog.js';
 
-const STDERR = 2;
-
 /**
  * The stdout and stderr of an attempt are each stored in this many files. At the size limit the oldest file is deleted,
  * which drops only an eighth of the output.
  */
 const SEGMENTS = 8;
-
-/** Writes a log line and ignores errors, because a full disk must not kill the running attempts. */
-function writeLog(line: string): void {
-  try {
-    writeSync(STDERR, line);
-  } catch {
-    // Ignore the error. Writing the log is what failed, so there is nowhere to report it.
-  }
-}
 
 /**
  * Starts the guard, the helper process that runs jobs for a worker agent. Resolves when the guard's socket accepts
@@ -39,7 +27,7 @@ function writeLog(line: string): void {
  */
 export async function runGuard(given: GuardArguments): Promise<void> {
   const directory = dataDirectory(given.data);
-  const log = jsonLogger(writeLog, { name: 'guard', pid: process.pid });
+  const log = jsonLogger((line) => standardError().write(line), { name: 'guard', pid: process.pid });
   const unlock = lockGuardDirectory(directory.guard);
   const fifos = new FifoPool(directory.guard, { log });
   const leases = new Watchdog(directory.guard, { log, timers: hostTimers });

@@ -1,4 +1,5 @@
 import { setFlagsFromString } from 'node:v8';
+import { standardError } from '@synod/observability';
 import { messageOf } from '../platform/platform.js';
 import { runGuard } from './bootstrap.js';
 import { GuardError } from './errors.js';
@@ -15,7 +16,7 @@ async function main(): Promise<void> {
     await runGuard(parseGuardArguments(process.argv.slice(2)));
     process.stdout.write('ready\n');
   } catch (error) {
-    process.stderr.write(`guard: ${messageOf(error)}\n`);
+    standardError().write(`guard: ${messageOf(error)}\n`);
     process.exit(error instanceof GuardError && error.code === 'guardRunning' ? EXIT_RUNNING : 1);
   }
 }

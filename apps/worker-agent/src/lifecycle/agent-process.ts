@@ -1,5 +1,5 @@
-import { writeSync } from 'node:fs';
 import type { Logger, Timers } from '@synod/base';
+import { standardError } from '@synod/observability';
 import type { Heartbeats, LogPusher, WorkerSession } from '@synod/rpc';
 import type { ContainerHost } from '../containers/container-host.js';
 import type { Discovery, RegisteredWorker } from '../session/discovery.js';
@@ -66,8 +66,6 @@ const KILL_TIMEOUT_MS = 5_000;
  */
 const ENGINE_TIMEOUT_MS = 3_000;
 
-const STDERR = 2;
-
 /** Starts and stops the agent's components in the right order. */
 export class AgentProcess {
   #usable: () => void = () => undefined;
@@ -115,7 +113,7 @@ export class AgentProcess {
     );
     this.modules.log.error({ code: error.code }, 'this worker is outdated: killing its attempts and stopping');
     this.#stopping = this.#shutDown(() => this.abandon()).finally(() => {
-      writeSync(STDERR, `worker-agent: ${error.message}\n`);
+      standardError().write(`worker-agent: ${error.message}\n`);
       process.exit(1);
     });
   }

@@ -1,4 +1,6 @@
 import { Console } from 'node:console';
+import { isMainThread } from 'node:worker_threads';
+import { standardError } from '@synod/observability/standard-streams';
 import { callGuarded } from '../callbacks.js';
 import { invalidOption } from './handlers.js';
 
@@ -16,7 +18,7 @@ export interface HandlerLogEntry {
 export type LogOutput = (entry: HandlerLogEntry) => void;
 
 /** Unlike a plain write, a console survives a closed pipe. This one is private, so nothing that patches `console` sees it. */
-let stderr: Console | undefined;
+let redirected: Console | undefined;
 
 /**
  * @internal Returns the function for a worker's option `log`, or undefined if the option turns the output off.
@@ -32,6 +34,12 @@ export function logOutputOf(option: LogOutput | boolean = true): LogOutput | und
 
 /** Writes one line with the keys of Synod's own logs. It goes to stderr, because stdout may be the program's data. */
 function writeJsonLine(entry: HandlerLogEntry): void {
-  stderr ??= new Console(process.stderr);
-  stderr.log('%s', JSON.stringify({ level: 'info', time: new Date().toISOString(), ...entry }));
+  const line = JSON.stringify({ level: 'info', time: new Date().toISOString(), ...entry });
+  if (isRedirected()) (redirected ??= new Console(process.stderr)).log('%s', line);
+  else standardError().write(`${line}\n`);
+}
+
+/** Whether `process.stderr` leads elsewhere than the descriptor: to a parent thread, a process manager or a test. */
+function isRedirected(): boolean {
+  return !isMainThread || Object.hasOwn(process.stderr, 'write');
 }

@@ -17,7 +17,7 @@ const REPLICA = {
 function member(changes: Partial<OwnStatus> = {}, modules: Partial<HealthModules> = {}): HealthModules {
   const own = { role: 'follower', leader: 'c2', appliedSlot: 7, disk: 'ok', snapshot: undefined, replica: REPLICA };
   return {
-    own: () => ({ ...own, nowMs: NOW_MS, ...changes }) as OwnStatus,
+    own: () => ({ ...own, degraded: [], nowMs: NOW_MS, ...changes }) as OwnStatus,
     coordinatorId: 'c1',
     stopping: () => false,
     startup: new StartupProgress('c1'),
@@ -62,4 +62,11 @@ describe('health', () => {
     expect(liveness(member({}, { stopping: () => true })).ok).toBe(false);
     expect(failing(member({}, { stopping: () => true }))).toEqual([expect.stringMatching(/^process: .*another/)]);
   });
+});
+
+test('a coordinator that is short of file descriptors says so, and stays alive and ready', () => {
+  const reason = 'too many open files: 95 of 100 file descriptors are in use';
+  const degraded = [{ component: 'fileDescriptors', sinceMs: 0, failures: 1, reason, needsRestart: false }];
+  expect(liveness(member({ degraded })).checks).toEqual([{ name: 'process', ok: true, message: `it has ${reason}` }]);
+  expect(failing(member({ degraded }))).toEqual([]);
 });

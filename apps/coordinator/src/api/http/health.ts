@@ -1,3 +1,4 @@
+import { DESCRIPTORS_COMPONENT } from '../../kernel/components/descriptor-watch.js';
 import { rejectionReason } from '../../kernel/members/turn-away.js';
 import { isReachable } from '../../kernel/replica/fitness.js';
 import type { StartupProgress } from '../../kernel/replica/startup-progress.js';
@@ -44,9 +45,12 @@ function outcome(checks: readonly HealthCheck[]): Health {
 }
 
 function processCheck({ own, stopping }: HealthModules): HealthCheck {
-  const { replica } = own();
+  const { replica, degraded } = own();
   if (stopping()) return { name: 'process', ok: false, message: 'it is stopping: ask another coordinator' };
   if (replica?.stopped === true) return { name: 'process', ok: false, message: 'its replica has stopped: see its log' };
+  // A restart would not help, because the connections would come back.
+  const shortage = degraded.find(({ component }) => component === DESCRIPTORS_COMPONENT);
+  if (shortage !== undefined) return { name: 'process', ok: true, message: `it has ${shortage.reason}` };
   return { name: 'process', ok: true, message: replica === undefined ? 'it is starting' : 'it is running' };
 }
 

@@ -41,6 +41,12 @@ function summaryOf(changes: Partial<ClusterCondition>): string {
 }
 
 describe('the health summary', () => {
+  it('names a member that is short of file descriptors, and the remedy', () => {
+    const degraded = [{ component: 'fileDescriptors' }];
+    const short = members('vvv').map((member) => (member.id === 'c1' ? { ...member, degraded } : member));
+    expect(summaryOf({ members: short })).toMatch(/^too few file descriptors on c1: raise its limit of open files/);
+  });
+
   it('names each degraded component with its members, even if they have another problem', () => {
     const degraded = [['history'], ['events', 'history'], []];
     const withDegraded = members('vvv', '', 'clock').map((member, index) => ({

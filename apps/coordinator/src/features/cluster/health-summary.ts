@@ -1,5 +1,6 @@
 import type { WorkerRecord } from '@synod/jobs';
 import { RECENT_LOSS_MS, type WireMemberInput } from '@synod/wire';
+import { DESCRIPTORS_COMPONENT, DESCRIPTORS_REMEDY } from '../../kernel/components/descriptor-watch.js';
 
 /** The facts that the health summary is built from. */
 export interface ClusterCondition {
@@ -153,6 +154,7 @@ function degradedTexts(members: readonly WireMemberInput[]): string[] {
   const namesOf = ({ degraded }: WireMemberInput) => (degraded ?? []).map(({ component = '' }) => component);
   return [...new Set(members.flatMap(namesOf))].sort().map((name) => {
     const ids = idsOf(members.filter((member) => namesOf(member).includes(name)));
+    if (name === DESCRIPTORS_COMPONENT) return `too few file descriptors on ${ids.join(', ')}: ${DESCRIPTORS_REMEDY}`;
     return `component ${name} of ${ids.join(', ')} is degraded`;
   });
 }

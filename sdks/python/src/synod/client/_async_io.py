@@ -38,7 +38,7 @@ class AsyncConnection:
     @classmethod
     async def open(cls, endpoint: Endpoint, timeout_seconds: float | None) -> Self:
         try:
-            with anyio.fail_after(timeout_seconds):
+            with anyio.fail_after(timeout_seconds) as scope:
                 if endpoint.ssl_context is None:
                     stream: ByteStream = await anyio.connect_tcp(endpoint.host, endpoint.port)
                 else:
@@ -47,7 +47,7 @@ class AsyncConnection:
                         endpoint.host, endpoint.port, ssl_context=endpoint.ssl_context, tls_standard_compatible=False
                     )
         except _STREAM_ERRORS as error:
-            raise ConnectError(describe(error)) from error
+            raise _with_lateness(ConnectError(describe(error)), scope) from error
         return cls(endpoint, stream)
 
     @property
@@ -56,20 +56,20 @@ class AsyncConnection:
 
     async def send(self, data: bytes, timeout_seconds: float | None) -> None:
         try:
-            with anyio.fail_after(timeout_seconds):
+            with anyio.fail_after(timeout_seconds) as scope:
                 await self._stream.send(data)
         except _STREAM_ERRORS as error:
-            raise _transport_error(error) from error
+            raise _with_lateness(_transport_error(error), scope) from error
 
     async def receive(self, timeout_seconds: float | None) -> bytes:
         """Return the next bytes, or none if the server has closed the connection."""
         try:
-            with anyio.fail_after(timeout_seconds):
+            with anyio.fail_after(timeout_seconds) as scope:
                 return await self._stream.receive(READ_BYTES)
         except anyio.EndOfStream:
             return b""
         except _STREAM_ERRORS as error:
-            raise _transport_error(error) from error
+            raise _with_lateness(_transport_error(error), scope) from error
 
     async def aclose(self) -> None:
         with anyio.CancelScope(shield=True):
@@ -155,6 +155,12 @@ class AsyncPool:
             self._states[key] = _LoopState(self._endpoints)
             await anext(self._states[key].lifetime)
         return self._states[key]
+
+
+def _with_lateness(error: TransportError, timeout: anyio.CancelScope) -> TransportError:
+    if timeout.cancelled_caught:
+        error.late_seconds = anyio.current_time() - timeout.deadline
+    return error
 
 
 def _transport_error(error: Exception) -> TransportError:

@@ -5,7 +5,8 @@ import random
 import time
 from collections.abc import Sequence
 
-from synod.client._http import ConnectError, Endpoint, TransportTimeout
+from synod.client._http import ConnectError, Endpoint, TransportError, TransportTimeout
+from synod.client._no_answer import no_answer_error
 from synod.client._problems import error_of_tls
 from synod.client._request import PATIENT_TRY_SECONDS, Request
 from synod.errors import ResourceExhaustedError, SynodError, UnavailableError
@@ -61,6 +62,7 @@ class Failover:
         self._last_refusal: SynodError | None = None
         self._may_have_taken_effect = False
         self._was_slow = False
+        self._stall_seconds = 0.0
 
     @property
     def endpoint(self) -> Endpoint:
@@ -106,6 +108,9 @@ class Failover:
 
     def _record(self, failure: Exception) -> None:
         self._failed_tries += 1
+        # A stall explains only timeouts, so any other failure clears it.
+        late_seconds = failure.late_seconds if isinstance(failure, TransportError) else None
+        self._stall_seconds = 0.0 if late_seconds is None else max(self._stall_seconds, late_seconds)
         if isinstance(failure, SynodError):
             self._coordinators.has_answered = True
             if not _is_retryable(failure):
@@ -152,12 +157,7 @@ class Failover:
 
     def _unreachable(self, failure: Exception) -> SynodError:
         urls = ", ".join(endpoint.url for endpoint in self._coordinators.endpoints)
-        return UnavailableError(
-            f"no coordinator could be reached at {urls} ({failure}): "
-            "start the cluster, or check the address and the TLS settings. An address of the form host:port names "
-            "the gRPC port, with HTTP 100 above it. For any other HTTP port, give a URL.",
-            reason="UNREACHABLE",
-        )
+        return no_answer_error(urls, failure, stall_seconds=self._stall_seconds, was_connected=self._was_slow)
 
     def _with_key(self, error: SynodError) -> SynodError:
         if self._may_have_taken_effect:

@@ -20,6 +20,9 @@ _GZIP_OR_DEFLATE = zlib.MAX_WBITS + 32
 class TransportError(Exception):
     """A connection has failed, or the server's answer is not HTTP."""
 
+    late_seconds: float | None = None
+    """For a timeout in an event loop, how long after its time the loop has noticed it."""
+
 
 class ConnectError(TransportError):
     """No connection could be opened, so the request was not sent."""

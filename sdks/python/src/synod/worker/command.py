@@ -5,6 +5,7 @@ import logging
 import os
 import signal
 import sys
+import traceback
 from collections.abc import Sequence
 from contextlib import suppress
 
@@ -39,7 +40,11 @@ def run(options: WorkerOptions) -> int:
     try:
         asyncio.run(Supervisor(options, child_environment, output).run())
     except WorkerError as error:
-        output.write_error(str(error))
+        output.write_last_words(str(error))
+        return 1
+    except Exception:
+        # Python itself would print the traceback with a blocking write, and never exit if nobody reads it.
+        output.write_last_words(traceback.format_exc().rstrip())
         return 1
     finally:
         output.finish()

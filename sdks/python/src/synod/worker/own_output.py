@@ -30,6 +30,10 @@ class LineWriter:
             else:
                 self._enqueue(lines)
 
+    def write_beyond_limit(self, lines: bytes) -> None:
+        with self._changed:
+            self._enqueue(lines)
+
     def flush(self, timeout_seconds: float) -> None:
         with self._changed:
             self._changed.wait_for(lambda: self._unwritten_bytes == 0, timeout_seconds)
@@ -81,6 +85,10 @@ class OwnOutput(logging.Handler):
 
     def write_error(self, text: str) -> None:
         self._stderr.write(f"{text}\n".encode(errors="backslashreplace"))
+
+    def write_last_words(self, text: str) -> None:
+        """Says why the worker exits. Unlike other lines, these are not dropped when the queue is full."""
+        self._stderr.write_beyond_limit(f"{text}\n".encode(errors="backslashreplace"))
 
     def emit(self, record: logging.LogRecord) -> None:
         try:

@@ -1,7 +1,7 @@
 // The entry point of the standby thread. `npm run codegen` bundles it into generated/standby-source.ts, so run that
 // after changing this folder or anything that it imports. The thread can use no npm package.
-import { writeSync } from 'node:fs';
 import { workerData } from 'node:worker_threads';
+import { standardError } from '@synod/observability/standard-streams';
 import { systemTime } from '../../../system-time.js';
 import type { Briefing, ThreadData } from '../messages.js';
 import { SharedState } from '../shared-state.js';
@@ -26,9 +26,5 @@ standby.start();
 
 /** Writes to the file descriptor, because a thread's `process.stderr` goes through the blocked main thread. */
 function warn(message: string): void {
-  try {
-    writeSync(2, `(node:${process.pid}) [SYNOD_WORKER_BLOCKED] SynodWarning: ${message}\n`);
-  } catch {
-    // Standard error is closed or full.
-  }
+  standardError().write(`(node:${process.pid}) [SYNOD_WORKER_BLOCKED] SynodWarning: ${message}\n`);
 }
