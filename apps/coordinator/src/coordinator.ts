@@ -28,6 +28,7 @@ import type { Die } from './kernel/replica/replica-host.js';
 import { StartupProgress } from './kernel/replica/startup-progress.js';
 import type { TrimOptions } from './kernel/replica/trim-policy.js';
 import type { Durable } from './kernel/storage/data-directory.js';
+import { runDirectly } from './kernel/thread-pool.js';
 import { buildTransport } from './kernel/transport/transport.js';
 import type { Transport } from './kernel/transport/transport.js';
 import { advertisedHttp } from './options.js';
@@ -110,7 +111,7 @@ export class Coordinator {
       sampleLoad: eventLoopLoad(),
       lacksSecretsKey: () => kernel.components.get(KEYS_COMPONENT).degradation !== undefined,
     });
-    const featureHost = { propose, accessCheck, transport, leaderHints, ownUrl };
+    const featureHost = { propose, accessCheck, transport, leaderHints, ownUrl, onThreadPool: runDirectly };
     const { features, rpcs, webhooks } = createFeatures(kernel, featureHost, options);
     kernel.install(features);
     kernel.registerMetrics(metrics);

@@ -44,6 +44,7 @@ import { workersFeature } from './features/workers/index.js';
 import type { Workers } from './features/workers/index.js';
 import { workflowsFeature } from './features/workflows/index.js';
 import type { CoordinatorKernel } from './kernel/coordinator-kernel.js';
+import type { OnThreadPool } from './kernel/thread-pool.js';
 import type { Transport } from './kernel/transport/transport.js';
 
 /** The settings of all coordinator features. `createFeatures` passes each feature only the settings that it needs. */
@@ -83,6 +84,7 @@ export interface FeatureHost {
   readonly leaderHints?: LeaderHints;
   /** The URL of this coordinator's HTTP server, once it listens. */
   readonly ownUrl: () => string | undefined;
+  readonly onThreadPool: OnThreadPool;
 }
 
 export interface Features {
@@ -100,7 +102,7 @@ export interface Features {
  */
 export function createFeatures(
   kernel: Pick<CoordinatorKernel, 'createFeature'>,
-  { propose, accessCheck, transport, leaderHints, ownUrl }: FeatureHost,
+  { propose, accessCheck, transport, leaderHints, ownUrl, onThreadPool }: FeatureHost,
   options: FeatureOptions,
 ): Features {
   const { address, directory, version, security, notify, backupPlan, signingPlan } = options;
@@ -152,7 +154,7 @@ export function createFeatures(
     finishedJobs: taskStore.exports.history,
   });
   const queues = kernel.createFeature('queues', queuesFeature, { propose, workers: workers.exports });
-  const bundles = kernel.createFeature('bundles', bundlesFeature, { propose, settings: options.bundles });
+  const bundles = kernel.createFeature('bundles', bundlesFeature, { propose, onThreadPool, settings: options.bundles });
   const backlog = kernel.createFeature('backlog', backlogFeature, { propose, transport });
   const stats = kernel.createFeature('stats', statsFeature);
   const telemetry = kernel.createFeature('telemetry', telemetryFeature, {
@@ -171,6 +173,7 @@ export function createFeatures(
     makesPlainBackups,
   });
   const definitions = kernel.createFeature('definitions', definitionsFeature, {
+    onThreadPool,
     propose,
     notificationWarnings: notifications.exports.warnings,
   });

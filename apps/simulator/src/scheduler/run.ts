@@ -19,6 +19,7 @@ import { Links } from './links.js';
 import { CoordinatorDisk } from './memory-log.js';
 import type { SchedulerPlan } from './plan.js';
 import { MachineClock, SimulatedProcess } from './process.js';
+import { watchRealWork } from './real-work-watch.js';
 import { Streams } from './streams.js';
 import { Watchers } from './watchers.js';
 import { WorkerMachine } from './worker-machine.js';
@@ -28,6 +29,8 @@ import type { CountEvent, Workload } from './workload.js';
 export interface SchedulerModules {
   readonly alterCoordinator?: (parts: CoordinatorComponents) => void;
   readonly createGuard?: (options: ConstructorParameters<typeof Guard>[0], modules: GuardModules) => Guard;
+  /** Fails the run if the simulated code starts real work unannounced. This slows the run down. */
+  readonly watchesRealWork?: boolean;
 }
 
 /**
@@ -170,12 +173,15 @@ export class SchedulerRun {
     // An unhandled rejection would crash a real coordinator, so here it fails the run.
     const unhandled = (error: unknown): void => this.fail(error);
     process.on('unhandledRejection', unhandled);
+    const isTimeHeld = () => this.realWork.size > 0;
+    const stopWatching = this.modules.watchesRealWork ? watchRealWork(isTimeHeld, unhandled) : undefined;
     try {
       await this.runThrough();
     } catch (error) {
       this.fail(error);
     } finally {
       await settled();
+      stopWatching?.();
       process.off('unhandledRejection', unhandled);
     }
     return this.report();
@@ -239,7 +245,7 @@ export class SchedulerRun {
       }
       this.time.step();
       await settled();
-      if (this.realWork.size > 0) await this.finishRealWork();
+      while (this.realWork.size > 0) await this.finishRealWork();
     }
     return condition();
   }

@@ -8,6 +8,7 @@ import type { CallContext } from '@synod/rpc';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { ProposeFor } from '../../api/rpc-context.js';
 import { overloaded } from '../../kernel/commands/command-gateway.js';
+import type { OnThreadPool } from '../../kernel/thread-pool.js';
 import type { BundleSettings } from './bundle-options.js';
 import { archiveRefused, budgetExceeded } from './upload-errors.js';
 
@@ -22,6 +23,7 @@ export interface BundleUploadsModules {
   readonly view: Pick<JobsView, 'bundles'>;
   readonly propose: ProposeFor;
   readonly timers: Timers;
+  readonly onThreadPool: OnThreadPool;
   readonly settings: BundleSettings;
 }
 
@@ -47,11 +49,11 @@ export class BundleUploads {
   async upload(bytes: Buffer, call: CallContext): Promise<UploadedBundle> {
     if (this.pending >= MAX_PENDING) throw overloaded();
     this.pending += 1;
-    const { timers } = this.modules;
+    const { timers, onThreadPool } = this.modules;
     const leave = await this.limiter.enter({ timers, atMostMs: leaderWaitMs(call.remainingMs), signal: call.signal });
     try {
       if (leave === undefined) throw overloaded();
-      return await this.store(await verify(bytes), call);
+      return await this.store(await onThreadPool(() => verify(bytes)), call);
     } finally {
       this.pending -= 1;
       leave?.();

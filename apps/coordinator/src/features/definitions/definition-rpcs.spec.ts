@@ -9,6 +9,7 @@ import { setCaller } from '../../api/access/caller.js';
 import type { Caller } from '../../api/access/caller.js';
 import { codeOf, quiet, TestState } from '../../testing/basics.spec-support.js';
 import { callPatiently, handlersFor } from '../../testing/calls.spec-support.js';
+import { runDirectly } from '../../kernel/thread-pool.js';
 import { definitionRpcs } from './definition-rpcs.js';
 
 const SECURITY = { insecure: true } as never;
@@ -44,6 +45,7 @@ async function start(level: number): Promise<void> {
     guard: () => (call) => void setCaller(call, { token, queues: token.queues } as Caller),
   });
   const rpcs = definitionRpcs({
+    onThreadPool: runDirectly,
     view: state.machine,
     reads: { pass: () => Promise.resolve() },
     propose: (command: Command) => Promise.resolve(state.apply(command).replies[0] as CommandReply),

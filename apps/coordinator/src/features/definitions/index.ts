@@ -1,5 +1,6 @@
 import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
+import type { OnThreadPool } from '../../kernel/thread-pool.js';
 import type { Feature } from '../feature.js';
 import type { NotificationWarnings } from '../notifications/index.js';
 import { definitionRpcs } from './definition-rpcs.js';
@@ -9,6 +10,7 @@ export { FutureTargets } from './future-targets.js';
 export interface DefinitionsOptions {
   readonly propose: ProposeFor;
   readonly notificationWarnings: NotificationWarnings;
+  readonly onThreadPool: OnThreadPool;
 }
 
 /** Plans, applies and prunes schedules, queues, sets of working days and notifications, for `synod apply`. */

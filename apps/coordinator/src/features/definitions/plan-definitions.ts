@@ -14,6 +14,7 @@ import type { CallContext } from '@synod/rpc';
 import type { WireDefinitionChangeInput, WireDefinitionInput } from '@synod/wire';
 import { callerOf } from '../../api/access/caller.js';
 import { MAX_DECODED_BYTES, tooLargeToDecode } from '../../api/large-messages/decoded-size.js';
+import type { OnThreadPool } from '../../kernel/thread-pool.js';
 import type { NotificationWarnings } from '../notifications/index.js';
 import { checkMaySee, denialOf } from './definition-access.js';
 import { prepareDefinition } from './definition-command.js';
@@ -32,6 +33,7 @@ const MEMORY_PER_STORED_BYTE = 8;
 export interface PlanModules {
   readonly view: JobsView;
   readonly notificationWarnings: NotificationWarnings;
+  readonly onThreadPool: OnThreadPool;
   /** The most memory that the workflows of one plan may take, with what their steps inherit. */
   readonly maxWorkflowBytes?: number;
 }
@@ -41,7 +43,7 @@ export interface PlanModules {
  * is set before those that may refer to it, and deleted after them. `view` must be up to date.
  */
 export async function planDefinitions(
-  { view, notificationWarnings, maxWorkflowBytes = MAX_DECODED_BYTES }: PlanModules,
+  { view, notificationWarnings, onThreadPool, maxWorkflowBytes = MAX_DECODED_BYTES }: PlanModules,
   { definitions, pruneSet }: { readonly definitions: readonly GivenDefinition[]; readonly pruneSet: string },
   call: CallContext,
 ): Promise<WireDefinitionChangeInput[]> {
@@ -67,7 +69,7 @@ export async function planDefinitions(
 
   const checks = new PlanChecks(view, planned, notificationWarnings, call);
   const show = shownWithin(MAX_SHOWN_BYTES);
-  const replacedFiles = new ReplacedFiles(view);
+  const replacedFiles = new ReplacedFiles(view, onThreadPool);
   const changes: WireDefinitionChangeInput[] = [];
   for await (const step of inTurns(checks.schedules.inSafeOrder(planned))) {
     checkMaySee(view, call, step.command);

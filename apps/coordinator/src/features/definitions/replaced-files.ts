@@ -1,6 +1,7 @@
 import { fingerprintsOf, verifyBundle } from '@synod/bundles';
 import type { Manifest } from '@synod/bundles';
 import type { JobsView } from '@synod/jobs';
+import type { OnThreadPool } from '../../kernel/thread-pool.js';
 
 /** The most bytes of paths and fingerprints in one response. */
 const MAX_LISTED_BYTES = 2 ** 20;
@@ -15,7 +16,10 @@ export class ReplacedFiles {
   private listedBytes = 0;
   private unpackedBytes = 0;
 
-  constructor(private readonly view: Pick<JobsView, 'bundles'>) {}
+  constructor(
+    private readonly view: Pick<JobsView, 'bundles'>,
+    private readonly onThreadPool: OnThreadPool,
+  ) {}
 
   /** Returns a fingerprint for each path in the bundles. The result is complete, or empty once a limit is reached. */
   async of(ids: readonly string[]): Promise<Record<string, string>> {
@@ -37,7 +41,8 @@ export class ReplacedFiles {
     if (known !== undefined || this.unpackedBytes > MAX_UNPACKED_BYTES) return known;
     const chunks = this.view.bundles.chunks(sha256);
     if (chunks === undefined) return undefined;
-    const manifest = await verifyBundle(Buffer.concat(chunks.map((chunk) => Buffer.from(chunk, 'base64'))));
+    const archive = Buffer.concat(chunks.map((chunk) => Buffer.from(chunk, 'base64')));
+    const manifest = await this.onThreadPool(() => verifyBundle(archive));
     // Each entry costs about as much as a block of content.
     this.unpackedBytes += manifest.unpackedBytes + manifest.entries.length * 4096;
     this.manifests.set(sha256, manifest);

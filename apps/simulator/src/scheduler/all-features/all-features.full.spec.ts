@@ -5,8 +5,8 @@ import { IMPOSSIBLE_COMMANDS } from './coverage.js';
 /** Two seeds usually reach everything. The others are in reserve, because any change gives a seed a new run. */
 const SEEDS = [3, 6, 9, 12, 15, 18, 21, 24];
 
-it('all features work together under faults, and every command is applied unless it is listed as impossible', async () => {
-  const world = allFeaturesWorld();
+it('all features work together under faults without real timers or I/O, and every command is applied unless it is listed as impossible', async () => {
+  const world = allFeaturesWorld({ watchesRealWork: true });
   const reached = new Set<string>();
   const missing = () => Object.keys(world.mustReach).filter((name) => !reached.has(name));
   for (const seed of SEEDS) {

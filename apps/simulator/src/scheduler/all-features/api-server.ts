@@ -65,24 +65,19 @@ export type HoldTime = () => () => void;
 export class ApiServer {
   private readonly accessCheck: ReturnType<typeof createAccessCheck>;
   private readonly installed: ReturnType<typeof createFeatures>;
-  /** For each upload whose archive is being verified, the function that lets the simulated time go on. */
-  private readonly verifying = new Map<CallContext, () => void>();
 
   constructor(
     private readonly kernel: CoordinatorKernel,
     private readonly process: SimulatedProcess,
     private readonly holdTime: HoldTime,
   ) {
-    const proposeFor = proposeForCallers(kernel.propose, kernel.view);
     this.accessCheck = createAccessCheck(kernel, OPTIONS);
     const host: FeatureHost = {
-      propose: async (command, options, call) => {
-        await this.returnToSimulation(call);
-        return proposeFor(command, options, call);
-      },
+      propose: proposeForCallers(kernel.propose, kernel.view),
       accessCheck: this.accessCheck,
       transport: NO_CLIENTS as FeatureHost['transport'],
       ownUrl: () => undefined,
+      onThreadPool: (work) => this.runRealWork(work),
     };
     this.installed = createFeatures(kernel, host, OPTIONS);
     kernel.install(this.installed.features);
@@ -109,25 +104,20 @@ export class ApiServer {
     const handler = admittedHandler(name, sliced, this.kernel.workingMemory) as UnaryHandler<unknown, unknown>;
     const codec = codecOf(method);
     await this.accessCheck.gate.guard(name, rpcs[name].permission)(call);
-    // An archive is verified on Node's thread pool, which takes real time. The simulation waits for that.
-    if (method === 'UploadBundle') this.verifying.set(call, this.holdTime());
-    try {
-      const response = await handler.handle(handler.takesBytes ? bytes : codec.requestDeserialize(bytes), call);
-      return handler.returnsBytes ? (response as Uint8Array) : codec.responseSerialize(response);
-    } finally {
-      await this.returnToSimulation(call);
-    }
+    const response = await handler.handle(handler.takesBytes ? bytes : codec.requestDeserialize(bytes), call);
+    return handler.returnsBytes ? (response as Uint8Array) : codec.responseSerialize(response);
   }
 
-  /** Ends the real work of an upload, and continues it as a simulated event, so that a seed still decides the order. */
-  private async returnToSimulation(call: CallContext): Promise<void> {
-    const release = this.verifying.get(call);
-    if (release === undefined) return;
-    this.verifying.delete(call);
-    await new Promise<void>((resolve) => {
-      this.process.after(1, resolve);
+  /** Makes real work take one simulated millisecond, so that the seed alone decides what happens meanwhile. */
+  private async runRealWork<Result>(work: () => Promise<Result>): Promise<Result> {
+    const simulatedEnd = new Promise<void>((resolve) => this.process.after(1, resolve));
+    const release = this.holdTime();
+    try {
+      return await work();
+    } finally {
       release();
-    });
+      await simulatedEnd;
+    }
   }
 
   private async deliver({ scheduleId, headers, body }: WebhookPost): Promise<unknown> {

@@ -1,0 +1,29 @@
+import { promisify } from 'node:util';
+import { gzip, gzipSync } from 'node:zlib';
+import { watchRealWork } from './real-work-watch.js';
+
+async function reportsOf(work: () => unknown, isTimeHeld = false): Promise<string[]> {
+  const reports: string[] = [];
+  const stop = watchRealWork(
+    () => isTimeHeld,
+    ({ message }) => reports.push(message),
+  );
+  await work();
+  stop();
+  return reports;
+}
+
+const compress = () => promisify(gzip)('text');
+
+it('work on the thread pool and real timers are reported with the code that started them', async () => {
+  expect(await reportsOf(compress)).toEqual([expect.stringMatching(/ZLIB.*compress/s)]);
+  expect(await reportsOf(() => clearTimeout(setTimeout(() => undefined, 1)))).toEqual([
+    expect.stringContaining('Timeout'),
+  ]);
+});
+
+it('synchronous work, immediates, and work during which the time stands still are not reported', async () => {
+  expect(await reportsOf(() => gzipSync('text'))).toEqual([]);
+  expect(await reportsOf(() => new Promise((resolve) => setImmediate(resolve)))).toEqual([]);
+  expect(await reportsOf(compress, true)).toEqual([]);
+});
