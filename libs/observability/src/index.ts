@@ -5,7 +5,7 @@ export { limitingMemoryGroup, usableMemoryBytes } from './memory-group.js';
 export type { MemoryGroup } from './memory-group.js';
 export { createMetrics } from './metrics.js';
 export type { ExposedMetrics, ObservedValue } from './metrics.js';
-export { standardError, standardOutput } from './output/standard-streams.js';
+export { standardError, standardOutput } from './standard-streams.js';
 export { reportFailure, runApp } from './run-app.js';
 export type { AppContext, RunningApp } from './run-app.js';
 export { outliveTerminal } from './terminal.js';

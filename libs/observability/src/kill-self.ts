@@ -1,5 +1,5 @@
 import { spawnSync } from 'node:child_process';
-import { flushOutput } from './output/standard-streams.js';
+import { flushOutput } from './standard-streams.js';
 
 /** How long to wait for `prlimit`, and then for the kernel to enforce the limit. */
 const WAIT_MS = 2_000;

@@ -1,7 +1,7 @@
 import type { LogFields, Logger } from '@synod/base';
 import { pino, stdTimeFunctions } from 'pino';
 import type { DestinationStream, Logger as PinoLogger } from 'pino';
-import { standardError } from './output/standard-streams.js';
+import { standardError } from './standard-streams.js';
 import { loggable } from './redact.js';
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error' | 'silent';

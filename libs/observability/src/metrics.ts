@@ -2,7 +2,7 @@ import { setTimeout } from 'node:timers/promises';
 import { assert } from '@synod/base';
 import type { MetricLabels, Metrics } from '@synod/base';
 import { collectDefaultMetrics, Counter, Gauge, Histogram, Registry } from 'prom-client';
-import { standardError } from './output/standard-streams.js';
+import { standardError } from './standard-streams.js';
 
 /** The {@link Metrics} interface, extended with what is needed to serve the `/metrics` endpoint. */
 export interface ExposedMetrics extends Metrics {

@@ -2,7 +2,7 @@ import { TypedError } from '@synod/base';
 import type { Logger } from '@synod/base';
 import { killSelf } from './kill-self.js';
 import { createLogger } from './logger.js';
-import { standardError, standardOutput } from './output/standard-streams.js';
+import { standardError, standardOutput } from './standard-streams.js';
 import { onSignals } from './signals.js';
 
 /** An app that has started and is ready. */

@@ -42,6 +42,8 @@ export interface SchedulerPlan extends BasePlan {
   /** The fraction of simulated crashes that the other nodes notice immediately, through a broken connection. */
   readonly noticedRate: number;
   readonly jobs: number;
+  /** Ends the run with its fault phase, without waiting for the jobs. For tests that only compare two runs. */
+  readonly skipsHealing?: boolean;
   readonly meanThinkMs: number;
   /** The longest run time of a normal simulated job, in milliseconds. A few special jobs deliberately run longer. */
   readonly maxWorkMs: number;

@@ -14,6 +14,8 @@ const ORDERLY_TYPES: ReadonlySet<string> = new Set([
 ]);
 /** Matches a frame of Synod's code, as opposed to the test runner's. */
 const OWN_FRAME = /\/(apps|libs)\/[\w-]+\/src\/(?!.*real-work-watch\.ts)/;
+/** `gzipSync`, and the test runner when it loads a module, create resources too, but are done when they return. */
+const SYNCHRONOUS_FRAME = /\bsyncBufferWrapper|\brequireModule/;
 
 /**
  * Reports each real timer, file operation or job of the thread pool that starts while the simulated time is running.
@@ -25,8 +27,7 @@ export function watchRealWork(isTimeHeld: () => boolean, report: (violation: Vio
     init(_id, type) {
       if (ORDERLY_TYPES.has(type) || isTimeHeld()) return;
       const stack = fullStack();
-      // `gzipSync` and its relatives also create a resource, but are done when they return.
-      if (!OWN_FRAME.test(stack) || stack.includes('syncBufferWrapper')) return;
+      if (!OWN_FRAME.test(stack) || SYNCHRONOUS_FRAME.test(stack)) return;
       report(new Violation('real work starts only while the simulated time stands still', `${type}: ${stack}`));
     },
   }).enable();

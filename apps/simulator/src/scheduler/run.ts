@@ -197,6 +197,7 @@ export class SchedulerRun {
     this.faults.start();
     this.restartAgents();
     await this.pass(() => false, this.plan.faultPhaseMs);
+    if (this.plan.skipsHealing === true) return;
     this.countNoise();
     this.clients.stop();
     this.heal();

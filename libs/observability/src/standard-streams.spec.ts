@@ -14,7 +14,7 @@ const LINES = 600;
 /** Logs more than the queue holds, says so on stdout, and then ends in the way that its argument names. */
 const PROGRAM = `
 import { spawnSync } from 'node:child_process';
-import { createLogger, killSelf, standardOutput } from '../index.ts';
+import { createLogger, killSelf, standardOutput } from './index.ts';
 const logger = createLogger({ name: 'demo' });
 // Starting a child that shares stderr makes that descriptor blocking again.
 spawnSync('true', { stdio: 'inherit' });
