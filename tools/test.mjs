@@ -20,17 +20,21 @@ const TIERS = {
     // Each linter runs once for the whole workspace, because starting it for every project would double its time.
     { name: 'format, types and lint', targets: ['eslint-all', 'oxlint-all', 'check', 'typecheck'] },
     { name: 'unit and property tests', targets: ['test'] },
-    { name: 'a few simulated clusters', targets: ['simulate'] },
+    { name: 'a few simulated clusters and random logs', targets: ['simulate', 'fuzz'] },
     { name: 'smoke tests on a real cluster', targets: ['smoke'] },
   ],
   full: [
     { name: 'slow tests and tests with real servers', targets: ['test-full'] },
-    { name: 'long simulations, mutants and API documentation', targets: ['simulate-full', 'mutants', 'docs'] },
+    {
+      name: 'long simulations, mutants and API documentation',
+      targets: ['simulate-full', 'fuzz-full', 'mutants', 'docs'],
+    },
     { name: 'end-to-end tests', targets: ['e2e'] },
   ],
   release: [
     { name: 'packages, deployments and older releases', targets: ['e2e-release'] },
     { name: 'all mutants', targets: ['mutants-all'] },
+    { name: 'random logs with new seeds', targets: ['fuzz-release'] },
   ],
 };
 

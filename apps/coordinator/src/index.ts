@@ -30,3 +30,16 @@ export type { Replication } from './kernel/replica/replication.js';
 export type { CatchUp } from './kernel/snapshots/catch-up.js';
 export type { SnapshotInbox, SnapshotSource } from './kernel/snapshots/snapshot-source.js';
 export type { VerifiedDelivery } from './api/http/webhook-route.js';
+
+// The fuzzer calls these without a kernel, so that its requests pass the same checks as those of users and workers.
+export { definitionRpcs } from './features/definitions/definition-rpcs.js';
+export { jobRpcs } from './features/jobs/job-rpcs.js';
+export { Submissions } from './features/jobs/submissions.js';
+export { notificationRpcs } from './features/notifications/notification-rpcs.js';
+export { queueRpcs } from './features/queues/queue-rpcs.js';
+export { datesField, datesOf } from './features/schedules/run-dates.js';
+export { scheduleRpcs } from './features/schedules/schedule-rpcs.js';
+export { ScheduleTimes } from './features/schedules/schedule-times.js';
+export { JournalWriter } from './features/workers/journal-writer.js';
+export { supportedReports } from './features/workers/supported-reports.js';
+export { findingChildren } from './features/workflows/child-reader.js';

@@ -56,7 +56,11 @@ const STAGING_LIMIT_MS = 30_000;
 export class Submissions {
   private readonly stagingLimiter = new ConcurrencyLimiter(MAX_STAGING);
 
-  constructor(private readonly modules: SubmissionsModules) {}
+  /** The fuzzer passes small `sizes`, so that a few jobs are enough to be staged. */
+  constructor(
+    private readonly modules: SubmissionsModules,
+    private readonly sizes = { maxUnstagedJobs: MAX_UNSTAGED_JOBS, sliceJobs: SLICE_JOBS },
+  ) {}
 
   /**
    * Submits the jobs, and resolves once they all exist in this coordinator's state. Rejects if the command can't be
@@ -65,7 +69,7 @@ export class Submissions {
   async submit(submission: SubmitJobs, call: CallContext, remainingMs = call.remainingMs): Promise<Submitted> {
     const { view, clock } = this.modules;
     const endMs = clock.monotonicMs() + leaderWaitMs(remainingMs);
-    const isStaged = submission.specs.length > MAX_UNSTAGED_JOBS && view.featureLevel >= STAGING_LEVEL;
+    const isStaged = submission.specs.length > this.sizes.maxUnstagedJobs && view.featureLevel >= STAGING_LEVEL;
     if (isStaged) refuseUniqueKeys(submission.specs);
     const reply = await (isStaged ? this.stageInTurn(submission, call, endMs) : this.propose(submission, call, endMs));
     const submitted = expectReply(reply, 'jobsSubmitted');
@@ -109,24 +113,25 @@ export class Submissions {
   private async stage(submission: SubmitJobs, call: CallContext, endMs: number): Promise<CommandReply> {
     const { view, clock, pacing } = this.modules;
     const { specs, idempotencyKey } = submission;
+    const { sliceJobs } = this.sizes;
     const hasKey = idempotencyKey !== '';
     const pacer = pacing.begin();
     const stagingId = randomUUID();
-    const staged = { stagingId, jobCount: specs.length - SLICE_JOBS, ...(await hashInSlices(specs, pacer)) };
+    const staged = { stagingId, jobCount: specs.length - sliceJobs, ...(await hashInSlices(specs, pacer)) };
     const isTraced = view.featureLevel >= UNTRACED_KEYS_LEVEL && specs.some(hasTraceContext);
     const untraced = isTraced && { untracedHash: await hashInSlices(specs, pacer, withoutTraceContext) };
     const laterEndMs = hasKey ? clock.monotonicMs() + STAGING_LIMIT_MS : endMs;
     let untilMs = endMs;
     // Write the batches of jobs to the log one at a time. Concurrent writes would be merged into one large log entry.
     // Skip the first batch here, because it is sent with the submit command after the loop.
-    for (let from = SLICE_JOBS; from < specs.length && !view.knowsKey(idempotencyKey); from += SLICE_JOBS) {
-      const slice = specs.slice(from, from + SLICE_JOBS);
+    for (let from = sliceJobs; from < specs.length && !view.knowsKey(idempotencyKey); from += sliceJobs) {
+      const slice = specs.slice(from, from + sliceJobs);
       expectReply(await this.propose({ type: 'stageJobs', stagingId, specs: slice }, call, untilMs), 'jobsStaged');
       await pacer.rest();
       untilMs = laterEndMs;
       if (clock.monotonicMs() >= untilMs || (!hasKey && call.cancelled)) throw overloaded();
     }
-    return this.propose({ ...submission, specs: specs.slice(0, SLICE_JOBS), staged, ...untraced }, call, untilMs);
+    return this.propose({ ...submission, specs: specs.slice(0, sliceJobs), staged, ...untraced }, call, untilMs);
   }
 
   /**

@@ -1,0 +1,94 @@
+import { jobSpecToWire } from '@synod/contracts';
+import { hasHandlers, stepsOf } from '@synod/jobs';
+import type { JobRecord } from '@synod/jobs';
+import { drawMessage, editMessage } from '../drawing/draw-message.js';
+import { hasRoom, idOf, isFinished, someJob } from '../drawing/situation.js';
+import type { Situation } from '../drawing/situation.js';
+import { ENTRY_NAMES } from '../world.js';
+import { ifAnyJob, rpcAction } from './action-type.js';
+import type { ActionTypes, Weight } from './action-type.js';
+
+/** The weight of an action that adds unfinished jobs. */
+export function whileThereIsRoom(weight: number): Weight {
+  return (situation) => (hasRoom(situation) ? weight : weight / 8);
+}
+
+export const JOB_ACTIONS: ActionTypes = {
+  submitJob: rpcAction('submitJob', whileThereIsRoom(4)),
+
+  // Users often submit a job like an earlier one, which then meets that job in its queue and under its keys.
+  submitSimilarJob: rpcAction('submitJob', whileThereIsRoom(6), (situation) => {
+    const job = someJob(situation, (candidate) => candidate.part === undefined && !isFinished(candidate));
+    return job === undefined ? {} : { spec: editMessage(situation, 'JobSpec', jobSpecToWire(job.spec)) };
+  }),
+
+  submitJobs: rpcAction('submitJobs', whileThereIsRoom(2)),
+
+  resubmitJob: rpcAction('resubmitJob', whileThereIsRoom(2), (situation) => ({
+    jobId: idOf(someJob(situation, ({ part }) => part === undefined)),
+  })),
+
+  cancelJob: rpcAction(
+    'cancelJob',
+    (situation) => (hasRoom(situation) ? 3 : 8),
+    (situation) => ({ jobId: jobOrChild(situation, (job) => !isFinished(job)) }),
+  ),
+
+  retryJob: rpcAction('retryJob', ifAnyJob(isFinished, 5), (situation) => ({
+    jobId: jobOrChild(situation, (job) => isFinished(job) || (job.state === 'waiting' && situation.dice.chance(0.3))),
+  })),
+
+  // A new definition would hardly ever have the steps of the job, so it is usually an edit of the job's own.
+  retryWithDefinition: rpcAction('retryJob', ifAnyJob(isFinishedWorkflow, 5), (situation) => {
+    const job = someJob(situation, isFinishedWorkflow);
+    if (job === undefined || situation.dice.chance(0.1)) {
+      return { jobId: idOf(job), spec: drawMessage(situation, 'JobSpec') };
+    }
+    const spec = editMessage(situation, 'JobSpec', jobSpecToWire(job.spec));
+    return { jobId: situation.dice.chance(0.8) ? job.jobId : nameOfChild(situation, job), spec };
+  }),
+
+  changeJob: rpcAction('changeJob', 4, (situation) => ({ jobId: jobOrChild(situation, (job) => !isFinished(job)) })),
+
+  deleteJob: rpcAction('deleteJob', ifAnyJob(isFinished, 1), (situation) => ({
+    jobId: idOf(someJob(situation, isFinished)),
+  })),
+
+  signalStep: rpcAction('signalJob', ifAnyJob(hasWaitStep, 3), (situation) => {
+    const workflow = someJob(situation, hasWaitStep);
+    return { jobId: workflow === undefined ? idOf(workflow) : nameOfChild(situation, workflow) };
+  }),
+
+  signalHandler: rpcAction('signalJob', ifAnyJob(takesSignals, 2), (situation) => {
+    const job = someJob(situation, takesSignals);
+    const name = job?.journal?.waitsFor ?? situation.dice.pick(ENTRY_NAMES);
+    return { jobId: `${job === undefined ? idOf(job) : nameOfChild(situation, job)}.${name}` };
+  }),
+};
+
+function hasWaitStep(job: JobRecord): boolean {
+  return !isFinished(job) && stepsOf(job.spec).some((step) => step.job.task.kind === 'wait');
+}
+
+function takesSignals(job: JobRecord): boolean {
+  return !isFinished(job) && hasHandlers(job.spec);
+}
+
+function isFinishedWorkflow(job: JobRecord): boolean {
+  return isFinished(job) && job.spec.task.kind === 'workflow';
+}
+
+/** Picks the id of a job, or the name of one of its children, which need not have a job. */
+function jobOrChild(situation: Situation, suits: (job: JobRecord) => boolean): string {
+  const job = someJob(situation, suits);
+  return job !== undefined && situation.dice.chance(0.4) ? nameOfChild(situation, job) : idOf(job);
+}
+
+/** Returns a name such as `ID.load`, `ID.17` or `ID.load.2`. For a job without children, returns its id. */
+function nameOfChild({ dice }: Situation, { jobId, spec, parts }: JobRecord): string {
+  if (parts === undefined) return jobId;
+  const step = dice.pickIfAny(stepsOf(spec));
+  if (step === undefined) return `${jobId}.${dice.integer(0, Math.max(0, parts.size - 1))}`;
+  const hasItems = (step.items ?? step.forEach ?? step.job.array) !== undefined;
+  return hasItems && dice.chance(0.5) ? `${jobId}.${step.name}.${dice.integer(0, 1)}` : `${jobId}.${step.name}`;
+}

@@ -1,0 +1,56 @@
+import { randomInt } from 'node:crypto';
+import { parseArgs } from 'node:util';
+
+export const USAGE = `Applies random logs to the state machine, and checks every entry. A seed determines one log.
+
+Usage: npm run fuzz -- [--minutes N | --logs N] [--seed S] [--crowded] [--out DIRECTORY]
+       npm run fuzz -- --replay FILE
+
+  --minutes N       how long to start new logs (default 1)
+  --logs N          run this many logs instead, however long they take
+  --seed S          the seed of the first log; later logs count up from it (default: a new one)
+  --crowded         only logs with many more jobs than one entry may work on
+  --all-fields      also fail if a declared command or field was never accepted
+  --out DIRECTORY   where to write the shrunk script of each fault (default dist/fuzz)
+  --replay FILE     run such a script
+
+Exits with 1 if there is a fault.
+`;
+
+export type FuzzerArguments = ReturnType<typeof parseArguments>;
+
+/** Throws an error for the user if the arguments are invalid. */
+export function parseArguments(argv: readonly string[]) {
+  const { values } = parseArgs({
+    args: [...argv],
+    options: {
+      minutes: { type: 'string' },
+      logs: { type: 'string' },
+      seed: { type: 'string' },
+      crowded: { type: 'boolean' },
+      'all-fields': { type: 'boolean', default: false },
+      out: { type: 'string', default: 'dist/fuzz' },
+      replay: { type: 'string' },
+      help: { type: 'boolean', short: 'h', default: false },
+    },
+  });
+  if (values.minutes !== undefined && values.logs !== undefined) throw new Error('give --minutes or --logs, not both');
+  const minutes = Number(values.minutes ?? 1);
+  if (!(minutes > 0)) throw new Error(`--minutes must be a number above 0, not ${values.minutes}`);
+  return {
+    durationMs: values.logs === undefined ? minutes * 60_000 : Infinity,
+    logs: values.logs === undefined ? Infinity : wholeNumber('logs', values.logs, 1),
+    seed: values.seed === undefined ? randomInt(2 ** 40) : wholeNumber('seed', values.seed, 0),
+    isCrowded: values.crowded,
+    needsAllFields: values['all-fields'],
+    directory: values.out,
+    replayFile: values.replay,
+    help: values.help,
+  };
+}
+
+function wholeNumber(name: string, text: string, min: number): number {
+  const value = /^\d{1,15}$/.test(text) ? Number(text) : -1;
+  if (value < min) throw new Error(`--${name} must be a whole number from ${min}, of up to 15 digits, not ${text}`);
+  return value;
+}

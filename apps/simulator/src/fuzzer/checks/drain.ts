@@ -1,0 +1,158 @@
+import { isDeepStrictEqual } from 'node:util';
+import { assert, TypedError } from '@synod/base';
+import { workerDescriptionFromHello } from '@synod/contracts';
+import { FINAL_JOB_STATES, MAX_FEATURE_LEVEL, workerFits } from '@synod/jobs';
+import type { AttemptEnd, Command, JobRecord } from '@synod/jobs';
+import { proposalFor } from '../cluster/assignments.js';
+import type { Cluster } from '../cluster/cluster.js';
+import { callRpc, received } from '../cluster/rpcs.js';
+import { capableWorker, jobsInState, WORKERS } from '../world.js';
+
+/** No log leaves so much work. More rounds mean that jobs go round in circles. */
+const MAX_ROUNDS = 1_000;
+const PLENTY_BYTES = 2 ** 34;
+
+const SUCCESS: AttemptEnd = {
+  outcome: 'succeeded',
+  exitCode: 0,
+  signal: '',
+  message: '',
+  result: Buffer.from('{"rows": 2, "files": ["a", "b"]}').toString('base64'),
+  stdoutTail: '',
+  stderrTail: '',
+};
+
+/**
+ * Ends a log. It lifts every pause and limit, and then runs all jobs, lets time pass and sends the signals that jobs
+ * wait for. Throws if a job is left.
+ */
+export async function drain(cluster: Cluster): Promise<void> {
+  cluster.step = { atMs: Math.max(cluster.step.atMs, cluster.machine.timeMs) };
+  for (const command of commandsThatClearTheWay(cluster)) await cluster.propose(command);
+  for (let round = 0; await makeProgress(cluster); round += 1) {
+    assert(round < MAX_ROUNDS, 'draining comes to an end', () => describeUnfinished(cluster));
+  }
+  const { waiting, ready, assigned, running } = cluster.machine.counts();
+  const unfinished = waiting + ready + assigned + running;
+  assert(unfinished === 0, 'no job is stuck after draining', () => describeUnfinished(cluster));
+  cluster.restartTwin();
+}
+
+function* commandsThatClearTheWay({ machine }: Cluster): Generator<Command> {
+  yield { type: 'setFeatureLevel', level: MAX_FEATURE_LEVEL };
+  yield { type: 'setBacklogBudget', budgetBytes: PLENTY_BYTES };
+  yield { type: 'setMemoryLimits', limits: [{ memberId: 'c1', totalBytes: PLENTY_BYTES, heapBytes: PLENTY_BYTES }] };
+  for (const { queue } of machine.queues()) yield { type: 'resetQueue', queue, ifRevision: undefined };
+  for (const workerId of WORKERS) {
+    const incarnation = (machine.worker(workerId)?.incarnation ?? 0) + 1;
+    const worker = workerDescriptionFromHello(received('Hello', { ...capableWorker(workerId), incarnation }));
+    yield { type: 'openAgentSession', worker, held: [] };
+    yield {
+      type: 'setWorkerScheduling',
+      workerId,
+      scheduling: 'active',
+      evictAtMs: undefined,
+      incarnation: undefined,
+      reason: '',
+    };
+  }
+}
+
+/** Does the first thing that can move a job on. Returns false if there is none. */
+async function makeProgress(cluster: Cluster): Promise<boolean> {
+  return (
+    (await release(cluster)) ||
+    (await finishAttempts(cluster)) ||
+    (await advanceTime(cluster, cluster.step.atMs)) ||
+    (await assignReadyJobs(cluster)) ||
+    (await cancelBroadcastWithoutWorker(cluster)) ||
+    (await advanceTime(cluster, Infinity)) ||
+    (await sendSignal(cluster))
+  );
+}
+
+async function release(cluster: Cluster): Promise<boolean> {
+  const { hold } = cluster.machine;
+  if (hold === undefined) return false;
+  cluster.step = { atMs: Math.max(cluster.step.atMs, hold.restoredAtMs + hold.lostAfterMs) };
+  await cluster.propose({ type: 'release', decidedAtMs: cluster.step.atMs });
+  return true;
+}
+
+async function finishAttempts(cluster: Cluster): Promise<boolean> {
+  const { machine, step } = cluster;
+  const worker = machine.workers().find(({ activeAttempts }) => activeAttempts > 0);
+  if (worker === undefined) return false;
+  const { workerId, incarnation } = worker;
+  const reports = machine.activeAttempts(workerId).map(({ jobId, attempt, fencingToken }) => ({
+    jobId,
+    attempt,
+    fencingToken,
+    startedAtMs: step.atMs,
+    finishedAtMs: step.atMs,
+    end: SUCCESS,
+  }));
+  await cluster.propose({ type: 'reportAttempts', workerId, incarnation, reports });
+  return true;
+}
+
+async function advanceTime(cluster: Cluster, untilMs: number): Promise<boolean> {
+  const dueMs = cluster.machine.nextDueMs;
+  if (dueMs === undefined || dueMs > untilMs) return false;
+  cluster.step = { atMs: Math.max(cluster.step.atMs, dueMs) };
+  await cluster.propose({ type: 'advanceTime' });
+  return true;
+}
+
+/** Assigns only the jobs that the planner would be offered. Jobs that no worker could ever run are cancelled. */
+async function assignReadyJobs(cluster: Cluster): Promise<boolean> {
+  const { machine } = cluster;
+  const commands = [...machine.readyClasses()].flatMap((ready): Command[] => {
+    const jobs = [...ready.jobs()];
+    const worker = machine.workers().find((candidate) => workerFits(candidate, ready));
+    if (worker === undefined) return jobs.map(({ jobId }) => ({ type: 'cancelJob', jobId, reason: 'no worker fits' }));
+    const assignments = jobs.map(({ jobId, revision }) => ({ jobId, jobRevision: revision, ...proposalFor(worker) }));
+    return assignments.length === 0 ? [] : [{ type: 'assignJobs', assignments }];
+  });
+  const before = machine.counts();
+  await Promise.all(commands.map((command) => cluster.propose(command)));
+  return !isDeepStrictEqual(machine.counts(), before);
+}
+
+/** A broadcast that waits for a worker keeps looking for one, however much time passes. */
+async function cancelBroadcastWithoutWorker(cluster: Cluster): Promise<boolean> {
+  const workers = cluster.machine.workers();
+  const broadcast = unfinishedJobs(cluster).find(
+    ({ spec, parts, cancelRequested }) =>
+      spec.broadcast && parts?.size === 0 && !cancelRequested && !workers.some((worker) => workerFits(worker, spec)),
+  );
+  if (broadcast === undefined) return false;
+  await cluster.propose({ type: 'cancelJob', jobId: broadcast.jobId, reason: 'no worker fits' });
+  return true;
+}
+
+/** A signal also ends the wait for a run of a schedule, which never comes while the log is drained. */
+async function sendSignal(cluster: Cluster): Promise<boolean> {
+  for (const { jobId, waitReason, journal } of unfinishedJobs(cluster)) {
+    if (waitReason !== 'signal' && waitReason !== 'scheduleRun') continue;
+    const target = journal?.waitsFor === undefined ? jobId : `${jobId}.${journal.waitsFor}`;
+    try {
+      await callRpc(cluster.rpcs, 'signalJob', { jobId: target });
+      return true;
+    } catch (error) {
+      cluster.throwIfFailed();
+      if (!(error instanceof TypedError)) throw error;
+    }
+  }
+  return false;
+}
+
+function unfinishedJobs({ machine }: Cluster): readonly JobRecord[] {
+  return jobsInState(machine).filter(({ state }) => !FINAL_JOB_STATES.has(state));
+}
+
+function describeUnfinished(cluster: Cluster): string {
+  return unfinishedJobs(cluster)
+    .map(({ jobId, spec, state, waitReason = '' }) => `${spec.task.kind} ${jobId} is ${state} ${waitReason}`.trim())
+    .join(', ');
+}

@@ -1,0 +1,74 @@
+import { isDeepStrictEqual } from 'node:util';
+import { assert } from '@synod/base';
+import type { AppliedEntry, CheckedJobsStateMachine, CommandEnvelope, JobsOptions, JobsView } from '@synod/jobs';
+import { jobsInState } from '../world.js';
+
+/** An entry that both replicas have just applied. */
+export interface CheckedEntry {
+  readonly machine: CheckedJobsStateMachine;
+  readonly options: Partial<JobsOptions>;
+  readonly commands: readonly CommandEnvelope[];
+  readonly applied: AppliedEntry;
+  readonly twin: CheckedJobsStateMachine;
+  readonly appliedByTwin: AppliedEntry;
+}
+
+/** The checks that follow every entry. Each throws an `InvariantViolation`, whose name is the kind of the fault. */
+const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [checkInvariants, checkTwin];
+
+export function checkEntry(entry: CheckedEntry): void {
+  for (const check of ENTRY_CHECKS) check(entry);
+}
+
+/** One of the invariants is that the state hash equals the hash computed from scratch. */
+function checkInvariants({ machine }: CheckedEntry): void {
+  machine.checkInvariants();
+}
+
+function checkTwin({ machine, applied, twin, appliedByTwin }: CheckedEntry): void {
+  assertSame(applied, appliedByTwin, 'a restored replica gives the same replies, events and retired jobs');
+  assert(twin.stateHash() === machine.stateHash(), 'a restored replica has the same state hash');
+}
+
+/** Compares what the state hash doesn't cover: the indexes and counts that a replica rebuilds when it restarts. */
+export function checkSameQueries(machine: JobsView, twin: JobsView): void {
+  const restored = queriesOf(twin);
+  for (const [name, answer] of Object.entries(queriesOf(machine))) {
+    assertSame(answer, restored[name], `a restored replica has the same ${name}`);
+  }
+}
+
+function queriesOf(view: JobsView): Record<string, unknown> {
+  const readyJobs = Array.from(view.readyClasses(), (ready) => [ready.classKey, [...ready.jobs()]] as const);
+  return {
+    jobs: jobsInState(view),
+    counts: view.counts(),
+    'ready jobs': Object.fromEntries(readyJobs),
+    'next due time': view.nextDueMs,
+    workers: view.workers().map((worker) => [worker, view.activeAttempts(worker.workerId)]),
+    queues: view.queues(),
+    schedules: view.listSchedules('', 100).map((schedule) => [schedule, view.scheduleJobs(schedule.scheduleId)]),
+    backlog: view.backlog(),
+    nodes: view.nodes(),
+  };
+}
+
+/** The order of fields is irrelevant, and an undefined field equals a missing one. */
+function assertSame(expected: unknown, actual: unknown, invariant: string): void {
+  if (isDeepStrictEqual(expected, actual)) return;
+  const left = canonicalJson(expected);
+  const right = canonicalJson(actual);
+  assert(left === right, invariant, () => {
+    let index = 0;
+    while (left[index] === right[index]) index += 1;
+    const around = (text: string) => text.slice(Math.max(0, index - 200), index + 200);
+    return `\n  ${around(left)}\nbut\n  ${around(right)}`;
+  });
+}
+
+function canonicalJson(value: unknown): string {
+  return JSON.stringify([value], (_, field: unknown) => {
+    if (typeof field !== 'object' || field === null || Array.isArray(field)) return field;
+    return Object.fromEntries(Object.entries(field).sort(([left], [right]) => (left < right ? -1 : 1)));
+  });
+}

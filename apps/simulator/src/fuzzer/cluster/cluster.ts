@@ -1,0 +1,167 @@
+import { decodeCommand, encodeCommand } from '@synod/contracts';
+import { ACCESS_LEVEL, ASSIGN_ON_SUBMISSION_LEVEL, COMMAND_VERSION, createJobsStateMachine } from '@synod/jobs';
+import type {
+  AppliedEntry,
+  CheckedJobsStateMachine,
+  Command,
+  CommandEnvelope,
+  CommandReply,
+  JobId,
+  JobRecord,
+  JobsOptions,
+  Omission,
+} from '@synod/jobs';
+import { checkEntry, checkSameQueries } from '../checks/entry-checks.js';
+import type { Step } from '../script.js';
+import { COORDINATORS, START_MS } from '../world.js';
+import { proposalFor } from './assignments.js';
+import { ClientSessions } from './client-sessions.js';
+import { History } from './history.js';
+import { createRpcs } from './rpcs.js';
+import type { Rpcs } from './rpcs.js';
+import { Twin } from './twin.js';
+
+export type EntryListener = (commands: readonly CommandEnvelope[], applied: AppliedEntry, cluster: Cluster) => void;
+
+interface Proposal {
+  readonly bytes: Uint8Array;
+  readonly resolve: (reply: CommandReply) => void;
+  readonly reject: (error: unknown) => void;
+}
+
+/** How many of the latest commands can be sent again. */
+const KEPT_COMMANDS = 16;
+
+/**
+ * A cluster without consensus, disks or a network: the coordinator's RPC handlers in front of two replicas of the state
+ * machine. The commands that are proposed in one turn of the event loop form one entry, and every entry is checked.
+ */
+export class Cluster {
+  readonly machine: CheckedJobsStateMachine;
+  readonly twin: Twin;
+  readonly history = new History();
+  readonly sessions = new ClientSessions();
+  readonly rpcs: Rpcs;
+  /** The time and the caller of the commands that are proposed now. */
+  step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
+  /** What an entry or its checks threw. The cluster then applies nothing more. */
+  private failure: { readonly error: unknown } | undefined;
+  private proposals: Proposal[] = [];
+  private sent: readonly Uint8Array[] = [];
+
+  constructor(
+    readonly options: Partial<JobsOptions>,
+    private readonly onApplied?: EntryListener,
+  ) {
+    this.machine = createJobsStateMachine(options);
+    this.twin = new Twin(options);
+    this.rpcs = createRpcs({
+      view: this.machine,
+      history: this.history,
+      propose: (command) => this.propose(command),
+      wallMs: () => this.step.atMs,
+    });
+  }
+
+  findJob(jobId: JobId): JobRecord | undefined {
+    return this.machine.job(jobId) ?? this.history.find(jobId);
+  }
+
+  propose(command: Command): Promise<CommandReply> {
+    const bytes = encodeCommand(this.envelopeOf(this.withProposedWorker(command)));
+    this.sent = [bytes, ...this.sent.slice(0, KEPT_COMMANDS - 1)];
+    return this.enqueue(bytes);
+  }
+
+  /** Sends an earlier command again, as a coordinator does after a change of leader. 0 is the latest command. */
+  async resend(age: number): Promise<void> {
+    const bytes = this.sent[age];
+    if (bytes !== undefined) await this.enqueue(bytes);
+  }
+
+  /** Applies empty entries until the next entry has this slot. */
+  skipTo(slot: number): void {
+    while (this.machine.appliedSlot + 1 < slot) {
+      const applied = this.machine.apply(this.machine.appliedSlot + 1, []);
+      this.twin.machine.apply(applied.slot, []);
+      this.history.applied(applied, this.machine);
+    }
+  }
+
+  restartTwin(): void {
+    this.twin.restart();
+    checkSameQueries(this.machine, this.twin.machine);
+  }
+
+  beginNewGroup(base: number, restoredAtMs?: number, omission?: Omission): void {
+    this.machine.beginNewGroup(base, restoredAtMs, omission);
+    this.twin.beginNewGroup(base, restoredAtMs, omission);
+  }
+
+  /** Throws what an entry threw, even if an RPC handler has caught the error. */
+  throwIfFailed(): void {
+    if (this.failure !== undefined) throw this.failure.error;
+  }
+
+  private withProposedWorker(command: Command): Command {
+    const { machine, step } = this;
+    if (command.type !== 'submitJobs' || command.specs.length !== 1 || step.proposedWorker === undefined)
+      return command;
+    const worker = machine.worker(step.proposedWorker);
+    if (worker === undefined || machine.featureLevel < ASSIGN_ON_SUBMISSION_LEVEL) return command;
+    return { ...command, proposedWorker: proposalFor(worker, command.specs[0]?.placement) };
+  }
+
+  private envelopeOf(body: Command): CommandEnvelope {
+    const { atMs, coordinator = COORDINATORS[0], tokenId } = this.step;
+    const caller = { address: '10.0.0.1', tokenId: tokenId ?? '', trusted: tokenId === undefined };
+    return {
+      groupId: this.options.groupId ?? 0,
+      version: COMMAND_VERSION,
+      stampMs: atMs,
+      principal: tokenId ?? 'operator',
+      traceContext: '',
+      origin: this.sessions.next(coordinator),
+      body,
+      ...(this.machine.featureLevel >= ACCESS_LEVEL && { caller }),
+    };
+  }
+
+  private enqueue(bytes: Uint8Array): Promise<CommandReply> {
+    if (this.proposals.length === 0) setImmediate(() => this.flush());
+    return new Promise((resolve, reject) => this.proposals.push({ bytes, resolve, reject }));
+  }
+
+  private flush(): void {
+    const { proposals } = this;
+    this.proposals = [];
+    try {
+      this.throwIfFailed();
+      const { replies } = this.apply(proposals.map(({ bytes }) => bytes));
+      for (const [index, reply] of replies.entries()) proposals[index]?.resolve(reply);
+    } catch (error) {
+      this.failure = { error };
+      for (const { reject } of proposals) reject(error);
+    }
+  }
+
+  /** Each replica decodes the entry itself, so that they share no objects. */
+  private apply(entry: readonly Uint8Array[]): AppliedEntry {
+    const { machine, options } = this;
+    const slot = machine.appliedSlot + 1;
+    const commands = entry.map(decodeCommand);
+    const applied = machine.apply(slot, commands);
+    const twin = this.twin.machine;
+    checkEntry({
+      machine,
+      options,
+      commands,
+      applied,
+      twin,
+      appliedByTwin: twin.apply(slot, entry.map(decodeCommand)),
+    });
+    this.history.applied(applied, machine);
+    this.onApplied?.(commands, applied, this);
+    return applied;
+  }
+}

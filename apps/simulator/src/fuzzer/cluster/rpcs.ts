@@ -1,0 +1,106 @@
+import { RequestRefusedError } from '@synod/contracts';
+import {
+  definitionRpcs,
+  findingChildren,
+  jobRpcs,
+  notificationRpcs,
+  queueRpcs,
+  scheduleRpcs,
+  Submissions,
+} from '@synod/coordinator';
+import type { Command, CommandReply, JobId, JobsView } from '@synod/jobs';
+import { CallContext, knownFieldsMetadata } from '@synod/rpc';
+import { loadWire } from '@synod/wire';
+import type { MessageCodecs } from '@synod/wire';
+import type { History } from './history.js';
+
+export interface RpcHost {
+  readonly view: JobsView;
+  readonly history: History;
+  readonly propose: (command: Command) => Promise<CommandReply>;
+  readonly wallMs: () => number;
+}
+
+export type Rpcs = ReturnType<typeof jobRpcs> &
+  ReturnType<typeof scheduleRpcs> &
+  ReturnType<typeof queueRpcs> &
+  ReturnType<typeof definitionRpcs> &
+  ReturnType<typeof notificationRpcs>;
+export type RpcName = keyof Rpcs;
+
+/** Submissions of three jobs are staged. */
+const SUBMISSION_SIZES = { maxUnstagedJobs: 2, sliceJobs: 2 };
+
+/** Creates the coordinator's own RPC handlers, with just the modules that requests for a change need. */
+export function createRpcs({ view, history, propose, wallMs }: RpcHost): Rpcs {
+  const findRecord = (jobId: JobId) => Promise.resolve(view.job(jobId) ?? history.find(jobId));
+  const modules = {
+    view,
+    propose,
+    wallMs,
+    history,
+    ownHistory: history,
+    findJob: findingChildren({ view, history, findJob: findRecord } as never),
+    reads: { pass: () => Promise.resolve() },
+    clock: { monotonicMs: () => 0 },
+    stampClock: { wallMs },
+    timers: { after: withoutDelay, every: withoutDelay },
+    pacing: { begin: () => ({ rest: () => Promise.resolve() }) },
+    memoryCheck: { check: () => Promise.resolve(undefined) },
+    // The caller of a staged submission gives up at once, so that other steps meet jobs that are still being created.
+    jobChanges: { next: () => Promise.reject(new RequestRefusedError({ code: 'outcomeUnknown' })) },
+    lastLossMs: () => undefined,
+    notificationWarnings: () => [],
+  };
+  // The modules that are missing serve only reads and streams. A handler that needs one fails with a TypeError.
+  const all = { ...modules, submissions: new Submissions(modules, SUBMISSION_SIZES) } as never;
+  return { ...jobRpcs(all), ...scheduleRpcs(all), ...queueRpcs(all), ...definitionRpcs(all), ...notificationRpcs(all) };
+}
+
+function withoutDelay(_delayMs: number, callback: () => void): () => void {
+  const immediate = setImmediate(callback);
+  return () => clearImmediate(immediate);
+}
+
+export function requestMessageOf(name: RpcName): string {
+  return `${name.charAt(0).toUpperCase()}${name.slice(1)}Request`;
+}
+
+/** Calls a unary handler with a request that has been through its protobuf encoding. */
+export async function callRpc(rpcs: Rpcs, name: RpcName, request: object): Promise<unknown> {
+  const { handler } = rpcs[name];
+  if (handler.kind !== 'unary') throw new TypeError(`${name} is not a unary RPC`);
+  const codec = codecOf(requestMessageOf(name));
+  const bytes = codec.serialize(request);
+  return handler.handle((handler.takesBytes ? bytes : codec.deserialize(bytes)) as never, newCall());
+}
+
+/** Returns a message as a coordinator receives it, with the defaults of all fields that are left out. */
+export function received<Name extends keyof MessageCodecs>(
+  name: Name,
+  message: object,
+): ReturnType<MessageCodecs[Name]['deserialize']> {
+  const codec = codecOf(name);
+  return codec.deserialize(codec.serialize(message)) as never;
+}
+
+function codecOf(message: string) {
+  return loadWire().messages[message as keyof MessageCodecs] as {
+    serialize(message: object): Buffer;
+    deserialize(bytes: Buffer): object;
+  };
+}
+
+const METADATA = knownFieldsMetadata('ScheduleSpec', 'QueueSettings');
+
+function newCall(): CallContext {
+  const call = {
+    cancelled: false,
+    metadata: METADATA,
+    identity: undefined,
+    getPeer: () => 'fuzzer',
+    getDeadline: () => Infinity,
+    once: () => undefined,
+  };
+  return new CallContext(call, () => undefined);
+}

@@ -1,0 +1,234 @@
+import { ALERTS, DEFINITION_KINDS, utcDateAt } from '@synod/jobs';
+import {
+  BUNDLES,
+  ENTRY_NAMES,
+  HANDLERS,
+  KEYS,
+  NOTIFICATIONS,
+  QUEUES,
+  SCHEDULES,
+  SECRETS,
+  WORKDAY_SETS,
+} from '../world.js';
+import type { Situation } from './situation.js';
+
+/** Where in a message a field is drawn. */
+export interface Place extends Situation {
+  /** The names of the fields that lead here. */
+  readonly path: readonly string[];
+  /** The position in the innermost list, such as the number of a workflow's step. */
+  readonly index: number;
+}
+
+export interface FieldHint {
+  /** The values of the field. For a list or a map, these are whole lists or maps. The default depends on the type. */
+  readonly values?: readonly unknown[] | ((place: Place) => unknown);
+  /** How likely the field is to be set, in all logs. It is for fields that are needed, or mostly rejected. */
+  readonly chance?: number;
+  /** For a field of a oneof: how often it is chosen, relative to the others. The default is 1. */
+  readonly weight?: (place: Place) => number;
+  /** The length of a list. The default is 1 or 2. */
+  readonly length?: (place: Place) => number;
+}
+
+const DAY_MS = 86_400_000;
+const ALWAYS = { chance: 1 };
+const RARELY = { chance: 0.06 };
+const RESULTS = ['{"rows": 2, "files": ["a", "b"]}', '{"rows": 0, "files": []}', '{"rows": 3, "files": 7}', 'text'];
+const SIGNING_KEYS = [`whsec_${'a'.repeat(32)}`, `whsec_${'b'.repeat(32)}`];
+const CRON = ['* * * * *', '0 0 * * *', '0 0 * * *'];
+const INTERVALS_MS = [1_000, 10_000, 60_000, DAY_MS];
+const PARAMETER_VALUES = [{ p0: '1' }, { p0: '2' }, { p0: '1', p1: '2' }];
+
+export const stepName = (index: number): string => `s${index}`;
+
+const isInStep = ({ path }: Place) => path.includes('steps');
+const isNested = (place: Place) => isInStep(place) || place.path.includes('onFailure');
+const isCalled = ({ path }: Place) => path.includes('call');
+const childCount = ({ dice, isCrowded }: Place) =>
+  isCrowded && dice.chance(0.4) ? dice.integer(12, 40) : dice.integer(1, 3);
+const earlierStep = ({ dice, index }: Place) => stepName(dice.integer(0, Math.max(0, index - 1)));
+const recentDate = ({ dice, nowMs }: Place) => utcDateAt(nowMs - dice.integer(0, 2) * DAY_MS);
+
+/** Picks the revision of something that the request could be about, so that it is often the right one. */
+function someRevision({ dice, view, jobs }: Place): number {
+  const subjects = dice.pick<readonly { revision: number }[]>([jobs, view.queues(), view.listSchedules('', 2)]);
+  return dice.pickIfAny(subjects)?.revision ?? 0;
+}
+
+/**
+ * Values that make a field meaningful in the fuzzer's world, by `Message.field` or, for all messages, by `field`. A field
+ * without a hint is drawn by its type. Hints know no rules between fields: those are for the validators.
+ */
+export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
+  queue: { values: QUEUES },
+  scheduleId: {
+    ...ALWAYS,
+    values: ({ dice, view }) => dice.pickIfAny(view.listSchedules('', 2))?.scheduleId ?? SCHEDULES[0],
+  },
+  schedule: { values: SCHEDULES },
+  idempotencyKey: { chance: 0.15, values: KEYS },
+  idempotencyKeyLifetimeMs: { values: [60_000, 7_200_000], chance: 0.06 },
+  ifRevision: { ...RARELY, values: someRevision },
+  labels: {
+    values: [{ team: 'a' }, { team: 'b', 10: 'x' }, { traceparent: `00-${'1'.repeat(32)}-${'2'.repeat(16)}-01` }],
+  },
+  priority: { values: [-1, 0, 1, 5] },
+  lostAfterMs: { values: [3_000, 60_000] },
+  timeZone: { values: ['UTC', 'Europe/Berlin'] },
+  params: { values: PARAMETER_VALUES },
+  set: { chance: 0.7, values: ['production', 'staging'] },
+
+  'SubmitJobRequest.spec': ALWAYS,
+  'SubmitJobsRequest.specs': { ...ALWAYS, length: ({ dice }) => dice.pick([1, 2, 2, 3, 5]) },
+  'JobSpec.exec': { weight: (place) => (isCalled(place) ? 0.05 : 1) },
+  'JobSpec.http': { weight: (place) => (isCalled(place) ? 0.05 : 0.4) },
+  'JobSpec.workflow': { weight: (place) => (isNested(place) || isCalled(place) ? 0.005 : 1.5) },
+  'JobSpec.wait': { weight: (place) => (isInStep(place) ? 0.6 : 0.005) },
+  'JobSpec.workerLabels': { values: [{ zone: 'a' }, { zone: 'b' }] },
+  'JobSpec.constraints': { values: [['zone!=a'], ['zone!=c']] },
+  'JobSpec.resources': { values: [{ cpu: 1 }, { cpu: 0.5, gpu: 1 }, { cpu: 2 }] },
+  'JobSpec.limitKey': { values: KEYS },
+  'JobSpec.uniqueKey': { values: KEYS },
+  'JobSpec.params': {},
+  'JobSpec.placementOptions': RARELY,
+  'JobSpec.paramValues': { ...RARELY, values: PARAMETER_VALUES },
+  'PlacementOptions.choices': { values: [2, 3] },
+  'PlacementOptions.loadFactorPercent': { values: [150] },
+  'RetryPolicy.maxAttempts': { chance: 0.9 },
+  'RetryPolicy.notRetriedErrors': { values: [['a'], ['timedOut']] },
+  'PollPolicy.notYet': { values: [[1], [2, 3], [202]] },
+  'ArraySpec.size': { chance: 0.8, values: childCount },
+  'Parameter.name': { ...ALWAYS, values: ({ index }) => `p${index}` },
+  'Parameter.type': { chance: 0.3 },
+  'Parameter.default': { chance: 0.97, values: ['1', '1', '1', '2', 'true', '2026-01-01'] },
+  'Parameter.enum': { ...RARELY, values: [['1', '2']] },
+  'Parameter.pattern': { ...RARELY, values: ['[0-9]+'] },
+
+  'ExecTask.command': { chance: 0.9 },
+  env: { values: [{ A: 'a' }, { A: 'b', B: 'größe' }] },
+  secretEnv: { values: [['A']] },
+  secrets: { values: [{ S: '/run/secret' }, ...SECRETS.map((name) => ({ S: `cluster:${name}` }))] },
+  cwd: { values: ['/srv'] },
+  'Bundle.sha256': { ...ALWAYS, values: BUNDLES },
+  'RemoteFile.sha256': { ...ALWAYS, values: BUNDLES },
+  'RemoteFile.to': ALWAYS,
+  url: { ...ALWAYS, values: ['https://example.org/a'] },
+  'Mount.source': { ...ALWAYS, values: ['/data'] },
+  'Mount.target': { ...ALWAYS, values: ({ index }) => `/mount${index}` },
+  'Ulimit.name': { ...ALWAYS, values: ['as', 'core', 'cpu', 'fsize', 'nofile', 'nproc', 'stack'] },
+  'ExecLimits.memoryMaxBytes': { values: [2 ** 30] },
+  'HttpTask.method': { chance: 0.7, values: ['POST', 'PUT', 'GET'] },
+  'HttpTask.headers': { values: [{ A: 'a' }] },
+  'HttpTask.secretHeaders': { values: [['A']] },
+  'StatusRange.from': { ...ALWAYS, values: [200] },
+  'StatusRange.to': { ...ALWAYS, values: [200, 299] },
+  'HandlerTask.handler': { ...ALWAYS, values: HANDLERS },
+
+  'WorkflowTask.steps': { ...ALWAYS, length: childCount },
+  'Step.name': { ...ALWAYS, values: ({ index }) => stepName(index) },
+  'Step.job': ALWAYS,
+  'Step.needs': {
+    chance: 0.5,
+    values: (place) =>
+      place.index === 0
+        ? {}
+        : { [earlierStep(place)]: place.dice.pick(['succeeded', 'succeeded', 'failed', 'finished', 'ran']) },
+  },
+  'Step.when': {
+    values: (place) => {
+      const step = earlierStep(place);
+      if (place.index === 0) return place.dice.pick(['', 'params.p0 == 1']);
+      return place.dice.pick([`${step}.rows > 0`, `${step}.rows == 0 or not ${step}.rows < 3`]);
+    },
+  },
+  'Step.forEach': { values: (place) => (place.index === 0 ? '' : `${earlierStep(place)}.files`) },
+  'Step.items': { length: childCount },
+  'RetryJobRequest.spec': { chance: 0 },
+  'RetryJobRequest.fresh': RARELY,
+  'RetryJobRequest.failedItemsOnly': RARELY,
+  'RetryJobRequest.alsoFrom': { ...RARELY, values: [[stepName(0)], [stepName(1)]] },
+  'RetryJobRequest.fromEntry': { ...RARELY, values: ENTRY_NAMES },
+  'RetryJobRequest.dryRun': { chance: 0.02 },
+  'ChangeJobRequest.priority': { chance: 0.7, values: [-1, 0, 1, 5] },
+  'ChangeJobRequest.queue': { chance: 0.4, values: QUEUES },
+  'ChangeJobRequest.delayMs': { chance: 0.3, values: [0, 1_000, 60_000] },
+  'SignalJobRequest.data': { values: RESULTS },
+
+  'SetScheduleRequest.scheduleId': { ...ALWAYS, values: SCHEDULES },
+  'SetScheduleRequest.spec': ALWAYS,
+  'ScheduleSpec.job': ALWAYS,
+  'ScheduleSpec.timing': { chance: 0.9 },
+  'ScheduleSpec.overlap': { chance: 0.9 },
+  'ScheduleSpec.timeZone': { ...RARELY, values: ['Europe/Berlin'] },
+  'ScheduleSpec.dst': RARELY,
+  'ScheduleSpec.offsetMs': RARELY,
+  'ScheduleSpec.cron': { ...RARELY, values: CRON },
+  'ScheduleSpec.everyMs': { ...RARELY, values: INTERVALS_MS },
+  'ScheduleSpec.onDayOff': { chance: 0.5 },
+  'ScheduleSpec.workdays': { chance: 0.3, values: WORKDAY_SETS },
+  'ScheduleSpec.params': {},
+  'ScheduleSpec.keepRuns': { values: [0, 1, 2] },
+  'Timing.onRequest': { weight: () => 0.5 },
+  'IntervalTiming.offsetMs': { values: [100] },
+  'CronTiming.expression': { ...ALWAYS, values: CRON },
+  'IntervalTiming.everyMs': { ...ALWAYS, values: INTERVALS_MS },
+  'WebhookSpec.verify': ALWAYS,
+  'WebhookSpec.key': { chance: 0.8, values: SIGNING_KEYS },
+  'TriggerScheduleRequest.date': { values: recentDate },
+  'BackfillScheduleRequest.from': { values: recentDate },
+  'BackfillScheduleRequest.through': { chance: 0.9, values: recentDate },
+  'SetWorkdaysRequest.name': { ...ALWAYS, values: WORKDAY_SETS },
+  'SetWorkdaysRequest.spec': ALWAYS,
+  'DeleteWorkdaysRequest.name': { ...ALWAYS, values: WORKDAY_SETS },
+  'WorkdaysSpec.weekdays': { ...ALWAYS, values: [['mon', 'tue', 'wed', 'thu', 'fri'], ['sat', 'sun'], ['mon']] },
+  'WorkdaysSpec.except': { values: (place) => [recentDate(place)] },
+  'WorkdaysSpec.also': { values: (place) => [recentDate(place)] },
+
+  'SetQueueRequest.queue': { ...ALWAYS, values: QUEUES },
+  'SetQueueRequest.settings': ALWAYS,
+  'PauseQueueRequest.queue': { ...ALWAYS, values: QUEUES },
+  'ResumeQueueRequest.queue': { ...ALWAYS, values: QUEUES },
+  'ResetQueueRequest.queue': { ...ALWAYS, values: QUEUES },
+  'RedriveQueueRequest.queue': { ...ALWAYS, values: QUEUES },
+  'QueueSettings.maxUnfinished': { values: [2, 6, 20] },
+  'QueueSettings.keepSucceededMs': { values: [30_000] },
+  'QueueSettings.keepFailedMs': { values: [30_000] },
+  'RateLimit.tokens': ALWAYS,
+  'RateLimit.perMs': ALWAYS,
+
+  'SetNotificationRequest.name': { ...ALWAYS, values: NOTIFICATIONS },
+  'SetNotificationRequest.spec': ALWAYS,
+  'DeleteNotificationRequest.name': { ...ALWAYS, values: NOTIFICATIONS },
+  'RedriveNotificationRequest.name': { ...ALWAYS, values: NOTIFICATIONS },
+  'NotificationSpec.to': {
+    ...ALWAYS,
+    values: [['https://example.org/a'], ['slack:https://example.org/a', 'mailto:ops@example.org']],
+  },
+  'NotificationSpec.on': { chance: 0.7, values: ({ dice }) => dice.subset(ALERTS) },
+  'NotificationSpec.signingKey': { chance: 0.8, values: SIGNING_KEYS },
+
+  'ApplyDefinitionRequest.definition': ALWAYS,
+  'ApplyDefinitionRequest.force': { chance: 0.5 },
+  'Definition.schedule': { weight: () => 3 },
+  'Definition.queue': {},
+  'PruneDefinitionRequest.kind': { ...ALWAYS, values: DEFINITION_KINDS },
+
+  'AttemptReport.startedAtMs': { chance: 0.8, values: ({ nowMs }) => nowMs - 10 },
+  'AttemptReport.finishedAtMs': { chance: 0.7, values: ({ nowMs }) => nowMs },
+  'AttemptReport.end': { chance: 0.8 },
+  'AttemptReport.imageDigest': { values: [`sha256:${BUNDLES[0]}`] },
+  'AttemptEnd.outcome': {
+    ...ALWAYS,
+    values: ({ dice }) =>
+      `ATTEMPT_STATE_${dice.chance(dice.habit('success', [0.2, 0.5, 0.8])) ? 'SUCCEEDED' : dice.pick(['FAILED', 'FAILED', 'FAILED', 'TIMED_OUT', 'CANCELLED', 'LOST'])}`,
+  },
+  'AttemptEnd.exitCode': { chance: 0.7 },
+  'AttemptEnd.signal': { values: ['SIGKILL'] },
+  'AttemptEnd.result': { chance: 0.7, values: RESULTS.map((result) => Buffer.from(result).toString('base64')) },
+  'AttemptEnd.suspendedOn': { values: ENTRY_NAMES },
+  'JournalWrite.name': { ...ALWAYS, values: ENTRY_NAMES },
+  'StepOutcome.value': { values: RESULTS },
+  'Call.specs': { ...ALWAYS, length: (place) => (place.dice.chance(0.5) ? 1 : childCount(place)) },
+  'Call.isList': { chance: 0.7 },
+};

@@ -1,0 +1,153 @@
+import { FEATURE_LEVELS, MAX_FEATURE_LEVEL } from '@synod/jobs';
+import type { JobId, JobsOptions } from '@synod/jobs';
+import { ACTION_TYPES } from './actions/index.js';
+import { drain } from './checks/drain.js';
+import { Cluster } from './cluster/cluster.js';
+import type { EntryListener } from './cluster/cluster.js';
+import { Dice } from './drawing/dice.js';
+import { withoutRejectedFields } from './drawing/repair.js';
+import type { Situation } from './drawing/situation.js';
+import { faultOf } from './fault.js';
+import type { Fault } from './fault.js';
+import { runStep } from './run-script.js';
+import type { Action, Script, Step } from './script.js';
+import { COORDINATORS, jobsInState, START_MS, TOKENS, WORKERS } from './world.js';
+
+export interface LogOptions {
+  /** Whether the log has many more jobs than one entry may work on. By default, the seed decides. */
+  readonly isCrowded?: boolean | undefined;
+  readonly onApplied?: EntryListener;
+}
+
+const STEPS = 200;
+/** Each step picks one of these. The checks after an entry take longer than several commands do. */
+const MAX_ACTIONS_PER_STEP = [1, 8, 14, 20];
+const CROWDED_STEPS = 40;
+/** How many of the jobs that have changed last are preferred, and how many of the history can still be picked. */
+const RECENT_JOBS = 6;
+/** Each log multiplies the weight of each type of action by one of these. */
+const ACTION_HABITS = [0.2, 1, 1, 1, 4];
+
+/** Draws the steps of a log while it runs them, and then drains the cluster. The same seed gives the same script. */
+export async function runRandomLog(
+  seed: number,
+  options: LogOptions = {},
+): Promise<{ readonly script: Script; readonly fault: Fault | undefined }> {
+  const log = new RandomLog(new Dice(seed), options);
+  const fault = await log.run().then(() => undefined, faultOf);
+  return { script: { options: log.cluster.options, steps: log.steps }, fault };
+}
+
+class RandomLog {
+  readonly cluster: Cluster;
+  readonly steps: Step[] = [];
+  private readonly isCrowded: boolean;
+  private nowMs = START_MS;
+  private recentJobIds: readonly JobId[] = [];
+
+  constructor(
+    private readonly dice: Dice,
+    { isCrowded, onApplied }: LogOptions,
+  ) {
+    const isCrowdedBySeed = dice.chance(0.05);
+    this.isCrowded = isCrowded ?? isCrowdedBySeed;
+    this.cluster = new Cluster(drawLimits(dice, this.isCrowded), (commands, applied, cluster) => {
+      const jobIds = applied.events.flatMap((event) => ('jobId' in event ? event.jobId : []));
+      this.recentJobIds = [...new Set([...jobIds, ...this.recentJobIds])].slice(0, RECENT_JOBS);
+      onApplied?.(commands, applied, cluster);
+    });
+  }
+
+  async run(): Promise<void> {
+    const { dice, cluster } = this;
+    const command = { type: 'setFeatureLevel', level: drawFirstLevel(dice) };
+    await this.runStep({ atMs: this.nowMs }, [{ type: 'setFeatureLevel', input: { command } }]);
+    let repaired: readonly Action[] = [];
+    for (let count = 0; count < (this.isCrowded ? CROWDED_STEPS : STEPS); count += 1) {
+      this.nowMs += this.drawPauseMs();
+      const situation = this.situation();
+      repaired = await this.runStep(drawSender(situation), [...repaired, ...drawActions(situation)]);
+    }
+    await drain(cluster);
+  }
+
+  /** Returns the rejected requests without the fields that were rejected, to be sent again in the next step. */
+  private async runStep(
+    sender: Omit<Step, 'slot' | 'actions'>,
+    actions: readonly Action[],
+  ): Promise<readonly Action[]> {
+    const step = { slot: this.cluster.machine.appliedSlot + 1, ...sender, actions };
+    this.steps.push(step);
+    const refusals = await runStep(this.cluster, step);
+    return actions.flatMap(({ type, input }, index) => {
+      const request = 'request' in input ? withoutRejectedFields(input.request as object, refusals[index]) : undefined;
+      return request === undefined ? [] : { type, input: { ...input, request } };
+    });
+  }
+
+  private situation(): Situation {
+    const { dice, nowMs, isCrowded, recentJobIds } = this;
+    const { machine, history } = this.cluster;
+    const recent = history.latest(RECENT_JOBS).filter(({ jobId }) => machine.job(jobId) === undefined);
+    return { dice, view: machine, nowMs, isCrowded, recentJobIds, jobs: [...jobsInState(machine), ...recent] };
+  }
+
+  /** The rare long pauses make schedules late, and let uploads, alerts and retention end. A negative pause corrects a clock that was ahead. */
+  private drawPauseMs(): number {
+    const { dice } = this;
+    if (dice.chance(dice.habit('clock falls', [0, 0, 0.01]))) return -dice.pick([5_000, 600_000, 200_000_000]);
+    if (dice.chance(dice.habit('long pauses', [0.002, 0.02]))) return dice.pick([15_000, 70_000, 600_000, 80_000_000]);
+    return dice.chance(0.15) ? dice.pick([150, 1_000]) : dice.integer(0, 20);
+  }
+}
+
+/** Most logs start at the newest level, and most others at the level of the last release. */
+function drawFirstLevel(dice: Dice): number {
+  if (dice.chance(0.75)) return MAX_FEATURE_LEVEL;
+  return dice.chance(0.6) ? MAX_FEATURE_LEVEL - 1 : dice.pick(FEATURE_LEVELS).level;
+}
+
+/** Draws limits so small that slices end, and pools overflow, with a few jobs. */
+function drawLimits(dice: Dice, isCrowded: boolean): Partial<JobsOptions> {
+  return {
+    groupId: 7,
+    generation: 3,
+    maxJobsPerSlice: dice.pick(isCrowded ? [1, 2, 4] : [1, 2, 4, 1_000]),
+    maxBytesPerSlice: dice.pick([4_000, 2 ** 24]),
+    maxUnfinishedJobs: isCrowded ? 400 : dice.pick([16, 100, 100]),
+    maxStagedJobs: 12,
+    maxFinishedJobs: dice.pick([0, 4, 4]),
+    maxFinishedTextUnits: dice.pick([1_500, 2 ** 20]),
+    maxDeadLetters: dice.pick([1, 4, 8]),
+    maxPendingDeletions: 6,
+    maxIdempotencyKeys: 3,
+    maxUserKeys: dice.pick([1, 3]),
+    idempotencyKeyLifetimeMs: dice.pick([400, 10_000]),
+    maxOfflineWorkers: dice.pick([0, 1, 2]),
+    maxNodes: 3,
+  };
+}
+
+const ACTION_ENTRIES = Object.entries(ACTION_TYPES);
+
+function drawActions(situation: Situation): readonly Action[] {
+  const { dice } = situation;
+  const choices = ACTION_ENTRIES.map(([type, actionType]) => {
+    const weight = typeof actionType.weight === 'number' ? actionType.weight : actionType.weight(situation);
+    return { type, actionType, weight: weight * dice.habit(type, ACTION_HABITS) };
+  });
+  return dice.list(1, dice.pick(MAX_ACTIONS_PER_STEP), () => {
+    const { type, actionType } = dice.weighted(choices, ({ weight }) => weight);
+    return { type, input: actionType.draw(situation) };
+  });
+}
+
+function drawSender({ dice, nowMs }: Situation): Omit<Step, 'slot' | 'actions'> {
+  return {
+    // A new leader's clock may be behind.
+    atMs: dice.chance(0.05) ? nowMs - 500 : nowMs,
+    ...(dice.chance(0.3) && { coordinator: dice.pick(COORDINATORS) }),
+    ...(dice.chance(0.04) && { tokenId: dice.pick(['', ...TOKENS]) }),
+    ...(dice.chance(0.2) && { proposedWorker: dice.pick(WORKERS) }),
+  };
+}

@@ -1,0 +1,47 @@
+import { SECRETS_LABELS } from '@synod/jobs';
+import type { JobRecord, JobsView } from '@synod/jobs';
+import type { WireHelloInput } from '@synod/wire';
+
+// The names of the fuzzer's world. There are few of each kind, so that things collide. Some are another name plus a
+// suffix, to catch checkpoint keys that collide because they are built by appending to a name.
+
+export const QUEUES = ['default', 'default.2'] as const;
+export const SCHEDULES = ['nightly', 'nightly.2'] as const;
+export const KEYS = ['key', 'key/2'] as const;
+export const WORKERS = ['w1', 'w1.2'] as const;
+export const COORDINATORS = ['c1', 'c1/2'] as const;
+export const TOKENS = ['t1', 't1/2'] as const;
+export const SECRETS = ['db', 'db.2'] as const;
+export const BUNDLES = ['a'.repeat(64), 'b'.repeat(64)] as const;
+export const HANDLERS = ['mail', 'bill'] as const;
+export const WORKDAY_SETS = ['bank'] as const;
+export const NOTIFICATIONS = ['on-call', 'on-call.2'] as const;
+/** All kinds of journal entry share these names, so that writes are repeated and kinds change. */
+export const ENTRY_NAMES = ['a', 'b', 'c'] as const;
+
+/** A Friday, shortly before midnight in UTC, so that logs meet a new day and a weekend. */
+export const START_MS = Date.UTC(2026, 0, 2, 23, 59, 30);
+
+/** Returns every job in the state, child jobs included. */
+export function jobsInState(view: JobsView): readonly JobRecord[] {
+  const list = (filter: { parent?: string }): readonly JobRecord[] =>
+    view
+      .listJobs({ states: [], queue: '', ...filter }, undefined, 10_000)
+      .flatMap((job) => (job.parts === undefined ? [job] : [job, ...list({ parent: job.jobId })]));
+  return list({});
+}
+
+/** Returns the Hello of a worker that can run every kind of job. The two workers are in different zones. */
+export function capableWorker(workerId: string) {
+  return {
+    workerId,
+    labels: { zone: workerId === WORKERS[0] ? 'a' : 'b', ...SECRETS_LABELS },
+    capacity: 100,
+    runsExec: true,
+    runsHttp: true,
+    runsParts: true,
+    handlers: [...HANDLERS],
+    resources: { cpu: 2, gpu: 2 },
+    features: ['scripts', 'params', 'webhooks', 'prefetch', 'files', 'fetch', 'containers', 'snoozing', 'journals'],
+  } satisfies WireHelloInput;
+}
