@@ -1,5 +1,5 @@
 // From feature level 14, a log entry does no more work than its budget allows, apart from the jobs that its commands
-// name (ADR 0042). Each kind of work has an equal share of the budget, so that none can starve another.
+// name (ADR 0086). Each kind of work has an equal share of the budget, so that none can starve another.
 import type { EntryContext, WorkKind } from './entry-context.js';
 import type { JobsState } from './jobs-state.js';
 import { ENTRY_BUDGET_LEVEL, SIZE_BOUNDS_LEVEL } from './records/feature-levels.js';

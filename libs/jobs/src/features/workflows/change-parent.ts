@@ -59,13 +59,11 @@ function changeChildren(
   const steps = stepsOf(definition);
   // The tasks of an array share one spec, which may be large. Change and hash it only once.
   const changedSpecs = new Map<JobSpec, SharedSpec>();
+  // Sorting the child jobs of each parent that has to wait would cost more than the slice itself.
+  if (budget.isSpent && parts.live.size > 0) return postponeChange(entry, parts, change);
   parts.pendingChange = undefined;
   for (const index of remainingIndexes(parts, change)) {
-    if (budget.isSpent) {
-      parts.pendingChange = { ...change, nextIndex: index };
-      parts.resumeAtMs = Math.min(parts.resumeAtMs || Infinity, entry.timeMs + 1);
-      return;
-    }
+    if (budget.isSpent) return postponeChange(entry, parts, { ...change, nextIndex: index });
     const child = parts.live.get(index) as JobEntry;
     const step = steps[index];
     const inherited = step === undefined ? change : inheritedBy(step, change, definition.queue);
@@ -81,6 +79,11 @@ function changeChildren(
       respecify(state, entry, child, shared);
     }
   }
+}
+
+function postponeChange(entry: EntryContext, parts: ChildrenEntry, change: PendingChange): void {
+  parts.pendingChange = change;
+  parts.resumeAtMs = Math.min(parts.resumeAtMs || Infinity, entry.timeMs + 1);
 }
 
 function remainingIndexes({ live }: ChildrenEntry, { nextIndex }: PendingChange): number[] {

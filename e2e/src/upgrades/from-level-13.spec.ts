@@ -1,0 +1,94 @@
+import { script } from '@synod/client';
+import type { JobSpec } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
+import { earlierApps, featureLevels, KEEP_JOBS, restartAgent, restartCoordinator } from '../harness/earlier.js';
+import { LoadUnderTest, NO_VIOLATIONS } from '../harness/load-under-test.js';
+import { Gate, LocalCluster, until, untilPasses } from '../index.js';
+
+const released = earlierApps('9ffd00ed9b89baca6facb0f7b5d2821240898198');
+const RELEASED_LEVEL = 13;
+
+/** A job that survives any pause of its agent or of the cluster, so that it runs only once. */
+const patient = (text: string): JobSpec => ({ exec: script(text), lostAfterMs: HANG_LIMIT_MS });
+
+const APPROVAL: JobSpec = { workflow: { steps: [{ name: 'approve', job: { wait: {} } }] } };
+
+(released === undefined ? describe.skip : describe)('an upgrade from feature level 13', () => {
+  let cluster: LocalCluster;
+  /** A run that the release has given a unique key, and that waits for the turn of `activeRun`. */
+  let keyedRun: string;
+  let activeRun: string;
+
+  afterEach(() => {
+    LoadUnderTest.abortAll();
+  });
+
+  afterAll(() => cluster.stop());
+
+  async function trigger(): Promise<string> {
+    const { jobId = '' } = await cluster.client.schedules.trigger('approvals');
+    return jobId;
+  }
+
+  async function storeRunWithUniqueKey(): Promise<void> {
+    const { client } = cluster;
+    await client.schedules.set('approvals', { overlap: 'bufferAll', job: APPROVAL });
+    keyedRun = await trigger();
+    await client.cancel(keyedRun);
+    activeRun = await trigger();
+    await client.retry(keyedRun, { spec: { ...APPROVAL, uniqueKey: 'key' } });
+  }
+
+  async function expectEqualStatesAfterAWorkflow(): Promise<void> {
+    const steps = [
+      { name: 'first', job: { ...patient('true'), array: 3, delayMs: 10 } },
+      { name: 'second', job: patient('true'), needs: { first: 'succeeded' } as const },
+    ];
+    const { jobId } = await cluster.client.submit({ workflow: { steps } });
+    expect((await cluster.client.wait(jobId)).state).toBe('succeeded');
+    expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
+    expect(await featureLevels(cluster)).toEqual([RELEASED_LEVEL]);
+  }
+
+  it('needs no pause: a running job runs once, and the members agree whichever version leads', async () => {
+    cluster = await LocalCluster.start({ coordinators: 3, agents: 0, apps: released });
+    await cluster.startAgent('w1', KEEP_JOBS);
+    const gate = new Gate(cluster.directory);
+    const { jobId } = await cluster.client.submit(patient(gate.waitCommand));
+    await until('the job to run', async () => (await cluster.client.get(jobId)).state === 'running' || undefined);
+    await storeRunWithUniqueKey();
+    const load = await LoadUnderTest.start(cluster, { intervalMs: 200 });
+
+    const last = await cluster.leader();
+    const [first = '', second = ''] = cluster.coordinatorIds().filter((id) => id !== last);
+    await restartCoordinator(cluster, first, undefined);
+    await expectEqualStatesAfterAWorkflow();
+    await until('the new version to lead', async () => {
+      await cluster.client.transferLeadership(first);
+      return (await cluster.leader()) === first || undefined;
+    });
+    await expectEqualStatesAfterAWorkflow();
+
+    for (const id of [second, last]) await restartCoordinator(cluster, id, undefined);
+    await untilPasses('a higher feature level', async () => {
+      expect(Math.min(...(await featureLevels(cluster)))).toBeGreaterThan(RELEASED_LEVEL);
+    });
+    await restartAgent(cluster, 'w1', undefined);
+    gate.open();
+    expect(await cluster.client.wait(jobId)).toMatchObject({ state: 'succeeded', attempts: [{ attempt: 1 }] });
+    expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
+  });
+
+  it('a schedule goes on after a duplicate has replaced a run that the release gave a unique key', async () => {
+    const { client } = cluster;
+    await client.submit({ ...patient('true'), uniqueKey: 'key', onDuplicate: 'replace' });
+    expect((await client.wait(keyedRun)).state).toBe('succeeded');
+    const nextRun = await trigger();
+    await client.cancel(activeRun);
+    expect((await client.get(nextRun)).state).toBe('running');
+    expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
+
+    const retry = client.retry(activeRun, { spec: { ...APPROVAL, uniqueKey: 'key' } });
+    await expect(retry).rejects.toMatchObject({ code: 'invalidArgument' });
+  });
+});
