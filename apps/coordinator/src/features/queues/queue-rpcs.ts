@@ -18,13 +18,14 @@ import { optionalPage } from '../../api/optional-pages.js';
 import { expectReply, leaderWaitMs } from '../../api/rpc-context.js';
 import type { RpcContext } from '../../api/rpc-context.js';
 import { defineRpcs } from '../../api/rpc.js';
+import type { History } from '../../kernel/history/history.js';
 import { headWaitsMs, readyForMs } from '../stats/index.js';
 import { hasOlderDeadLetters } from './older-dead-letters.js';
 import type { OlderDeadLettersModules } from './older-dead-letters.js';
 import { refuseDroppedSettings } from './older-edits.js';
 
-interface QueueRpcModules
-  extends Pick<RpcContext, 'view' | 'reads' | 'propose'>, Pick<OlderDeadLettersModules, 'history'> {
+interface QueueRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'> {
+  readonly history: OlderDeadLettersModules['history'] & Pick<History, 'timeSlices'>;
   readonly wallMs: () => number;
 }
 
@@ -38,7 +39,7 @@ export function queueRpcs(modules: QueueRpcModules) {
     const reply = await propose(command, { sheddable: false, timeoutMs: leaderWaitMs(call.remainingMs) }, call);
     return { revision: expectReply(reply, 'queueChanged').revision };
   };
-  const queuesToWire = (records: readonly QueueRecord[]) => {
+  const queuesToWire = async (records: readonly QueueRecord[]) => {
     const nowMs = modules.wallMs();
     // Find how long each queue's oldest ready job has waited. `oldestReady` examines only a limited number of jobs, so
     // it can miss the oldest one. So also consider the jobs that are next in line to start (`heads`).
@@ -46,13 +47,16 @@ export function queueRpcs(modules: QueueRpcModules) {
     const oldestMs = (queue: string): number =>
       Math.max(heads.get(queue) ?? 0, readyForMs(view.oldestReady(queue), nowMs));
     const shares = view.sharing.isWeighted ? queueShares(view) : undefined;
-    return records.map((record) => ({
+    const toWire = (record: QueueRecord) => ({
       ...queueToWire(record),
       set: view.definitions.setOf({ kind: 'queue', name: record.queue }),
       oldestReadyMs: record.counts.ready === 0 ? undefined : oldestMs(record.queue),
       share: shares?.get(record.queue)?.share,
       fairShare: shares?.get(record.queue)?.fairShare,
-    }));
+    });
+    const queues: ReturnType<typeof toWire>[] = [];
+    for (const record of records) queues.push(await modules.history.timeSlices.run(() => toWire(record)));
+    return queues;
   };
   return defineRpcs({
     listQueues: {
@@ -68,7 +72,7 @@ export function queueRpcs(modules: QueueRpcModules) {
         await reads.pass(leaderWaitMs(call.remainingMs));
         const visible = view.queues().filter(({ queue }) => maySee(call, queue));
         const { items, nextPageToken } = optionalPage(visible, request, ({ queue }) => queue);
-        return { queues: queuesToWire(items), nextPageToken };
+        return { queues: await queuesToWire(items), nextPageToken };
       }),
     },
 
@@ -89,7 +93,7 @@ export function queueRpcs(modules: QueueRpcModules) {
         await reads.pass(leaderWaitMs(call.remainingMs));
         const record = view.queue(queue);
         if (record === undefined) throw new RequestRefusedError({ code: 'queueUnknown', queue });
-        return { queue: queuesToWire([record])[0] };
+        return { queue: (await queuesToWire([record]))[0] };
       }),
     },
 
