@@ -100,6 +100,13 @@ groups:
         annotations:
           summary: 'The queue {{ $labels.queue }} has lost idempotency keys early, so a repeated request may create a second job.'
           description: 'Begin with: synod cluster status'
+      - alert: SynodClusterTimeWrong
+        expr: abs(synod_cluster_time_offset_seconds) > 60
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: 'Cluster time is far from the clock of {{ $labels.instance }}.'
+          description: 'Begin with: synod cluster status'
       - alert: SynodComponentDegraded
         expr: synod_component_degraded_since_timestamp_seconds > 0
         for: 1m

@@ -10,7 +10,7 @@ import protobuf from 'protobufjs';
 const READ =
   `CountJobsResponse GetStatsResponse GetJobLinesResponse CalendarRow Notification PlanJobsResponse RetryJobResponse
   Job Event ExplainJobResponse CheckFenceResponse GetJobLogsResponse Queue Schedule TriggerScheduleResponse Worker
-  GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ShowPlacementResponse SimulatePlacementResponse
+  GetClusterStatusResponse TransferLeadershipResponse InviteMemberResponse RemoveMemberResponse ReleaseClusterResponse ResetTimeResponse ShowPlacementResponse SimulatePlacementResponse
   GetDependentsResponse GetCallerResponse GetAccessReportResponse SignalJobResponse AuditRecord PlanDefinitionsResponse`.split(
     /\s+/,
   );

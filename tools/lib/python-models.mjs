@@ -64,6 +64,7 @@ const RESULTS = {
   RekeySecretsResponse: 'SecretsRekeying',
   Worker: 'Worker',
   GetClusterStatusResponse: 'ClusterStatus',
+  ResetTimeResponse: 'TimeReset',
   GetStatsResponse: 'JobStats',
   DefinitionChange: 'DefinitionChange',
   ApplyDefinitionResponse: 'AppliedDefinition',

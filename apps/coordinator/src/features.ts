@@ -13,6 +13,7 @@ import type { BackupPlan } from './features/backup/backup-options.js';
 import { backupFeature } from './features/backup/index.js';
 import type { BundleSettings } from './features/bundles/bundle-options.js';
 import { bundlesFeature } from './features/bundles/index.js';
+import { clusterTimeFeature } from './features/cluster-time/index.js';
 import { clusterFeature } from './features/cluster/index.js';
 import { definitionsFeature } from './features/definitions/index.js';
 import { deletionsFeature } from './features/deletions/index.js';
@@ -208,6 +209,7 @@ export function createFeatures(
     version,
   });
   const cluster = kernel.createFeature('cluster', clusterFeature, { propose, transport, address, version });
+  const clusterTime = kernel.createFeature('clusterTime', clusterTimeFeature, { propose, transport });
   const join = kernel.createFeature('join', joinFeature, {
     propose,
     signingPlan,
@@ -246,6 +248,7 @@ export function createFeatures(
     peers,
     backup,
     cluster,
+    clusterTime,
     join,
   ] as const;
   // The type annotation makes compilation fail if no feature implements one of the RPCs in the protos.

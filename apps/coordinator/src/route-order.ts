@@ -50,6 +50,7 @@ export const ROUTE_ORDER: readonly string[] = [
   'removeMember',
   'releaseCluster',
   'setBacklogBudget',
+  'resetTime',
   'listNotifications',
   'setNotification',
   'deleteNotification',

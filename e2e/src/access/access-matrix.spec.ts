@@ -41,6 +41,7 @@ const ADMIN = [
   ...WORKER,
   ...names('inviteMember removeMember makeBackup releaseCluster createToken revokeToken listTokens setAccess'),
   'setBacklogBudget',
+  'resetTime',
   'downloadBundle',
 ];
 

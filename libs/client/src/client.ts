@@ -8,6 +8,7 @@ import {
   readPlanJobsResponse,
   readReleaseClusterResponse,
   readRemoveMemberResponse,
+  readResetTimeResponse,
   readRetryJobResponse,
   readShowPlacementResponse,
   readSimulatePlacementResponse,
@@ -29,6 +30,7 @@ import { toClientError } from './faults.js';
 import type {
   Bundle,
   ClusterRelease,
+  TimeReset,
   ClusterStatus,
   DeleteResult,
   Explanation,
@@ -705,6 +707,18 @@ export class SynodClient {
       ({ cluster }, once) => callUnary(cluster, 'setBacklogBudget', { budgetBytes }, once),
       options,
     );
+  }
+
+  /**
+   * Sets cluster time to the time that a majority of the coordinators' clocks shows, even if that is earlier. Schedules
+   * and rate limits then restart from the new time. No job is changed.
+   */
+  async resetTime(options: CallOptions = {}): Promise<TimeReset> {
+    const response = await this.calls.withFailover(
+      ({ cluster }, once) => callUnary(cluster, 'resetTime', {}, once),
+      options,
+    );
+    return readResetTimeResponse(response);
   }
 
   /** Closes all connections, which fails any calls in progress. It is safe to call more than once. */

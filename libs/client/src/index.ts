@@ -29,6 +29,7 @@ export type {
   DayOffPolicy,
   ClusterMember,
   ClusterRelease,
+  TimeReset,
   ClusterStatus,
   DiskState,
   DstRule,

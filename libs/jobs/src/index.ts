@@ -73,6 +73,7 @@ export {
   RETRY_ADVICE_LEVEL,
   SHARING_LEVEL,
   STAGING_LEVEL,
+  TIME_RESET_LEVEL,
   UNTRACED_KEYS_LEVEL,
 } from './model/records/feature-levels.js';
 export type { Omission } from './features/backup/begin-hold.js';

@@ -17,6 +17,7 @@ import { addBackupCommands } from './cluster-backup.js';
 import { addExportCommand } from './cluster-export.js';
 import { addInspectCommand } from './cluster-inspect.js';
 import { addMemberCommands } from './cluster-members.js';
+import { addResetTimeCommand } from './cluster-reset-time.js';
 import { addRestartCommand } from './cluster-restart.js';
 
 export function addClusterCommand(root: UsageCommand, session: CliSession, appsDir: string): void {
@@ -48,6 +49,7 @@ export function addClusterCommand(root: UsageCommand, session: CliSession, appsD
   addBackupCommands(cluster, session, appsDir);
   addInspectCommand(cluster, session, appsDir);
   addBacklogCommand(cluster, session);
+  addResetTimeCommand(cluster, session);
   addExportCommand(cluster, session);
   addAccessCommand(cluster, session);
 }

@@ -11,7 +11,7 @@ const ADVICE: Readonly<Record<string, string>> = {
   disk: 'its disk is slow or nearly full, so it leads only if no healthier member can: see the disk column',
   diskFull: 'its disk is full, so it takes no part: free or add space where its data lies; it goes on by itself',
   eventLoop: 'its process does not get to run in time: is its host overloaded, or was it paused?',
-  clock: 'its clock is off, so it does not lead: look at NTP on its host',
+  clock: 'its clock is off, or has jumped by more than a day: look at NTP on its host',
   stateLost:
     'has no usable checkpoint, and reaches no member that has the state: start such a member; if there is none, see its log, and docs/operating/disaster.md',
   needsSnapshot: 'fell behind what the others have in their logs and fetches their state; it comes back by itself',

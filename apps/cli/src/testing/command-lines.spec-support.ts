@@ -62,6 +62,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'cluster export': [],
   'cluster backlog': ['--budget', '4Gi'],
   'cluster release': [],
+  'cluster reset-time': [],
   'cluster access report': [],
   'cluster access tokens': [],
   'cluster access open': [],

@@ -268,6 +268,7 @@ export class FakeCluster {
         const held = { backupMs: '1700000000000', notBeforeMs: '1700000060000' };
         return { wasHeld: true, readyJobs: 7, failedJobs: 2, schedules: 3, ...held };
       }),
+      resetTime: unary(async () => ({ previousTimeMs: '1731536000000', timeMs: '1700000000000', schedules: 3 })),
       getMemberStatus: unimplemented,
       setBacklogBudget: unary(async () => ({})),
     });

@@ -36,6 +36,7 @@ import type { FindJob } from './state/job-lookup.js';
 import { recoverState } from './state/load-state.js';
 import { reportLostState } from './state/lost-state.js';
 import type { Durable } from './storage/data-directory.js';
+import { SteadyClock } from './time/steady-clock.js';
 import type { Transport } from './transport/transport.js';
 
 export interface KernelOptions {
@@ -65,6 +66,7 @@ export type ProcessStatus = Pick<OwnStatus, 'httpAddress' | 'certificate' | 'dis
 const HAND_OVER_MS = 2_000;
 /** How long the confirmation of a purge waits for a leader. Further purges wait meanwhile. */
 const CONFIRMATION_TIMEOUT_MS = 5_000;
+const CLOCK_REVIEW_INTERVAL_MS = 200;
 
 /**
  * The core of a coordinator: it holds one replica of the cluster's state, and starts and stops the features that use
@@ -95,7 +97,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   readonly workingMemory: WorkingMemory;
   readonly members: Roster;
   readonly leadership: KernelLeadership;
-  readonly clock: Clock;
+  readonly clock: SteadyClock;
   readonly stampClock: Clock;
   readonly timers: Timers;
   readonly random: Random;
@@ -107,10 +109,20 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
   private readonly leaderTasks: LeaderTasks;
   private features: readonly FeatureHooks[] = [];
   private stopLostStateReports: CancelTimer | undefined;
+  private stopClockReviews: CancelTimer | undefined;
+  /** The timestamp of the last applied command. Unlike the state's time, it also moves while the cluster is on hold. */
+  private lastStampMs = 0;
 
   constructor(private readonly options: KernelOptions) {
-    const { storage, transport, featureLevel, diskLevel, die, clock, timers, logger } = options;
+    const { storage, transport, featureLevel, diskLevel, die, timers, logger } = options;
     const { log, checkpoint, history, roster } = storage;
+    const clock = new SteadyClock({
+      clock: options.clock,
+      logger,
+      clusterTimeMs: () => Math.max(this.view.timeMs, this.lastStampMs),
+      isVoter: () => roster.get(roster.selfId)?.votes === true,
+      peers: () => this.replicaStatus()?.peers,
+    });
     const components = new Components({ clock, logger });
     components.add(history.component);
     const replication = buildReplication({
@@ -163,6 +175,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.reads = replication.reads;
     this.history = history;
     history.view = this.view;
+    history.agingClock = clock.aging;
     this.findJob = this.catchUp.findJob;
     const { view, reads } = this;
     const limits = new VoterLimits(view, roster);
@@ -191,6 +204,9 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       timers,
     );
 
+    replication.state.onApplied((_applied, envelopes) => {
+      this.lastStampMs = envelopes.at(-1)?.stampMs ?? this.lastStampMs;
+    });
     replication.state.onApplied(history.component.guard(({ slot, retired }) => history.retired(slot, retired)));
     this.deletions = new DeletionPurger({
       memberId: this.identity.nodeId,
@@ -234,6 +250,11 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     return this.catchUp.gap.isOpen;
   }
 
+  clusterTimeMs(): number {
+    const nowMs = this.replication.host.serving ? this.stampClock.wallMs() : this.clock.majorityMs();
+    return Math.max(nowMs, this.view.timeMs);
+  }
+
   replicaStatus(): ReplicaStatus | undefined {
     return this.replication.host.status();
   }
@@ -273,6 +294,11 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
       stores: reports.flatMap(({ stores = [] }) => stores),
       backup: reports.find(({ backup }) => backup)?.backup ?? null,
       nowMs: this.clock.monotonicMs(),
+      time: {
+        hostMs: this.clock.hostMs(),
+        heldJumpMs: this.clock.heldJumpMs(),
+        clusterMs: host.serving ? this.clusterTimeMs() : undefined,
+      },
     };
   }
 
@@ -335,6 +361,8 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
 
   /** Starts the replica and then the features. `recovered` is the result of `load`. */
   start(recovered: RecoveredLog): void {
+    this.clock.start();
+    this.stopClockReviews = this.timers.every(CLOCK_REVIEW_INTERVAL_MS, () => this.clock.review());
     this.replication.start(recovered);
     this.deletions.start();
     this.stopLostStateReports = reportLostState({
@@ -391,6 +419,7 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     comparison.stop();
     link.stop();
     this.stopLostStateReports?.();
+    this.stopClockReviews?.();
     this.catchUp.fetcher.stop();
     this.catchUp.gap.stop();
     this.deletions.stop();

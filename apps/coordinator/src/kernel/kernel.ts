@@ -23,6 +23,7 @@ import type { SnapshotSource } from './snapshots/snapshot-source.js';
 import type { JobChanges } from './state/job-changes.js';
 import type { FindJob } from './state/job-lookup.js';
 import type { AppliedListener, ReplacedListener } from './state/replicated-state.js';
+import type { SteadyClock } from './time/steady-clock.js';
 
 /** This coordinator's view of the group's leadership. */
 export interface KernelLeadership {
@@ -112,7 +113,10 @@ export interface Kernel {
   /** The replica's view of the log and its peers. Undefined until the replica has started. */
   replicaStatus(): ReplicaStatus | undefined;
 
-  readonly clock: Clock;
+  /** This member's clock, which holds back large jumps of the host's clock. Prune by age only with `clock.aging`. */
+  readonly clock: Pick<SteadyClock, keyof Clock | 'aging' | 'hostMs' | 'majorityMs' | 'mayPruneByAge'>;
+  /** Returns the time by which the cluster decides what is due. A follower can only estimate it. */
+  clusterTimeMs(): number;
   /** The clock that provides the timestamps of log entries. The leader also uses it to decide which work is due. */
   readonly stampClock: Clock;
   readonly timers: Timers;

@@ -68,6 +68,16 @@ export interface OwnStatus {
   /** The status of this coordinator's scheduled backups. Null if none are configured. */
   readonly backup: WireBackupStatusInput | null;
   readonly nowMs: number;
+  readonly time?: OwnTime | undefined;
+}
+
+export interface OwnTime {
+  /** The time on the host's clock. */
+  readonly hostMs: number;
+  /** How far the host's clock has jumped ahead of the time that this coordinator goes by, or 0. */
+  readonly heldJumpMs: number;
+  /** Cluster time, if this coordinator leads. */
+  readonly clusterMs: number | undefined;
 }
 
 export interface OwnIdentity {
@@ -125,6 +135,8 @@ export function ownMember(identity: OwnIdentity, own: OwnStatus, brief = false):
     heapLimitBytes: own.heapLimitBytes,
     secretsKeys: [...(own.secretsKeys ?? [])],
     stores: own.stores.map(storeToWire),
+    clockMs: own.time?.hostMs,
+    clusterTimeMs: own.time?.clusterMs,
     ...(clockOffsetMs === undefined ? {} : { clockOffsetMs: String(clockOffsetMs) }),
     ...(snapshot === undefined ? {} : { snapshot: wireProgress(snapshot) }),
     ...(own.certificate === undefined ? {} : { certificateExpiresAtMs: String(own.certificate.expiresAtMs) }),
@@ -174,9 +186,10 @@ export function reachesMajority({ replica, nowMs }: Pick<OwnStatus, 'replica' | 
 
 /**
  * Returns how far this member's wall clock is ahead of the median clock of the reachable voting members, in
- * milliseconds. Returns undefined if fewer than a majority of the voting members are reachable.
+ * milliseconds. Returns undefined if fewer than a majority of the voting members are reachable. A jump that is being held
+ * back counts for this member's clock, but not for the median.
  */
-function clockOffset({ replica, nowMs }: OwnStatus): number | undefined {
+function clockOffset({ replica, nowMs, time }: OwnStatus): number | undefined {
   if (replica === undefined) return undefined;
   const reachable = replica.peers.filter((peer) => !peer.learner && isReachable(peer, nowMs));
   const offsets = reachable.flatMap(({ wallOffsetMs }) => (wallOffsetMs === undefined ? [] : [wallOffsetMs]));
@@ -185,7 +198,7 @@ function clockOffset({ replica, nowMs }: OwnStatus): number | undefined {
   if (all.length <= voters / 2) return undefined;
   const middle = all.length >> 1;
   const median = all.length % 2 === 1 ? (all[middle] ?? 0) : ((all[middle - 1] ?? 0) + (all[middle] ?? 0)) / 2;
-  return Math.round(-median) + 0;
+  return Math.round(-median) + (time?.heldJumpMs ?? 0);
 }
 
 /** The role, leader and ballot that the status shows until the Paxos replica first reports its real role. */

@@ -82,12 +82,15 @@ export class TestNode {
     readonly group: TestGroup,
   ) {
     const { clock } = group;
-
+    const hostClock = {
+      monotonicMs: () => clock.monotonicMs(),
+      wallMs: () => clock.wallMs() + (group.clockErrorsMs.get(id) ?? 0),
+    };
     const roster = new Roster(id, membersOf(log.identity));
     this.checkpoint = openMemoryCheckpointStore({ disk: disk.checkpoint, flush: () => group.checkpointFlush() });
     this.snapshots = new MemorySnapshots(disk.snapshots, this.checkpoint, log.identity.clusterId);
-    const limits = { maxRecords: 1_000_000, keptForMs: 1e12 };
-    this.history = new History(disk.history, { clock, timers: clock, logger: quiet, groupId: 0, limits });
+    const limits = { maxRecords: 1_000_000, keptForMs: 30 * 86_400_000 };
+    this.history = new History(disk.history, { clock: hostClock, timers: clock, logger: quiet, groupId: 0, limits });
     const { checkpoint, history, snapshots } = this;
     const die = (reason: string): void => {
       // Ignore calls from a node that has already crashed.
@@ -97,7 +100,7 @@ export class TestNode {
       group.crash(id);
     };
     const kernel = new CoordinatorKernel({
-      clock,
+      clock: hostClock,
       timers: clock,
       random: new SeededRandom(1),
       logger: quiet,
@@ -236,6 +239,8 @@ class MemoryForward extends EventEmitter {
 /** Coordinators over in-memory links and logs, under one virtual clock. */
 export class TestGroup {
   readonly clock = new VirtualClock();
+  /** How far each node's wall clock is ahead of the true time. The default is 0. */
+  readonly clockErrorsMs = new Map<NodeId, number>();
   /** Creates additional features for each node that is started from now on. */
   moreFeatures: (kernel: CoordinatorKernel) => readonly FeatureHooks[] = () => [];
   readonly ids: readonly NodeId[];
@@ -257,8 +262,9 @@ export class TestGroup {
     this.ids = Array.from({ length: count }, (_none, index) => `c${String(index + 1)}`);
   }
 
-  static async start(count = 3): Promise<TestGroup> {
+  static async start(count = 3, featureLevel = MAX_FEATURE_LEVEL): Promise<TestGroup> {
     const group = new TestGroup(count);
+    group.featureLevel = featureLevel;
     for (const id of group.ids) await group.startNode(id);
     await group.until('a leader', () => group.leader() !== undefined);
     return group;

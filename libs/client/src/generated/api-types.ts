@@ -1382,6 +1382,10 @@ export interface ClusterMember {
   readonly lostJobRecords?: number | undefined;
   /** The fingerprints of the keys in the member's `--secrets-key-file`. The first key encrypts named secrets. */
   readonly secretsKeys?: readonly string[];
+  /** The time on the clock of the member's host, in Unix milliseconds. Unset if unknown. */
+  readonly clockMs?: number | undefined;
+  /** The time by which the cluster decides what is due, in Unix milliseconds. Only the leader reports it. */
+  readonly clusterTimeMs?: number | undefined;
 }
 
 /** The effects of letting a cluster start jobs again after it was restored from a backup. */
@@ -1527,7 +1531,10 @@ export interface Explanation {
 
 /** One problem in the cluster's health summary. */
 export interface HealthAlert {
-  /** Where the problem is: `coordinators`, `workers`, `backlog`, `backups` or `restore`. New values may be added. */
+  /**
+   * Where the problem is: `coordinators`, `workers`, `backlog`, `backups`, `restore` or `time`. New values may be
+   * added.
+   */
   readonly source: string;
   /** A human-readable description of the problem. */
   readonly message: string;
@@ -2454,6 +2461,16 @@ export interface OutdatedStep {
   readonly step: string;
   /** A human-readable reason, such as `was answered for other parameters`. */
   readonly reason: string;
+}
+
+/** The result of setting cluster time to the coordinators' clocks. */
+export interface TimeReset {
+  /** Cluster time before the call, in Unix milliseconds. */
+  readonly previousTimeMs: number;
+  /** Cluster time after the call, in Unix milliseconds. */
+  readonly timeMs: number;
+  /** The number of schedules that were ahead of the new time, and now continue from it. */
+  readonly schedules: number;
 }
 
 /** The names of the steps that a corrected definition changed. */

@@ -187,6 +187,8 @@ export class StateRestore {
           return rows.archives.restore(number, value, (row) => requireRestored(bundles.restoreArchive(row)));
         case 'g':
           return rows.chunks.restore(number, value, (row) => bundles.restoreChunk(row));
+        case 'tr':
+          return rows.timeResets.restore(number, value, (row) => requireRestored(this.state.timeResets.restore(row)));
         case 'x':
           return rows.access.restore(number, value, (row) => requireRestored(this.state.access.restoreMode(row)));
         case 'y':

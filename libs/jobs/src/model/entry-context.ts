@@ -35,7 +35,7 @@ export interface CallWork {
 /** Temporary state that exists while one log entry is applied. It collects the entry's events and other results. */
 export interface EntryContext {
   readonly slot: number;
-  /** The state machine's clock at the current command: the highest command timestamp so far. */
+  /** The state machine's clock at the current command: the highest command timestamp since the last reset. */
   timeMs: number;
   readonly events: JobEvent[];
   /** The queue of the job that each event is about, at the event's index. Other events leave a hole. */

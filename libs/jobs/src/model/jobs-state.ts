@@ -62,6 +62,7 @@ import { DELETION_ROWS, DeletionTable, PURGE_ROWS } from './tables/deletion-tabl
 import { workdaySet } from './records/workdays.js';
 import { WORKER_ROWS } from './tables/workers/worker-entry.js';
 import { WorkerTable } from './tables/workers/worker-table.js';
+import { timeReset } from './records/time-reset.js';
 import { sweepKey, sweepRecord } from './records/sweep.js';
 
 /** The state's global counters, which are not part of any job, worker or other record. */
@@ -110,6 +111,7 @@ export class JobsState {
     sessions: new RowTable(SESSION_ROWS, this.hash),
     secrets: new RowTable(keyedRowKind('se', namedSecret), this.hash),
     schedules: new RowTable(SCHEDULE_ROWS, this.hash),
+    timeResets: new RowTable(keyedRowKind('tr', timeReset), this.hash),
     audit: new RowTable(AUDIT_ROWS, this.hash),
     notifications: new RowTable(keyedRowKind('v', notificationRecord), this.hash),
     workers: new RowTable(WORKER_ROWS, this.hash),
@@ -152,6 +154,8 @@ export class JobsState {
     (incident) => userOfIncident(incident),
   );
   readonly sweeps = new KeyedRows(this.rows.sweeps, (sweep) => sweepKey(sweep));
+  /** Holds at most one record. */
+  readonly timeResets = new KeyedRows(this.rows.timeResets, () => 'last');
   readonly outbox = new SharedRows(this.rows.outbox, ({ order }) => order, userOfMessage);
 
   /**

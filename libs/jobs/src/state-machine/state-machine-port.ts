@@ -41,7 +41,7 @@ import type { ScheduleDay } from '../features/run-days/schedule-day.js';
  */
 export interface AppliedEntry {
   readonly slot: number;
-  /** The state machine's clock: the highest command timestamp so far. */
+  /** The state machine's clock: the highest command timestamp since the last reset. */
   readonly timeMs: number;
   readonly replies: readonly CommandReply[];
   readonly events: readonly JobEvent[];
@@ -58,6 +58,8 @@ export interface AppliedEntry {
 export interface JobsView {
   readonly appliedSlot: number;
   readonly timeMs: number;
+  /** The slot of the last entry that set the time back, or 0. The ids of later jobs rise with their submission times. */
+  readonly timeResetSlot: number;
   /**
    * The cluster's current feature level: a version number that determines which commands may be written to the log. See
    * `FEATURE_LEVELS`.

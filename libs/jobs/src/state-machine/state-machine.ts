@@ -179,6 +179,10 @@ class StateMachine implements CheckedJobsStateMachine {
     return this.state.timeMs;
   }
 
+  get timeResetSlot(): number {
+    return this.state.timeResets.oldest?.slot ?? 0;
+  }
+
   get featureLevel(): number {
     return this.state.featureLevel;
   }
@@ -342,11 +346,11 @@ class StateMachine implements CheckedJobsStateMachine {
   }
 
   listJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number): readonly JobRecord[] {
-    return this.state.jobs.index.find(filter, beforeJobId, limit, Infinity).jobs;
+    return this.findJobs(filter, beforeJobId, limit, Infinity).jobs;
   }
 
   findJobs(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs {
-    return this.state.jobs.index.find(filter, beforeJobId, limit, maxScanned);
+    return this.state.jobs.index.find(filter, beforeJobId, limit, maxScanned, this.timeResetSlot);
   }
 
   counts(): Readonly<Record<JobState, number>> {

@@ -131,6 +131,8 @@ import type { ReportGuardEndedRequest as _synod_v1_ReportGuardEndedRequest, Repo
 import type { ReportGuardEndedResponse as _synod_v1_ReportGuardEndedResponse, ReportGuardEndedResponse__Output as _synod_v1_ReportGuardEndedResponse__Output } from './synod/v1/ReportGuardEndedResponse.js';
 import type { Reports as _synod_v1_Reports, Reports__Output as _synod_v1_Reports__Output } from './synod/v1/Reports.js';
 import type { ReportsAcknowledged as _synod_v1_ReportsAcknowledged, ReportsAcknowledged__Output as _synod_v1_ReportsAcknowledged__Output } from './synod/v1/ReportsAcknowledged.js';
+import type { ResetTimeRequest as _synod_v1_ResetTimeRequest, ResetTimeRequest__Output as _synod_v1_ResetTimeRequest__Output } from './synod/v1/ResetTimeRequest.js';
+import type { ResetTimeResponse as _synod_v1_ResetTimeResponse, ResetTimeResponse__Output as _synod_v1_ResetTimeResponse__Output } from './synod/v1/ResetTimeResponse.js';
 import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from './synod/v1/ResubmitJobRequest.js';
 import type { ResubmitJobResponse as _synod_v1_ResubmitJobResponse, ResubmitJobResponse__Output as _synod_v1_ResubmitJobResponse__Output } from './synod/v1/ResubmitJobResponse.js';
 import type { RetryAdvice as _synod_v1_RetryAdvice, RetryAdvice__Output as _synod_v1_RetryAdvice__Output } from './synod/v1/RetryAdvice.js';
@@ -351,6 +353,8 @@ export interface ProtoGrpcType {
       ReportGuardEndedResponse: MessageTypeDefinition<_synod_v1_ReportGuardEndedResponse, _synod_v1_ReportGuardEndedResponse__Output>
       Reports: MessageTypeDefinition<_synod_v1_Reports, _synod_v1_Reports__Output>
       ReportsAcknowledged: MessageTypeDefinition<_synod_v1_ReportsAcknowledged, _synod_v1_ReportsAcknowledged__Output>
+      ResetTimeRequest: MessageTypeDefinition<_synod_v1_ResetTimeRequest, _synod_v1_ResetTimeRequest__Output>
+      ResetTimeResponse: MessageTypeDefinition<_synod_v1_ResetTimeResponse, _synod_v1_ResetTimeResponse__Output>
       ResubmitJobRequest: MessageTypeDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobRequest__Output>
       ResubmitJobResponse: MessageTypeDefinition<_synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobResponse__Output>
       RetryAdvice: MessageTypeDefinition<_synod_v1_RetryAdvice, _synod_v1_RetryAdvice__Output>

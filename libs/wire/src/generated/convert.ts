@@ -117,6 +117,7 @@ import type {
   WireRemoteFile,
   WireRemoteFileInput,
   WireRemoveMemberResponse,
+  WireResetTimeResponse,
   WireRetryAdviceInput,
   WireRetryJobResponse,
   WireRetryPlan,
@@ -2014,6 +2015,8 @@ export interface ReadMember {
   readonly degraded: readonly (ReadDegradedComponent)[];
   readonly lostJobRecords: number | undefined;
   readonly secretsKeys: readonly (string)[];
+  readonly clockMs: number | undefined;
+  readonly clusterTimeMs: number | undefined;
 }
 
 export function readMember(wire: WireMember): ReadMember {
@@ -2050,6 +2053,8 @@ export function readMember(wire: WireMember): ReadMember {
     degraded: wire.degraded.map(readDegradedComponent),
     lostJobRecords: wire.lostJobRecords === undefined ? undefined : Number(wire.lostJobRecords),
     secretsKeys: wire.secretsKeys,
+    clockMs: wire.clockMs === undefined ? undefined : Number(wire.clockMs),
+    clusterTimeMs: wire.clusterTimeMs === undefined ? undefined : Number(wire.clusterTimeMs),
   };
 }
 
@@ -2252,6 +2257,20 @@ export function readReleaseClusterResponse(wire: WireReleaseClusterResponse): Re
     backupMs: Number(wire.backupMs),
     notBeforeMs: Number(wire.notBeforeMs),
     beforeSlot: Number(wire.beforeSlot),
+  };
+}
+
+export interface ReadResetTimeResponse {
+  readonly previousTimeMs: number;
+  readonly timeMs: number;
+  readonly schedules: number;
+}
+
+export function readResetTimeResponse(wire: WireResetTimeResponse): ReadResetTimeResponse {
+  return {
+    previousTimeMs: Number(wire.previousTimeMs),
+    timeMs: Number(wire.timeMs),
+    schedules: Number(wire.schedules),
   };
 }
 

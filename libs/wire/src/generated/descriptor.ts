@@ -8087,6 +8087,10 @@ const schema: unknown = {
                 "SetBacklogBudget": {
                   "requestType": "SetBacklogBudgetRequest",
                   "responseType": "SetBacklogBudgetResponse"
+                },
+                "ResetTime": {
+                  "requestType": "ResetTimeRequest",
+                  "responseType": "ResetTimeResponse"
                 }
               }
             },
@@ -8186,6 +8190,16 @@ const schema: unknown = {
                 "_lostJobRecords": {
                   "oneof": [
                     "lostJobRecords"
+                  ]
+                },
+                "_clockMs": {
+                  "oneof": [
+                    "clockMs"
+                  ]
+                },
+                "_clusterTimeMs": {
+                  "oneof": [
+                    "clusterTimeMs"
                   ]
                 }
               },
@@ -8335,6 +8349,20 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "string",
                   "id": 33
+                },
+                "clockMs": {
+                  "type": "int64",
+                  "id": 40,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "clusterTimeMs": {
+                  "type": "int64",
+                  "id": 41,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -8706,6 +8734,25 @@ const schema: unknown = {
                   "id": 2
                 },
                 "beforeSlot": {
+                  "type": "uint64",
+                  "id": 3
+                }
+              }
+            },
+            "ResetTimeRequest": {
+              "fields": {}
+            },
+            "ResetTimeResponse": {
+              "fields": {
+                "previousTimeMs": {
+                  "type": "int64",
+                  "id": 1
+                },
+                "timeMs": {
+                  "type": "int64",
+                  "id": 2
+                },
+                "schedules": {
                   "type": "uint64",
                   "id": 3
                 }

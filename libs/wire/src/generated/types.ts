@@ -321,6 +321,8 @@ export type { MakeBackupResponse as WireMakeBackupResponseInput, MakeBackupRespo
 export type { ReleaseClusterRequest as WireReleaseClusterRequestInput, ReleaseClusterRequest__Output as WireReleaseClusterRequest } from './synod/v1/ReleaseClusterRequest.js';
 export type { ReleaseClusterResponse as WireReleaseClusterResponseInput, ReleaseClusterResponse__Output as WireReleaseClusterResponse } from './synod/v1/ReleaseClusterResponse.js';
 export type { Hold as WireHoldInput, Hold__Output as WireHold } from './synod/v1/Hold.js';
+export type { ResetTimeRequest as WireResetTimeRequestInput, ResetTimeRequest__Output as WireResetTimeRequest } from './synod/v1/ResetTimeRequest.js';
+export type { ResetTimeResponse as WireResetTimeResponseInput, ResetTimeResponse__Output as WireResetTimeResponse } from './synod/v1/ResetTimeResponse.js';
 export type { TransferLeadershipRequest as WireTransferLeadershipRequestInput, TransferLeadershipRequest__Output as WireTransferLeadershipRequest } from './synod/v1/TransferLeadershipRequest.js';
 export type { TransferLeadershipResponse as WireTransferLeadershipResponseInput, TransferLeadershipResponse__Output as WireTransferLeadershipResponse } from './synod/v1/TransferLeadershipResponse.js';
 export type { HistoryStatus as WireHistoryStatusInput, HistoryStatus__Output as WireHistoryStatus } from './synod/v1/HistoryStatus.js';

@@ -2645,6 +2645,10 @@ class Member:
     secrets_keys: Sequence[str] = dataclasses.field(default_factory=list)
     """The fingerprints of the keys in the member's `--secrets-key-file`. The first key encrypts named
     secrets."""
+    clock: dt.datetime | None = None
+    """The time on the clock of the member's host. Unset if unknown."""
+    cluster_time: dt.datetime | None = None
+    """The time by which the cluster decides what is due. Only the leader reports it."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -2743,8 +2747,8 @@ class HealthAlert:
     """One problem in the cluster's health summary."""
 
     source: str = ""
-    """Where the problem is: `coordinators`, `workers`, `backlog`, `backups` or `restore`. New values may be
-    added."""
+    """Where the problem is: `coordinators`, `workers`, `backlog`, `backups`, `restore` or `time`. New
+    values may be added."""
     message: str = ""
     """A human-readable description of the problem."""
     worker_id: str | None = None
@@ -2777,6 +2781,18 @@ class HistoryStatus:
 
     not_kept: NotKept | None = None
     """Unset if the history has not dropped any job."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class TimeReset:
+    """The result of setting cluster time to the coordinators' clocks."""
+
+    previous_time: dt.datetime = EPOCH
+    """Cluster time before the call."""
+    time: dt.datetime = EPOCH
+    """Cluster time after the call."""
+    schedules: int = 0
+    """The number of schedules that were ahead of the new time, and now continue from it."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

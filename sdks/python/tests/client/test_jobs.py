@@ -19,6 +19,13 @@ def shell(script: str) -> JobSpec:
     return {"exec": {"command": "sh", "args": ["-c", script]}}
 
 
+def test_resetting_a_time_that_is_right_restarts_no_schedule(synod_cluster: LocalCluster) -> None:
+    with Client(synod_cluster.http_urls[0]) as direct:
+        reset = direct.reset_time()
+    assert reset.time.year >= 2025
+    assert reset.schedules == 0
+
+
 def test_synod_address_is_enough_and_urls_work_too(
     synod_cluster: LocalCluster, monkeypatch: pytest.MonkeyPatch
 ) -> None:

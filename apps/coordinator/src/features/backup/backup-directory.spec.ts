@@ -24,7 +24,10 @@ describe('a directory of backups', () => {
   afterEach(() => rmSync(path, { recursive: true }));
 
   const directoryOf = (keep: number, keepForMs?: number): BackupDirectory =>
-    new BackupDirectory({ path, clusterId: CLUSTER, coordinatorId: 'c1', keep, keepForMs }, { clock, logger: quiet });
+    new BackupDirectory(
+      { path, clusterId: CLUSTER, coordinatorId: 'c1', keep, keepForMs },
+      { clock, agingClock: clock, logger: quiet },
+    );
   const never = new AbortController().signal;
   const put = (directory: BackupDirectory, atMs = clock.wallMs()) =>
     directory.store(backupName(CLUSTER, atMs), of(start, Buffer.from('rest')), never);
@@ -85,6 +88,15 @@ describe('a directory of backups', () => {
     expect(readdirSync(path).sort()).toEqual([...foreign, ...kept].sort());
   });
 
+  it('keeps a new backup beside those that a wrong clock has dated in the future', async () => {
+    const directory = directoryOf(1);
+    const names = [START_MS, START_MS + 1_000 * HOUR_MS].map((atMs) => backupName(CLUSTER, atMs));
+    await put(directory, START_MS + 1_000 * HOUR_MS);
+    await put(directory);
+    expect(readdirSync(path).sort()).toEqual(names);
+    expect((await directory.newest())?.madeAtMs).toBe(START_MS);
+  });
+
   it('deletes by age, too, but never the last good one', async () => {
     const directory = directoryOf(10, 2 * HOUR_MS);
     await put(directory);
@@ -102,7 +114,7 @@ describe('a directory of backups', () => {
   it('says what to do when it is gone', async () => {
     const gone = new BackupDirectory(
       { path: join(path, 'gone'), clusterId: CLUSTER, coordinatorId: 'c1', keep: 1, keepForMs: undefined },
-      { clock, logger: quiet },
+      { clock, agingClock: clock, logger: quiet },
     );
     await expect(put(gone)).rejects.toThrow(/can't take the backup \(ENOENT.*check that it exists/);
   });

@@ -6,6 +6,7 @@ import { restrictDirectory } from '@synod/config';
 import { renameDurably } from '@synod/storage';
 import { beginsAsBackup, BACKUP_START_BYTES } from './backup-file.js';
 import { timeInName } from './backup-store.js';
+import { isFromFuture } from './backup-store.js';
 import type { BackupStore, StoredBackup } from './backup-store.js';
 
 export interface BackupDirectoryOptions {
@@ -28,6 +29,13 @@ export class BackupDirectoryError extends TypedError<{
 /** The size of one message when a backup is streamed to another member. */
 const READ_CHUNK_BYTES = 256 * 1024;
 
+export interface BackupDirectoryModules {
+  readonly clock: Pick<Clock, 'wallMs'>;
+  /** The clock that decides which backups are too old. */
+  readonly agingClock: Pick<Clock, 'wallMs'>;
+  readonly logger: Logger;
+}
+
 /**
  * Stores backups as files in a directory. Each backup is written under a temporary name, and is renamed once it is
  * complete and flushed. The directory may hold other files too, so this class deletes only this cluster's backups,
@@ -36,7 +44,7 @@ const READ_CHUNK_BYTES = 256 * 1024;
 export class BackupDirectory implements BackupStore {
   constructor(
     private readonly options: BackupDirectoryOptions,
-    private readonly modules: { readonly clock: Clock; readonly logger: Logger },
+    private readonly modules: BackupDirectoryModules,
   ) {}
 
   async newest(): Promise<StoredBackup | undefined> {
@@ -94,7 +102,7 @@ export class BackupDirectory implements BackupStore {
     return `.${this.options.coordinatorId}.part`;
   }
 
-  /** Lists this cluster's complete backups, newest first. */
+  /** Lists this cluster's complete backups, newest first. Those with a date in the future neither count nor go. */
   private async backups(): Promise<StoredBackup[]> {
     const { path, clusterId } = this.options;
     const found: StoredBackup[] = [];
@@ -103,16 +111,18 @@ export class BackupDirectory implements BackupStore {
       const sizeBytes = madeAtMs === undefined ? undefined : await sizeOfBackup(join(path, name));
       if (madeAtMs !== undefined && sizeBytes !== undefined) found.push({ name, madeAtMs, sizeBytes, durationMs: 0 });
     }
-    return found;
+    const nowMs = this.modules.clock.wallMs();
+    return found.filter((backup) => !isFromFuture(backup, nowMs));
   }
 
   /** Deletes backups beyond the count and age limits. The newest backup is always kept, whatever its age. */
   private async deleteOld(): Promise<void> {
     const { path, keep, keepForMs = Infinity } = this.options;
-    const { clock, logger } = this.modules;
+    const { agingClock, logger } = this.modules;
     try {
+      const beforeMs = agingClock.wallMs() - keepForMs;
       const [, ...others] = await this.backups();
-      const old = others.filter(({ madeAtMs }, index) => index + 1 >= keep || madeAtMs < clock.wallMs() - keepForMs);
+      const old = others.filter(({ madeAtMs }, index) => index + 1 >= keep || madeAtMs < beforeMs);
       for (const { name } of old) await rm(join(path, name), { force: true });
     } catch (error) {
       logger.warn({ error, path }, 'old backups could not be deleted: the next backup tries again');

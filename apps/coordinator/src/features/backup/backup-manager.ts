@@ -3,6 +3,7 @@ import type { CancelTimer, Clock, Logger, NominalTimes, Timers } from '@synod/ba
 import { formatDuration } from '@synod/config';
 import type { LeaderTask } from '../../kernel/leadership/leader-tasks.js';
 import { backupName } from './backup-store.js';
+import { isFromFuture } from './backup-store.js';
 import type { BackupStore, StoredBackup } from './backup-store.js';
 
 /** The backup status that another member reports. */
@@ -47,11 +48,6 @@ export interface LocalBackupStatus {
  */
 export const CHECK_INTERVAL_MS = 5_000;
 export const RETRY_MS = 5 * 60_000;
-/**
- * The furthest that a backup's date may lie in the future. A later date must come from a wrong clock, so such a backup
- * is ignored when computing when the next backup is due.
- */
-const MAX_AHEAD_MS = 60_000;
 /** How long shutdown waits for a running backup to abort. */
 const STOP_TIMEOUT_MS = 3_000;
 
@@ -135,7 +131,8 @@ export class BackupManager implements LeaderTask {
     const newest = newestOf([this.last, ...others.map(({ last }) => last)], nowMs);
     const hasFailedSince = (newest?.madeAtMs ?? -Infinity) <= this.failedAtMs;
     if (hasFailedSince && Math.abs(nowMs - this.failedAtMs) < RETRY_MS) return;
-    if (isLeader && this.isLeader && this.dueAtMs(newest) <= nowMs) await this.attempt((signal) => this.create(signal));
+    if (isLeader && this.isLeader && this.dueAtMs(newest) <= clock.wallMs())
+      await this.attempt((signal) => this.create(signal));
     else if (newest !== undefined && newest.name !== this.last?.name) {
       const holders = others.filter(({ last }) => last?.name === newest.name).map(({ id }) => id);
       await this.attempt((signal) => this.copy(newest, holders, signal));
@@ -143,7 +140,11 @@ export class BackupManager implements LeaderTask {
   }
 
   private dueAtMs(newest: StoredBackup | undefined): number {
-    return newest === undefined ? this.startedAtMs : (this.modules.times.next(newest.madeAtMs) ?? Infinity);
+    const { clock, times } = this.modules;
+    // The clock may have been ahead at the start.
+    return newest === undefined
+      ? Math.min(this.startedAtMs, clock.wallMs())
+      : (times.next(newest.madeAtMs) ?? Infinity);
   }
 
   /**
@@ -221,7 +222,7 @@ export class BackupManager implements LeaderTask {
 
 function newestOf(backups: readonly (StoredBackup | undefined)[], nowMs: number): StoredBackup | undefined {
   return backups
-    .filter((backup) => backup !== undefined && backup.madeAtMs <= nowMs + MAX_AHEAD_MS)
+    .filter((backup) => backup !== undefined && !isFromFuture(backup, nowMs))
     .reduce((newest, backup) => ((backup?.madeAtMs ?? 0) > (newest?.madeAtMs ?? 0) ? backup : newest), undefined);
 }
 

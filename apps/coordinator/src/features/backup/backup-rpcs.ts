@@ -10,7 +10,7 @@ import type { BackupStore } from './backup-store.js';
 import { releaseCluster } from './release-cluster.js';
 
 export interface BackupRpcModules extends Pick<RpcContext, 'view' | 'reads' | 'propose'> {
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, 'wallMs'>;
   readonly note: NoteRequest;
   /** The bytes of a new backup, encrypted unless the passphrase is empty. */
   readonly backup: (passphrase: string) => AsyncIterable<Buffer>;

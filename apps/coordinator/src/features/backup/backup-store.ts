@@ -43,3 +43,11 @@ export function timeInName(clusterId: string, name: string): number | undefined 
   const timeMs = Date.UTC(year, month - 1, day, hour, minute, second);
   return backupName(clusterId, timeMs) === name ? timeMs : undefined;
 }
+
+/** The furthest that a backup's date may lie in the future. */
+const MAX_AHEAD_MS = 60_000;
+
+/** Whether a wrong clock has dated the backup. Such a backup must not pass for the newest one. */
+export function isFromFuture({ madeAtMs }: StoredBackup, nowMs: number): boolean {
+  return madeAtMs > nowMs + MAX_AHEAD_MS;
+}

@@ -53,7 +53,8 @@ export function backupFeature(kernel: Kernel & KernelInternals, options: BackupO
       view,
       reads,
       propose,
-      clock,
+      // The release sets cluster time, which one member's wrong clock must not do.
+      clock: { wallMs: () => clock.majorityMs() },
       backup,
       store,
       checkMember: peers.checkMember,
@@ -102,7 +103,10 @@ function scheduledBackups(
   const store =
     destination.kind === 'command'
       ? new BackupCommand(destination.command, timers)
-      : new BackupDirectory({ ...destination, clusterId, coordinatorId: nodeId }, { clock, logger });
+      : new BackupDirectory(
+          { ...destination, clusterId, coordinatorId: nodeId },
+          { clock, agingClock: clock.aging, logger },
+        );
   const queryPeer = async (id: string): Promise<readonly PeerBackups[]> => {
     try {
       const status = await callUnary(

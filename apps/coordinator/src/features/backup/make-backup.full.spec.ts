@@ -75,7 +75,7 @@ describe('making a backup', () => {
     const path = mkdtempSync(join(tmpdir(), 'synod-backups-'));
     try {
       const options = { path, clusterId: 'k1', coordinatorId: 'c1', keep: 1, keepForMs: undefined };
-      const directory = new BackupDirectory(options, { clock: systemClock, logger: quiet });
+      const directory = new BackupDirectory(options, { clock: systemClock, agingClock: systemClock, logger: quiet });
       const { signal } = new AbortController();
       await directory.store(backupName('k1', 1_000), backupOf(backupParts()), signal);
       const unreadable = backupOf(backupParts(replacing('"reports"', '7')));

@@ -5,7 +5,7 @@ import type { WireHoldInput, WireReleaseClusterResponseInput } from '@synod/wire
 import { expectReply } from '../../api/rpc-context.js';
 
 export interface ReleaseModules {
-  readonly clock: Clock;
+  readonly clock: Pick<Clock, 'wallMs'>;
   readonly view: Pick<JobsView, 'counts' | 'hold' | 'scheduleIds' | 'schedule' | 'findJobs' | 'job' | 'isStillStaged'>;
   readonly readPoint: () => Promise<unknown>;
   readonly propose: (command: Command) => Promise<CommandReply>;

@@ -19,6 +19,7 @@ import type { MemberManager } from '../../kernel/members/member-manager.js';
 import { backlogWarnings, keyWarnings, warningText } from '../backlog/index.js';
 import type { MemberMemory } from '../backlog/index.js';
 import { mergeBackupStatuses, wireHold } from '../backup/index.js';
+import { timeWarningsOf } from '../cluster-time/index.js';
 import { listedJobCounts } from '../jobs/index.js';
 import { healthAlerts, healthSummary, lacksRoom } from './health-summary.js';
 import { transferLeadership } from './transfer.js';
@@ -89,6 +90,7 @@ export function clusterRpcs(modules: ClusterRpcModules) {
           isHeld: modules.view.hold !== undefined,
           isRecovered: modules.view.hold?.recovery !== undefined,
           backlogProblems: warnings.map(({ problem }) => problem),
+          timeProblems: timeWarningsOf(members, leaderId),
           backupFailed: (backup?.problem ?? '') !== '',
         };
         return {

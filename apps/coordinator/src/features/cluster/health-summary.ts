@@ -14,12 +14,14 @@ export interface ClusterCondition {
   readonly isRecovered?: boolean;
   /** The limits that the unfinished jobs are near, and the queues that have lost idempotency keys. */
   readonly backlogProblems: readonly string[];
+  /** Says so if cluster time is far from the members' clocks. */
+  readonly timeProblems?: readonly string[];
   readonly backupFailed: boolean;
   readonly nowMs: number;
 }
 
 export interface HealthAlert {
-  readonly source: 'coordinators' | 'workers' | 'backlog' | 'backups' | 'restore';
+  readonly source: 'coordinators' | 'workers' | 'backlog' | 'backups' | 'restore' | 'time';
   readonly message: string;
   readonly workerId?: string;
 }
@@ -52,6 +54,7 @@ export function healthAlerts(condition: ClusterCondition): HealthAlert[] {
   const votes = votesOf(members);
   if (leaderId === '') return [{ source: 'coordinators', message: `no leader: ${whyNoLeader(votes)}` }];
   const alerts: HealthAlert[] = [];
+  for (const message of condition.timeProblems ?? []) alerts.push({ source: 'time', message });
   const problems = memberProblems(votes);
   if (problems.length > 0) alerts.push({ source: 'coordinators', message: problems.join('; ') });
   for (const message of degradedTexts(members)) alerts.push({ source: 'coordinators', message });

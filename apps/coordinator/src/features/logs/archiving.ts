@@ -40,12 +40,19 @@ export function createArchiving(
       () => !kernel.hasHistoryGap(),
       () => false,
     );
-  const archive = new LogArchive(stores, { findJob, isKept: (run) => view.keptRuns.includes(run), ...services });
+  const archive = new LogArchive(stores, {
+    findJob,
+    isKept: (run) => view.keptRuns.includes(run),
+    ...services,
+    // A log that is dated by a clock which is far behind would be too old as soon as that clock is corrected.
+    clock: { wallMs: () => clock.majorityMs() },
+    agingClock: clock.aging,
+  });
   const findOwnJob = (jobId: string) => view.job(jobId) ?? history.find(jobId);
-  const expiry = new LogExpiry({ archive, view, findJob, findOwnJob, catchUp, ...services });
+  const expiry = new LogExpiry({ archive, view, findJob, findOwnJob, catchUp, ...services, clock: clock.aging });
   const collector = new LogCollector({ archive, tails, view, sessions: sessions.byWorker, ...services });
   const others = connectOtherArchives(kernel, security);
-  const replicator = new LogReplicator({ archive, others, catchUp, ...services });
+  const replicator = new LogReplicator({ archive, others, catchUp, ...services, clock: clock.aging });
   sessions.outputCopier = collector;
   kernel.onApplied((applied) => collector.applied(applied));
   kernel.deletions.onPurge((jobIds) => archive.removeJobs(jobIds));

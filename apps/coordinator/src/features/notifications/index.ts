@@ -5,6 +5,7 @@ import type { ProposeFor } from '../../api/rpc-context.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import type { Transport } from '../../kernel/transport/transport.js';
+import { resetsTime } from '../../kernel/time/resets-time.js';
 import type { Feature } from '../feature.js';
 import type { ReadChildren } from '../workflows/index.js';
 import { AlertMonitor } from './alert-monitor.js';
@@ -113,6 +114,7 @@ export function notificationsFeature(
   });
   kernel.onApplied((applied) => {
     if (!kernel.leadership.serving) return;
+    if (resetsTime(applied)) monitor.reset();
     monitor.applied(applied);
     dispatcher.wake();
   });

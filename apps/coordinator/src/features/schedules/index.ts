@@ -3,6 +3,7 @@ import { defineRpcs } from '../../api/rpc.js';
 import type { History } from '../../kernel/history/history.js';
 import type { Kernel } from '../../kernel/kernel.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
+import { resetsTime } from '../../kernel/time/resets-time.js';
 import type { Feature } from '../feature.js';
 import { dependentsRpcs } from './dependents-rpcs.js';
 import { runRpcs } from './run-rpcs.js';
@@ -49,7 +50,10 @@ export function schedulesFeature(kernel: Kernel, options: SchedulesOptions) {
     component,
     propose: kernel.proposeAsLeader,
   });
-  kernel.onApplied((applied) => loop.applied(applied));
+  kernel.onApplied((applied) => {
+    if (resetsTime(applied)) loop.recomputeAll();
+    else loop.applied(applied);
+  });
   kernel.onReplaced(() => loop.recomputeAll());
   return {
     rpcs: defineRpcs({

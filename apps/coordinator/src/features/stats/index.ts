@@ -1,5 +1,6 @@
 import type { JobRecord } from '@synod/jobs';
 import type { Kernel } from '../../kernel/kernel.js';
+import { resetsTime } from '../../kernel/time/resets-time.js';
 import type { Feature } from '../feature.js';
 import { JobStats } from './job-stats.js';
 import { endedJobs } from './job-times.js';
@@ -23,6 +24,7 @@ export function statsFeature(kernel: Kernel) {
   const listeners: JobsEndedListener[] = [];
   kernel.onReplaced(() => stats.replaced());
   kernel.onApplied((applied) => {
+    if (resetsTime(applied)) stats.replaced();
     const ended = endedJobs(applied, view);
     stats.ended(ended);
     for (const listener of listeners) listener(ended);

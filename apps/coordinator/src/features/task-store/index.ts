@@ -59,7 +59,7 @@ export function taskStoreFeature(
   const retained = new RetainedJobs(view);
   const place = describeRedis(parseRedisUrl(url));
   const isDeleted = (job: JobRecord) => kernel.deletions.covers(job);
-  const cleaner = new StoreCleaner({ store, view, isDeleted, lifetimes, clock, timers });
+  const cleaner = new StoreCleaner({ store, view, isDeleted, lifetimes, clock, agingClock: clock.aging, timers });
   const feed = new TaskStoreFeed({
     store,
     place,
@@ -70,6 +70,7 @@ export function taskStoreFeature(
     admit: (jobs) => cleaner.admit(jobs),
     component: kernel.component,
     clock,
+    agingClock: clock.aging,
     timers,
     logger,
   });
@@ -87,7 +88,7 @@ export function taskStoreFeature(
     if (isDeleted(job)) return false;
     // A parent finishes after its children, so it is the last to expire. If it is gone, it has taken them along.
     if (job.part !== undefined) return (await findJob(job.part.parent)) !== undefined;
-    return (retentionEndMs(job, view) ?? Infinity) > clock.wallMs();
+    return (retentionEndMs(job, view) ?? Infinity) > clock.aging.wallMs();
   };
   const shared = new SharedHistory({ own: history, store, isKept, logger });
   // Reading a deleted job would put its record into the cache again.

@@ -36,7 +36,15 @@ function setUp() {
   const records = new Map<string, JobRecord>();
   const isDeleted = (job: JobRecord) => view.deletions.covers(job);
   const lifetimes = recordLifetimes(view, undefined);
-  const cleaner = new StoreCleaner({ store: memoryStore(records), view, isDeleted, lifetimes, clock, timers: clock });
+  const cleaner = new StoreCleaner({
+    store: memoryStore(records),
+    view,
+    isDeleted,
+    lifetimes,
+    clock,
+    agingClock: clock,
+    timers: clock,
+  });
   startLeaderTask(cleaner);
   let slot = 100;
   return {

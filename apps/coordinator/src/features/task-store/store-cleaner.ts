@@ -19,6 +19,8 @@ export interface StoreCleanerModules {
   readonly isDeleted: (job: JobRecord) => boolean;
   readonly lifetimes: () => RecordLifetimes;
   readonly clock: Clock;
+  /** The clock that decides which records are too old. */
+  readonly agingClock: Pick<Clock, 'wallMs'>;
   readonly timers: Timers;
 }
 
@@ -90,9 +92,9 @@ export class StoreCleaner implements LeaderTask {
   }
 
   private async removeDue(): Promise<boolean> {
-    const { store, view, clock } = this.modules;
+    const { store, view, agingClock } = this.modules;
     if (view.retentions.size === 0) return false;
-    const dueIds = await store.dueJobIds(clock.wallMs(), BATCH_SIZE);
+    const dueIds = await store.dueJobIds(agingClock.wallMs(), BATCH_SIZE);
     if (view.retentions !== this.retentions) return true;
     // A job in the state may have been retried. It gets a new note when it is copied again, at the latest as it leaves.
     const inState = new Set(dueIds.filter((jobId) => view.job(jobId) !== undefined));

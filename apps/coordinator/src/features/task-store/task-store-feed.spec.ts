@@ -61,6 +61,7 @@ function setUp(maxRecords = 1e9) {
   const feedOf = () =>
     new TaskStoreFeed({
       ...time,
+      agingClock: time.clock,
       store,
       retained,
       history,

@@ -25,6 +25,8 @@ export interface TaskStoreFeedModules {
   readonly keptForMs: () => number;
   readonly component: Component;
   readonly clock: Clock;
+  /** The clock that decides which records are too old. */
+  readonly agingClock: Pick<Clock, 'wallMs'>;
   readonly timers: Timers;
   readonly logger: Logger;
 }
@@ -219,10 +221,10 @@ export class TaskStoreFeed implements HistoryReader, LeaderTask {
 
   /** Periodically prunes expired records, and checks whether the store has evicted keys. */
   private async maintain(): Promise<void> {
-    const { store, clock, keptForMs } = this.modules;
+    const { store, clock, agingClock, keptForMs } = this.modules;
     if (clock.monotonicMs() - this.maintainedAtMs < MAINTENANCE_INTERVAL_MS) return;
     this.maintainedAtMs = clock.monotonicMs();
-    await store.prune({ finishedBeforeMs: Math.max(0, clock.wallMs() - keptForMs()) });
+    await store.prune({ finishedBeforeMs: Math.max(0, agingClock.wallMs() - keptForMs()) });
     // Ignore errors: the Redis account may lack permission to read the eviction statistics.
     const { policy, evictedKeys } = await store.evictions().catch(() => ({ policy: '', evictedKeys: 0 }));
     const dropped = `was full, and dropped ${String(evictedKeys)} keys of all that it has (maxmemory-policy ${policy})`;

@@ -57,7 +57,7 @@ describe('leader proposals', () => {
     expect(outcomes).toEqual(['unknown', 'unknown', 'unknown']);
   });
 
-  it('stamps never fall, whatever the wall clock does', () => {
+  it('stamps follow the clock backwards too, so that a reset of the time lasts', () => {
     const { proposed, clock, submit } = setUp();
     submit('a');
     clock.now = 500;
@@ -65,7 +65,7 @@ describe('leader proposals', () => {
     clock.now = 2_000;
     submit('c');
     const stamped = proposed.map(({ command: bytes }) => Buffer.from(bytes).toString());
-    expect(stamped).toEqual(['a@1000', 'b@1000', 'c@2000']);
+    expect(stamped).toEqual(['a@1000', 'b@500', 'c@2000']);
   });
 
   it('an empty batch is settled at once', () => {

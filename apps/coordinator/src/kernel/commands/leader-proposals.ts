@@ -36,7 +36,6 @@ export interface LeaderProposalsModules {
 export class LeaderProposals {
   private readonly outstanding = new SlidingWindow<Batch>();
   private nextProposalId = 1;
-  private lastStampMs = 0;
   private amend: BatchAmender | undefined;
 
   constructor(private readonly modules: LeaderProposalsModules) {}
@@ -80,12 +79,12 @@ export class LeaderProposals {
   }
 
   private propose(commands: readonly Uint8Array[], settled: (outcome: SendOutcome) => void): void {
-    this.lastStampMs = Math.max(this.lastStampMs, this.modules.clock.wallMs());
+    const stampMs = this.modules.clock.wallMs();
     const batch: Batch = { size: commands.length, remaining: commands.length, shed: 0, refused: false, settled };
     const proposals = commands.map((command) => {
       const proposalId = this.nextProposalId++;
       this.outstanding.set(proposalId, batch);
-      return { proposalId, command: this.modules.stamp(command, this.lastStampMs) };
+      return { proposalId, command: this.modules.stamp(command, stampMs) };
     });
     this.modules.propose(proposals);
   }

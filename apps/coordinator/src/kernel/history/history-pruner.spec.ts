@@ -38,6 +38,7 @@ class Harness {
     this.history = new History(store, { ...modules, limits: { ...DEFAULT_HISTORY_LIMITS, ...limits } });
     this.history.view = {
       appliedSlot: Infinity,
+      timeResetSlot: 0,
       job: (jobId) => this.inState.get(jobId),
       retentions: this.retentions,
       retiredCounts: this.retiredCounts,

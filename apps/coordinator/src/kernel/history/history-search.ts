@@ -26,6 +26,8 @@ export interface SearchedHistory {
    * block that holds the record. Passing it, if known, saves a lookup.
    */
   readonly recordOf: (jobId: JobId, block: BlockKey | undefined) => JobRecord | undefined;
+  /** The slot of the last entry that set cluster time back, or 0. */
+  readonly timeResetSlot: number;
 }
 
 /** A page of finished jobs, newest first. */
@@ -145,7 +147,8 @@ async function* placesWith(
 /**
  * Converts a time to an upper bound for searching the history by job id. Every job submitted before `timeMs` sorts
  * below the returned bound. A few jobs submitted later may sort below it too. The bound is found by binary search,
- * which works because job ids grow with submission time.
+ * which works because job ids grow with submission time. They do so only since the last reset of the time, so the bound
+ * is never before that.
  */
 async function belowTime(
   history: SearchedHistory,
@@ -164,7 +167,8 @@ async function belowTime(
     const middle = Math.ceil((low + high) / 2);
     const [place] = store.jobsBelow({ slot: middle, index: 0 }, 1);
     const record = place && (await readRecord(history, place));
-    if (place === undefined || record === undefined || record.submittedAtMs < timeMs) low = middle;
+    const isBelow = record === undefined || record.submittedAtMs < timeMs;
+    if (place === undefined || place.slot <= history.timeResetSlot || isBelow) low = middle;
     else high = place.slot;
   }
   return newest.slot <= low ? before : { slot: low + 1, index: 0 };

@@ -17,7 +17,7 @@ async function historyOf(records: readonly JobRecord[], indexed = records) {
   const byId = new Map(records.map((record) => [record.jobId, record]));
   const recordOf = jest.fn((jobId: string) => byId.get(jobId));
   const idOf = ({ slot, index }: { slot: number; index: number }) => mintJobId(0, slot, index);
-  return { store, timeSlices: new TimeSlices(new VirtualClock()), idOf, recordOf };
+  return { store, timeSlices: new TimeSlices(new VirtualClock()), idOf, recordOf, timeResetSlot: 0 };
 }
 
 describe('the search terms of finished jobs', () => {
@@ -44,5 +44,16 @@ describe('the search terms of finished jobs', () => {
     expect(termsOf([record])).toEqual(termsOf([aFinishedJob(1)]));
     const history = await historyOf([record, aFinishedJob(2)]);
     expect((await searchHistory(history, { ...ALL, labels }, undefined, 10)).records).toEqual([record]);
+  });
+});
+
+describe('a search by time after cluster time was set back', () => {
+  it('finds the jobs that follow those of the wrong time', async () => {
+    const times = [9_000, 9_001, 9_002, 9_003, 9_004, 9_005, 1_000, 2_000];
+    const records = times.map((submittedAtMs, at) =>
+      aFinishedJob(at, { jobId: mintJobId(0, at + 1, 0), submittedAtMs }),
+    );
+    const history = { ...(await historyOf(records)), timeResetSlot: 6 };
+    expect((await searchHistory(history, { ...ALL, untilMs: 1_500 }, undefined, 10)).records).toEqual([records[6]]);
   });
 });

@@ -67,6 +67,8 @@ export class History {
   reader: HistoryReader | undefined;
   /** The replicated state, which has the queues' retention and the schedules' kept runs. */
   view: RetentionView | undefined;
+  /** The clock that decides which jobs are too old. It reads 0 while the time can't be trusted. */
+  agingClock: Pick<Clock, 'wallMs'>;
   /** Picks the deleted jobs, which `find`, `list` and `scan` leave out until they have been removed. */
   isDeleted: (job: JobRecord) => boolean = () => false;
   private cancelPrune: CancelTimer | undefined;
@@ -91,6 +93,7 @@ export class History {
     unwritten?: Unwritten,
   ) {
     const { clock, timers, limits } = modules;
+    this.agingClock = clock;
     this.component = new Component('history', modules);
     this.timeSlices = new TimeSlices(clock);
     const writtenStore = {
@@ -110,7 +113,7 @@ export class History {
       store,
       editor: this.editor,
       limits,
-      clock,
+      clock: { monotonicMs: () => clock.monotonicMs(), wallMs: () => this.agingClock.wallMs() },
       view: () => this.view,
       findInHistory: (jobId) => this.find(jobId),
       hasGap: () => this.missing !== undefined,
@@ -240,7 +243,7 @@ export class History {
     const idOf = ({ slot, index }: JobPlace): JobId => mintJobId(modules.groupId, slot, index);
     const recordOf = (jobId: JobId, block: BlockKey | undefined): JobRecord | undefined =>
       block === undefined ? this.findStored(jobId) : this.recordsOf(block).get(jobId);
-    return { store, timeSlices, idOf, recordOf };
+    return { store, timeSlices, idOf, recordOf, timeResetSlot: this.view?.timeResetSlot ?? 0 };
   }
 
   /**
@@ -402,7 +405,7 @@ export class History {
     await this.checkAssumption();
     await this.pruner.applyAllLimits(this.reader);
     this.lastPrune.jobs = store.jobCount;
-    if ((store.extent.losses?.lastAtMs ?? Infinity) < clock.wallMs() - limits.keptForMs)
+    if ((store.extent.losses?.lastAtMs ?? Infinity) < this.agingClock.wallMs() - limits.keptForMs)
       await store.write([], (extent) => ({ ...extent, losses: undefined }));
   }
 

@@ -7,7 +7,10 @@ import type { RetentionSetting } from './history-horizons.js';
 import type { HistoryLimits } from './history-limits.js';
 
 /** What the history reads from the replicated state. */
-export type RetentionView = Pick<JobsView, 'appliedSlot' | 'job' | 'retentions' | 'keptRuns' | 'retiredCounts'>;
+export type RetentionView = Pick<
+  JobsView,
+  'appliedSlot' | 'job' | 'retentions' | 'keptRuns' | 'retiredCounts' | 'timeResetSlot'
+>;
 
 export interface RetentionSources {
   readonly store: Pick<HistoryStore, 'groups'>;

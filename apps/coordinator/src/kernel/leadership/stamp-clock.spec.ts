@@ -11,11 +11,13 @@ const HOUR = 3_600_000;
 class Scene {
   wallMs = 1_000_000_000;
   monotonicMs = 5_000;
+  stateTimeMs = 0;
   peers: Partial<PeerStatus>[] = [];
   readonly warnings: string[] = [];
   readonly stamps = new StampClock({
     clock: { wallMs: () => this.wallMs, monotonicMs: () => this.monotonicMs },
     logger: { ...quiet, warn: (_fields: unknown, message = '') => void this.warnings.push(message) },
+    stateTimeMs: () => this.stateTimeMs,
     memberCount: () => 3,
     status: () => ({ peers: this.peers as PeerStatus[] }),
     maxSkewMs: 500,
@@ -105,6 +107,21 @@ describe('stamp clock', () => {
       }
     },
   );
+
+  it("starts from the state's time if that is ahead of its clock, so that time doesn't stand still", () => {
+    const scene = new Scene();
+    scene.stateTimeMs = scene.wallMs + HOUR;
+    scene.stamps.setLeading(true);
+    scene.pass(1_000);
+    expect(scene.stamps.wallMs()).toBe(scene.stateTimeMs + 1_000);
+  });
+
+  it('starts from the earlier clock if the only other member that it has heard is days behind', () => {
+    const scene = new Scene();
+    scene.receiveOffsets(-48 * HOUR);
+    scene.stamps.setLeading(true);
+    expect(scene.stamps.wallMs()).toBe(scene.wallMs - 48 * HOUR);
+  });
 
   it('warns of a clock that jumped, but not of entries that came late before this node led', () => {
     const scene = new Scene();

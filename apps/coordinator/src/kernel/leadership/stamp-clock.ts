@@ -1,8 +1,12 @@
 import type { Clock, Logger } from '@synod/base';
 import type { ReplicaStatus } from '@synod/consensus';
+import { LARGE_JUMP_MS } from '../time/steady-clock.js';
 
 export interface StampClockModules {
+  /** This member's steady clock, which holds back jumps of more than a day. */
   readonly clock: Clock;
+  /** The time of the replicated state. */
+  readonly stateTimeMs: () => number;
   readonly logger: Logger;
   /** The number of voters in the group, including this node. */
   readonly memberCount: () => number;
@@ -34,7 +38,7 @@ interface Reading {
  * The wall clock that a leader uses to timestamp log entries and to decide what is due. It protects against clock
  * jumps.
  *
- * The replicated state's time is the highest timestamp so far, and never falls. A single timestamp that is an hour
+ * The replicated state's time is the highest timestamp so far, and falls only on request. A single timestamp that is an hour
  * ahead would therefore stall every delayed job for an hour, even under later leaders. A leader with a wrong clock does
  * step down, but only after its next exchange with its peers, and it timestamps entries until then.
  *
@@ -75,6 +79,19 @@ export class StampClock implements Clock {
   }
 
   /**
+   * Called on every member when the replicated state's time has fallen. The time that it remembers from the previous
+   * leader would otherwise return to the log when it leads.
+   */
+  forgetPreviousLeader(): void {
+    this.previousLeader = undefined;
+  }
+
+  /** Makes the leader's timestamps continue from `wallMs`, without waiting for a majority to agree. */
+  setTo(wallMs: number): void {
+    this.follow(wallMs, this.modules.clock.monotonicMs());
+  }
+
+  /**
    * Tells this clock whether this node is the leader. A new leader must call this method before it timestamps any log
    * entry. This class can't use the `LeaderTask` interface for that purpose, because leader tasks are started too late.
    */
@@ -85,7 +102,7 @@ export class StampClock implements Clock {
       this.previousLeader = this.last;
       return;
     }
-    this.last = this.previousLeader;
+    this.last = this.firstReading();
     this.isInherited = true;
     this.jumpedAtMs = undefined;
   }
@@ -121,6 +138,26 @@ export class StampClock implements Clock {
     }
     logger[this.isInherited ? 'info' : 'warn']({ jumpMs }, 'a majority agrees with this clock: timestamps follow it');
     return this.follow(wallMs, monotonicMs);
+  }
+
+  /** Returns the time from which a new leader continues. Cluster time would stand still at any time before the state's. */
+  private firstReading(): Reading {
+    const { clock, stateTimeMs } = this.modules;
+    const monotonicMs = clock.monotonicMs();
+    const previous = this.previousLeader;
+    const wallMs = previous ? previous.wallMs + monotonicMs - previous.monotonicMs : this.earliestClockMs();
+    return { wallMs: Math.max(wallMs, stateTimeMs()), monotonicMs };
+  }
+
+  /**
+   * Returns the time of a leader that has followed no other. It may have been elected by one other member, whose clock
+   * is days behind its own. Without a majority for either clock, the earlier one does less harm.
+   */
+  private earliestClockMs(): number {
+    const { clock, status } = this.modules;
+    if (this.isConfirmed(-Infinity)) return clock.wallMs();
+    const offsetsMs = (status()?.peers ?? []).map(({ learner, wallOffsetMs = 0 }) => (learner ? 0 : wallOffsetMs));
+    return clock.wallMs() + Math.min(0, ...offsetsMs.filter((offsetMs) => offsetMs < -LARGE_JUMP_MS));
   }
 
   private follow(wallMs: number, monotonicMs: number): number {

@@ -205,8 +205,18 @@ function buildProposals(
 ): Pick<Replication, 'stampClock' | 'proposals'> {
   const { maxClockSkewMs: maxSkewMs } = DEFAULT_REPLICA_OPTIONS;
   const status = () => host.status();
-  const stampClock = new StampClock({ clock, logger, memberCount: () => roster.voters.length, maxSkewMs, status });
+  const stateTimeMs = () => state.view.timeMs;
+  const memberCount = () => roster.voters.length;
+  const stampClock = new StampClock({ clock, logger, stateTimeMs, memberCount, maxSkewMs, status });
+  // A snapshot may hold a reset too, so this looks at the state and not at the entries.
+  let timeResetSlot = 0;
+  const noticeReset = (): void => {
+    if (state.view.timeResetSlot !== timeResetSlot) stampClock.forgetPreviousLeader();
+    timeResetSlot = state.view.timeResetSlot;
+  };
+  state.onReplaced(noticeReset);
   state.onApplied(({ timeMs }) => {
+    noticeReset();
     if (board.current?.role === 'follower') stampClock.followed(timeMs);
   });
   board.onChange(({ serving }) => stampClock.setLeading(serving));

@@ -8,6 +8,7 @@ import type { CountEvent, LearnedEntry } from '../workload.js';
 export const IMPOSSIBLE_COMMANDS: Readonly<Partial<Record<CommandType, string>>> = {
   release: 'only a group that was restored or recovered is held, and this world keeps its first group',
   forgetDeletions: 'a deletion is remembered for eleven minutes, which is longer than a run',
+  resetTime: 'the leader asks the other members for their clocks, and they serve no status here',
   setSecret: 'coordinators have no key here, because the cipher’s random nonces would make two runs of a seed differ',
   deleteSecret: 'there is no named secret',
   rekeySecret: 'there is no named secret',

@@ -75,6 +75,22 @@ describe('resetting the time', () => {
     expect(driver.job(driver.submitOne({ runAtMs: START_MS + 24 * HOUR_MS })).state).toBe('waiting');
   });
 
+  it('ignores a step back that the clocks of two leaders can cause', () => {
+    const driver = new WrongTime();
+    driver.nowMs -= 500;
+    driver.command({ type: 'resetTime' });
+    expect(driver.machine.timeMs).toBe(WRONG_MS);
+  });
+
+  it('lets a filter by time find the jobs that follow those of the wrong time', () => {
+    const driver = new WrongTime();
+    driver.submit(aSpec(), aSpec(), aSpec());
+    driver.reset();
+    const jobId = driver.submitOne();
+    const found = driver.machine.listJobs({ states: [], queue: '', untilMs: START_MS + 1 }, undefined, 10);
+    expect(found.map((job) => job.jobId)).toEqual([jobId]);
+  });
+
   it('is applied once, although the command is in the log twice', () => {
     const driver = new WrongTime();
     const reset = driver.envelope({ type: 'resetTime' }, { stampMs: START_MS });

@@ -6,6 +6,12 @@ import { restartSchedules } from './restart-schedules.js';
 import { rewindAlerts } from './rewind-alerts.js';
 
 /**
+ * The clocks of two leaders may differ by less than this. Such a step back corrects nothing, and could make a schedule
+ * fire twice. Changing the value needs a new feature level.
+ */
+const SMALLEST_STEP_BACK_MS = 1_000;
+
+/**
  * Sets the state machine's time to the command's timestamp. This is the only way in which that time can fall.
  *
  * Every record that would otherwise wait for the abandoned time is moved to the new time. Jobs are the exception: there
@@ -15,9 +21,10 @@ import { rewindAlerts } from './rewind-alerts.js';
 export function resetTime(state: JobsState, entry: EntryContext, stampMs: number): StoredReply {
   rewindHold(state, stampMs);
   // A later timestamp has already moved the time, unless the cluster is on hold. The release moves it in that case.
-  if (stampMs >= state.timeMs) return { type: 'timeReset', schedules: 0 };
+  if (state.timeMs - stampMs < SMALLEST_STEP_BACK_MS) return { type: 'timeReset', schedules: 0 };
   state.timeMs = stampMs;
   entry.timeMs = stampMs;
+  state.timeResets.set({ order: state.nextOrder(), slot: entry.slot });
   rewindAlerts(state);
   restartRates(state);
   rewindUploads(state);

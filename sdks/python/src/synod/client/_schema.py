@@ -1025,6 +1025,8 @@ FIELDS: dict[str, dict[str, Field]] = {
         "degraded": Field("degraded", "DegradedComponent", is_list=True),
         "lost_job_records": Field("lostJobRecords", "int64", has_presence=True),
         "secrets_keys": Field("secretsKeys", "string", is_list=True),
+        "clock": Field("clockMs", "time", has_presence=True),
+        "cluster_time": Field("clusterTimeMs", "time", has_presence=True),
     },
     "Ballot": {
         "round": Field("round", "int64"),
@@ -1079,6 +1081,11 @@ FIELDS: dict[str, dict[str, Field]] = {
     },
     "HistoryStatus": {
         "not_kept": Field("notKept", "NotKept", has_presence=True),
+    },
+    "TimeReset": {
+        "previous_time": Field("previousTimeMs", "time"),
+        "time": Field("timeMs", "time"),
+        "schedules": Field("schedules", "int64"),
     },
     "JobStats": {
         "points": Field("points", "StatsPoint", is_list=True),

@@ -67,6 +67,7 @@ export class ArchiveBench {
         isKept: (run) => run !== undefined && this.keptRuns.has(run.runId),
         component: this.component,
         clock: this.clock,
+        agingClock: this.clock,
         timers: this.clock,
         logger: quiet,
       },

@@ -19,7 +19,10 @@ export interface LogArchiveModules {
   /** Whether a run is one of those that its schedule keeps. */
   readonly isKept: (run: RunRef | undefined) => boolean;
   readonly component: Component;
-  readonly clock: Clock;
+  /** The clock that dates the logs. */
+  readonly clock: Pick<Clock, 'wallMs'>;
+  /** The clock that decides which logs are too old. */
+  readonly agingClock: Pick<Clock, 'wallMs'>;
   readonly timers: Timers;
   readonly logger: Logger;
 }
@@ -148,7 +151,7 @@ export class LogArchive {
       if (this.isShared) await this.load();
       await this.makeRoom(0);
       await this.stores.released?.prune({
-        finishedBeforeMs: Math.max(0, this.modules.clock.wallMs() - this.settings.keptForMs),
+        finishedBeforeMs: Math.max(0, this.modules.agingClock.wallMs() - this.settings.keptForMs),
         maxBlobBytes: Math.max(0, this.settings.maxBytes - this.index.bytes),
       });
     });

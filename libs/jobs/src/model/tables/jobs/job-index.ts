@@ -127,13 +127,19 @@ export class JobIndex {
   }
 
   /** Finds matching jobs, newest first, starting below `beforeJobId`. Scans at most `maxScanned` jobs. */
-  find(filter: JobFilter, beforeJobId: JobId | undefined, limit: number, maxScanned: number): FoundJobs {
+  find(
+    filter: JobFilter,
+    beforeJobId: JobId | undefined,
+    limit: number,
+    maxScanned: number,
+    timeResetSlot = 0,
+  ): FoundJobs {
     const before = beforeJobId === undefined ? undefined : parseJobId(beforeJobId);
     const found: JobRecord[] = [];
     if (limit <= 0 || (beforeJobId !== undefined && before === undefined)) return { jobs: found, next: undefined };
     let scanned = 0;
     let lastPack: JobPack | undefined;
-    for (const handle of this.candidates(filter, this.endOf(filter, before))) {
+    for (const handle of this.candidates(filter, this.endOf(filter, before, timeResetSlot))) {
       const job = filter.text === undefined ? this.store.fieldsOf(handle) : this.store.peek(handle);
       if (job.submittedAtMs < (filter.sinceMs ?? 0)) break;
       if (matchesFilter(job, filter)) found.push(this.store.peek(handle).toRecord());
@@ -174,11 +180,14 @@ export class JobIndex {
   /**
    * Returns the job position at which a newest-first search starts; only older jobs are searched. There are two limits,
    * and the older one applies: `before`, and the first job submitted at or after `untilMs`. A time can be turned into a
-   * position because the jobs are sorted by id, and ids grow with submission time.
+   * position because the jobs are sorted by id, and ids after `timeResetSlot` grow with submission time.
    */
-  private endOf({ untilMs }: JobFilter, before: JobOrder | undefined): JobOrder | undefined {
+  private endOf({ untilMs }: JobFilter, before: JobOrder | undefined, timeResetSlot: number): JobOrder | undefined {
     if (untilMs === undefined) return before;
-    const firstTooNew = this.all.firstThat((handle) => this.store.fieldsOf(handle).submittedAtMs >= untilMs);
+    const firstTooNew = this.all.firstThat(
+      (handle) =>
+        this.store.handles.orderOf(handle).slot > timeResetSlot && this.store.fieldsOf(handle).submittedAtMs >= untilMs,
+    );
     const end = firstTooNew === undefined ? undefined : this.store.handles.orderOf(firstTooNew);
     return end === undefined || (before !== undefined && isOlder(before, end)) ? before : end;
   }

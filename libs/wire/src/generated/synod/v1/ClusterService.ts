@@ -14,6 +14,8 @@ import type { ReleaseClusterRequest as _synod_v1_ReleaseClusterRequest, ReleaseC
 import type { ReleaseClusterResponse as _synod_v1_ReleaseClusterResponse, ReleaseClusterResponse__Output as _synod_v1_ReleaseClusterResponse__Output } from '../../synod/v1/ReleaseClusterResponse.js';
 import type { RemoveMemberRequest as _synod_v1_RemoveMemberRequest, RemoveMemberRequest__Output as _synod_v1_RemoveMemberRequest__Output } from '../../synod/v1/RemoveMemberRequest.js';
 import type { RemoveMemberResponse as _synod_v1_RemoveMemberResponse, RemoveMemberResponse__Output as _synod_v1_RemoveMemberResponse__Output } from '../../synod/v1/RemoveMemberResponse.js';
+import type { ResetTimeRequest as _synod_v1_ResetTimeRequest, ResetTimeRequest__Output as _synod_v1_ResetTimeRequest__Output } from '../../synod/v1/ResetTimeRequest.js';
+import type { ResetTimeResponse as _synod_v1_ResetTimeResponse, ResetTimeResponse__Output as _synod_v1_ResetTimeResponse__Output } from '../../synod/v1/ResetTimeResponse.js';
 import type { SetBacklogBudgetRequest as _synod_v1_SetBacklogBudgetRequest, SetBacklogBudgetRequest__Output as _synod_v1_SetBacklogBudgetRequest__Output } from '../../synod/v1/SetBacklogBudgetRequest.js';
 import type { SetBacklogBudgetResponse as _synod_v1_SetBacklogBudgetResponse, SetBacklogBudgetResponse__Output as _synod_v1_SetBacklogBudgetResponse__Output } from '../../synod/v1/SetBacklogBudgetResponse.js';
 import type { TransferLeadershipRequest as _synod_v1_TransferLeadershipRequest, TransferLeadershipRequest__Output as _synod_v1_TransferLeadershipRequest__Output } from '../../synod/v1/TransferLeadershipRequest.js';
@@ -70,6 +72,15 @@ export interface ClusterServiceClient extends grpc.Client {
   removeMember(argument: _synod_v1_RemoveMemberRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RemoveMemberResponse__Output>): grpc.ClientUnaryCall;
   removeMember(argument: _synod_v1_RemoveMemberRequest, callback: grpc.requestCallback<_synod_v1_RemoveMemberResponse__Output>): grpc.ClientUnaryCall;
   
+  ResetTime(argument: _synod_v1_ResetTimeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResetTimeResponse__Output>): grpc.ClientUnaryCall;
+  ResetTime(argument: _synod_v1_ResetTimeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ResetTimeResponse__Output>): grpc.ClientUnaryCall;
+  ResetTime(argument: _synod_v1_ResetTimeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResetTimeResponse__Output>): grpc.ClientUnaryCall;
+  ResetTime(argument: _synod_v1_ResetTimeRequest, callback: grpc.requestCallback<_synod_v1_ResetTimeResponse__Output>): grpc.ClientUnaryCall;
+  resetTime(argument: _synod_v1_ResetTimeRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResetTimeResponse__Output>): grpc.ClientUnaryCall;
+  resetTime(argument: _synod_v1_ResetTimeRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_ResetTimeResponse__Output>): grpc.ClientUnaryCall;
+  resetTime(argument: _synod_v1_ResetTimeRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_ResetTimeResponse__Output>): grpc.ClientUnaryCall;
+  resetTime(argument: _synod_v1_ResetTimeRequest, callback: grpc.requestCallback<_synod_v1_ResetTimeResponse__Output>): grpc.ClientUnaryCall;
+  
   SetBacklogBudget(argument: _synod_v1_SetBacklogBudgetRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetBacklogBudgetResponse__Output>): grpc.ClientUnaryCall;
   SetBacklogBudget(argument: _synod_v1_SetBacklogBudgetRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SetBacklogBudgetResponse__Output>): grpc.ClientUnaryCall;
   SetBacklogBudget(argument: _synod_v1_SetBacklogBudgetRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SetBacklogBudgetResponse__Output>): grpc.ClientUnaryCall;
@@ -103,6 +114,8 @@ export interface ClusterServiceHandlers extends grpc.UntypedServiceImplementatio
   
   RemoveMember: grpc.handleUnaryCall<_synod_v1_RemoveMemberRequest__Output, _synod_v1_RemoveMemberResponse>;
   
+  ResetTime: grpc.handleUnaryCall<_synod_v1_ResetTimeRequest__Output, _synod_v1_ResetTimeResponse>;
+  
   SetBacklogBudget: grpc.handleUnaryCall<_synod_v1_SetBacklogBudgetRequest__Output, _synod_v1_SetBacklogBudgetResponse>;
   
   TransferLeadership: grpc.handleUnaryCall<_synod_v1_TransferLeadershipRequest__Output, _synod_v1_TransferLeadershipResponse>;
@@ -116,6 +129,7 @@ export interface ClusterServiceDefinition extends grpc.ServiceDefinition {
   MakeBackup: MethodDefinition<_synod_v1_MakeBackupRequest, _synod_v1_MakeBackupResponse, _synod_v1_MakeBackupRequest__Output, _synod_v1_MakeBackupResponse__Output>
   ReleaseCluster: MethodDefinition<_synod_v1_ReleaseClusterRequest, _synod_v1_ReleaseClusterResponse, _synod_v1_ReleaseClusterRequest__Output, _synod_v1_ReleaseClusterResponse__Output>
   RemoveMember: MethodDefinition<_synod_v1_RemoveMemberRequest, _synod_v1_RemoveMemberResponse, _synod_v1_RemoveMemberRequest__Output, _synod_v1_RemoveMemberResponse__Output>
+  ResetTime: MethodDefinition<_synod_v1_ResetTimeRequest, _synod_v1_ResetTimeResponse, _synod_v1_ResetTimeRequest__Output, _synod_v1_ResetTimeResponse__Output>
   SetBacklogBudget: MethodDefinition<_synod_v1_SetBacklogBudgetRequest, _synod_v1_SetBacklogBudgetResponse, _synod_v1_SetBacklogBudgetRequest__Output, _synod_v1_SetBacklogBudgetResponse__Output>
   TransferLeadership: MethodDefinition<_synod_v1_TransferLeadershipRequest, _synod_v1_TransferLeadershipResponse, _synod_v1_TransferLeadershipRequest__Output, _synod_v1_TransferLeadershipResponse__Output>
 }

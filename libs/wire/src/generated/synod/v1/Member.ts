@@ -41,11 +41,15 @@ export interface Member {
   'degraded'?: readonly (_synod_v1_DegradedComponent)[] | undefined;
   'lostJobRecords'?: (number | string | Long) | undefined;
   'secretsKeys'?: readonly (string)[] | undefined;
+  'clockMs'?: (number | string | Long) | undefined;
+  'clusterTimeMs'?: (number | string | Long) | undefined;
   '_clockOffsetMs'?: "clockOffsetMs" | undefined;
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs" | undefined;
   '_memoryBytes'?: "memoryBytes" | undefined;
   '_heapLimitBytes'?: "heapLimitBytes" | undefined;
   '_lostJobRecords'?: "lostJobRecords" | undefined;
+  '_clockMs'?: "clockMs" | undefined;
+  '_clusterTimeMs'?: "clusterTimeMs" | undefined;
 }
 
 export interface Member__Output {
@@ -81,9 +85,13 @@ export interface Member__Output {
   'degraded': (_synod_v1_DegradedComponent__Output)[];
   'lostJobRecords'?: (string);
   'secretsKeys': (string)[];
+  'clockMs'?: (string);
+  'clusterTimeMs'?: (string);
   '_clockOffsetMs'?: "clockOffsetMs";
   '_certificateExpiresAtMs'?: "certificateExpiresAtMs";
   '_memoryBytes'?: "memoryBytes";
   '_heapLimitBytes'?: "heapLimitBytes";
   '_lostJobRecords'?: "lostJobRecords";
+  '_clockMs'?: "clockMs";
+  '_clusterTimeMs'?: "clusterTimeMs";
 }

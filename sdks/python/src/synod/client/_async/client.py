@@ -449,3 +449,8 @@ class AsyncClient:
     async def cluster_status(self) -> models.ClusterStatus:
         """Return the leader and the state of each coordinator."""
         return decode(models.ClusterStatus, await self._calls.send_patiently(Request("GET", "/v1/cluster")))
+
+    async def reset_time(self) -> models.TimeReset:
+        """Set cluster time to the coordinators' clocks, even if they are earlier. No job is changed."""
+        request = Request("POST", "/v1/cluster:resetTime", {})
+        return decode(models.TimeReset, await self._calls.send_patiently(request))
