@@ -1,3 +1,4 @@
+import { assert } from '@synod/base';
 import type { JobRecord, JobSpec } from '../model/records/job.js';
 import { COMMAND_TYPES } from '../model/commands/commands.js';
 import type { Command, CommandEnvelope, CommandOrigin, CommandType } from '../model/commands/commands.js';
@@ -37,8 +38,11 @@ export const TIGHT_OPTIONS: Partial<JobsOptions> = {
   maxJobsPerSlice: 1,
 };
 
-/** The generator of each type of command. A new command needs one, in the file of its feature. */
-export const GENERATORS: Generators<CommandType> = {
+/**
+ * The generators of commands, for tests that need varied states, such as those of checkpoints. A new command needs none:
+ * it is the fuzzer in `apps/simulator` that must know every command.
+ */
+const GENERATORS: Partial<Generators<CommandType>> = {
   ...JOB_GENERATORS,
   ...WORKER_GENERATORS,
   ...QUEUE_GENERATORS,
@@ -79,8 +83,10 @@ const WEIGHTS: Partial<Record<CommandType, number>> = {
   evictWorker: 2,
 };
 
-/** All types of command, each repeated according to its weight. */
-export const WEIGHTED_TYPES = COMMAND_TYPES.flatMap((type) => new Array<CommandType>(WEIGHTS[type] ?? 1).fill(type));
+/** The types of command that have a generator, each repeated according to its weight. */
+export const WEIGHTED_TYPES = COMMAND_TYPES.filter((type) => type in GENERATORS).flatMap((type) =>
+  new Array<CommandType>(WEIGHTS[type] ?? 1).fill(type),
+);
 
 /** The random input from which one command is generated. The seed selects its arguments and its envelope. */
 export interface Choice {
@@ -118,6 +124,8 @@ export class CommandGenerator {
 
   /** Generates a command, with a random timestamp, caller and place in its client session. */
   envelope({ type, seed }: Choice): CommandEnvelope {
+    const generate = GENERATORS[type];
+    assert(generate !== undefined, 'the type of command has a generator', () => type);
     const dice = new Dice(seed);
     const { view, retired, uploads } = this;
     this.nowMs += this.pauseMs(dice);
@@ -129,7 +137,7 @@ export class CommandGenerator {
       stampMs: this.nowMs - (dice.chance(0.1) ? 500 : 0),
       principal: dice.chance(0.2) ? '' : 'alice',
       ...(view.featureLevel >= ACCESS_LEVEL && { caller: someCaller(situation) }),
-      body: GENERATORS[type](situation),
+      body: generate(situation),
     };
   }
 

@@ -11,6 +11,8 @@ const CHANCES = [0, 0, 0.05, 0.3, 0.7];
 /** A message with few fields sets each more often, because it would otherwise mostly be empty. */
 const SMALL_MESSAGE_CHANCES = [0, 0, 0.2, 0.5, 0.9];
 const SMALL_MESSAGE_FIELDS = 7;
+/** Each value of an enum is a feature of its own, so such a field is set more often. */
+const ENUM_CHANCES = [0, 0.4, 0.8];
 /** The state machine passes most fields of a task on without reading them, so they are rare. */
 const TASK_CHANCES = [0, 0, 0, 0, 0, 0.05, 0.5];
 const TASKS = ['ExecTask', 'HttpTask', 'WorkflowTask'];
@@ -86,6 +88,7 @@ function isDrawn({ dice, path }: Place, message: string, field: FieldShape): boo
   if (field.kind === 'message' && path.length >= MAX_DEPTH) return false;
   const { chance } = hintOf(message, field.name);
   if (chance !== undefined) return dice.chance(chance);
+  if (field.kind === 'enum' && !TASKS.includes(message)) return dice.chance(dice.habit(field, ENUM_CHANCES));
   if (TASKS.includes(message)) return dice.chance(dice.habit(field, TASK_CHANCES));
   const isSmall = messageShape(message).fields.length <= SMALL_MESSAGE_FIELDS;
   return dice.chance(dice.habit(field, isSmall ? SMALL_MESSAGE_CHANCES : CHANCES));

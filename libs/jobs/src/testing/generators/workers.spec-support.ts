@@ -119,7 +119,7 @@ export const WORKER_GENERATORS: Generators<
 };
 
 /** Whether the worker's drain deadline has passed, and it still has an attempt that an eviction would stop. */
-export function isDueForEviction(view: JobsView, { workerId, evictAtMs = Infinity }: WorkerRecord): boolean {
+function isDueForEviction(view: JobsView, { workerId, evictAtMs = Infinity }: WorkerRecord): boolean {
   if (evictAtMs > view.timeMs) return false;
   return view
     .activeAttempts(workerId)
