@@ -1,0 +1,14 @@
+/** Fields that are declared in a place where no valid request can have them, because they share a declaration. */
+const UNREACHABLE_FIELDS: ReadonlySet<string> = new Set([
+  // A worker reports a snooze as a failure, and the state machine decides.
+  'reportAttempts.reports.end.outcome.snoozed',
+  // Only the steps of a workflow can wait.
+  'submitJobs.specs.task.wait',
+]);
+
+/** What lies below this field is not drawn, but copied from the state. The commands that write journals have their own fields. */
+const COPIED_FROM_STATE = 'retryJob.childJournal.';
+
+export function isUnreachable(path: string): boolean {
+  return UNREACHABLE_FIELDS.has(path) || path.startsWith(COPIED_FROM_STATE);
+}
