@@ -10,7 +10,7 @@ Usage: npm run fuzz -- [--minutes N | --logs N] [--seed S] [--crowded] [--out DI
   --logs N          run this many logs instead, however long they take
   --seed S          the seed of the first log; later logs count up from it (default: a new one)
   --crowded         only logs with many more jobs than one entry may work on
-  --all-fields      also fail if a declared command or field was never accepted
+  --all-fields      go on until every declared command and field has been accepted, or fail after 150 logs
   --out DIRECTORY   where to write the shrunk script of each fault (default dist/fuzz)
   --replay FILE     run such a script
 

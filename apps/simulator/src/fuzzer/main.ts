@@ -4,9 +4,13 @@ import { parseArguments, USAGE } from './arguments.js';
 import type { FuzzerArguments } from './arguments.js';
 import { Campaign } from './campaign.js';
 import type { Finding } from './campaign.js';
-import { runScript } from './run-script.js';
+import { isRare } from './coverage/exempt-fields.js';
+import { runAndCheckLastStep, runScript } from './run-script.js';
 import type { Script } from './script.js';
 import { shrink } from './shrink.js';
+
+/** With `--all-fields`, logs are added up to this number while a field is missing. It usually takes about twenty. */
+const MAX_LOGS_FOR_ALL_FIELDS = 150;
 
 async function main(argv: readonly string[]): Promise<number> {
   let options: FuzzerArguments;
@@ -27,15 +31,23 @@ async function fuzz(options: FuzzerArguments): Promise<number> {
   print(`fuzzing from seed ${options.seed}`);
   const campaign = new Campaign(options.isCrowded);
   const endMs = performance.now() + options.durationMs;
-  while (campaign.logs < options.logs && performance.now() < endMs) {
+  const lacksFields = () => options.needsAllFields && !campaign.fields.missing().every(isRare);
+  const isDone = () => campaign.logs >= options.logs || performance.now() >= endMs;
+  while (!isDone() || (lacksFields() && campaign.logs < MAX_LOGS_FOR_ALL_FIELDS)) {
     const finding = await campaign.run(options.seed + campaign.logs);
     if (finding === undefined) continue;
     print(`seed ${finding.seed}, after ${finding.afterCommands} commands: ${finding.fault.kind}`);
   }
   printSummary(campaign);
   for (const finding of campaign.findings.values()) await shrinkAndSave(finding, options.directory);
-  const lacksFields = options.needsAllFields && campaign.fields.missing().length > 0;
-  return campaign.findings.size > 0 || lacksFields ? 1 : 0;
+  if (lacksFields())
+    print(
+      `never accepted: ${campaign.fields
+        .missing()
+        .filter((path) => !isRare(path))
+        .join(', ')}`,
+    );
+  return campaign.findings.size > 0 || lacksFields() ? 1 : 0;
 }
 
 function printSummary({ logs, commands, acceptedCommands, fields, pairs, findings }: Campaign): void {
@@ -52,7 +64,8 @@ function printSummary({ logs, commands, acceptedCommands, fields, pairs, finding
 
 async function shrinkAndSave(finding: Finding, directory: string): Promise<void> {
   print(`\n${finding.fault.kind}: in ${finding.logs} logs, first with seed ${finding.seed}`);
-  const { script, fault } = await shrink(finding, runScript);
+  const showsAtEnd = (await runAndCheckLastStep(finding.script))?.kind === finding.fault.kind;
+  const { script, fault } = await shrink(finding, showsAtEnd ? runAndCheckLastStep : runScript);
   const file = join(directory, `${finding.seed}.json`);
   mkdirSync(directory, { recursive: true });
   writeFileSync(file, `${JSON.stringify(script, undefined, 2)}\n`);

@@ -2,6 +2,7 @@ import { TypedError } from '@synod/base';
 import { JobsError } from '@synod/jobs';
 import { ACTION_TYPES } from './actions/index.js';
 import { drain } from './checks/drain.js';
+import { checkEntry } from './checks/entry-checks.js';
 import { Cluster } from './cluster/cluster.js';
 import { faultOf } from './fault.js';
 import type { Fault } from './fault.js';
@@ -13,6 +14,20 @@ export async function runScript({ options, steps }: Script): Promise<Fault | und
   try {
     for (const step of steps) await runStep(cluster, step);
     await drain(cluster);
+    return undefined;
+  } catch (error) {
+    return faultOf(error);
+  }
+}
+
+/** Like `runScript`, but several times faster: it checks only the entries of the last step, and doesn't drain. */
+export async function runAndCheckLastStep({ options, steps }: Script): Promise<Fault | undefined> {
+  const cluster = new Cluster(options);
+  try {
+    for (const step of steps) {
+      cluster.check = step === steps.at(-1) ? checkEntry : undefined;
+      await runStep(cluster, step);
+    }
     return undefined;
   } catch (error) {
     return faultOf(error);

@@ -1,5 +1,5 @@
 import type { Fault } from './fault.js';
-import type { Script, Step } from './script.js';
+import type { Action, Script, Step } from './script.js';
 
 export interface Failure {
   readonly script: Script;
@@ -12,8 +12,8 @@ type Path = readonly (string | number)[];
 const MAX_RUNS = 10_000;
 
 /**
- * Reduces a failing script to a smaller one with the same kind of fault. It removes steps, first by halves and then one
- * by one, and then actions, limits and the fields of requests, until nothing more can go.
+ * Reduces a failing script to a smaller one with the same kind of fault. It removes all actions of a type, then
+ * actions by halves down to single ones, and then limits and the fields of requests, until nothing more can go.
  */
 export async function shrink(failure: Failure, run: (script: Script) => Promise<Fault | undefined>): Promise<Failure> {
   let smallest = failure;
@@ -28,26 +28,31 @@ export async function shrink(failure: Failure, run: (script: Script) => Promise<
 
   for (let before: Failure | undefined; before !== smallest;) {
     before = smallest;
-    for (let size = Math.ceil(smallest.script.steps.length / 2); size >= 1; size = Math.floor(size / 2)) {
-      for (let end = smallest.script.steps.length; end > 0; end -= size) {
-        const { options, steps } = smallest.script;
-        await accepts({ options, steps: [...steps.slice(0, Math.max(0, end - size)), ...steps.slice(end)] });
+    for (const type of new Set(actionsOf(smallest.script).map((action) => action.type))) {
+      await accepts(keeping(smallest.script, (action) => action.type !== type));
+    }
+    for (let size = Math.ceil(actionsOf(smallest.script).length / 2); size >= 1; size = Math.floor(size / 2)) {
+      for (let end = actionsOf(smallest.script).length; end > 0; end -= size) {
+        const removed = new Set(actionsOf(smallest.script).slice(Math.max(0, end - size), end));
+        await accepts(keeping(smallest.script, (action) => !removed.has(action)));
       }
     }
-    // Each pass tries the part at the same position again after a removal, because the later parts have moved up.
-    for (const partsOf of [actionsOf, detailsOf]) {
-      for (let index = 0; ;) {
-        const path = partsOf(smallest.script)[index];
-        if (path === undefined) break;
-        if (!(await accepts(without(smallest.script, path) as Script))) index += 1;
-      }
+    // After a removal, the same position is tried again, because the later details have moved up.
+    for (let index = 0; index < detailsOf(smallest.script).length;) {
+      const path = detailsOf(smallest.script)[index] as Path;
+      if (!(await accepts(without(smallest.script, path) as Script))) index += 1;
     }
   }
   return smallest;
 }
 
-function actionsOf({ steps }: Script): readonly Path[] {
-  return steps.flatMap(({ actions }, step) => actions.map((_, action) => ['steps', step, 'actions', action]));
+function actionsOf({ steps }: Script): readonly Action[] {
+  return steps.flatMap(({ actions }) => actions);
+}
+
+function keeping({ options, steps }: Script, isKept: (action: Action) => boolean): Script {
+  const filtered = steps.map((step) => ({ ...step, actions: step.actions.filter(isKept) }));
+  return { options, steps: filtered.filter(({ actions }) => actions.length > 0) };
 }
 
 function detailsOf({ options, steps }: Script): readonly Path[] {

@@ -38,6 +38,10 @@ export const JOB_ACTIONS: ActionTypes = {
     jobId: jobOrChild(situation, (job) => isFinished(job) || (job.state === 'waiting' && situation.dice.chance(0.3))),
   })),
 
+  retryWithJournal: rpcAction('retryJob', ifAnyJob(hasEndedWithJournal, 4), (situation) => ({
+    jobId: idOf(someJob(situation, hasEndedWithJournal)),
+  })),
+
   // A new definition would hardly ever have the steps of the job, so it is usually an edit of the job's own.
   retryWithDefinition: rpcAction('retryJob', ifAnyJob(isFinishedWorkflow, 5), (situation) => {
     const job = someJob(situation, isFinishedWorkflow);
@@ -72,6 +76,10 @@ function hasWaitStep(job: JobRecord): boolean {
 
 function takesSignals(job: JobRecord): boolean {
   return !isFinished(job) && hasHandlers(job.spec);
+}
+
+function hasEndedWithJournal(job: JobRecord): boolean {
+  return isFinished(job) && job.journal !== undefined;
 }
 
 function isFinishedWorkflow(job: JobRecord): boolean {

@@ -44,6 +44,8 @@ export class Cluster {
   readonly rpcs: Rpcs;
   /** The time and the caller of the commands that are proposed now. */
   step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
+  /** What is checked after each entry. Undefined skips the checks. */
+  check: typeof checkEntry | undefined = checkEntry;
   /** What an entry or its checks threw. The cluster then applies nothing more. */
   private failure: { readonly error: unknown } | undefined;
   private proposals: Proposal[] = [];
@@ -152,13 +154,14 @@ export class Cluster {
     const commands = entry.map(decodeCommand);
     const applied = machine.apply(slot, commands);
     const twin = this.twin.machine;
-    checkEntry({
+    const appliedByTwin = twin.apply(slot, entry.map(decodeCommand));
+    this.check?.({
       machine,
       options,
       commands,
       applied,
       twin,
-      appliedByTwin: twin.apply(slot, entry.map(decodeCommand)),
+      appliedByTwin,
     });
     this.history.applied(applied, machine);
     this.onApplied?.(commands, applied, this);

@@ -1,6 +1,6 @@
 import { unstampedEnvelope } from '@synod/jobs';
 import type { Command } from '@synod/jobs';
-import { isUnreachable } from './unreachable-fields.js';
+import { isUnreachable } from './exempt-fields.js';
 
 /** The names in a declaration: the fields of a record, the variants of a choice, or the words of a field. */
 export interface Declaration {

@@ -88,6 +88,8 @@ function isDrawn({ dice, path }: Place, message: string, field: FieldShape): boo
   if (field.kind === 'message' && path.length >= MAX_DEPTH) return false;
   const { chance } = hintOf(message, field.name);
   if (chance !== undefined) return dice.chance(chance);
+  // The rejection of a journal write names no fields, so the write can't be repaired and must be valid at once.
+  if (path.includes('call') && dice.chance(0.7)) return false;
   if (field.kind === 'enum' && !TASKS.includes(message)) return dice.chance(dice.habit(field, ENUM_CHANCES));
   if (TASKS.includes(message)) return dice.chance(dice.habit(field, TASK_CHANCES));
   const isSmall = messageShape(message).fields.length <= SMALL_MESSAGE_FIELDS;

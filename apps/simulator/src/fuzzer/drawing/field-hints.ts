@@ -38,6 +38,7 @@ const RESULTS = ['{"rows": 2, "files": ["a", "b"]}', '{"rows": 0, "files": []}',
 const SIGNING_KEYS = [`whsec_${'a'.repeat(32)}`, `whsec_${'b'.repeat(32)}`];
 const CRON = ['* * * * *', '0 0 * * *', '0 0 * * *'];
 const INTERVALS_MS = [1_000, 10_000, 60_000, DAY_MS];
+const ULIMITS = ['as', 'core', 'cpu', 'fsize', 'nofile', 'nproc', 'stack'];
 const PARAMETER_VALUES = [{ p0: '1' }, { p0: '2' }, { p0: '1', p1: '2' }];
 
 export const stepName = (index: number): string => `s${index}`;
@@ -110,7 +111,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   env: { values: [{ A: 'a' }, { A: 'b', B: 'größe' }] },
   secretEnv: { values: [['A']] },
   secrets: { values: [{ S: '/run/secret' }, ...SECRETS.map((name) => ({ S: `cluster:${name}` }))] },
-  files: { chance: 0.04 },
+  files: RARELY,
   cwd: { values: ['/srv'] },
   'Bundle.sha256': { ...ALWAYS, values: BUNDLES },
   'RemoteFile.sha256': { ...ALWAYS, values: BUNDLES },
@@ -118,11 +119,13 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   url: { ...ALWAYS, values: ['https://example.org/a'] },
   'Mount.source': { ...ALWAYS, values: ['/data'] },
   'Mount.target': { ...ALWAYS, values: ({ index }) => `/mount${index}` },
-  'Ulimit.name': { ...ALWAYS, values: ['as', 'core', 'cpu', 'fsize', 'nofile', 'nproc', 'stack'] },
+  'ExecLimits.ulimits': { length: ({ dice }) => dice.pick([1, ULIMITS.length]) },
+  'Ulimit.name': { ...ALWAYS, values: ({ index }) => ULIMITS[index] },
+  'Ulimit.hard': { ...ALWAYS, values: [3, -1] },
   'ExecLimits.memoryMaxBytes': { values: [2 ** 30] },
   'HttpTask.method': { chance: 0.7, values: ['POST', 'PUT', 'GET'] },
-  'HttpTask.headers': { values: [{ A: 'a' }] },
-  'HttpTask.secretHeaders': { values: [['A']] },
+  'HttpTask.headers': { chance: 0.4, values: [{ A: 'a' }] },
+  'HttpTask.secretHeaders': { ...RARELY, values: [['A']] },
   'StatusRange.from': { ...ALWAYS, values: [200] },
   'StatusRange.to': { ...ALWAYS, values: [200, 299] },
   'HandlerTask.handler': { ...ALWAYS, values: HANDLERS },
@@ -230,6 +233,7 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'AttemptEnd.result': { chance: 0.7, values: RESULTS.map((result) => Buffer.from(result).toString('base64')) },
   'AttemptEnd.suspendedOn': { values: ENTRY_NAMES },
   'JournalWrite.name': { ...ALWAYS, values: ENTRY_NAMES },
+  'JournalWrite.call': { weight: () => 2 },
   'StepOutcome.value': { values: RESULTS },
   'Call.specs': { ...ALWAYS, length: (place) => (place.dice.chance(0.5) ? 1 : childCount(place)) },
   'Call.isList': { chance: 0.7 },

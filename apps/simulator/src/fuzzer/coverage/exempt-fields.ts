@@ -12,3 +12,15 @@ const COPIED_FROM_STATE = 'retryJob.childJournal.';
 export function isUnreachable(path: string): boolean {
   return UNREACHABLE_FIELDS.has(path) || path.startsWith(COPIED_FROM_STATE);
 }
+
+/** Fields that are drawn, but need so many coincidences that a short campaign can't be expected to reach them. */
+const RARE_FIELDS: ReadonlySet<string> = new Set([
+  'retryJob.missingCalledJobs',
+  'submitJobs.specs.task.wait.daysBefore',
+  'submitJobs.specs.task.workflow.steps.job.placementOptions',
+  'submitJobs.specs.onFailure.placementOptions',
+]);
+
+export function isRare(path: string): boolean {
+  return RARE_FIELDS.has(path);
+}
