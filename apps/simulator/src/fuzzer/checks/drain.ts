@@ -9,7 +9,7 @@ import { callRpc, received } from '../cluster/rpcs.js';
 import { capableWorker, jobsInState, WORKERS } from '../world.js';
 
 /** No log leaves so much work. More rounds mean that jobs go round in circles. */
-const MAX_ROUNDS = 1_000;
+const MAX_ROUNDS = 3_000;
 const PLENTY_BYTES = 2 ** 34;
 
 const SUCCESS: AttemptEnd = {
@@ -62,8 +62,8 @@ function* commandsThatClearTheWay({ machine }: Cluster): Generator<Command> {
 async function makeProgress(cluster: Cluster): Promise<boolean> {
   return (
     (await release(cluster)) ||
-    (await finishAttempts(cluster)) ||
     (await advanceTime(cluster, cluster.step.atMs)) ||
+    (await finishAttempts(cluster)) ||
     (await assignReadyJobs(cluster)) ||
     (await cancelBroadcastWithoutWorker(cluster)) ||
     (await advanceTime(cluster, Infinity)) ||

@@ -47,14 +47,18 @@ export function createRpcs({ view, history, propose, wallMs }: RpcHost): Rpcs {
     timers: { after: withoutDelay, every: withoutDelay },
     pacing: { begin: () => ({ rest: () => Promise.resolve() }) },
     memoryCheck: { check: () => Promise.resolve(undefined) },
-    // The caller of a staged submission gives up at once, so that other steps meet jobs that are still being created.
-    jobChanges: { next: () => Promise.reject(new RequestRefusedError({ code: 'outcomeUnknown' })) },
+    // A caller doesn't wait for work that is done in slices, so that later steps meet that work half done.
+    jobChanges: { next: giveUp, ended: giveUp },
     lastLossMs: () => undefined,
     notificationWarnings: () => [],
   };
   // The modules that are missing serve only reads and streams. A handler that needs one fails with a TypeError.
   const all = { ...modules, submissions: new Submissions(modules, SUBMISSION_SIZES) } as never;
   return { ...jobRpcs(all), ...scheduleRpcs(all), ...queueRpcs(all), ...definitionRpcs(all), ...notificationRpcs(all) };
+}
+
+function giveUp(): Promise<never> {
+  return Promise.reject(new RequestRefusedError({ code: 'outcomeUnknown' }));
 }
 
 function withoutDelay(_delayMs: number, callback: () => void): () => void {
