@@ -1,11 +1,15 @@
+import { readdirSync, readFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parseArguments } from './arguments.js';
 import { drain } from './checks/drain.js';
 import { Cluster } from './cluster/cluster.js';
 import { DeclaredFields } from './coverage/declared-fields.js';
-import { runStep } from './run-script.js';
+import { runScript, runStep } from './run-script.js';
 import type { Script, Step } from './script.js';
 import { shrink } from './shrink.js';
 import { START_MS } from './world.js';
+
+const REGRESSIONS = join(__dirname, 'regressions');
 
 function step(slot: number, type: string, input: object): Step {
   return { slot, atMs: START_MS, actions: [{ type, input }] };
@@ -16,6 +20,11 @@ const RAISE_LEVEL = step(1, 'setFeatureLevel', { command: { type: 'setFeatureLev
 function submission(slot: number, fields: object): Step {
   return step(slot, 'submitJob', { request: { spec: { exec: { command: 'true' }, ...fields } } });
 }
+
+it.each(readdirSync(REGRESSIONS))('the script %s, which once had a fault, has none', async (file) => {
+  const script = JSON.parse(readFileSync(join(REGRESSIONS, file), 'utf8')) as Script;
+  expect(await runScript(script)).toBeUndefined();
+});
 
 it('a request that the coordinator rejects never reaches the log', async () => {
   const cluster = new Cluster({});

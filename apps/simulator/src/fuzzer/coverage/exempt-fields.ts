@@ -15,7 +15,12 @@ export function isUnreachable(path: string): boolean {
 
 /** Fields that are drawn, but need so many coincidences that a short campaign can't be expected to reach them. */
 const RARE_FIELDS: ReadonlySet<string> = new Set([
+  'backfillSchedule.originalDates',
+  'backfillSchedule.params',
+  'fireSchedules.due.dayOffMs',
+  'fireSchedules.due.originalDates',
   'retryJob.missingCalledJobs',
+  'submitJobs.isCopy',
   'submitJobs.specs.task.wait.daysBefore',
   'submitJobs.specs.task.workflow.steps.job.placementOptions',
   'submitJobs.specs.onFailure.placementOptions',

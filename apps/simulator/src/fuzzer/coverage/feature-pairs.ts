@@ -61,10 +61,6 @@ export class FeaturePairs {
     return this.pairs.size;
   }
 
-  have(first: string, second: string): boolean {
-    return this.pairs.has(keyOf(first, second));
-  }
-
   /** Forgets the jobs, because the next log uses the same ids. */
   startLog(): void {
     this.featuresByJob.clear();
