@@ -1,9 +1,26 @@
 import { overridePlan } from './common/world.js';
 import { WORLDS } from './worlds.js';
 
-it.each(WORLDS)('the world $name gives the same report twice for one seed', async (world) => {
-  const plan = { ...overridePlan(world, 2, { untilMs: 2_000 }), skipsHealing: true };
-  const first = await world.simulate(plan);
-  expect(first.acknowledged).toBeGreaterThan(0);
-  expect(await world.simulate(plan)).toEqual(first);
+/** Long enough for handlers to throw. */
+const DURABLE_MS = 6_000;
+
+const { stackTraceLimit } = Error;
+
+afterEach(() => {
+  Error.stackTraceLimit = stackTraceLimit;
 });
+
+it.each(WORLDS)(
+  'the world $name gives the same report twice for one seed, whatever its stack traces hold',
+  async (world) => {
+    const plan = {
+      ...overridePlan(world, 2, { untilMs: world.name === 'durable-steps' ? DURABLE_MS : 2_000 }),
+      skipsHealing: true,
+    };
+    const first = await world.simulate(plan);
+    expect(first.acknowledged).toBeGreaterThan(0);
+    // Other stack traces stand for another process, which has other paths and callers.
+    Error.stackTraceLimit = 0;
+    expect(await world.simulate(plan)).toEqual(first);
+  },
+);

@@ -21,9 +21,25 @@ export function scriptedHandler(wait: Wait, observer: HandlerObserver): Handler 
   return async (context) => {
     // The runner always sets the durable methods.
     const run = new ScriptRun(context as HandlerContext & DurableMethods, wait, observer);
-    for (const operation of decodeScript(context.payload).operations) await run.perform(operation);
+    try {
+      for (const operation of decodeScript(context.payload).operations) await run.perform(operation);
+    } catch (error) {
+      removeFrames(error);
+      throw error;
+    }
     return { jobId: context.jobId };
   };
+}
+
+/**
+ * The worker reports a handler's stack to the cluster, where its size affects the run. The frames depend on where the
+ * simulator is installed and on who has called it, so they must not get there.
+ */
+function removeFrames(error: unknown): void {
+  if (!(error instanceof Error)) return;
+  error.stack = `${error.name}: ${error.message}`;
+  removeFrames(error.cause);
+  if (error instanceof AggregateError) error.errors.forEach(removeFrames);
 }
 
 /** Creates an earlier version of that handler, which knows no durable steps and leaves each job to the newer one. */
