@@ -1,7 +1,8 @@
 import { isDeepStrictEqual } from 'node:util';
 import { assert } from '@synod/base';
-import type { AppliedEntry, CheckedJobsStateMachine, CommandEnvelope, JobsOptions, JobsView } from '@synod/jobs';
+import type { AppliedEntry, CheckedJobsStateMachine, CommandEnvelope, JobId, JobsOptions, JobsView } from '@synod/jobs';
 import { jobsInState } from '../world.js';
+import { checkBoundedWork } from './bounded-work.js';
 
 /** An entry that both replicas have just applied. */
 export interface CheckedEntry {
@@ -9,12 +10,15 @@ export interface CheckedEntry {
   readonly options: Partial<JobsOptions>;
   readonly commands: readonly CommandEnvelope[];
   readonly applied: AppliedEntry;
+  readonly levelBefore: number;
+  /** Every job that `machine` has read, created or changed for the entry. */
+  readonly usedJobIds: ReadonlySet<JobId>;
   readonly twin: CheckedJobsStateMachine;
   readonly appliedByTwin: AppliedEntry;
 }
 
 /** The checks that follow every entry. Each throws an `InvariantViolation`, whose name is the kind of the fault. */
-const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [checkInvariants, checkTwin];
+const ENTRY_CHECKS: readonly ((entry: CheckedEntry) => void)[] = [checkInvariants, checkTwin, checkBoundedWork];
 
 export function checkEntry(entry: CheckedEntry): void {
   for (const check of ENTRY_CHECKS) check(entry);

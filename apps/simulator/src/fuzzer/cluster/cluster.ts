@@ -152,7 +152,8 @@ export class Cluster {
     const { machine, options } = this;
     const slot = machine.appliedSlot + 1;
     const commands = entry.map(decodeCommand);
-    const applied = machine.apply(slot, commands);
+    const levelBefore = machine.featureLevel;
+    const { applied, jobIds: usedJobIds } = machine.measureWork(slot, commands);
     const twin = this.twin.machine;
     const appliedByTwin = twin.apply(slot, entry.map(decodeCommand));
     this.check?.({
@@ -160,6 +161,8 @@ export class Cluster {
       options,
       commands,
       applied,
+      levelBefore,
+      usedJobIds,
       twin,
       appliedByTwin,
     });
