@@ -8,6 +8,7 @@ import { reindexSlice } from '../features/queues/reindex.js';
 import { endOthersSlice } from '../features/schedules/end-others.js';
 import { wakeSlice } from '../features/run-waits/wake-slice.js';
 import { sweepAbandonedAttempts } from '../features/workers/abandoned-attempts.js';
+import { resumeParents } from '../features/cluster-time/resume-parents.js';
 
 /** Does one slice of the sweep whose turn it is, if there is a sweep. */
 export function advanceSweep(state: JobsState, entry: EntryContext): void {
@@ -20,6 +21,8 @@ export function advanceSweep(state: JobsState, entry: EntryContext): void {
     case 'restartRates':
       entry.subject = `queue ${sweep.name}`;
       return restartKeyRatesSlice(state, sweep);
+    case 'resumeParents':
+      return resumeParents(state, entry);
     case 'cancel':
     case 'terminate':
       entry.subject = `schedule ${sweep.name}`;

@@ -300,8 +300,8 @@ function checkBounds(state: JobsState): void {
   assert(deadLetters.textUnits <= options.maxDeadLetterTextUnits, 'J8 text of dead letters is bounded');
   assert(state.queues.setupCount <= options.maxQueues, 'J8 queues are bounded');
   assert(state.staged.jobCount <= options.maxStagedJobs, 'J8 staged jobs are bounded');
-  const closing = [...workers.values()].filter((it) => it.state !== 'online' && it.activeJobs.size > 0);
-  assert(workers.offlineCount <= options.maxOfflineWorkers || closing.length > 0, 'J8 offline workers are bounded');
+  const isLosingAttempts = state.sweeps.all().some(({ action }) => action === 'loseAttempts');
+  assert(workers.offlineCount <= options.maxOfflineWorkers || isLosingAttempts, 'J8 offline workers are bounded');
   assert(Math.max(...keys.earlier.sizes) <= options.maxIdempotencyKeys, 'J8 idempotency keys are bounded');
   assert(keys.pools.generated.size <= Math.max(1, options.maxIdempotencyKeys), 'J8 generated keys are bounded');
   assert(keys.pools.user.size <= Math.max(1, options.maxUserKeys), "J8 users' keys are bounded");

@@ -5,6 +5,7 @@ import { successOwedAfterMs } from '../../model/records/schedule.js';
 import type { ScheduleRecord, ScheduleSpec } from '../../model/records/schedule.js';
 import { restoreJobsStateMachine } from '../../state-machine/state-machine.js';
 import { anEnd, aScheduleSpec, aSpec, aWorker, Driver, refused, START_MS } from '../../testing/machine.spec-support.js';
+import { CHILD_JOBS_LABEL } from '../../model/records/workflow.js';
 
 const HOUR_MS = 3_600_000;
 const YEAR_MS = 365 * 24 * HOUR_MS;
@@ -250,4 +251,17 @@ describe('resetting the time', () => {
     expect(driver.machine.timeMs).toBe(START_MS);
     expect(driver.job(driver.fire()).state).toBe('ready');
   });
+});
+
+it('broadcasts that look for a worker every second go on looking after a reset', () => {
+  const driver = new WrongTime();
+  const waiting = { broadcast: true, waitForWorker: true, workerLabels: { zone: 'b' } } as const;
+  const broadcasts = Array.from({ length: 5 }, () => driver.submitOne(waiting));
+  driver.reset();
+  driver.open(aWorker('w2', { labels: { zone: 'b', [CHILD_JOBS_LABEL]: '' } }));
+  while ((driver.machine.nextDueMs ?? Infinity) < START_MS + HOUR_MS) {
+    driver.nowMs += 100;
+    driver.command({ type: 'advanceTime' });
+  }
+  expect(broadcasts.map((jobId) => driver.job(jobId).parts?.items)).toEqual(broadcasts.map(() => ['w2']));
 });

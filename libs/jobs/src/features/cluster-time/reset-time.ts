@@ -4,6 +4,7 @@ import type { JobsState } from '../../model/jobs-state.js';
 import { restartRates } from './restart-rates.js';
 import { restartSchedules } from './restart-schedules.js';
 import { rewindAlerts } from './rewind-alerts.js';
+import { resumeParents } from './resume-parents.js';
 
 /**
  * The clocks of two leaders may differ by less than this. Such a step back corrects nothing, and could make a schedule
@@ -28,6 +29,7 @@ export function resetTime(state: JobsState, entry: EntryContext, stampMs: number
   rewindAlerts(state);
   restartRates(state);
   rewindUploads(state);
+  resumeParents(state, entry);
   for (const { workerId, sinceMs } of state.workers.holds()) {
     if (sinceMs > stampMs) state.workers.setHold(workerId, undefined);
   }

@@ -63,7 +63,7 @@ const MAX_LOOP_UNITS = 2 ** 22;
  * How long a parent job waits before it tries again to create child jobs. It has to wait when the cluster is at its
  * limit of unfinished jobs below feature level 12, or when a broadcast job has no matching worker yet.
  */
-const RETRY_INTERVAL_MS = 1_000;
+export const RETRY_INTERVAL_MS = 1_000;
 
 /**
  * Starts the workflow steps whose dependencies have finished. A step that should run gets a child job. Any other step

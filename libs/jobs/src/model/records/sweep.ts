@@ -29,8 +29,9 @@ export const sweepRecord = record({
    *   the slot that created them.
    * - `cancelUnclaimed`: Ends the called jobs of a finished workflow or array. The name is the id of the first of them.
    * - `loseAttempts`: Loses the attempts that the named worker has abandoned.
+   * - `resumeParents`: Advances the workflows and arrays whose timers a reset of the time has stranded. It has no name.
    *
-   * `restartRates` and the last two are available since feature level 14.
+   * `restartRates` and the last three are available since feature level 14.
    */
   action: word(
     'reindex',
@@ -42,6 +43,7 @@ export const sweepRecord = record({
     'restartRates',
     'cancelUnclaimed',
     'loseAttempts',
+    'resumeParents',
   ),
   name: text,
   remaining: jobRange,
