@@ -1,9 +1,6 @@
 import { overridePlan } from './common/world.js';
 import { WORLDS } from './worlds.js';
 
-/** Long enough for handlers to throw. */
-const DURABLE_MS = 6_000;
-
 const { stackTraceLimit } = Error;
 
 afterEach(() => {
@@ -14,7 +11,7 @@ it.each(WORLDS)(
   'the world $name gives the same report twice for one seed, whatever its stack traces hold',
   async (world) => {
     const plan = {
-      ...overridePlan(world, 2, { untilMs: world.name === 'durable-steps' ? DURABLE_MS : 2_000 }),
+      ...overridePlan(world, 2, { untilMs: 2_000 }),
       skipsHealing: true,
     };
     const first = await world.simulate(plan);

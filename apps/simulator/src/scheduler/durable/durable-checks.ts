@@ -15,6 +15,7 @@ import { WaitChecker } from './wait-checker.js';
 const RULES = {
   oldWorker: 'a worker without journals never gets a job that has one',
   failure: 'an attempt of a durable job fails only with an error that its handler did not catch',
+  frames: 'no stack frame reaches the log, because frames differ between two runs of one seed',
 } as const;
 
 const SCRIPTED_ERRORS = ['RangeError', 'SignalRejected', 'SignalTimedOut', 'CallFailed'];
@@ -75,7 +76,9 @@ export class DurableChecks implements DurableObserver {
       this.count('oldWorkerGotJobWithoutJournal');
     }
     if (event.type !== 'attemptFinished' || event.end.outcome !== 'failed') return;
-    const { errorType = '', message } = event.end;
+    const { errorType = '', message, stderrTail } = event.end;
+    const stack = Buffer.from(stderrTail, 'base64').toString();
+    if (/^\s+at /m.test(stack)) throw new Violation(RULES.frames, `${jobId}: ${stack}`);
     if (!SCRIPTED_ERRORS.includes(errorType)) throw new Violation(RULES.failure, `${jobId}: ${errorType} ${message}`);
   }
 }
