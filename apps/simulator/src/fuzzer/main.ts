@@ -9,7 +9,7 @@ import { runAndCheckLastStep, runScript } from './run-script.js';
 import type { Script } from './script.js';
 import { shrink } from './shrink.js';
 
-/** With `--all-fields`, logs are added up to this number while a field is missing. It usually takes about twenty. */
+/** With `--all-fields`, logs are added up to this number while a field is missing. It usually takes about thirty. */
 const MAX_LOGS_FOR_ALL_FIELDS = 150;
 
 async function main(argv: readonly string[]): Promise<number> {

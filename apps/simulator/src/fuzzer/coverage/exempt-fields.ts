@@ -21,6 +21,7 @@ const RARE_FIELDS: ReadonlySet<string> = new Set([
   'fireSchedules.due.originalDates',
   'retryJob.missingCalledJobs',
   'submitJobs.isCopy',
+  'submitJobs.specs.placementOptions',
   'submitJobs.specs.task.wait.daysBefore',
   'submitJobs.specs.task.workflow.steps.job.placementOptions',
   'submitJobs.specs.onFailure.placementOptions',
