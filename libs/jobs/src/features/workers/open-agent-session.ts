@@ -31,11 +31,15 @@ export function openAgentSession(
   const isNew = known === undefined || described.incarnation > known.incarnation;
   if (known?.state === 'lost') noteWorkerBack(state, known.workerId);
   const worker = known ?? state.workers.add(described);
-  if (isNew) takeOver(state, worker, described.incarnation, command.held);
+  if (isNew) {
+    takeOver(state, worker, described.incarnation, command.held);
+    // The alerts about lost attempts name the worker's earlier host, so the rest of its description changes afterwards.
+    worker.describe({ ...worker.description, incarnation: described.incarnation });
+    loseAbandonedAttempts(state, entry, worker.workerId, 'restarted');
+  }
   const registeredAtMs = isNew ? entry.timeMs : worker.registeredAtMs;
   state.workers.goOnline(worker, described, origin.nodeId, registeredAtMs);
   const { workerId, incarnation } = worker;
-  if (isNew) loseAbandonedAttempts(state, entry, workerId, 'restarted');
   const scheduledBy = worker.scheduled.incarnation;
   if (scheduledBy !== undefined && scheduledBy < incarnation) {
     // The worker's previous process had asked to be drained so that it could shut down. That request ends with the
