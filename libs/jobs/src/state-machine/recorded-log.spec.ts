@@ -51,6 +51,8 @@ describe.each([
   ['a log of workflows at feature level 9', 'recorded-log-0.2.json', 40],
   // Commit fc2a7088 computed the hashes of this random log, in which every type of command is accepted.
   ['a log of all commands at feature level 12', 'recorded-log-level-12.json', 40],
+  // Commit 9ffd00ed computed the hashes of this log, in which changes and lost workers exceed the budget of level 14.
+  ['a crowded log at feature level 13', 'recorded-log-level-13.json', 40],
 ])('%s', (_name, file, checkpointEverySlots) => {
   const { recorded, options, hashes, entries } = readLog(file);
 
