@@ -1,5 +1,5 @@
 import { jobSpecToWire } from '@synod/contracts';
-import { hasHandlers, stepsOf } from '@synod/jobs';
+import { bundlesOf, hasHandlers, stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { drawMessage, editMessage } from '../drawing/draw-message.js';
 import { hasRoom, idOf, isFinished, someJob } from '../drawing/situation.js';
@@ -26,6 +26,10 @@ export const JOB_ACTIONS: ActionTypes = {
 
   resubmitJob: rpcAction('resubmitJob', whileThereIsRoom(2), (situation) => ({
     jobId: idOf(someJob(situation, ({ part }) => part === undefined)),
+  })),
+
+  resubmitWithBundles: rpcAction('resubmitJob', ifAnyJob(hasBundles, 1), (situation) => ({
+    jobId: idOf(someJob(situation, hasBundles)),
   })),
 
   cancelJob: rpcAction(
@@ -69,6 +73,10 @@ export const JOB_ACTIONS: ActionTypes = {
     return { jobId: `${job === undefined ? idOf(job) : nameOfChild(situation, job)}.${name}` };
   }),
 };
+
+function hasBundles({ part, spec }: JobRecord): boolean {
+  return part === undefined && bundlesOf(spec).length > 0;
+}
 
 function hasWaitStep(job: JobRecord): boolean {
   return !isFinished(job) && stepsOf(job.spec).some((step) => step.job.task.kind === 'wait');

@@ -20,7 +20,6 @@ const RARE_FIELDS: ReadonlySet<string> = new Set([
   'fireSchedules.due.dayOffMs',
   'fireSchedules.due.originalDates',
   'retryJob.missingCalledJobs',
-  'submitJobs.isCopy',
   'submitJobs.specs.placementOptions',
   'submitJobs.specs.task.wait.daysBefore',
   'submitJobs.specs.task.workflow.steps.job.placementOptions',

@@ -84,10 +84,11 @@ function asJson(value: unknown): unknown {
   return Object.fromEntries(Object.entries(value).map(([name, field]) => [name, asJson(field)]));
 }
 
-function isDrawn({ dice, path }: Place, message: string, field: FieldShape): boolean {
+function isDrawn(place: Place, message: string, field: FieldShape): boolean {
+  const { dice, path } = place;
   if (field.kind === 'message' && path.length >= MAX_DEPTH) return false;
   const { chance } = hintOf(message, field.name);
-  if (chance !== undefined) return dice.chance(chance);
+  if (chance !== undefined) return dice.chance(typeof chance === 'number' ? chance : chance(place));
   // The rejection of a journal write names no fields, so the write can't be repaired and must be valid at once.
   if (path.includes('call') && dice.chance(0.7)) return false;
   if (field.kind === 'enum' && !TASKS.includes(message)) return dice.chance(dice.habit(field, ENUM_CHANCES));

@@ -24,7 +24,7 @@ export interface FieldHint {
   /** The values of the field. For a list or a map, these are whole lists or maps. The default depends on the type. */
   readonly values?: readonly unknown[] | ((place: Place) => unknown);
   /** How likely the field is to be set, in all logs. It is for fields that are needed, or mostly rejected. */
-  readonly chance?: number;
+  readonly chance?: number | ((place: Place) => number);
   /** For a field of a oneof: how often it is chosen, relative to the others. The default is 1. */
   readonly weight?: (place: Place) => number;
   /** The length of a list. The default is 1 or 2. */
@@ -44,7 +44,8 @@ const PARAMETER_VALUES = [{ p0: '1' }, { p0: '2' }, { p0: '1', p1: '2' }];
 export const stepName = (index: number): string => `s${index}`;
 
 const isInStep = ({ path }: Place) => path.includes('steps');
-const isNested = (place: Place) => isInStep(place) || place.path.includes('onFailure');
+const isOnFailure = ({ path }: Place) => path.includes('onFailure');
+const isNested = (place: Place) => isInStep(place) || isOnFailure(place);
 const isCalled = ({ path }: Place) => path.includes('call');
 const childCount = ({ dice, isCrowded }: Place) =>
   isCrowded && dice.chance(0.4) ? dice.integer(12, 40) : dice.integer(1, 3);
@@ -89,11 +90,12 @@ export const FIELD_HINTS: Readonly<Record<string, FieldHint>> = {
   'JobSpec.workerLabels': { values: [{ zone: 'a' }, { zone: 'b' }] },
   'JobSpec.constraints': { values: [['zone!=a'], ['zone!=c']] },
   'JobSpec.resources': { values: [{ cpu: 1 }, { cpu: 0.5, gpu: 1 }, { cpu: 2 }] },
-  'JobSpec.placement': { chance: 0.2 },
+  // Each option suits only one policy, and few jobs have an on-failure job, so both are set more often there.
+  'JobSpec.placement': { chance: (place) => (isOnFailure(place) ? 0.7 : 0.2) },
+  'JobSpec.placementOptions': { chance: (place) => (isOnFailure(place) ? 0.6 : RARELY.chance) },
   'JobSpec.limitKey': { values: KEYS },
   'JobSpec.uniqueKey': { values: KEYS },
   'JobSpec.params': {},
-  'JobSpec.placementOptions': RARELY,
   'JobSpec.paramValues': { ...RARELY, values: PARAMETER_VALUES },
   'PlacementOptions.choices': { values: [2, 3] },
   'PlacementOptions.loadFactorPercent': { values: [150] },
