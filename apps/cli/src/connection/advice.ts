@@ -53,7 +53,8 @@ const FINDINGS: Readonly<Record<Finding, { readonly what: (where: string) => str
   },
   closes: {
     what: (where) => `${where} closes connections`,
-    advice: 'is that a coordinator? Else give the right --address or SYNOD_ADDRESS',
+    advice:
+      'is that a coordinator, and does its log say that it is out of file descriptors? Else give the right --address or SYNOD_ADDRESS',
   },
   answers: {
     what: (where) => `calls to ${where} break off`,
