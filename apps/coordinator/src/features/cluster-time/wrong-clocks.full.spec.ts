@@ -81,6 +81,17 @@ describe('a group with wrong clocks', () => {
     }
   });
 
+  it('cluster (N=3) keeps its time if two members restart together after all clocks have jumped', async () => {
+    await start(3);
+    setClocks(YEAR_MS);
+    await group.pass(1_000, 10);
+    const restarted = group.ids.slice(1);
+    for (const id of restarted) group.crash(id);
+    for (const id of restarted) await group.startNode(id);
+    await group.pass(15_000, 10);
+    expect(await yearsAhead()).toBe(0);
+  });
+
   it('cluster (N=3) follows no clock that is wrong alone, and that member keeps its history', async () => {
     await start(3);
     const wrong = group.theLeader();

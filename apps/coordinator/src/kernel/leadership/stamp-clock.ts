@@ -150,12 +150,11 @@ export class StampClock implements Clock {
   }
 
   /**
-   * Returns the time of a leader that has followed no other. It may have been elected by one other member, whose clock
-   * is days behind its own. Without a majority for either clock, the earlier one does less harm.
+   * Returns the time of a leader that has followed no other. Another voter's clock may be days behind its own, because
+   * that voter holds a jump back. Until a majority has confirmed a time for a while, the earlier one does less harm.
    */
   private earliestClockMs(): number {
     const { clock, status } = this.modules;
-    if (this.isConfirmed(-Infinity)) return clock.wallMs();
     const offsetsMs = (status()?.peers ?? []).map(({ learner, wallOffsetMs = 0 }) => (learner ? 0 : wallOffsetMs));
     return clock.wallMs() + Math.min(0, ...offsetsMs.filter((offsetMs) => offsetMs < -LARGE_JUMP_MS));
   }

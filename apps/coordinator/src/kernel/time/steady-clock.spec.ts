@@ -1,6 +1,6 @@
 import type { PeerStatus } from '@synod/consensus';
 import { quiet } from '../../testing/basics.spec-support.js';
-import { AGING_PAUSE_MS, JUMP_HOLD_MS, LARGE_JUMP_MS, SteadyClock } from './steady-clock.js';
+import { AGING_PAUSE_MS, JUMP_HOLD_MS, LARGE_JUMP_MS, SETTLING_MS, SteadyClock } from './steady-clock.js';
 
 const YEAR_MS = 365 * 86_400_000;
 const START_MS = 1_700_000_000_000;
@@ -84,19 +84,39 @@ describe('the steady clock', () => {
     expect(member.aheadMs).toBe(YEAR_MS);
   });
 
-  it('follows a jump as soon as a majority has', () => {
+  it('follows a jump once a majority has shown it for a few seconds', () => {
     const member = new Member();
     member.jumpTo(YEAR_MS);
     member.hear(YEAR_MS, 0);
     expect(member.aheadMs).toBe(0);
     member.hear(YEAR_MS, YEAR_MS);
+    expect(member.aheadMs).toBe(0);
+    member.trueMs += SETTLING_MS;
+    member.hear(YEAR_MS, YEAR_MS);
     expect(member.aheadMs).toBe(YEAR_MS);
   });
 
-  it('holds back a jump from before its start, if the majority has not followed it', () => {
+  it.each([[0], [YEAR_MS], [undefined]])(
+    'holds back a jump from before its start if one voter has not followed it, while the other is at %s',
+    (otherMs) => {
+      const member = new Member(YEAR_MS);
+      member.hear(0, otherMs);
+      expect([member.aheadMs, member.clock.heldJumpMs()]).toEqual([0, YEAR_MS]);
+    },
+  );
+
+  it('does not take over the time of a voter that is far behind cluster time', () => {
     const member = new Member(YEAR_MS);
-    member.hear(0, 0);
-    expect([member.aheadMs, member.clock.heldJumpMs()]).toEqual([0, YEAR_MS]);
+    member.hear(-YEAR_MS, YEAR_MS);
+    expect(member.aheadMs).toBe(YEAR_MS);
+  });
+
+  it('takes over no time once it has settled with a majority', () => {
+    const member = new Member(YEAR_MS);
+    member.hear(YEAR_MS, undefined);
+    member.trueMs += SETTLING_MS;
+    member.hear(YEAR_MS, 0);
+    expect(member.aheadMs).toBe(YEAR_MS);
   });
 });
 

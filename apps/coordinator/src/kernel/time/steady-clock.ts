@@ -21,6 +21,9 @@ export const JUMP_HOLD_MS = 10 * 60_000;
 /** How long after a large jump nothing is removed for its age. That leaves time to notice the jump and undo it. */
 export const AGING_PAUSE_MS = 3_600_000;
 
+/** How long after it has first met a majority a member still takes over the time of a voter that holds a jump back. */
+export const SETTLING_MS = 5_000;
+
 interface HeldJump {
   readonly jumpMs: number;
   /** When the jump was noticed, by the monotonic clock. */
@@ -36,7 +39,7 @@ interface HeldJump {
  * soon as cluster time or a majority of the members has followed it. Smaller and backward jumps are followed at once,
  * and `StampClock` keeps those out of the log.
  *
- * Members report this clock to each other. A member that restarts during the ten minutes thus learns from the others
+ * Members report this clock to each other. A member that restarts during the ten minutes thus learns from any other
  * that its host's clock is not to be followed yet.
  */
 export class SteadyClock implements Clock {
@@ -46,7 +49,10 @@ export class SteadyClock implements Clock {
   /** When this clock last jumped. The offsets of the peers that were measured until then are outdated. */
   private changedAtMs = -Infinity;
   private agingResumesAtMs = -Infinity;
-  private hasMetMajority = false;
+  /** When this member has settled on its time, by the monotonic clock. */
+  private settledAtMs = Infinity;
+  /** Since when a majority has shown the time that this clock holds back. */
+  private majorityAheadSinceMs: number | undefined;
 
   /**
    * The clock for removing things by their age. It reads 0, so that nothing is old, unless `mayPruneByAge` is true.
@@ -106,18 +112,29 @@ export class SteadyClock implements Clock {
 
   /** Compares this clock with the other members' clocks. Call it several times a second. */
   review(): void {
+    const nowMs = this.monotonicMs();
+    if (nowMs < this.settledAtMs) this.settle(nowMs);
     const heldJumpMs = this.heldJumpMs();
-    if (this.hasMetMajority && heldJumpMs === 0) return;
-    const offsetMs = this.majorityOffsetMs();
-    if (offsetMs === undefined) return;
-    if (heldJumpMs > 0 && Math.abs(heldJumpMs - offsetMs) <= AGREEMENT_MS) {
-      this.follow(this.hostMs(), this.monotonicMs());
-    } else if (!this.hasMetMajority && offsetMs < -LARGE_JUMP_MS) {
-      // The host's clock has jumped before this process started. The next reading sees that jump, and holds it back.
+    const isMajorityAhead = heldJumpMs > 0 && Math.abs(heldJumpMs - (this.majorityOffsetMs() ?? 0)) <= AGREEMENT_MS;
+    this.majorityAheadSinceMs = isMajorityAhead ? (this.majorityAheadSinceMs ?? nowMs) : undefined;
+    // A majority that has only just started is about to take over this clock's time.
+    if (nowMs - (this.majorityAheadSinceMs ?? nowMs) >= SETTLING_MS) this.follow(this.hostMs(), nowMs);
+  }
+
+  /**
+   * Takes over the time of a voter that continues cluster time more than a day behind this clock. The host's clock has
+   * then jumped before this process started. The next reading sees that jump, and holds it back.
+   */
+  private settle(nowMs: number): void {
+    const earliestOffsetMs = this.modules.clusterTimeMs() - AGREEMENT_MS - this.wallMs();
+    const offsetMs = this.offsetsOfVotersMs().find((offset) => offset < -LARGE_JUMP_MS && offset >= earliestOffsetMs);
+    if (offsetMs !== undefined) {
       this.epochMs += offsetMs;
-      this.changedAtMs = this.monotonicMs();
+      this.changedAtMs = nowMs;
+      this.settledAtMs = nowMs;
+    } else if (this.majorityOffsetMs() !== undefined) {
+      this.settledAtMs = Math.min(this.settledAtMs, nowMs + SETTLING_MS);
     }
-    this.hasMetMajority = true;
   }
 
   private holdsBack(jumpMs: number, nowMs: number): boolean {
@@ -151,10 +168,15 @@ export class SteadyClock implements Clock {
   private majorityOffsetMs(): number | undefined {
     const voters = this.modules.peers()?.filter(({ learner }) => !learner);
     if (voters === undefined) return undefined;
-    const nowMs = this.monotonicMs();
-    const heard = voters.filter((peer) => isReachable(peer, nowMs) && (peer.heardAtMs ?? 0) > this.changedAtMs);
     const own = this.modules.isVoter() ? [0] : [];
-    const offsetsMs = [...own, ...heard.flatMap(({ wallOffsetMs }) => wallOffsetMs ?? [])];
-    return agreedReadingMs(offsetsMs, own.length + voters.length);
+    return agreedReadingMs([...own, ...this.offsetsOfVotersMs()], own.length + voters.length);
+  }
+
+  /** Returns how far the other voters are ahead of this clock, for those that were heard since it last jumped. */
+  private offsetsOfVotersMs(): number[] {
+    const nowMs = this.monotonicMs();
+    return (this.modules.peers() ?? [])
+      .filter((peer) => !peer.learner && isReachable(peer, nowMs) && (peer.heardAtMs ?? 0) > this.changedAtMs)
+      .flatMap(({ wallOffsetMs }) => wallOffsetMs ?? []);
   }
 }
