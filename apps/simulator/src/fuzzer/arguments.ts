@@ -1,14 +1,16 @@
 import { randomInt } from 'node:crypto';
+import { availableParallelism } from 'node:os';
 import { parseArgs } from 'node:util';
 
 export const USAGE = `Applies random logs to the state machine, and checks every entry. A seed determines one log.
 
-Usage: npm run fuzz -- [--minutes N | --logs N] [--seed S] [--crowded] [--out DIRECTORY]
+Usage: npm run fuzz -- [--minutes N | --logs N] [--seed S] [--jobs N] [--crowded] [--out DIRECTORY]
        npm run fuzz -- --replay FILE
 
   --minutes N       how long to start new logs (default 1)
   --logs N          run this many logs instead, however long they take
   --seed S          the seed of the first log; later logs count up from it (default: a new one)
+  --jobs N          how many logs run at once (default: the number of processors)
   --crowded         only logs with many more jobs than one entry may work on
   --all-fields      go on until every declared command and field has been accepted, or fail after 150 logs
   --out DIRECTORY   where to write the shrunk script of each fault (default dist/fuzz)
@@ -27,6 +29,7 @@ export function parseArguments(argv: readonly string[]) {
       minutes: { type: 'string' },
       logs: { type: 'string' },
       seed: { type: 'string' },
+      jobs: { type: 'string', default: String(availableParallelism()) },
       crowded: { type: 'boolean' },
       'all-fields': { type: 'boolean', default: false },
       out: { type: 'string', default: 'dist/fuzz' },
@@ -41,6 +44,7 @@ export function parseArguments(argv: readonly string[]) {
     durationMs: values.logs === undefined ? minutes * 60_000 : Infinity,
     logs: values.logs === undefined ? Infinity : wholeNumber('logs', values.logs, 1),
     seed: values.seed === undefined ? randomInt(2 ** 40) : wholeNumber('seed', values.seed, 0),
+    jobs: wholeNumber('jobs', values.jobs, 1),
     isCrowded: values.crowded,
     needsAllFields: values['all-fields'],
     directory: values.out,

@@ -1,15 +1,19 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { parentPort } from 'node:worker_threads';
 import { parseArguments, USAGE } from './arguments.js';
 import type { FuzzerArguments } from './arguments.js';
 import { Campaign } from './campaign.js';
 import type { Finding } from './campaign.js';
 import { isRare } from './coverage/exempt-fields.js';
+import { PAIR_COUNT } from './coverage/feature-pairs.js';
+import type { LogReport } from './log-runner.js';
 import { runAndCheckLastStep, runScript } from './run-script.js';
 import type { Script } from './script.js';
 import { shrink } from './shrink.js';
+import { runLogsInThread, serveSeeds } from './threads.js';
 
-/** With `--all-fields`, logs are added up to this number while a field is missing. It usually takes about thirty. */
+/** With `--all-fields`, logs are added up to this number while a field is missing. It usually takes about fifty. */
 const MAX_LOGS_FOR_ALL_FIELDS = 150;
 
 async function main(argv: readonly string[]): Promise<number> {
@@ -29,36 +33,41 @@ async function main(argv: readonly string[]): Promise<number> {
 
 async function fuzz(options: FuzzerArguments): Promise<number> {
   print(`fuzzing from seed ${options.seed}`);
-  const campaign = new Campaign(options.isCrowded);
-  const endMs = performance.now() + options.durationMs;
-  const lacksFields = () => options.needsAllFields && !campaign.fields.missing().every(isRare);
-  const isDone = () => campaign.logs >= options.logs || performance.now() >= endMs;
-  while (!isDone() || (lacksFields() && campaign.logs < MAX_LOGS_FOR_ALL_FIELDS)) {
-    const finding = await campaign.run(options.seed + campaign.logs);
-    if (finding === undefined) continue;
-    print(`seed ${finding.seed}, after ${finding.afterCommands} commands: ${finding.fault.kind}`);
-  }
-  printSummary(campaign);
+  const campaign = new Campaign();
+  const startMs = performance.now();
+  const neverAccepted = () => (options.needsAllFields ? campaign.missingFields.filter((path) => !isRare(path)) : []);
+  let startedLogs = 0;
+  const nextSeed = (): number | undefined => {
+    const isDone = startedLogs >= options.logs || performance.now() - startMs >= options.durationMs;
+    if (isDone && (neverAccepted().length === 0 || startedLogs >= MAX_LOGS_FOR_ALL_FIELDS)) return undefined;
+    startedLogs += 1;
+    return options.seed + startedLogs - 1;
+  };
+  const onReport = (report: LogReport): void => {
+    const finding = campaign.add(report);
+    if (finding !== undefined)
+      print(`seed ${finding.seed}, after ${finding.afterCommands} commands: ${finding.fault.kind}`);
+  };
+  const thread = { file: __filename, isCrowded: options.isCrowded, nextSeed, onReport };
+  await Promise.all(Array.from({ length: Math.min(options.jobs, options.logs) }, () => runLogsInThread(thread)));
+
+  printSummary(campaign, performance.now() - startMs);
   for (const finding of campaign.findings.values()) await shrinkAndSave(finding, options.directory);
-  if (lacksFields())
-    print(
-      `never accepted: ${campaign.fields
-        .missing()
-        .filter((path) => !isRare(path))
-        .join(', ')}`,
-    );
-  return campaign.findings.size > 0 || lacksFields() ? 1 : 0;
+  if (neverAccepted().length > 0) print(`never accepted: ${neverAccepted().join(', ')}`);
+  return campaign.findings.size > 0 || neverAccepted().length > 0 ? 1 : 0;
 }
 
-function printSummary({ logs, commands, acceptedCommands, fields, pairs, findings }: Campaign): void {
+function printSummary(campaign: Campaign, elapsedMs: number): void {
+  const { logs, commands, acceptedCommands, missingFields, fieldCount, pairs, findings } = campaign;
   const { user, system } = process.cpuUsage();
-  const perSecond = Math.round(commands / ((user + system) / 1e6));
-  const missing = fields.missing();
+  const perSecond = Math.round(commands / (elapsedMs / 1e3));
+  const perCpuSecond = Math.round(commands / ((user + system) / 1e6));
   print(`logs      ${logs}`);
-  print(`commands  ${commands} applied, ${acceptedCommands} of them accepted, ${perSecond} per second of CPU time`);
-  print(`pairs     ${pairs.reached} of ${pairs.total} pairs of features met on one job`);
-  print(`fields    ${fields.total - missing.length} of ${fields.total} declared commands, fields and words accepted`);
-  if (missing.length > 0 && missing.length <= 80) print(`          not yet: ${missing.join(', ')}`);
+  print(`commands  ${commands} applied, ${acceptedCommands} of them accepted`);
+  print(`speed     ${perSecond} commands a second, ${perCpuSecond} for each second of CPU time`);
+  print(`pairs     ${pairs.size} of ${PAIR_COUNT} pairs of features met on one job`);
+  print(`fields    ${fieldCount - missingFields.length} of ${fieldCount} declared commands, fields and words accepted`);
+  if (missingFields.length > 0 && missingFields.length <= 80) print(`          not yet: ${missingFields.join(', ')}`);
   print(`faults    ${findings.size}`);
 }
 
@@ -84,4 +93,5 @@ function print(line: string): void {
   process.stdout.write(`${line}\n`);
 }
 
-void main(process.argv.slice(2)).then((status) => (process.exitCode = status));
+if (parentPort === null) void main(process.argv.slice(2)).then((status) => (process.exitCode = status));
+else serveSeeds(parentPort);

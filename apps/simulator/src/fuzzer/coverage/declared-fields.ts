@@ -20,14 +20,12 @@ const TAGS = ['type', 'kind'];
  */
 export class DeclaredFields {
   private readonly unseen = new Map<Members, { readonly path: string; readonly names: Set<string> }>();
-  readonly total: number;
 
   constructor() {
     this.declare(COMMAND_DECLARATIONS, '');
     for (const { path, names } of this.unseen.values()) {
       for (const name of names) if (isUnreachable(path + name)) names.delete(name);
     }
-    this.total = this.missing().length;
   }
 
   accepted(command: Command): void {

@@ -50,15 +50,16 @@ const COMMAND_FEATURES: readonly Feature<Command>[] = [
 
 const FEATURE_COUNT = JOB_FEATURES.length + COMMAND_FEATURES.length;
 
-/** Counts the pairs of features that have met on one job, at any time in its life. */
+/** The number of all pairs. The validators rule some of them out, such as a workflow with a retry policy. */
+export const PAIR_COUNT = (FEATURE_COUNT * (FEATURE_COUNT - 1)) / 2;
+
+/** Collects the pairs of features that have met on one job, at any time in its life. */
 export class FeaturePairs {
-  /** The number of all pairs. The validators rule some of them out, such as a workflow with a retry policy. */
-  readonly total = (FEATURE_COUNT * (FEATURE_COUNT - 1)) / 2;
   private readonly pairs = new Set<string>();
   private readonly featuresByJob = new Map<JobId, Set<string>>();
 
-  get reached(): number {
-    return this.pairs.size;
+  reached(): string[] {
+    return [...this.pairs];
   }
 
   /** Forgets the jobs, because the next log uses the same ids. */
