@@ -316,13 +316,13 @@ describe('declaring lost', () => {
     expect(test.liveness.silentForMs('w1')).toBe(9_000);
   });
 
-  it('lost attempts are split into commands that fit a log entry', async () => {
-    const test = await assigned(11_000, 3_000);
+  it('one check names no more lost attempts than a log entry may lose', async () => {
+    const test = await assigned(2_500, 3_000);
     await test.pass(4_000);
     test.confirms[0]?.resolve();
     await settled();
     const sizes = test.proposed.map(({ command }) => (command.type === 'loseAttempts' ? command.attempts.length : 0));
-    expect(sizes).toEqual([5_000, 5_000, 1_000]);
+    expect(sizes).toEqual([1_000]);
   });
 
   it('an idle silent worker is closed after ten seconds, but a job with a longer lostAfter keeps its worker online', async () => {

@@ -15,6 +15,7 @@ import { backfill } from './backfill.js';
 import { runArchive } from './run-archive.js';
 import { ScheduleTimes } from './schedule-times.js';
 import { setScheduleCommand } from './set-schedule.js';
+import { TimeSlices } from '../../kernel/time-slices.js';
 
 const { SetSchedule, BackfillSchedule } = services.ScheduleService.service;
 const CALL = { remainingMs: Infinity, signal: new AbortController().signal } as CallContext;
@@ -228,7 +229,11 @@ describe('a bulk retry of waiting jobs', () => {
     await fill(1, 3);
     const { RetryJobs } = services.JobService.service;
     const request = RetryJobs.requestSerialize({ filter: { states: ['JOB_STATE_WAITING'] }, dryRun: true });
-    const modules = { view: state.machine, reads: { pass: () => Promise.resolve() } } as unknown as BulkModules;
+    const modules = {
+      view: state.machine,
+      reads: { pass: () => Promise.resolve() },
+      ownHistory: { timeSlices: new TimeSlices(new VirtualClock()) },
+    } as unknown as BulkModules;
     const { handle } = bulkRpcs(modules).retryJobs.handler as UnaryHandler<unknown, unknown>;
     const response = await handle(RetryJobs.requestDeserialize(request), CALL);
     const skipped = { reason: expect.stringContaining('waits for its turn') as string };

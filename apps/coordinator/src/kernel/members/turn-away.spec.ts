@@ -14,7 +14,7 @@ it.each([
 ])('whether a member %s refuses requests and reports that it is not ready', (_which, self, progress, why) => {
   expect(rejectionReason(self, () => ({ ...CURRENT, ...progress }))).toBe(why);
   const set = { members: self === undefined ? [] : [{ nodeId: 'c4', ...self }] };
-  const own = () => ({ disk: 'ok', replica: { ...CURRENT, ...progress, set } }) as unknown as OwnStatus;
+  const own = () => ({ disk: 'ok', degraded: [], replica: { ...CURRENT, ...progress, set } }) as unknown as OwnStatus;
   const startup = { update: () => undefined, awaitedSlot: undefined };
   const { checks } = readiness({ own, startup, coordinatorId: 'c4', stopping: () => false, whyNoLeader: () => '' });
   expect(checks.find(({ name }) => name === 'state')?.ok).toBe(why === undefined);
