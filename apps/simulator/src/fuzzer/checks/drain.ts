@@ -28,7 +28,7 @@ const SUCCESS: AttemptEnd = {
  */
 export async function drain(cluster: Cluster): Promise<void> {
   cluster.step = { atMs: Math.max(cluster.step.atMs, cluster.machine.timeMs) };
-  for (const command of commandsThatClearTheWay(cluster)) await cluster.propose(command);
+  for (const command of commandsThatClearTheWay(cluster)) await proposeUntilAccepted(cluster, command);
   for (let round = 0; await makeProgress(cluster); round += 1) {
     assert(round < MAX_ROUNDS, 'draining comes to an end', () => describeUnfinished(cluster));
   }
@@ -36,6 +36,15 @@ export async function drain(cluster: Cluster): Promise<void> {
   const unfinished = waiting + ready + assigned + running;
   assert(unfinished === 0, 'no job is stuck after draining', () => describeUnfinished(cluster));
   cluster.restartTwin();
+}
+
+/** A worker whose earlier attempts are still being lost has to connect again, as real workers do. */
+async function proposeUntilAccepted(cluster: Cluster, command: Command): Promise<void> {
+  for (let tries = 0; ; tries += 1) {
+    const reply = await cluster.propose(command);
+    if (reply.type !== 'refused' || reply.refusal.code !== 'workerClosing') return;
+    assert(tries < MAX_ROUNDS, 'an offline worker can come back');
+  }
 }
 
 function* commandsThatClearTheWay({ machine }: Cluster): Generator<Command> {
