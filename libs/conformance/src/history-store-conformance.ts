@@ -187,7 +187,7 @@ function termTests(store: () => HistoryStore): void {
       let from: number | undefined;
       do {
         const some = store().jobsWith(wanted, below === undefined ? undefined : { slot, index }, from);
-        jobs.push(...some.jobs.map((job) => `${String(job.slot)}/${String(job.index)}`));
+        jobs.push(...Array.from(some.jobs, (job) => `${String(job.slot)}/${String(job.index)}`));
         from = some.next;
       } while (from !== undefined);
       return jobs;

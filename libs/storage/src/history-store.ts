@@ -82,7 +82,7 @@ export type JobTerms = readonly (readonly number[])[];
 
 /** One page of search results, newest first. `next` is the cursor for the next page; undefined at the end. */
 export interface FoundJobs {
-  readonly jobs: readonly JobPlace[];
+  readonly jobs: Iterable<JobPlace>;
   readonly next: number | undefined;
 }
 

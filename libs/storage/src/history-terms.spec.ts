@@ -74,7 +74,7 @@ describe('a history that a version without terms has written to', () => {
     let from: number | undefined;
     do {
       const { jobs, next } = store.jobsWith([[term]], undefined, from);
-      count += jobs.length;
+      count += [...jobs].length;
       from = next;
     } while (from !== undefined);
     return count;

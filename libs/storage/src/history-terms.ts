@@ -121,30 +121,51 @@ export function jobsOfSpan(
   unsealed: (row: Buffer) => Buffer | undefined,
   terms: JobTerms,
   span: number,
-): { readonly span: number; readonly jobs: readonly JobPlace[] } | undefined {
+): { readonly span: number; readonly jobs: Iterable<JobPlace> } | undefined {
   const common = commonSpan(tree, terms, span);
   if (common === undefined) return undefined;
-  let found: ReadonlySet<number> | undefined;
-  for (const alternatives of terms) {
-    const places = new Set<number>();
-    for (const term of alternatives) {
-      const range = { start: termKey(term, common, NOTHING), end: termKey(term, common + 1, NOTHING) };
-      for (const { value } of tree.getRange(range)) {
-        const row = unsealed(value) ?? NOTHING;
-        for (let at = 0; at < row.length; at += PLACE_BYTES) {
-          const place = row.readUInt32BE(at);
-          if (found === undefined || found.has(place)) places.add(place);
-        }
-      }
-    }
-    found = places;
+  const rowsOf = (term: number): Buffer[] => {
+    const range = { start: termKey(term, common, NOTHING), end: termKey(term, common + 1, NOTHING) };
+    return Array.from(tree.getRange(range), ({ value }) => unsealed(value) ?? NOTHING);
+  };
+  // A span can hold hundreds of thousands of jobs. They stay numbers in typed arrays until the caller asks for them.
+  const [first = new Uint32Array(), ...others] = terms.map((alternatives) =>
+    sortedPlaces(alternatives.flatMap(rowsOf)),
+  );
+  return { span: common, jobs: newestFirst(common, others.reduce(intersection, first)) };
+}
+
+/** Decodes index rows into one ascending list. A job that several rows name appears as often. */
+function sortedPlaces(rows: readonly Buffer[]): Uint32Array {
+  const bytes = Buffer.concat(rows);
+  const places = new Uint32Array(bytes.length / PLACE_BYTES);
+  for (let at = 0; at < places.length; at += 1) places[at] = bytes.readUInt32BE(at * PLACE_BYTES);
+  return places.sort();
+}
+
+/** Returns the places of `left` that are also in `right`. Both lists must be ascending. */
+function intersection(left: Uint32Array, right: Uint32Array): Uint32Array {
+  let at = 0;
+  return left.filter((place) => {
+    while ((right[at] ?? Infinity) < place) at += 1;
+    return right[at] === place;
+  });
+}
+
+/** Yields each job of an ascending list of places once, newest first. */
+function* newestFirst(span: number, places: Uint32Array): Generator<JobPlace> {
+  for (let at = places.length - 1; at >= 0; at -= 1) {
+    const place = places[at] as number;
+    if (place === places[at + 1]) continue;
+    yield { slot: span * SLOTS_PER_SPAN + Math.floor(place / INDEXES_PER_SLOT), index: place % INDEXES_PER_SLOT };
   }
-  const newestFirst = [...(found ?? [])].sort((left, right) => right - left);
-  const jobs = newestFirst.map((place) => ({
-    slot: common * SLOTS_PER_SPAN + Math.floor(place / INDEXES_PER_SLOT),
-    index: place % INDEXES_PER_SLOT,
-  }));
-  return { span: common, jobs };
+}
+
+/** Yields the jobs that are older than `below`, or all jobs if it is undefined. */
+export function* olderThan(below: JobPlace | undefined, jobs: Iterable<JobPlace>): Generator<JobPlace> {
+  for (const job of jobs) {
+    if (below === undefined || job.slot < below.slot || (job.slot === below.slot && job.index < below.index)) yield job;
+  }
 }
 
 /**

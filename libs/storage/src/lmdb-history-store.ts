@@ -8,7 +8,7 @@ import { planRewrite } from './history-rewrite.js';
 import { countJobs } from './history-shares.js';
 import { blocksOfSummary, describeWrites, fromJson, namesOf, sealed, summarize, toJson } from './history-writes.js';
 import type { DescribedWrite, Written } from './history-writes.js';
-import { jobsOfSpan, spanOf, termKey, termsOfBlocks } from './history-terms.js';
+import { jobsOfSpan, olderThan, spanOf, termKey, termsOfBlocks } from './history-terms.js';
 import type { SpanTerms } from './history-terms.js';
 import type {
   BatchChange,
@@ -192,9 +192,7 @@ class LmdbHistoryStore implements HistoryStore {
     this.#assertOpen();
     const found = jobsOfSpan(this.environment.trees.terms, unseal, terms, from);
     if (found === undefined) return { jobs: [], next: undefined };
-    const isBelow = ({ slot, index }: JobPlace): boolean =>
-      below === undefined || slot < below.slot || (slot === below.slot && index < below.index);
-    return { jobs: found.jobs.filter(isBelow), next: found.span === 0 ? undefined : found.span - 1 };
+    return { jobs: olderThan(below, found.jobs), next: found.span === 0 ? undefined : found.span - 1 };
   }
 
   async index(describe: (block: BlockRecords) => HistoryBlock): Promise<void> {
