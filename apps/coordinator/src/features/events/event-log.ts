@@ -4,6 +4,7 @@ import type { AppliedEntry, JobEvent } from '@synod/jobs';
 import { blockOf, endOf, placedEvent, removeEvents } from './event-block.js';
 import type { EventBlock, PlacedEvent } from './event-block.js';
 import { OlderEvents } from './older-events.js';
+import type { TimeSlices } from '../../kernel/time-slices.js';
 
 /** The most events kept in memory. Each takes about 300 bytes, because the output of attempts is stripped. */
 export const DEFAULT_MAX_EVENTS = 200_000;
@@ -73,9 +74,10 @@ export class EventLog {
   }
 
   /** Removes events. Readers skip them, and the other events keep their positions. */
-  remove(isUnwanted: (event: JobEvent) => boolean): void {
-    for (const { events } of this.blocks) removeEvents(events, isUnwanted);
-    this.older.remove(isUnwanted);
+  async remove(isUnwanted: (event: JobEvent) => boolean, timeSlices: Pick<TimeSlices, 'run'>): Promise<void> {
+    for (const { events } of [...this.blocks]) await timeSlices.run(() => removeEvents(events, isUnwanted));
+    // The older events go last, because some of the latest may have joined them meanwhile.
+    for (const events of this.older.lists()) await timeSlices.run(() => removeEvents(events, isUnwanted));
   }
 
   /** Returns the current end of the event log. Reading from this position gives only future events. */

@@ -25,7 +25,7 @@ export function eventsFeature(kernel: Kernel, { findJob, keptEvents }: EventsOpt
   const isDeleted = (event: JobEvent) =>
     'jobId' in event && event.type !== 'jobFinished' && kernel.deletions.covers(event);
   const eventWatch = new EventWatch(log, findJob, isDeleted);
-  kernel.deletions.onPurge(() => log.remove(isDeleted));
+  kernel.deletions.onPurge(() => log.remove(isDeleted, kernel.history.timeSlices));
   kernel.onApplied((applied) => log.append(applied));
   kernel.onReplaced((slot) => log.skipTo(slot));
   return {

@@ -3,7 +3,7 @@ import { compareEventPositions } from '@synod/contracts';
 import type { EventPosition } from '@synod/contracts';
 import { estimateBytes } from '@synod/jobs';
 import type { JobEvent } from '@synod/jobs';
-import { endOf, queueAt, removeEvents } from './event-block.js';
+import { endOf, queueAt } from './event-block.js';
 import type { EventBlock, PlacedEvent } from './event-block.js';
 
 /** One queue's events of one log entry. */
@@ -59,9 +59,11 @@ export class OlderEvents {
     }
   }
 
-  remove(isUnwanted: (event: JobEvent) => boolean): void {
-    for (const queue of this.batches.users())
-      for (const { events } of this.batches.itemsOf(queue)) removeEvents(events, isUnwanted);
+  /** Returns the lists that hold the events now. */
+  lists(): EventBlock['events'][] {
+    return [...this.batches.users()].flatMap((queue) =>
+      Array.from(this.batches.itemsOf(queue), ({ events }) => events),
+    );
   }
 
   /** Returns the position after which no event of these queues is missing. */
