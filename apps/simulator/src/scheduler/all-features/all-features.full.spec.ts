@@ -16,5 +16,6 @@ it('all features work together under faults without real timers or I/O, and ever
     if (missing().length === 0) break;
   }
   expect(missing()).toEqual([]);
-  expect(COMMAND_TYPES.filter((type) => !reached.has(`applied ${type}`))).toEqual(Object.keys(IMPOSSIBLE_COMMANDS));
+  const neverApplied = COMMAND_TYPES.filter((type) => !reached.has(`applied ${type}`));
+  expect(new Set(neverApplied)).toEqual(new Set(Object.keys(IMPOSSIBLE_COMMANDS)));
 });
