@@ -64,6 +64,12 @@ class RandomPipelines extends Pipelines {
     return job !== undefined;
   }
 
+  /** Runs jobs until none is ready. */
+  workOff(): void {
+    do this.settle();
+    while (this.workOnce('succeeded'));
+  }
+
   /** Counts the reports that have an unfinished step other than a wait. */
   workingReports(): number {
     return this.runs('report').filter(({ parts }) => {
@@ -81,10 +87,11 @@ it.each(Array.from({ length: 12 }, (_, seed) => seed + 1))(
       driver.act();
       expect(driver.workingReports()).toBeLessThanOrEqual(1);
     }
+    // A run that was rejected has to end first, or it would be the last run of its day, and not the backfill.
+    driver.workOff();
     driver.backfill('report', DAYS);
     driver.backfill('orders', DAYS);
-    do driver.settle();
-    while (driver.workOnce('succeeded'));
+    driver.workOff();
     expect(driver.runs().filter(({ state }) => !FINAL_JOB_STATES.has(state))).toEqual([]);
   },
 );
