@@ -100,6 +100,14 @@ export class HashLanes {
   }
 }
 
+/** Counts `textUnits` alone. It skips the characters, so a long string costs no more than a short one. */
+export class TextCounter extends HashLanes {
+  override text(value: string): this {
+    this.textUnits += value.length;
+    return this;
+  }
+}
+
 function mixIntoA(lane: number, value: number): number {
   const mixed = Math.imul(rotateLeft(Math.imul(value, 0xcc9e2d51), 15), 0x1b873593);
   return (Math.imul(rotateLeft(lane ^ mixed, 13), 5) + 0xe6546b64) | 0;

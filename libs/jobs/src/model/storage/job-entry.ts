@@ -9,7 +9,7 @@ import { hasEntries } from '../records/journal.js';
 import type { CalledBy, Journal } from '../records/journal.js';
 import type { PollProgress } from '../records/poll.js';
 import type { Signal } from '../records/signal.js';
-import { HashLanes } from '../../record-declarations/hash-lanes.js';
+import { TextCounter } from '../../record-declarations/hash-lanes.js';
 import { count, optional } from '../../record-declarations/cells.js';
 import { record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
@@ -255,11 +255,11 @@ export class JobEntry implements Summed {
     return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
   }
 
-  /** The total length of all strings in the job's record, in UTF-16 units. Computing it reads every string. */
+  /** The total length of all strings in the job's record, in UTF-16 units. */
   get textUnits(): number {
-    const lanes = new HashLanes().begin(0);
-    jobRecord.mix(lanes, this.toRecord());
-    return lanes.textUnits;
+    const counter = new TextCounter();
+    jobRecord.mix(counter, this.toRecord());
+    return counter.textUnits;
   }
 
   /** The job's current attempt, or undefined if the job has no attempt in progress. */
