@@ -2,7 +2,6 @@ import { EvictionMarks, FairPool } from '@synod/base';
 import { compareEventPositions } from '@synod/contracts';
 import type { EventPosition } from '@synod/contracts';
 import { estimateBytes } from '@synod/jobs';
-import type { JobEvent } from '@synod/jobs';
 import { endOf, queueAt } from './event-block.js';
 import type { EventBlock, PlacedEvent } from './event-block.js';
 
