@@ -6,7 +6,7 @@ import { isTimeout } from './faults.js';
 /** A timeout that fires this much too late shows that the event loop was blocked or saturated. */
 const MIN_STALL_MS = 250;
 
-/** What is known about a call that no coordinator has answered. */
+/** The facts about a call that no coordinator has answered. */
 export interface Silence {
   /** The error of the last try. */
   readonly fault: SynodClientError;

@@ -44,7 +44,7 @@ export class Cluster {
   readonly rpcs: Rpcs;
   /** The time and the caller of the commands that are proposed now. */
   step: Omit<Step, 'slot' | 'actions'> = { atMs: START_MS };
-  /** What is checked after each entry. Undefined skips the checks. */
+  /** The checks that run after each entry. Undefined skips them. */
   check: typeof checkEntry | undefined = checkEntry;
   /** What an entry or its checks threw. The cluster then applies nothing more. */
   private failure: { readonly error: unknown } | undefined;

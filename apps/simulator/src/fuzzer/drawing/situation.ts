@@ -2,7 +2,7 @@ import { FINAL_JOB_STATES, mintJobId } from '@synod/jobs';
 import type { JobId, JobRecord, JobsView } from '@synod/jobs';
 import type { Dice } from './dice.js';
 
-/** What is known when an action is drawn. */
+/** The facts that an action can use when it draws its request. */
 export interface Situation {
   readonly dice: Dice;
   readonly view: JobsView;
