@@ -24,7 +24,7 @@ export function checkEntry(entry: CheckedEntry): void {
   for (const check of ENTRY_CHECKS) check(entry);
 }
 
-/** One of the invariants is that the state hash equals the hash computed from scratch. */
+/** Checks all invariants, which include that the incremental state hash equals one computed from scratch. */
 function checkInvariants({ machine }: CheckedEntry): void {
   machine.checkInvariants();
 }

@@ -34,7 +34,7 @@ export function drawMessage(situation: Situation, name: string): Message {
   return drawFields({ ...situation, path: [], index: 0 }, name);
 }
 
-/** Returns a message like `original`, in which some fields at any depth are drawn anew or left out. */
+/** Returns a copy of `original`. Some of its fields, at any depth, get new random values or are left out. */
 export function editMessage(situation: Situation, name: string, original: object): Message {
   return editFields({ ...situation, path: [], index: 0 }, name, asJson(original) as Message);
 }
