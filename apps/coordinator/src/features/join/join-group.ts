@@ -26,7 +26,7 @@ const DEADLINE_MS = 15_000;
 const RETRY_MS = 500;
 /** How long `tryJoinGroup` keeps retrying, at the least. */
 const ROUND_MS = 5_000;
-/** The gRPC statuses that abort the startup when joining fails, because a retry would fail in the same way. */
+/** The gRPC statuses that abort the startup when joining fails. */
 const FATAL_STATUSES = new Set([
   'UNAUTHENTICATED',
   'PERMISSION_DENIED',
@@ -61,9 +61,10 @@ export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | 
         return await requestJoin(modules, clients.get(address));
       } catch (error) {
         if (!(error instanceof RpcError)) throw error;
-        if (FATAL_STATUSES.has(error.status))
+        if (isFinal(error))
           throw new UsageError({ code: 'invalidCombination', option: 'join' }, `${address}: ${error.message}`);
-        if (attempt === 0) logger.warn({ address, reason: error.message }, 'cannot join the group yet: retrying');
+        if (attempt < join.length)
+          logger.warn({ address, reason: error.message }, 'cannot join the group yet: retrying');
       }
       await new Promise<void>((resolve) => void timers.after(RETRY_MS, resolve));
       signal.throwIfAborted();
@@ -73,6 +74,15 @@ export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | 
     cancelTimer();
     clients.close();
   }
+}
+
+/**
+ * Whether a retry would be refused in the same way. A low feature level passes, because a new group raises its level
+ * once all of its founders run. A coordinator with `--auto-join` may itself have become one of those founders while it
+ * was trying to join their lost group, and finds that out after this round.
+ */
+function isFinal({ status, reason }: RpcError): boolean {
+  return FATAL_STATUSES.has(status) && reason !== 'FEATURE_LEVEL_TOO_LOW';
 }
 
 async function requestJoin(
