@@ -8,9 +8,7 @@ const Sequencer = require('@jest/test-sequencer').default;
 const LONGEST = [
   'worker-conformance/python.spec.ts',
   'manual/packages.spec.ts',
-  'containers/loss.spec.ts',
   'jobs/fair-share.spec.ts',
-  'cluster/requests-at-limits.spec.ts',
   'durable-steps/durable-steps.spec.ts',
   'worker-conformance/any-worker.spec.ts',
 ].map((name) => join(__dirname, 'src', name));

@@ -33,6 +33,7 @@ const TIERS = {
   ],
   release: [
     { name: 'packages, deployments and older releases', targets: ['e2e-release'] },
+    { name: 'the longest simulations', targets: ['test-release'] },
     { name: 'all mutants', targets: ['mutants-all'] },
     { name: 'random logs with new seeds', targets: ['fuzz-release'] },
   ],
