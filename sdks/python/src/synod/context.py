@@ -17,9 +17,9 @@ from synod._retries import JobTries, Retry, RetryRefused, RetryRules
 from synod.serialization import parse_result
 
 if TYPE_CHECKING:
-    from synod.durable.journal import Journal
     from synod.handlers import HandlerDefinition, HandlerJob
     from synod.models import JobSpec
+    from synod.worker.durable.journal import Journal
 
 Result = TypeVar("Result")
 
@@ -222,7 +222,7 @@ class Context:
 
     def _perform(self, operation: str, name: str, *arguments: object) -> Any:
         # That module imports this one.
-        from synod.durable import operations
+        from synod.worker.durable import operations
 
         call = partial(getattr(operations, operation), name, *arguments)
         return self._open_journal().perform(name, call, is_wait=operation != "step")
@@ -230,8 +230,8 @@ class Context:
     def _open_journal(self) -> Journal:
         with self._lock:
             if self._journal is None:
-                from synod.durable.journal import Journal
-                from synod.durable.local_store import LocalStore
+                from synod.worker.durable.journal import Journal
+                from synod.worker.durable.local_store import LocalStore
 
                 self._journal = Journal(self, LocalStore(self.job_id))
             return self._journal

@@ -9,11 +9,8 @@ from functools import cached_property, partial
 from types import ModuleType
 from typing import TYPE_CHECKING, Any, Generic, TypeVar, cast, overload
 
-from synod._options import snapshot, with_defaults
 from synod._retries import checked_retry_for, checked_soft_timeout
-from synod._signature import HandlerSignature
 from synod._warnings import warn_once
-from synod._wrappers import call_on_event_loop, layers_of, runs_on_event_loop
 from synod.context import AsyncContext, Context
 from synod.serialization import (
     Difference,
@@ -25,6 +22,9 @@ from synod.serialization import (
     parse_result,
     warn_of,
 )
+from synod.worker.handlers.options import snapshot, with_defaults
+from synod.worker.handlers.signature import HandlerSignature
+from synod.worker.handlers.wrappers import call_on_event_loop, layers_of, runs_on_event_loop
 
 if TYPE_CHECKING:
     from datetime import timedelta

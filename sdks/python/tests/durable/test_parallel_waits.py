@@ -8,9 +8,9 @@ from typing import Any
 import pytest
 
 import synod
-from synod.durable import journal
-from synod.durable.entries import Answer, SignalWrite, Write
 from synod.testing import TestClient, journals
+from synod.worker.durable import journal
+from synod.worker.durable.entries import Answer, SignalWrite, Write
 
 ANSWER_TURNS = 100
 

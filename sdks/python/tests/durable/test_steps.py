@@ -15,9 +15,9 @@ import pytest
 from typing_extensions import assert_type
 
 import synod
-from synod.durable import journal
 from synod.models import Job
 from synod.testing import AsyncTestClient, TestClient, run_handler
+from synod.worker.durable import journal
 
 DAY = timedelta(days=1)
 TWO_TRIES: Any = {"max_attempts": 2}

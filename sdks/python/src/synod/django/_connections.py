@@ -15,7 +15,7 @@ from django.utils import timezone, translation
 import synod
 from synod import hooks
 from synod._warnings import warn_once
-from synod.durable.operations import step_checks
+from synod.worker.durable.operations import step_checks
 
 _this_thread = threading.local()
 _other_connections: WeakSet[Any] = WeakSet()

@@ -11,7 +11,6 @@ from django.conf import settings
 from django.db import connections
 from django.utils import timezone, translation
 
-from synod._options import snapshot
 from synod._warnings import warn_once
 from synod.client import JobId
 from synod.django._handlers import project_handlers
@@ -22,6 +21,7 @@ from synod.models import Job, RetryResult, SignalResult
 from synod.testing.clients import TestClient
 from synod.testing.jobs import RunningAttempt
 from synod.testing.run import run_encoded_async
+from synod.worker.handlers.options import snapshot
 
 
 class EagerClient(TestClient):

@@ -12,8 +12,8 @@ from django.db import DEFAULT_DB_ALIAS, connections, transaction
 
 import synod
 from synod._delay import submit_now
-from synod._options import snapshot
 from synod.hooks.bridge import is_loop_running
+from synod.worker.handlers.options import snapshot
 
 if TYPE_CHECKING:
     from synod.models import JobSpec

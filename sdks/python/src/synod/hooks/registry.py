@@ -9,7 +9,7 @@ from types import CodeType, FunctionType
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, get_args
 
 from synod._warnings import warn_once
-from synod._wrappers import layers_of, runs_on_event_loop
+from synod.worker.handlers.wrappers import layers_of, runs_on_event_loop
 
 if TYPE_CHECKING:
     from synod.context import Context

@@ -8,9 +8,9 @@ from typing import TYPE_CHECKING, Any, Generic, ParamSpec, TypeVar, overload
 from synod import _default_client
 from synod._celery_habits import TASK_ATTRIBUTES, missing_attribute, refuse_celery_options
 from synod._delay import submit_after_commit, submit_now
-from synod._options import with_defaults
 from synod.handlers import HandlerJob
 from synod.tasks._arguments import ITEM
+from synod.worker.handlers.options import with_defaults
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack

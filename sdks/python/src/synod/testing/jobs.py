@@ -10,7 +10,6 @@ from dataclasses import dataclass, replace
 from datetime import datetime, timezone
 from typing import Any, cast
 
-from synod._options import snapshot
 from synod._retries import DEFAULT_MAX_ATTEMPTS, JobTries, Retry, RetryRules
 from synod.client._decode import decode
 from synod.client._encode import encode
@@ -38,6 +37,7 @@ from synod.testing.events import notify_listeners
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
 from synod.worker.child import errors
+from synod.worker.handlers.options import snapshot
 
 _SUPPORTED_FILTERS = {"states", "queue", "labels", "unique_key", "page_size", "view"}
 _PARAMETER_TYPES: Mapping[str, Callable[[str], int | float | bool]] = {

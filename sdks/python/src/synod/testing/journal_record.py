@@ -6,10 +6,10 @@ import os
 from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 
-from synod.durable import limits
-from synod.durable.entries import Child, Entry, StepWrite, StoredError
 from synod.errors import InvalidArgumentError
 from synod.models import CalledJob, Journal, JournalEntry, JournalEntryState, JournalError, Signal
+from synod.worker.durable import limits
+from synod.worker.durable.entries import Child, Entry, StepWrite, StoredError
 
 
 def new_scope() -> str:

@@ -9,16 +9,16 @@ from datetime import timedelta
 from functools import partial
 from typing import Any, cast
 
-from synod._options import snapshot
 from synod.client._payload_size import payload_size_problem
-from synod.durable import limits
-from synod.durable.entries import Answer, CallWrite, Entry, SignalWrite, SleepWrite, StepWrite, Write, answered
-from synod.durable.journal import Journal
 from synod.handlers import Handler, HandlerJob
 from synod.models import Attempt, CalledBy, CalledJob, Job, JobSpec, JobState, JournalEntry, JournalError, ListOptions
 from synod.testing.jobs import RunningAttempt, _checked_spec, max_tries_of
 from synod.testing.journal_record import JournalRecord, entry_of_step, for_handler, now
 from synod.testing.workflows import InMemoryWorkflows
+from synod.worker.durable import limits
+from synod.worker.durable.entries import Answer, CallWrite, Entry, SignalWrite, SleepWrite, StepWrite, Write, answered
+from synod.worker.durable.journal import Journal
+from synod.worker.handlers.options import snapshot
 
 _OPTIONS_REFUSED_IN_CALLS = ("on_failure", "array", "broadcast", "unique_key")
 

@@ -6,7 +6,6 @@ from collections.abc import Iterator
 from dataclasses import replace
 
 from synod.client._encode import encode, json_text
-from synod.durable import limits
 from synod.errors import ConflictError, InvalidArgumentError, WaitTimeoutError
 from synod.models import (
     CalledJob,
@@ -23,6 +22,7 @@ from synod.models import (
 from synod.testing.jobs import needs_cluster
 from synod.testing.journal_record import JournalRecord, new_scope, now
 from synod.testing.journals import InMemoryJournals
+from synod.worker.durable import limits
 
 
 class InMemoryWaits(InMemoryJournals):

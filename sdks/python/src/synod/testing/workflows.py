@@ -9,7 +9,6 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timezone
 from typing import Any, cast
 
-from synod._options import snapshot
 from synod._warnings import warn_once
 from synod.client._job_id import JobId
 from synod.client._payload_size import payload_size_problem
@@ -30,6 +29,7 @@ from synod.models import (
 )
 from synod.testing import steps
 from synod.testing.jobs import InMemoryJobs, RunningAttempt, _checked_spec, needs_cluster
+from synod.worker.handlers.options import snapshot
 
 _MAX_RESULT_CHARACTERS = 2 * 2**20
 """How much a workflow keeps of the results that later steps get."""

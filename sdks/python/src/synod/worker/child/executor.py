@@ -19,9 +19,7 @@ from typing import TYPE_CHECKING, Any
 from synod import _wait_observer
 from synod._current_context import running_context
 from synod._retries import JobTries, Retry, RetryRules
-from synod._wrappers import layers_of
 from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, WebhookDelivery
-from synod.durable.journal import Journal
 from synod.handlers import Handler
 from synod.hooks import registry
 from synod.hooks.attempts import needs_no_thread, run_attempt
@@ -37,6 +35,8 @@ from synod.worker.child.process_state import ProcessState
 from synod.worker.child.retry_advice import as_final, with_note, with_retry_advice
 from synod.worker.child.signals import StopSignals
 from synod.worker.child.work import Tracker, Work
+from synod.worker.durable.journal import Journal
+from synod.worker.handlers.wrappers import layers_of
 from synod.worker.messages import Exit, Finished, JournalAnswer, Message, Notify, Retire, Run, Stop, Waiting
 from synod.worker.shared_state import SharedState
 

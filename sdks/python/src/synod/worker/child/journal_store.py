@@ -7,9 +7,9 @@ from collections.abc import Sequence
 from concurrent.futures import Future
 
 from synod._retries import NEEDS_UPGRADE
-from synod.durable.entries import Answer, Entry, Write, answered
-from synod.durable.limits import AT_MOST_ONCE
 from synod.worker.child.link import Link
+from synod.worker.durable.entries import Answer, Entry, Write, answered
+from synod.worker.durable.limits import AT_MOST_ONCE
 from synod.worker.messages import JournalAnswer, JournalWrite, Run
 from synod.worker.shared_state import SharedState
 

@@ -2,7 +2,8 @@
 
 from typing import Any, Literal
 
-from synod.durable.entries import (
+from synod.worker.cluster.enum_words import enum_word
+from synod.worker.durable.entries import (
     Answer,
     CallWrite,
     Child,
@@ -13,7 +14,6 @@ from synod.durable.entries import (
     StoredError,
     Write,
 )
-from synod.worker.cluster.enum_words import enum_word
 from synod.worker.generated import wire
 
 # The cluster's limit. It is checked here, because a much larger message would end the worker's session.

@@ -8,7 +8,7 @@ from typing import TYPE_CHECKING
 
 from synod._retries import NO_TRY_LEFT, Retry, RetryRules
 from synod.context import Context
-from synod.durable.limits import characters_in, shortened
+from synod.worker.durable.limits import characters_in, shortened
 from synod.worker.messages import Finished
 
 if TYPE_CHECKING:

@@ -13,16 +13,16 @@ from functools import partial
 from typing import Any
 
 from synod._variable_scope import VariableScope
-from synod.durable import limits, stored_errors
-from synod.durable.entries import Answer, CallWrite, Child, Entry, SignalWrite, SleepWrite, StepWrite, Write
 from synod.durable.errors import CallFailed, CallOutcome, SignalRejected, SignalTimedOut
-from synod.durable.journal import Journal, RunningStep, Thrown, current_step
-from synod.durable.runtimes import Runtime, run_blocking
-from synod.durable.step_function import StepFunction
 from synod.errors import InvalidArgumentError
 from synod.hooks.registry import around_submissions
 from synod.hooks.submissions import with_submit_middleware
 from synod.serialization import parse_result
+from synod.worker.durable import limits, stored_errors
+from synod.worker.durable.entries import Answer, CallWrite, Child, Entry, SignalWrite, SleepWrite, StepWrite, Write
+from synod.worker.durable.journal import Journal, RunningStep, Thrown, current_step
+from synod.worker.durable.runtimes import Runtime, run_blocking
+from synod.worker.durable.step_function import StepFunction
 
 # How much longer than the first time a replayed step waits for the handler to cancel it.
 _CANCELLATION_MARGIN_SECONDS = 5

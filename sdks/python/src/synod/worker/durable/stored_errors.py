@@ -15,8 +15,13 @@ from types import MemberDescriptorType
 from typing import Any
 
 from synod._retries import is_group
-from synod.durable.entries import StoredError
-from synod.durable.limits import MAX_ERROR_DETAILS_BYTES, MAX_ERROR_MESSAGE_CHARACTERS, MAX_NAME_CHARACTERS, shortened
+from synod.worker.durable.entries import StoredError
+from synod.worker.durable.limits import (
+    MAX_ERROR_DETAILS_BYTES,
+    MAX_ERROR_MESSAGE_CHARACTERS,
+    MAX_NAME_CHARACTERS,
+    shortened,
+)
 
 _MAX_DEPTH = 8
 _MAX_CAUSES = 3

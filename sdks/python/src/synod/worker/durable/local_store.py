@@ -4,7 +4,7 @@ from collections.abc import Sequence
 from concurrent.futures import Future
 
 from synod._warnings import warn_once
-from synod.durable.entries import Answer, Entry, SleepWrite, StepWrite, Write, answered
+from synod.worker.durable.entries import Answer, Entry, SleepWrite, StepWrite, Write, answered
 
 
 class LocalStore:

@@ -9,7 +9,7 @@ from collections.abc import Callable, Coroutine, Generator
 from functools import cached_property
 from typing import Any, NamedTuple
 
-from synod.durable.runtimes import current_task
+from synod.worker.durable.runtimes import current_task
 
 
 class _Unawaited(NamedTuple):

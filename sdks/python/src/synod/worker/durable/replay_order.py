@@ -10,9 +10,9 @@ import heapq
 from collections import deque
 from collections.abc import Sequence
 
-from synod.durable import stored_errors
-from synod.durable.entries import Entry
-from synod.durable.runtimes import TURNS_FOR_OTHER_TASKS
+from synod.worker.durable import stored_errors
+from synod.worker.durable.entries import Entry
+from synod.worker.durable.runtimes import TURNS_FOR_OTHER_TASKS
 
 
 class ReplayOrder:

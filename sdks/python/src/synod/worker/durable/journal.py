@@ -20,13 +20,13 @@ from synod._current_context import running_context
 from synod._retries import Retry, is_group
 from synod._warnings import warn_once
 from synod.context import Cancelled, Context, Snoozed, Suspended
-from synod.durable import limits, stored_errors, thread_pools
-from synod.durable.entries import METHODS, Answer, Entry, Kind, StepWrite, Store, StoredError, Write
 from synod.durable.errors import DurableStepError, HandlerEnded
-from synod.durable.held_log import HeldLog
-from synod.durable.pending_calls import PendingCall, PendingCalls
-from synod.durable.replay_order import ReplayOrder
-from synod.durable.runtimes import BLOCKING, OnLoop, Runtime, current_task, run_blocking
+from synod.worker.durable import limits, stored_errors, thread_pools
+from synod.worker.durable.entries import METHODS, Answer, Entry, Kind, StepWrite, Store, StoredError, Write
+from synod.worker.durable.held_log import HeldLog
+from synod.worker.durable.pending_calls import PendingCall, PendingCalls
+from synod.worker.durable.replay_order import ReplayOrder
+from synod.worker.durable.runtimes import BLOCKING, OnLoop, Runtime, current_task, run_blocking
 
 _NO_ROOM_SNOOZE = timedelta(seconds=5)
 # How long a wait in an unknown thread lets steps run before it fails the job. A thread doesn't inherit context
