@@ -1,7 +1,7 @@
 import { build } from 'esbuild';
 import { ROOT } from './workspace.mjs';
 
-const ENTRY = 'libs/client/src/worker/standby/thread/main.ts';
+const ENTRY = 'libs/client/src/worker/safeguards/standby-thread/thread/main.ts';
 
 /** Generates the module that holds the standby thread's code as a string, which survives any bundler (ADR 0052). */
 export async function standbySourceModule() {

@@ -1,7 +1,7 @@
 import { textOf } from './values/text-of.js';
 import { warnOnce } from './warnings.js';
-import { isCausedByAbort } from './worker/attempt-scope.js';
-import { isPromiseLike } from './worker/promises.js';
+import { isCausedByAbort } from './worker/core/attempt-scope.js';
+import { isPromiseLike } from './promises.js';
 
 /**
  * Calls a function of the user from one of the library's events, where nobody could catch its error. If the function

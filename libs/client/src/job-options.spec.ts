@@ -1,7 +1,7 @@
 import { checked } from './convert/checks.js';
 import { timingToWire } from './convert/schedule.js';
 import { specToWire } from './convert/spec.js';
-import { defineHandler } from './worker/define-handler.js';
+import { defineHandler } from './worker/handlers/define-handler.js';
 import { workflow } from './workflow.js';
 
 describe('an option that is undefined', () => {

@@ -3,7 +3,7 @@ import type { Calls } from './calls.js';
 import { jobFromWire } from './convert/job.js';
 import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
-import { currentScope } from './worker/attempt-scope.js';
+import { currentScope } from './worker/core/attempt-scope.js';
 
 /** A call that waits for a job to finish. */
 export interface ObservedWait {

@@ -3,7 +3,7 @@ import { InMemorySpanExporter, NodeTracerProvider, SimpleSpanProcessor } from '@
 import { traceAttempts, traceSubmissions } from './opentelemetry.js';
 import { TestClient } from './testing.js';
 import { collectWarnings } from './values/warnings.spec-support.js';
-import { defineHandler } from './worker/define-handler.js';
+import { defineHandler } from './worker/handlers/define-handler.js';
 import { workflow } from './workflow.js';
 
 const warnings = collectWarnings();

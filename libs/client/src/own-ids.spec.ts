@@ -1,7 +1,7 @@
 import { STEPPED_TIME } from '@synod/testkit';
 import { checked } from './convert/checks.js';
 import { TestClient } from './testing.js';
-import { defineHandler } from './worker/define-handler.js';
+import { defineHandler } from './worker/handlers/define-handler.js';
 
 jest.useFakeTimers(STEPPED_TIME);
 

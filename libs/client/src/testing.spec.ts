@@ -1,6 +1,6 @@
 import { STEPPED_TIME } from '@synod/testkit';
 import type { Job } from './generated/api-types.js';
-import { defineHandler } from './worker/define-handler.js';
+import { defineHandler } from './worker/handlers/define-handler.js';
 import { TestClient } from './testing.js';
 
 jest.useFakeTimers(STEPPED_TIME);

@@ -25,8 +25,8 @@ import { TestJobs } from './testing/test-jobs.js';
 import { TestSchedules } from './testing/test-schedules.js';
 import type { JobSpec, LogOptions } from './types.js';
 import type { WaitOptions } from './wait.js';
-import type { WorkerEvents } from './worker/attempt-events.js';
-import { handlersByName, type WorkerHandlers } from './worker/handlers.js';
+import type { WorkerEvents } from './worker/core/attempt-events.js';
+import { handlersByName, type WorkerHandlers } from './worker/handlers/handlers.js';
 
 export interface TestClientOptions {
   readonly handlers?: WorkerHandlers;

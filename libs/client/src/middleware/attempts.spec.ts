@@ -1,9 +1,9 @@
 import { STEPPED_TIME } from '@synod/testkit';
 import { TestClient } from '../testing.js';
 import { collectWarnings } from '../values/warnings.spec-support.js';
-import { defineHandler } from '../worker/define-handler.js';
-import { UnrecoverableError } from '../worker/retries.js';
-import type { Handler } from '../worker/runner.js';
+import { defineHandler } from '../worker/handlers/define-handler.js';
+import { UnrecoverableError } from '../worker/handlers/retries.js';
+import type { Handler } from '../worker/core/runner.js';
 import { withMiddleware, type Middleware } from './attempts.js';
 import { isFailure } from './outcome-errors.js';
 

@@ -1,6 +1,6 @@
-import type { HeldAttempt } from '../worker/attempt.js';
+import type { HeldAttempt } from '../worker/core/attempt.js';
 import { DurableStepError } from '../worker/durable/errors.js';
-import type { Leaving } from '../worker/durable/leaving.js';
+import type { Leaving } from './leaving.js';
 import type { DurableMethods } from '../worker/durable/methods.js';
 
 /**

@@ -1,5 +1,5 @@
-import { REASONS, type HeldAttempt } from '../worker/attempt.js';
-import { Snoozed } from '../worker/snooze.js';
+import { REASONS, type HeldAttempt } from '../worker/core/attempt.js';
+import { Snoozed } from '../worker/handlers/snooze.js';
 
 /**
  * What a middleware's `next` rejects with if the attempt was told to stop. `cause` is what the handler has thrown, if

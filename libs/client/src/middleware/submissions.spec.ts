@@ -4,7 +4,7 @@ import { Submitter } from '../submitter.js';
 import { TestClient } from '../testing.js';
 import type { JobSpec } from '../types.js';
 import { collectWarnings } from '../values/warnings.spec-support.js';
-import { defineHandler } from '../worker/define-handler.js';
+import { defineHandler } from '../worker/handlers/define-handler.js';
 import { submitWithMiddleware, type SubmitMiddleware } from './submissions.js';
 
 const warnings = collectWarnings();

@@ -1,6 +1,6 @@
 import { TestClient } from '../testing.js';
 import type { JobSpec } from '../types.js';
-import { defineHandler } from '../worker/define-handler.js';
+import { defineHandler } from '../worker/handlers/define-handler.js';
 import { waitForSignal, workflow } from '../workflow.js';
 
 const echo = defineHandler<unknown, unknown>('echo');

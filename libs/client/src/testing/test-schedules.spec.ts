@@ -1,6 +1,6 @@
 import { resultOf } from '../job-result.js';
 import { TestClient } from '../testing.js';
-import { defineHandler } from '../worker/define-handler.js';
+import { defineHandler } from '../worker/handlers/define-handler.js';
 
 const report = defineHandler('report');
 const handlers = [report.handler(({ scheduleId, date, params }) => ({ scheduleId, date, params }))];

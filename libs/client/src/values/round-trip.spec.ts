@@ -3,7 +3,7 @@ import { SeededRandom } from '@synod/testkit';
 import { z } from 'zod';
 import { SynodClientError } from '../errors.js';
 import { TestClient } from '../testing.js';
-import { defineHandler } from '../worker/define-handler.js';
+import { defineHandler } from '../worker/handlers/define-handler.js';
 import { workflow } from '../workflow.js';
 import { collectWarnings } from './warnings.spec-support.js';
 

@@ -1,6 +1,6 @@
 import { isDeepStrictEqual } from 'node:util';
-import { isPromiseLike, whenResolved } from '../worker/promises.js';
-import type { PayloadSchema } from '../worker/schema.js';
+import { isPromiseLike, whenResolved } from '../promises.js';
+import type { PayloadSchema } from '../worker/handlers/schema.js';
 import { warnOfField, type FieldPath, type Place, type Problem } from './field-warnings.js';
 import type { JsonChange } from './json-changes.js';
 import { isObject, type Fields } from './plain.js';

@@ -4,8 +4,8 @@ import type { Calls } from '../calls.js';
 import { specToWire } from '../convert/spec.js';
 import { signalJob } from '../signals.js';
 import { TestClient } from '../testing.js';
-import { defineHandler } from '../worker/define-handler.js';
-import { parseEarlierResults } from '../worker/earlier-results.js';
+import { defineHandler } from '../worker/handlers/define-handler.js';
+import { parseEarlierResults } from '../worker/handlers/earlier-results.js';
 import { roundedNumbersIn } from './rounded-numbers.js';
 import { collectWarnings } from './warnings.spec-support.js';
 

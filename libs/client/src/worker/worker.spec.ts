@@ -9,8 +9,8 @@ import type {
   WireSessionResponseInput,
 } from '@synod/wire';
 import { FakeCoordinator, Signal, type Duplex, type FakeBehaviour } from '../fake-coordinator.spec-support.js';
-import type { HandlerContext } from './attempt.js';
-import type { Handler } from './runner.js';
+import type { HandlerContext } from './core/attempt.js';
+import type { Handler } from './core/runner.js';
 import { SynodWorker, type SynodWorkerOptions } from './worker.js';
 
 jest.useFakeTimers(STEPPED_TIME);

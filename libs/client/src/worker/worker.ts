@@ -30,20 +30,20 @@ import type { ClientSecurity } from '../channels.js';
 import { addressesOr, tokenOr, warnOfSingleAddress } from '../addresses.js';
 import type { Resources } from '../types.js';
 import { withoutUnset } from '../values/plain.js';
-import type { HeldAttempt } from './attempt.js';
-import { AttemptEvents, type WorkerEvents } from './attempt-events.js';
-import { AttemptWarnings } from './attempt-warnings.js';
-import { Availability } from './availability.js';
-import { handlersByName, invalidOption, type WorkerHandlers } from './handlers.js';
-import { Interruptions } from './interruptions.js';
-import { logOutputOf, type LogOutput } from './log-output.js';
-import { ProcessHooks } from './process-hooks.js';
-import { AttemptRunner, NOT_STARTED, type Handler } from './runner.js';
-import { BLOCKED_BEFORE_START } from './standby/messages.js';
-import { StandbyThread } from './standby/standby-thread.js';
-import { StartQueue } from './start-queue.js';
-import { Subprocesses } from './subprocesses.js';
-import { MAX_EXTRA_SLOTS, WaitingHandlers } from './waiting-handlers.js';
+import type { HeldAttempt } from './core/attempt.js';
+import { AttemptEvents, type WorkerEvents } from './core/attempt-events.js';
+import { AttemptWarnings } from './core/attempt-warnings.js';
+import { Availability } from './core/availability.js';
+import { handlersByName, invalidOption, type WorkerHandlers } from './handlers/handlers.js';
+import { Interruptions } from './safeguards/interruptions/interruptions.js';
+import { logOutputOf, type LogOutput } from './core/log-output.js';
+import { ProcessHooks } from './core/process-hooks.js';
+import { AttemptRunner, NOT_STARTED, type Handler } from './core/runner.js';
+import { BLOCKED_BEFORE_START } from './safeguards/standby-thread/messages.js';
+import { StandbyThread } from './safeguards/standby-thread/standby-thread.js';
+import { StartQueue } from './core/start-queue.js';
+import { Subprocesses } from './safeguards/subprocesses.js';
+import { MAX_EXTRA_SLOTS, WaitingHandlers } from './safeguards/extra-slots/waiting-handlers.js';
 
 const SWEEP_INTERVAL_MS = 100;
 /** How long `stop` waits for handlers to return after it has aborted their signals. */
@@ -89,6 +89,8 @@ export interface SynodWorkerOptions {
    * 0, the worker starts no thread for heartbeats, and a block that outlasts a job's `lostAfterMs` loses that job.
    */
   readonly maxBlockedMs?: number | undefined;
+  /** The safeguards to turn off, or `'all'`. The manual's page on safeguards has the rule of each. */
+  readonly disableSafeguards?: readonly string[] | 'all' | undefined;
   /** Called when the session with a coordinator breaks. The worker reconnects automatically. */
   readonly onDisconnected?: (error: SynodClientError) => void;
 }
@@ -145,7 +147,7 @@ export class SynodWorker {
     this.capacity = options.capacity ?? DEFAULT_CAPACITY;
     this.handlers = withMiddleware(handlersByName(options.handlers), options.middleware);
     this.hooks = new ProcessHooks(options.onStart, options.onStop);
-    const maxBlockedMs = options.maxBlockedMs ?? DEFAULT_MAX_BLOCKED_MS;
+    const maxBlockedMs = !this.isOn('standby-thread') ? 0 : (options.maxBlockedMs ?? DEFAULT_MAX_BLOCKED_MS);
     checkOptions({ addresses, capacity: this.capacity, handlers: this.handlers, maxBlockedMs });
     this.coordinators.set('options', addresses);
     this.workerId = options.workerId ?? `${hostname()}-${randomUUID().slice(0, 8)}`;
@@ -231,11 +233,11 @@ export class SynodWorker {
       lease: this.lease,
       queue: this.queue,
       standby: this.standby,
-      interruptions: this.interruptions,
-      subprocesses: this.subprocesses,
+      ...(this.isOn('interruptions') && { interruptions: this.interruptions }),
+      ...(this.isOn('leftovers') && { subprocesses: this.subprocesses }),
       warnings: this.warnings,
       events: this.events,
-      waits: this.waitingHandlers,
+      ...(this.isOn('extra-slots') && { waits: this.waitingHandlers }),
       logOutput: logOutputOf(options.log),
       journal: {
         submitMiddleware: checkedMiddleware('submitMiddleware', options.submitMiddleware),
@@ -259,6 +261,11 @@ export class SynodWorker {
       starting.then(() => this.connect()).catch((error: unknown) => this.finish(error ?? new Error('onStart threw')));
     });
     return this.started;
+  }
+
+  private isOn(safeguard: string): boolean {
+    const { disableSafeguards = [] } = this.options;
+    return disableSafeguards !== 'all' && !disableSafeguards.includes(safeguard);
   }
 
   private connect(): void {

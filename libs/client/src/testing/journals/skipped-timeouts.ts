@@ -1,7 +1,7 @@
 import timers from 'node:timers';
 import type { WireJournalEntry } from '@synod/wire';
-import type { HeldAttempt } from '../../worker/attempt.js';
-import { currentScope } from '../../worker/attempt-scope.js';
+import type { HeldAttempt } from '../../worker/core/attempt.js';
+import { currentScope } from '../../worker/core/attempt-scope.js';
 import { hasFinished, type TestJob } from '../test-job.js';
 
 /** Node's own function, which stays the same when a user's test installs fake timers. */

@@ -4,7 +4,7 @@ import type { DurableMiddleware } from '../../middleware/attempts.js';
 import { isFailure } from '../../middleware/outcome-errors.js';
 import { TestClient, type TestClientOptions } from '../../testing.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
-import { defineHandler } from '../../worker/define-handler.js';
+import { defineHandler } from '../../worker/handlers/define-handler.js';
 import { CallFailed, SignalRejected, SignalTimedOut } from '../../worker/durable/errors.js';
 import { workflow } from '../../workflow.js';
 

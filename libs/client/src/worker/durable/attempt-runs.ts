@@ -2,7 +2,7 @@ import { AsyncResource } from 'node:async_hooks';
 import type { Clock } from '@synod/base';
 import type { WireAssignment, WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
-import type { HeldAttempt } from '../attempt.js';
+import type { HeldAttempt } from '../core/attempt.js';
 import { DurableRun } from './durable-run.js';
 import type { EntryWrite, Exit } from './host.js';
 

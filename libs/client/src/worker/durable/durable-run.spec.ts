@@ -4,9 +4,9 @@ import { VirtualClock } from '@synod/testkit';
 import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import { withMiddleware, type DurableMiddleware } from '../../middleware/attempts.js';
 import { newEntry } from '../../testing/journals/test-journal.js';
-import type { HandlerContext, RetryMethods } from '../attempt.js';
-import { currentScope } from '../attempt-scope.js';
-import { AttemptRunner, type Handler } from '../runner.js';
+import type { HandlerContext, RetryMethods } from '../core/attempt.js';
+import { currentScope } from '../core/attempt-scope.js';
+import { AttemptRunner, type Handler } from '../core/runner.js';
 import type { DurableMethods } from './methods.js';
 
 type Context = HandlerContext & RetryMethods & DurableMethods;

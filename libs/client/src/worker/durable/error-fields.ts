@@ -1,8 +1,8 @@
 import { types } from 'node:util';
 import { isObject, isPlainArray, isPlainObject, type Fields } from '../../values/plain.js';
 import { unlessThrown, validStart } from '../../values/text-of.js';
-import { isUnrecoverable, UnrecoverableError } from '../retries.js';
-import { classNamesOf, joinClasses, methodOf, prototypesOf } from './error-classes.js';
+import { isUnrecoverable, UnrecoverableError } from '../handlers/retries.js';
+import { classNamesOf, joinClasses, methodOf, prototypesOf } from '../safeguards/error-classes/error-classes.js';
 
 /** A thrown object, as JSON can hold it. */
 export interface ObjectDescription {

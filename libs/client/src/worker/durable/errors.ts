@@ -1,5 +1,5 @@
 import type { JobState } from '../../generated/api-types.js';
-import { UnrecoverableError } from '../retries.js';
+import { UnrecoverableError } from '../handlers/retries.js';
 
 /**
  * Fails a job for good, because its handler has misused durable steps or exceeded a limit of the journal. The handler

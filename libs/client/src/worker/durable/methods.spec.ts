@@ -1,7 +1,7 @@
 import type { Middleware, MiddlewareContext } from '../../middleware/attempts.js';
-import type { HandlerContext, RetryMethods } from '../attempt.js';
-import { defineHandler } from '../define-handler.js';
-import type { TypedContext } from '../typed-handler.js';
+import type { HandlerContext, RetryMethods } from '../core/attempt.js';
+import { defineHandler } from '../handlers/define-handler.js';
+import type { TypedContext } from '../handlers/typed-handler.js';
 import type { DurableMethods } from './methods.js';
 
 type Equal<First, Second> = [First] extends [Second] ? ([Second] extends [First] ? true : false) : false;

@@ -3,7 +3,7 @@ import { inherits, inspect } from 'node:util';
 import { resultOf } from '../../job-result.js';
 import { TestClient } from '../../testing.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
-import { defineHandler } from '../define-handler.js';
+import { defineHandler } from '../handlers/define-handler.js';
 
 const warnings = collectWarnings();
 const order = defineHandler('order');

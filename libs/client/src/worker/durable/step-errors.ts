@@ -2,7 +2,7 @@ import { ERROR_TYPE_MAX_CHARACTERS, JOURNAL_ERROR_DETAILS_MAX_BYTES, MESSAGE_MAX
 import type { WireJournalError } from '@synod/wire';
 import { isObject } from '../../values/plain.js';
 import { unlessThrown, validStart } from '../../values/text-of.js';
-import { describeThrown } from '../thrown.js';
+import { describeThrown } from '../handlers/thrown.js';
 import { describe, recreate, type Description, type OnMissingField } from './error-fields.js';
 import { DurableStepError } from './errors.js';
 

@@ -1,0 +1,467 @@
+import type { Clock } from '@synod/base';
+import { workerLeaseMs } from '@synod/rpc';
+import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
+import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer } from '@synod/wire';
+import { specFromWire } from '../../convert/spec.js';
+import type { ObservedWait } from '../../observed-waits.js';
+import { checkFraction, progressLine } from '../../progress-line.js';
+import type { WebhookDelivery } from '../../schedule-types.js';
+import type { JobSpec } from '../../types.js';
+import { textOf, unlessThrown } from '../../values/text-of.js';
+import { AttemptLog } from './attempt-log.js';
+import { abortInScope, type AttemptScope } from './attempt-scope.js';
+import type { AttemptRuns } from '../durable/attempt-runs.js';
+import type { DurableRun } from '../durable/durable-run.js';
+import type { DurableStepError } from '../durable/errors.js';
+import type { Leaving } from '../../middleware/leaving.js';
+import type { DurableMethods } from '../durable/methods.js';
+import { ReplayLog } from '../durable/replay-log.js';
+import { parseEarlierResults } from '../handlers/earlier-results.js';
+import { guardedController } from '../safeguards/abort-listeners/guarded-signal.js';
+import type { LogOutput } from './log-output.js';
+import { maskSecrets } from './mask-secrets.js';
+import { typedValue } from '../handlers/parameters.js';
+import { AttemptRetries, type Retry } from '../handlers/retries.js';
+import { checkedSnoozeMs, Snoozed } from '../handlers/snooze.js';
+import { logText } from '../handlers/thrown.js';
+
+/** Why an attempt is asked to stop before its handler has returned. */
+export type EndCause = 'cancelled' | 'timedOut' | 'leaseLapsed' | 'outdated' | 'evicted' | 'stopped' | 'uncaughtError';
+
+/** Each cause in words, for the signal's `reason` and for warnings. */
+export const REASONS: Readonly<Record<EndCause, string>> = {
+  cancelled: 'the job was cancelled',
+  timedOut: 'the attempt ran out of its time',
+  leaseLapsed: 'no coordinator has responded for too long: the job may run elsewhere',
+  outdated: 'the attempt is no longer the current one of its job',
+  evicted: 'the worker is being drained',
+  stopped: 'the worker stopped',
+  uncaughtError: 'work that the handler started has thrown an error that nobody caught',
+};
+
+/**
+ * The argument that a handler receives for each attempt. To call `retry` or `willRetry`, declare the parameter as
+ * `HandlerContext & RetryMethods`, or leave its type to be inferred. The same goes for {@link DurableMethods}.
+ */
+export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMethods> {
+  readonly jobId: string;
+  /** The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries. */
+  readonly attempt: number;
+  /**
+   * How many earlier attempts have failed or timed out. A manual retry resets it, and so does a new durable step or
+   * wait. Undefined if the coordinator is older than version 0.3.
+   */
+  readonly failures?: number | undefined;
+  /**
+   * Whether a failure of this attempt fails the job, which has no retry left. Undefined if the coordinator is older
+   * than version 0.3.
+   */
+  readonly isLastTry?: boolean | undefined;
+  /**
+   * A 64-bit number in decimal that increases with each assignment. Pass it to the systems that the handler writes to,
+   * so that they can reject writes from older attempts.
+   */
+  readonly fencingToken: string;
+  readonly payload: Uint8Array;
+  readonly spec: JobSpec;
+  /**
+   * If the job is a workflow step: the results of the earlier successful steps, by step name. JSON results are parsed,
+   * and other results stay strings. Parsing rounds numbers of more than 15 digits; `resultTexts` has all digits.
+   */
+  readonly results: Readonly<Record<string, unknown>>;
+  /** The same results as `results`, unparsed: exactly the text that each earlier step produced. */
+  readonly resultTexts: Readonly<Record<string, string>>;
+  /** This task's zero-based index, if the job is one task of an array job, a `forEach` step or a broadcast. */
+  readonly arrayIndex: number | undefined;
+  readonly arraySize: number | undefined;
+  /**
+   * The list item to process, if the job is one task of a workflow's `forEach` step. A string item is passed unchanged.
+   * Any other item is encoded as JSON.
+   */
+  readonly item: string | undefined;
+  /**
+   * The job's parameters by name, in their declared types: a boolean is a boolean, an integer or a number is a number,
+   * and a date is a string. A number that JavaScript would round stays a string, so no digit is lost.
+   */
+  readonly params: Readonly<Record<string, string | number | boolean>>;
+  /** The same parameters as `params`, each exactly the text that was given. */
+  readonly paramTexts: Readonly<Record<string, string>>;
+  /** The day that a scheduled job runs for, such as `2026-12-20`. Undefined for other jobs. */
+  readonly date: string | undefined;
+  /** The schedule that the run belongs to. Undefined for other jobs, or if the coordinator is older than version 0.3. */
+  readonly scheduleId?: string | undefined;
+  /** The scheduled time that the run is for, in Unix milliseconds. Set together with `scheduleId`. */
+  readonly nominalMs?: number | undefined;
+  /** The request that started the run, if it came through the schedule's webhook. */
+  readonly webhook: WebhookDelivery | undefined;
+  /** The zero-based indexes of the worker's GPUs that are reserved for this attempt. */
+  readonly gpus: readonly number[];
+  /**
+   * Aborts when the handler should stop: the job was cancelled, timed out or may be running elsewhere, or the worker is
+   * stopping. After a cancellation, a handler that returns normally still counts as successful. In the other cases its
+   * result is ignored. The signal also aborts when the handler has thrown, so that work which it left running stops.
+   */
+  readonly signal: AbortSignal;
+  /**
+   * Appends a line to the attempt's log, which `synod job logs` and `client.logs` show. The worker keeps the last 256
+   * KiB while the attempt runs and for a while afterwards. The job's record keeps the last 4 KiB. The line also goes to
+   * the worker's own output: see the worker's option `log`.
+   */
+  readonly log: (text: string) => void;
+  /** Reports the attempt's progress, from 0 to 1. It writes a log line, which `client.progress` reads. */
+  readonly progress: (fraction: number, text?: string) => void;
+  /**
+   * Ends the attempt, and runs the job again after `delayMs` (at most 366 days) without using up a try. It throws
+   * {@link Snoozed} to leave the handler. The job snoozes even if the handler catches that error. A job in the mode
+   * `atMostOnce` fails instead.
+   */
+  readonly snooze: (delayMs: number) => never;
+}
+
+/**
+ * The methods of a context that concern retries. Workers always set them. They are optional in {@link HandlerContext}
+ * only so that a test can build a context without them. A function that needs them takes `HandlerContext & RetryMethods`.
+ */
+export interface RetryMethods {
+  /**
+   * Fails the attempt with `error`, and runs the job again after `delayMs`, or else after the retry policy's wait. This
+   * uses up a try, and a job without a policy has four. It throws {@link Retry} to leave the handler, and the job is
+   * retried even if the handler catches that. If the job can't be retried, it throws `error`, or {@link RetryRefused}.
+   */
+  readonly retry: (delayMs?: number, error?: unknown) => never;
+  /** Whether the job runs again if the handler throws `error`. Middleware can use it to report only final failures. */
+  readonly willRetry: (error: unknown) => boolean;
+}
+
+/** Learns of the jobs that handlers wait for. */
+export interface WaitObserver {
+  /** Returns the function to call when the wait ends. */
+  startWait(attempt: HeldAttempt, wait: ObservedWait): () => void;
+}
+
+const NO_PAYLOAD = new Uint8Array(0);
+
+/** Returns the process's working directory, or undefined if it was deleted. Node caches the path, so this is cheap. */
+export function workingDirectory(): string | undefined {
+  return unlessThrown(() => process.cwd());
+}
+
+/**
+ * An attempt that is running on this worker, or whose final report is not yet acknowledged. A worker creates thousands
+ * of these objects per second, so their properties are computed lazily where possible.
+ */
+export class HeldAttempt implements HandlerContext, AttemptScope {
+  readonly jobId: string;
+  readonly attempt: number;
+  readonly fencingToken: string;
+  readonly payload: Uint8Array;
+  /**
+   * How long the attempt may keep running without contact with a coordinator. The time counts from the sending of the
+   * last heartbeat that was acknowledged. Infinity for an at-least-once job, which never has to stop for this reason.
+   */
+  readonly leaseMs: number;
+  /** The lease that follows from the job's `lostAfterMs`. After a longer silence, even an at-least-once attempt is lost. */
+  readonly nominalLeaseMs: number;
+  readonly timeoutMs: number;
+  readonly killGraceMs: number;
+  /** Why the attempt was asked to stop. Undefined if it was not. */
+  endCause: EndCause | undefined;
+  /** When the attempt was asked to stop, on the monotonic clock. Set together with {@link endCause}. */
+  endAskedAtMs = 0;
+  /** Why the attempt's signal is aborted, in words. Undefined if it is not. */
+  abortReason: string | undefined;
+  /** The state of the handler. It is `overdue` once it has ignored its signal for the whole grace period. */
+  handlerState: 'waiting' | 'running' | 'overdue' | 'returned' = 'waiting';
+  /** Whether the worker was in contact with the cluster when the handler started. An at-least-once job needs none. */
+  startedInContact = false;
+  /** Whether the attempt's outcome is decided. An overdue handler may still be running. */
+  ended = false;
+  /** The promise that the handler has returned, until the attempt's first uncaught error. */
+  promise: Promise<unknown> | undefined;
+  /** The outcome that an uncaught error has decided. Set together with the cause `uncaughtError`. */
+  uncaughtErrorEnd: WireAttemptEndInput | undefined;
+  /** What has made the attempt fail: the first uncaught error, or else what the handler threw. */
+  error: unknown;
+  /** An outcome that is not reported while the attempt's subprocesses run, and until when it waits for them. */
+  delayedEnd: { readonly end: WireAttemptEndInput; readonly untilMs: number } | undefined;
+  /** The process's working directory when the handler started. */
+  workingDirectory: string | undefined;
+  /** Set once the handler has called `snooze`, or was suspended. */
+  snoozeMs: number | undefined;
+  /** The durable wait that has suspended the handler. Set together with {@link snoozeMs}. */
+  suspendedOn: string | undefined;
+  /** The misuse of durable steps that fails the job. */
+  misuse: DurableStepError | undefined;
+  /** Set once the handler has used a durable step or wait. */
+  durableRun: DurableRun | undefined;
+  /** Set if middleware waits for the handler. */
+  leaving: Leaving | undefined;
+  /** Whether the handler itself has returned or thrown. Its middleware and its durable steps may still run. */
+  hasHandlerEnded = false;
+  /** Set if the job has a journal. */
+  readonly replayLog: ReplayLog | undefined;
+  /** When the handler started, in Unix milliseconds and on the monotonic clock. Set by {@link begin}. */
+  startedAtMs = 0;
+  startedMonotonicMs = 0;
+  private controller: AbortController | undefined;
+  private earlier: HandlerContext['results'] | undefined;
+  private lines: AttemptLog | undefined;
+  private knownRetries: AttemptRetries | undefined;
+
+  constructor(
+    private readonly assignment: WireAssignment,
+    private readonly clock: Clock,
+    readonly onUncaughtError: AttemptScope['onUncaughtError'],
+    private readonly runs: Pick<AttemptRuns, 'create'>,
+    private readonly logOutput?: LogOutput,
+    private readonly waits?: WaitObserver,
+  ) {
+    const { jobId, attempt, fencingToken, spec } = assignment;
+    this.jobId = jobId;
+    this.attempt = attempt;
+    this.fencingToken = fencingToken;
+    this.payload = spec?.handler?.payload ?? NO_PAYLOAD;
+    const leftAlone = spec?.mode === 'EXECUTION_MODE_AT_LEAST_ONCE';
+    this.nominalLeaseMs = workerLeaseMs(spec?.lostAfterMs || LOST_AFTER_DEFAULT_MS);
+    this.leaseMs = leftAlone ? Infinity : this.nominalLeaseMs;
+    this.timeoutMs = spec?.startToCloseTimeoutMs || Infinity;
+    this.killGraceMs = spec?.killGraceMs ?? KILL_GRACE_DEFAULT_MS;
+    this.replayLog = assignment.journal.length > 0 ? new ReplayLog(assignment.journal.length) : undefined;
+  }
+
+  get failures(): number | undefined {
+    return this.assignment.triesLeft > 0 ? this.assignment.failedAttempts : undefined;
+  }
+
+  get isLastTry(): boolean | undefined {
+    return this.assignment.triesLeft > 0 ? this.assignment.triesLeft === 1 : undefined;
+  }
+
+  get acceptsRetryAdvice(): boolean {
+    return this.assignment.acceptsRetryAdvice;
+  }
+
+  get queue(): string {
+    return this.assignment.spec?.queue ?? '';
+  }
+
+  get labels(): Readonly<Record<string, string>> {
+    return this.assignment.spec?.labels ?? {};
+  }
+
+  get parentId(): string | undefined {
+    return this.assignment.part?.parent || undefined;
+  }
+
+  get handlerName(): string {
+    return this.assignment.spec?.handler?.handler ?? '';
+  }
+
+  get spec(): JobSpec {
+    if (this.assignment.spec === null) return { handler: { handler: '' } };
+    return specFromWire(this.assignment.spec);
+  }
+
+  get results(): HandlerContext['results'] {
+    this.earlier ??= parseEarlierResults(this.resultTexts);
+    return this.earlier;
+  }
+
+  get resultTexts(): HandlerContext['resultTexts'] {
+    return this.assignment.part?.results ?? {};
+  }
+
+  get arrayIndex(): number | undefined {
+    return this.arraySize === undefined ? undefined : this.assignment.part?.index;
+  }
+
+  get arraySize(): number | undefined {
+    return this.assignment.part?.size || undefined;
+  }
+
+  get item(): string | undefined {
+    return this.assignment.part?.item;
+  }
+
+  get params(): HandlerContext['params'] {
+    const values = this.assignment.inputs?.params ?? [];
+    return Object.fromEntries(values.map((parameter) => [parameter.name, typedValue(parameter)]));
+  }
+
+  get paramTexts(): HandlerContext['paramTexts'] {
+    const values = this.assignment.inputs?.params ?? [];
+    return Object.fromEntries(values.map(({ name, value }) => [name, value]));
+  }
+
+  get date(): string | undefined {
+    return this.assignment.inputs?.date || undefined;
+  }
+
+  get scheduleId(): string | undefined {
+    return this.assignment.inputs?.scheduleId || undefined;
+  }
+
+  get nominalMs(): number | undefined {
+    const nominalMs = this.assignment.inputs?.nominalMs;
+    return nominalMs === undefined ? undefined : Number(nominalMs);
+  }
+
+  get webhook(): WebhookDelivery | undefined {
+    return this.assignment.inputs?.webhook ?? undefined;
+  }
+
+  get gpus(): readonly number[] {
+    return this.assignment.gpus;
+  }
+
+  get signal(): AbortSignal {
+    this.controller ??= guardedController(this.handlerName);
+    if (this.abortReason !== undefined && !this.controller.signal.aborted)
+      abortInScope(this, this.controller, this.abortReason);
+    return this.controller.signal;
+  }
+
+  // Handlers destructure `log`, `progress` and `snooze` from their context, so these must not depend on `this`.
+  get log(): HandlerContext['log'] {
+    return (value) => {
+      const text = logText(value);
+      if (this.replayLog === undefined) this.writeLogLine(text);
+      else this.replayLog.add(text, () => this.writeLogLine(text));
+    };
+  }
+
+  private writeLogLine(text: string): void {
+    this.appendToLog(text);
+    if (this.logOutput === undefined) return;
+    const message = this.assignment.spec?.handler?.secretPayload ? maskSecrets(text, this.payload) : text;
+    this.logOutput({
+      jobId: this.jobId,
+      attempt: this.attempt,
+      handler: this.handlerName,
+      queue: this.queue,
+      message,
+    });
+  }
+
+  private appendToLog(line: string): void {
+    this.readableLog().append(line, this.clock.wallMs());
+  }
+
+  get progress(): HandlerContext['progress'] {
+    return (fraction, text) => {
+      checkFraction(fraction, this.handlerName);
+      const line = progressLine(fraction, textOf(text ?? ''));
+      if (this.replayLog === undefined) this.appendToLog(line);
+      else this.replayLog.add(line, () => this.appendToLog(line));
+    };
+  }
+
+  get snooze(): HandlerContext['snooze'] {
+    return (delayMs) => {
+      if (this.retryRequest !== undefined) throw this.retryRequest;
+      // The first call counts, so that a `catch` block that snoozes after any error doesn't replace the delay.
+      this.snoozeMs ??= checkedSnoozeMs(delayMs);
+      throw new Snoozed(this.snoozeMs);
+    };
+  }
+
+  get retry(): RetryMethods['retry'] {
+    return (delayMs, error) => {
+      // A `catch` block that retries after any error must not turn a snooze into a failure.
+      if (this.snoozeMs !== undefined) throw new Snoozed(this.snoozeMs);
+      throw this.retries.ask(delayMs, error);
+    };
+  }
+
+  get willRetry(): RetryMethods['willRetry'] {
+    return (error) => {
+      const { endCause, uncaughtErrorEnd, retries } = this;
+      // Once the attempt has been told to stop, it no longer matters what the handler throws or asks for.
+      if (uncaughtErrorEnd !== undefined) return retries.isRetriedAfter(uncaughtErrorEnd);
+      if (endCause === 'timedOut') return retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
+      if (endCause === 'cancelled') return false;
+      if (endCause === undefined && this.misuse !== undefined) return false;
+      if (endCause !== undefined || this.snoozeMs !== undefined) return this.spec.mode !== 'atMostOnce';
+      return retries.willRetry(error);
+    };
+  }
+
+  get step(): DurableMethods['step'] {
+    return (...given) => this.durable().step(...given) as Promise<never>;
+  }
+
+  get sleep(): DurableMethods['sleep'] {
+    return (name, durationMs) => this.durable().sleep(name, durationMs);
+  }
+
+  get waitForSignal(): DurableMethods['waitForSignal'] {
+    return (name, options) => this.durable().waitForSignal(name, options) as Promise<never>;
+  }
+
+  get call(): DurableMethods['call'] {
+    return (name, job) => this.durable().call(name, job) as Promise<never>;
+  }
+
+  get callAll(): DurableMethods['callAll'] {
+    return (name, jobs) => this.durable().callAll(name, jobs) as Promise<never>;
+  }
+
+  private durable(): DurableRun {
+    this.durableRun ??= this.runs.create(this, this.assignment);
+    return this.durableRun;
+  }
+
+  /** Updates the counts of tries from the answer to a journal write, because a new entry resets the job's failures. */
+  updateTries({ failedAttempts, triesLeft }: WireJournalAnswer): void {
+    if (triesLeft > 0) Object.assign(this.assignment, { failedAttempts, triesLeft });
+  }
+
+  get retries(): AttemptRetries {
+    this.knownRetries ??= new AttemptRetries(this.assignment);
+    return this.knownRetries;
+  }
+
+  /** Set once the handler has asked for a retry that the job can have. */
+  get retryRequest(): Retry | undefined {
+    return this.knownRetries?.request;
+  }
+
+  /** Returns the attempt's log, and creates it on first use. */
+  readableLog(): AttemptLog {
+    this.lines ??= new AttemptLog();
+    return this.lines;
+  }
+
+  /** The attempt's log, or undefined if it was never written or read. */
+  get writtenLog(): AttemptLog | undefined {
+    return this.lines;
+  }
+
+  observeWait(wait: ObservedWait): (() => void) | undefined {
+    return this.waits?.startWait(this, wait);
+  }
+
+  /** Call this just before the handler. The attempt's timeout counts from here. */
+  begin(): void {
+    this.handlerState = 'running';
+    this.workingDirectory = workingDirectory();
+    this.startedAtMs = this.clock.wallMs();
+    this.startedMonotonicMs = this.clock.monotonicMs();
+  }
+
+  /** Asks the handler to stop by aborting its signal. Only the first cause is recorded. */
+  askToEnd(cause: EndCause, nowMs: number): void {
+    if (this.endCause !== undefined || this.ended) return;
+    this.endCause = cause;
+    this.endAskedAtMs = nowMs;
+    this.abort(REASONS[cause]);
+  }
+
+  /** Aborts the attempt's signal. Only the first reason is kept. */
+  abort(reason: string): void {
+    if (this.abortReason !== undefined) return;
+    this.abortReason = reason;
+    if (this.controller !== undefined) abortInScope(this, this.controller, reason);
+    this.durableRun?.wake();
+  }
+}

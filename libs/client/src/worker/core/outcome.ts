@@ -1,0 +1,120 @@
+import { ERROR_TYPE_MAX_CHARACTERS, MESSAGE_MAX_CHARACTERS, RESULT_MAX_BYTES } from '@synod/wire';
+import type { WireAttemptEndInput, WireAttemptReportInput } from '@synod/wire';
+import { validStart } from '../../values/text-of.js';
+import type { EndCause, HeldAttempt } from './attempt.js';
+import { replayAdvice } from '../durable/step-errors.js';
+import { resultBytes } from './result-bytes.js';
+import { addNote } from '../handlers/retries.js';
+import { endOfSnooze, endOfSuspension } from '../handlers/snooze.js';
+import { describeThrown } from '../handlers/thrown.js';
+
+const encoder = new TextEncoder();
+
+/** A handler's return value, or a promise of it. Bytes and strings are stored unchanged, and other values as JSON. */
+export type HandlerResult = unknown;
+
+function failed(message: string): WireAttemptEndInput {
+  return { outcome: 'ATTEMPT_STATE_FAILED', message: validStart(message, MESSAGE_MAX_CHARACTERS) };
+}
+
+/** Builds the outcome of an attempt whose handler returned. */
+export function endOfResult(attempt: HeldAttempt, result: HandlerResult): WireAttemptEndInput {
+  if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
+  if (attempt.misuse !== undefined) return endOfError(attempt, attempt.misuse);
+  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt, attempt.snoozeMs);
+  if (attempt.retryRequest !== undefined) return endOfError(attempt, attempt.retryRequest);
+  // Discard the handler's result if the attempt was told to stop, for example after a timeout. The cluster may already
+  // have started another attempt of the job. Cancellation is the exception: a cancelled attempt keeps its result.
+  if (attempt.endCause !== undefined && attempt.endCause !== 'cancelled') return endOfCause(attempt.endCause);
+  try {
+    const bytes = resultBytes(result, attempt.handlerName);
+    if (bytes === undefined) return { outcome: 'ATTEMPT_STATE_SUCCEEDED' };
+    if (bytes.length > RESULT_MAX_BYTES)
+      return failed(
+        `the handler's result has ${bytes.length} bytes, more than ${RESULT_MAX_BYTES}: store it and return where`,
+      );
+    return { outcome: 'ATTEMPT_STATE_SUCCEEDED', result: bytes };
+  } catch (error) {
+    return failed(`the handler's ${describeThrown(error).message}`);
+  }
+}
+
+/** Builds the outcome of an attempt whose handler threw. */
+export function endOfError(attempt: HeldAttempt, error: unknown): WireAttemptEndInput {
+  if (attempt.uncaughtErrorEnd !== undefined) return attempt.uncaughtErrorEnd;
+  if (attempt.misuse !== undefined && attempt.endCause === undefined) return endOfMisuse(attempt, attempt.misuse);
+  if (attempt.snoozeMs !== undefined) return endAfterSnooze(attempt, attempt.snoozeMs);
+  if (attempt.endCause !== undefined) return endOfCause(attempt.endCause);
+  const { retryRequest } = attempt;
+  const failure = retryRequest ? (retryRequest.cause ?? retryRequest) : error;
+  const end = endOfThrown(failure);
+  const advice = replayAdvice(attempt.jobId, failure);
+  if (advice !== undefined) addNote(end, advice);
+  attempt.retries.advise(end, error);
+  return end;
+}
+
+/** A misuse of durable steps ends the job, even if the handler has asked for a retry. */
+function endOfMisuse(attempt: HeldAttempt, error: Error): WireAttemptEndInput {
+  const end = endOfThrown(error);
+  if (attempt.acceptsRetryAdvice) end.retryAdvice = { isFinal: true };
+  return end;
+}
+
+function endOfThrown(thrown: unknown): WireAttemptEndInput {
+  const { name, message, stack } = describeThrown(thrown);
+  const end = failed(message);
+  // The error's name becomes the attempt's error type. A job is not retried if its retry policy lists that type in
+  // `notRetriedErrors`.
+  if (name !== undefined) end.errorType = validStart(name, ERROR_TYPE_MAX_CHARACTERS);
+  // The stack goes to stderr, as it would for a process that dies of an uncaught error.
+  if (stack !== undefined) end.stderrTail = encoder.encode(`${stack}\n`);
+  return end;
+}
+
+/** A request to stop takes precedence over a snooze. A drain is the exception, since a snooze frees the worker too. */
+function endAfterSnooze({ endCause, suspendedOn }: HeldAttempt, snoozeMs: number): WireAttemptEndInput {
+  if (endCause !== undefined && endCause !== 'evicted') return endOfCause(endCause);
+  return suspendedOn === undefined ? endOfSnooze(snoozeMs) : endOfSuspension(suspendedOn);
+}
+
+/** Builds the outcome of an attempt that was asked to stop. */
+export function endOfCause(cause: EndCause, detail = ''): WireAttemptEndInput {
+  switch (cause) {
+    case 'cancelled':
+      return { outcome: 'ATTEMPT_STATE_CANCELLED', message: detail };
+    case 'timedOut':
+      return { outcome: 'ATTEMPT_STATE_TIMED_OUT', message: detail };
+    case 'uncaughtError':
+      return failed(detail);
+    case 'leaseLapsed':
+      return { outcome: 'ATTEMPT_STATE_LOST', message: 'no coordinator acknowledged a heartbeat in time' };
+    case 'evicted':
+      return { outcome: 'ATTEMPT_STATE_LOST', message: 'drained' };
+    case 'outdated':
+    case 'stopped':
+      return { outcome: 'ATTEMPT_STATE_LOST', message: 'the worker gave it up' };
+  }
+}
+
+/** Builds the report that an attempt has started. */
+export function startReport(attempt: HeldAttempt): WireAttemptReportInput {
+  const { jobId, attempt: number, fencingToken, startedAtMs } = attempt;
+  return { jobId, attempt: number, fencingToken, startedAtMs };
+}
+
+/**
+ * Builds the report that an attempt has ended. It repeats the start time, in case the start was never reported.
+ * Repeating it is harmless: a coordinator ignores a start that it has already recorded.
+ */
+export function endReport(
+  attempt: HeldAttempt,
+  finishedAtMs: number,
+  end: WireAttemptEndInput,
+): WireAttemptReportInput {
+  // The fields are listed explicitly, because spreading an object would dominate the cost of this hot path.
+  const { jobId, attempt: number, fencingToken, writtenLog } = attempt;
+  const startedAtMs = attempt.handlerState === 'waiting' ? undefined : attempt.startedAtMs;
+  if (writtenLog !== undefined) end.stdoutTail = writtenLog.tail();
+  return { jobId, attempt: number, fencingToken, startedAtMs, finishedAtMs, end };
+}

@@ -1,0 +1,70 @@
+import { VirtualClock } from '@synod/testkit';
+import { z } from 'zod';
+import { defineHandler } from './define-handler.js';
+import { HeldAttempt } from '../core/attempt.js';
+import type { NamedHandler } from '../core/runner.js';
+
+/** Runs a handler as a worker does, with `json` encoded as its payload. */
+async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
+  const payload = json === undefined ? Buffer.alloc(0) : Buffer.from(JSON.stringify(json));
+  const spec = { handler: { handler: 'h', payload } };
+  const assignment = {
+    jobId: 'j1',
+    attempt: 1,
+    fencingToken: '1',
+    spec,
+    journal: [],
+  } as unknown as ConstructorParameters<typeof HeldAttempt>[0];
+  const result = await run(new HeldAttempt(assignment, new VirtualClock(), () => undefined, { create: jest.fn() }));
+  return result === undefined ? undefined : JSON.parse(Buffer.from(result as Uint8Array).toString());
+}
+
+describe('a defined handler', () => {
+  const options = { queue: 'mail', priority: 3, retry: { maxAttempts: 5 } };
+
+  it('creates jobs with its options, unless they are overridden', () => {
+    const welcome = defineHandler<{ to: string }>('welcome', options);
+    expect(welcome.job({ to: 'ada' }, { priority: 7 })).toEqual({
+      ...options,
+      priority: 7,
+      handler: { handler: 'welcome', json: { to: 'ada' } },
+    });
+    expect(defineHandler('tick').job()).toEqual({ handler: { handler: 'tick' } });
+  });
+
+  it.each([['text'], ['42'], [42], [null], [undefined], [{ a: [1, 'é'] }], [false]])(
+    'hands %j on as it is',
+    async (value) => {
+      expect(
+        await run(
+          defineHandler('echo').handler(({ payload }) => payload),
+          value,
+        ),
+      ).toEqual(value);
+    },
+  );
+
+  it('validates the JSON form of a payload when the job is created', () => {
+    const at = defineHandler('at', { payload: z.object({ when: z.coerce.date(), to: z.string() }) });
+    expect(at.job({ when: new Date(0), to: 'ada' }).handler.handler).toBe('at');
+    expect(() => at.job({ when: 'never', to: 'ada' })).toThrow('payload is not what at takes: when: ');
+    // @ts-expect-error the payload lacks the required field `to`
+    expect(() => at.job({ when: 0 })).toThrow('to: ');
+    // @ts-expect-error this handler requires a payload
+    expect(() => at.job()).toThrow('payload');
+    const strict = defineHandler('strict', { payload: z.object({ when: z.date() }) });
+    expect(() => strict.job({ when: new Date(0) })).toThrow('when: ');
+  });
+
+  it('passes the output of the schema to its worker, and refuses a result of another shape', async () => {
+    const at = defineHandler('at', {
+      payload: z.object({ when: z.coerce.date() }),
+      result: z.object({ year: z.number() }),
+    });
+    const handler = at.handler(({ payload }) => ({ year: payload.when.getUTCFullYear() }));
+    expect(await run(handler, { when: '2026-01-01' })).toEqual({ year: 2026 });
+    // @ts-expect-error the result's `year` must be a number
+    const wrong = at.handler(() => ({ year: 'long ago' }));
+    await expect(run(wrong, { when: 0 })).rejects.toMatchObject({ name: 'InvalidResult' });
+  });
+});

@@ -1,0 +1,140 @@
+import { invalid } from '../../convert/checks.js';
+import type { JobOptions } from '../../generated/api-types.js';
+import { mergedOptions, snapshotOf } from '../../job-options.js';
+import type { HandlerJob } from '../../types.js';
+import { placeInHandler, type Place } from '../../values/field-warnings.js';
+import { warnOfDroppedFields, warnOfLastingChanges } from '../../values/schema-losses.js';
+import { jsonText, warnOfChanges, writeJson } from '../../values/write-json.js';
+import type { RetryMethods } from '../core/attempt.js';
+import type { DurableMethods } from '../durable/methods.js';
+import type { Handler, NamedHandler } from '../core/runner.js';
+import { isPromiseLike, whenResolved } from '../../promises.js';
+import { issuesText, type PayloadSchema } from './schema.js';
+import { typedHandler, type TypedContext } from './typed-handler.js';
+
+/** The options of a handler definition: default options for its jobs, and schemas for its payload and result. */
+export interface HandlerOptions<Payload, Result, Input> extends JobOptions {
+  /** The payload's schema, checked when a job is created and again by the worker. By default, any JSON is accepted. */
+  readonly payload?: PayloadSchema<Payload, Input>;
+  /**
+   * The result's schema, checked by the worker. An invalid result fails the attempt. By default, any JSON is accepted.
+   */
+  readonly result?: PayloadSchema<Result>;
+}
+
+/** A handler's name and types, shared by the programs that submit its jobs and the workers that run them. */
+export interface HandlerDefinition<Payload, Result, Input = Payload> {
+  readonly name: string;
+  /**
+   * Creates the spec of a job that calls this handler with `payload`. Use it wherever a job spec is expected, such as
+   * in `client.submit` or a schedule. `options` override the options given to `defineHandler`, unless they are
+   * undefined. The job holds copies of the payload and the options, so the caller can reuse its objects.
+   * @throws SynodClientError `invalidArgument` if the payload can't be written as JSON, or doesn't match the schema
+   */
+  job(
+    ...given: undefined extends Input ? [payload?: Input, options?: JobOptions] : [payload: Input, options?: JobOptions]
+  ): HandlerJob<Result>;
+  /** Attaches an implementation to the definition. Pass the result in the `handlers` of a {@link SynodWorker}. */
+  handler(
+    run: (context: TypedContext<Payload> & RetryMethods & DurableMethods) => Result | PromiseLike<Result>,
+  ): NamedHandler;
+}
+
+const jsonHandlers = new WeakSet<Handler>();
+
+/** A schema that accepts any value. */
+const ANY: PayloadSchema<never, never> = {
+  '~standard': { version: 1, vendor: 'synod', validate: (value) => ({ value: value as never }) },
+};
+
+/**
+ * Defines a handler for both producers and workers. Put the definition in a module that both import. The payload and
+ * the result are sent as JSON. Their types are inferred from schemas, or can be given explicitly:
+ * `defineHandler<{ to: string }, { sentTo: string }>('welcome')`.
+ */
+export function defineHandler<Payload = unknown, Result = unknown, Input = Payload>(
+  name: string,
+  { payload: schema = ANY, result: resultSchema = ANY, ...given }: HandlerOptions<Payload, Result, Input> = {},
+): HandlerDefinition<Payload, Result, Input> {
+  const defaults: JobOptions = snapshotOf(given);
+  return {
+    name,
+    job(payload?: Input, options?: JobOptions) {
+      const json = checkedPayload(name, schema, payload);
+      const handler = json === undefined ? { handler: name } : { handler: name, json };
+      return Object.assign(mergedOptions(defaults, options), { handler });
+    },
+    handler(implementation) {
+      const run = typedHandler(schema, (context) =>
+        whenResolved(implementation(context), (result) => checkedResult(name, resultSchema, result)),
+      );
+      jsonHandlers.add(run);
+      return { name, run };
+    },
+  };
+}
+
+/** @internal Whether the handler comes from a definition, and so returns its result as the bytes of a JSON text. */
+export function returnsJson(handler: Handler): boolean {
+  return jsonHandlers.has(handler);
+}
+
+/**
+ * Returns a copy of the payload as the worker will receive it, and warns if the handler won't get what was given. The
+ * schema validates that form too. If the schema validates asynchronously, only the worker refuses an invalid payload.
+ */
+function checkedPayload(name: string, schema: PayloadSchema<unknown>, payload: unknown): unknown {
+  const place = placeInHandler('payload', name);
+  const { text, changes } = payload === undefined ? { text: undefined, changes: [] } : writeJson(payload, 'payload');
+  if (schema === ANY) {
+    warnOfChanges(place, changes);
+    return parsePayload(text);
+  }
+  // The schema gets a copy of its own, because it may change its input.
+  const input = parsePayload(text);
+  const checked = whenResolved(schema['~standard'].validate(input), (validation) => {
+    if (validation.issues !== undefined) {
+      // A change, such as a Set that became {}, is the likely reason.
+      warnOfChanges(place, changes);
+      throw invalid('payload', `is not what ${name} takes: ${issuesText(validation.issues)}`);
+    }
+    const validated = { schema, input, output: validation.value };
+    warnOfLastingChanges(place, payload, changes, validated);
+    warnOfDroppedFields(place, validated);
+  });
+  if (isPromiseLike(checked)) checked.then(undefined, () => undefined);
+  return parsePayload(text);
+}
+
+function parsePayload(text: string | undefined): unknown {
+  return text === undefined ? undefined : JSON.parse(text);
+}
+
+/** Validates a result, and encodes it as JSON. Strings are encoded too, so that the caller gets the same value back. */
+function checkedResult(name: string, schema: PayloadSchema<unknown>, result: unknown) {
+  return whenResolved(schema['~standard'].validate(result), (validation) => {
+    if (validation.issues !== undefined) {
+      throw invalidResult(`result doesn't match its schema: ${issuesText(validation.issues)}`);
+    }
+    const { value: output } = validation;
+    if (output === undefined) return undefined;
+    const place = placeInHandler('result', name);
+    const bytes = encodeResult(output, place);
+    if (schema !== ANY) warnOfDroppedFields(place, { schema, input: result, output });
+    return bytes;
+  });
+}
+
+function encodeResult(result: unknown, place: Place): Uint8Array {
+  try {
+    return Buffer.from(jsonText(result, place));
+  } catch (error) {
+    throw invalidResult((error as Error).message);
+  }
+}
+
+function invalidResult(problem: string): Error {
+  const error = new Error(`the handler's ${problem}`);
+  error.name = 'InvalidResult';
+  return error;
+}
