@@ -51,7 +51,7 @@ function descriptorSet() {
 }
 
 function runtimeModule(messages, constants) {
-  return `${HEADER}from synod.worker.cluster.schema import Schema
+  return `${HEADER}from synod.worker.core.session.schema import Schema
 
 _schema = Schema("${descriptorSet().toString('base64')}")
 

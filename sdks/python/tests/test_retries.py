@@ -9,10 +9,10 @@ import synod
 from synod._retries import JobTries, RetryRules
 from synod.models import Job, JobSpec
 from synod.testing import TestClient, run_handler
-from synod.worker.child.retry_advice import with_retry_advice
+from synod.worker.core.child.retry_advice import with_retry_advice
+from synod.worker.core.messages import Finished
+from synod.worker.core.outcome import apply_retry_for
 from synod.worker.generated import wire
-from synod.worker.messages import Finished
-from synod.worker.outcome import apply_retry_for
 
 if sys.version_info < (3, 11):
     from exceptiongroup import ExceptionGroup

@@ -8,9 +8,9 @@ import pytest
 
 import synod
 from synod.testing import TestClient, run_handler
-from synod.worker.attempt import StopCause
-from synod.worker.messages import Finished
-from synod.worker.outcome import of_handler
+from synod.worker.core.attempt import StopCause
+from synod.worker.core.messages import Finished
+from synod.worker.core.outcome import of_handler
 
 MINUTE = timedelta(minutes=1)
 

@@ -9,7 +9,7 @@ from typing_extensions import assert_type
 
 import synod
 from synod.testing import TestClient
-from synod.worker.child.spec import decode_spec, encode_spec
+from synod.worker.core.child.spec import decode_spec, encode_spec
 
 DAY = timedelta(days=1)
 

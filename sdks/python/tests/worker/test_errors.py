@@ -6,7 +6,7 @@ from typing import NoReturn
 
 import pytest
 
-from synod.worker.child.errors import message_of, traceback_of
+from synod.worker.core.child.errors import message_of, traceback_of
 
 
 class Unprintable(Exception):

@@ -6,8 +6,8 @@ import subprocess
 
 import pytest
 
-from synod.worker.own_output import LineWriter
-from synod.worker.secret_mask import MASK, SecretMask
+from synod.worker.core.output.own_output import LineWriter
+from synod.worker.core.output.secret_mask import MASK, SecretMask
 
 from . import tasks
 from .harness import HANG_LIMIT, Harness

@@ -2,7 +2,7 @@
 
 import pytest
 
-from synod.worker.attempt_log import AttemptLog, RecentLogs
+from synod.worker.core.output.attempt_log import AttemptLog, RecentLogs
 
 
 def log_of(size_bytes: int) -> AttemptLog:

@@ -5,10 +5,10 @@ from datetime import timedelta
 
 import pytest
 
-from synod.worker.attempt import Attempt
+from synod.worker.core.attempt import Attempt
+from synod.worker.core.process_tree import descendants
+from synod.worker.core.suspect_failures import SuspectFailures
 from synod.worker.generated import wire
-from synod.worker.process_tree import descendants
-from synod.worker.suspect_failures import SuspectFailures
 
 from . import tasks, untidy
 from .harness import Harness, exit_status, until

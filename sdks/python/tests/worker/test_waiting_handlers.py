@@ -2,10 +2,10 @@ import shutil
 
 import pytest
 
-from synod.worker.attempt import Attempt
+from synod.worker.core.attempt import Attempt
+from synod.worker.core.messages import Waiting
+from synod.worker.core.waiting_handlers import ExtraSlots, WaitingHandlers
 from synod.worker.generated import wire
-from synod.worker.messages import Waiting
-from synod.worker.waiting_handlers import ExtraSlots, WaitingHandlers
 
 from . import waiting_tasks
 from .harness import Harness

@@ -36,7 +36,7 @@ from synod.tasks import tasks_in
 from synod.testing.events import notify_listeners
 from synod.testing.snooze import with_snooze
 from synod.testing.trace_context import without_trace_context
-from synod.worker.child import errors
+from synod.worker.core.child import errors
 from synod.worker.handlers.options import snapshot
 
 _SUPPORTED_FILTERS = {"states", "queue", "labels", "unique_key", "page_size", "view"}

@@ -9,10 +9,10 @@ import traceback
 from collections.abc import Sequence
 from contextlib import suppress
 
-from synod.worker.errors import WorkerError
+from synod.worker.core.errors import WorkerError
+from synod.worker.core.output.own_output import OwnOutput
+from synod.worker.core.process_tree import STOP_SIGNALS
 from synod.worker.options import WorkerOptions, parse_options
-from synod.worker.own_output import OwnOutput
-from synod.worker.process_tree import STOP_SIGNALS
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -35,7 +35,7 @@ def run(options: WorkerOptions) -> int:
     child_environment = dict(os.environ)
     os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
-    from synod.worker.supervisor import Supervisor
+    from synod.worker.core.supervisor import Supervisor
 
     try:
         asyncio.run(Supervisor(options, child_environment, output).run())

@@ -1,0 +1,194 @@
+"""What the supervisor knows about one attempt."""
+
+import math
+import time
+from functools import cached_property
+from typing import Any, Literal
+
+from synod._retries import JobTries
+from synod.context import CancelReason
+from synod.serialization import parse_number
+from synod.worker.core.messages import Run
+from synod.worker.core.output.attempt_log import AttemptLog
+from synod.worker.core.output.output_relay import Author
+from synod.worker.core.output.secret_mask import SecretMask
+from synod.worker.core.session.lease import lease_seconds
+from synod.worker.core.shared_state import SharedState
+from synod.worker.generated import wire
+
+StopCause = CancelReason | Literal["evicted"]
+
+_DEFAULT_LOST_AFTER_MS = 10_000
+_DEFAULT_KILL_GRACE_MS = 5_000
+_LONG_ATTEMPT_SECONDS = 5
+
+
+class Attempt:
+    """Times whose names end in `_at` are seconds of `time.monotonic`."""
+
+    def __init__(self, assignment: wire.Assignment, received_at: float, hello_at: float) -> None:
+        self.assignment = assignment
+        self.received_at = received_at
+        self.hello_at = hello_at
+        """When the worker opened the session in which the assignment arrived."""
+        spec = assignment.spec
+        has_lease = spec.mode != wire.EXECUTION_MODE_AT_LEAST_ONCE
+        self.nominal_lease_seconds = lease_seconds(spec.lost_after_ms or _DEFAULT_LOST_AFTER_MS)
+        """After this long without contact, the cluster may have given the job to another worker, in any mode."""
+        self.lease_seconds = self.nominal_lease_seconds if has_lease else math.inf
+        self.started_at_ms: int | None = None
+        self.start_reported = False
+        self.long_at = math.inf
+        """From when the attempt counts as long, so that the cluster copies its output."""
+        self.timeout_at = math.inf
+        self.kill_at = math.inf
+        self.stop_cause: StopCause | None = None
+        self.deferred_end: wire.AttemptEnd | None = None
+        """The handler's outcome, if it may be reported only when the work that the handler has left is gone."""
+        self.has_certain_leftovers = True
+        """False if that work may belong to other attempts in the process."""
+        self.is_exposed = False
+        """Whether a signal to all processes of the worker could have failed the attempt, or cut its work short."""
+        self.handovers = 0
+        """How many children have been given the attempt."""
+        self._process: SharedState | None = None
+        self.seen_waiting_at = -math.inf
+        """When the handler was last seen waiting for another job."""
+        self.has_reported_stall = False
+        self.log: AttemptLog | None = None
+
+    @property
+    def grace_seconds(self) -> float:
+        spec = self.assignment.spec
+        return (spec.kill_grace_ms if spec.HasField("kill_grace_ms") else _DEFAULT_KILL_GRACE_MS) / 1000
+
+    @property
+    def is_process_signalled(self) -> bool:
+        return self._process is not None and self._process.is_signalled
+
+    @cached_property
+    def author(self) -> Author:
+        task = self.assignment.spec.handler
+        mask = SecretMask(task.payload) if task.secret_payload else None
+        return Author(self.assignment.job_id, self.assignment.attempt, mask)
+
+    def __str__(self) -> str:
+        return f"attempt {self.assignment.attempt} of job {self.assignment.job_id}"
+
+    def lease_end(self, renewed_at: float) -> float:
+        return math.inf if self.lease_seconds == math.inf else renewed_at + self.lease_seconds
+
+    def open_log(self) -> AttemptLog:
+        if self.log is None:
+            self.log = AttemptLog()
+        return self.log
+
+    def start(self, key: int, process: SharedState) -> Run:
+        """Starts the attempt's clock, and returns the message for its child."""
+        spec = self.assignment.spec
+        self.handovers += 1
+        self._process = process
+        self.started_at_ms = time.time_ns() // 1_000_000
+        self.long_at = time.monotonic() + _LONG_ATTEMPT_SECONDS
+        timeout_grace_seconds = None
+        if spec.start_to_close_timeout_ms:
+            timeout_grace_seconds = self.grace_seconds
+            self.timeout_at = time.monotonic() + spec.start_to_close_timeout_ms / 1000
+        task = spec.handler
+        context = _context_arguments(self.assignment)
+        tries = tuple(_tries_of(self.assignment))
+        encoded_spec = spec.SerializeToString()
+        return Run(
+            key,
+            task.handler,
+            task.payload,
+            task.secret_payload,
+            encoded_spec,
+            context,
+            tries,
+            timeout_grace_seconds,
+            self.nominal_lease_seconds,
+            self.assignment.journal_scope,
+            tuple(entry.SerializeToString() for entry in self.assignment.journal),
+        )
+
+    def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:
+        return wire.AttemptReport(
+            job_id=self.assignment.job_id,
+            attempt=self.assignment.attempt,
+            fencing_token=self.assignment.fencing_token,
+            started_at_ms=self.started_at_ms,
+            finished_at_ms=None if end is None else time.time_ns() // 1_000_000,
+            end=end,
+        )
+
+
+def fill_in_array_task(assignment: wire.Assignment, previous: wire.Assignment) -> None:
+    """Copies what the coordinator sends only with the first of several tasks of one array."""
+    assignment.spec.CopyFrom(previous.spec)
+    assignment.inputs.CopyFrom(previous.inputs)
+    part = previous.part
+    assignment.part.MergeFrom(wire.PartInput(parent=part.parent, step=part.step, size=part.size, results=part.results))
+
+
+def _tries_of(assignment: wire.Assignment) -> JobTries:
+    return JobTries(
+        failures=assignment.failed_attempts,
+        tries_left=assignment.tries_left,
+        has_policy=assignment.has_retry_policy,
+        not_retried_errors=tuple(assignment.not_retried_errors),
+        is_at_most_once=assignment.spec.mode == wire.EXECUTION_MODE_AT_MOST_ONCE,
+        accepts_advice=assignment.accepts_retry_advice,
+    )
+
+
+def _context_arguments(assignment: wire.Assignment) -> dict[str, Any]:
+    arguments: dict[str, Any] = {
+        "job_id": assignment.job_id,
+        "attempt": assignment.attempt,
+        "fencing_token": assignment.fencing_token,
+        # A coordinator before version 0.3 doesn't send this number.
+        "failures": assignment.failed_attempts if assignment.tries_left else None,
+    }
+    if assignment.gpus:
+        arguments["gpus"] = tuple(assignment.gpus)
+    if assignment.HasField("part"):
+        part = assignment.part
+        arguments["parent_id"] = part.parent
+        arguments["result_texts"] = dict(part.results)
+        if part.size:
+            arguments["array_index"] = part.index
+            arguments["array_size"] = part.size
+        if part.HasField("item"):
+            arguments["item"] = part.item
+    if assignment.HasField("inputs"):
+        inputs = assignment.inputs
+        arguments["params"] = {parameter.name: _typed_value(parameter) for parameter in inputs.params}
+        arguments["param_texts"] = {parameter.name: parameter.value for parameter in inputs.params}
+        arguments["date"] = inputs.date or None
+        if inputs.schedule_id:
+            arguments["schedule_id"] = inputs.schedule_id
+            arguments["nominal_ms"] = inputs.nominal_ms
+        if inputs.HasField("webhook"):
+            arguments["webhook"] = {
+                "body": inputs.webhook.body,
+                "delivery_id": inputs.webhook.delivery_id,
+                "event": inputs.webhook.event,
+                "content_type": inputs.webhook.content_type,
+            }
+    return arguments
+
+
+def _typed_value(parameter: wire.ParameterValue) -> str | int | float | bool:
+    try:
+        match parameter.type:
+            case wire.PARAMETER_TYPE_BOOLEAN:
+                return parameter.value == "true"
+            case wire.PARAMETER_TYPE_INTEGER:
+                return int(parameter.value)
+            case wire.PARAMETER_TYPE_NUMBER:
+                return parse_number(parameter.value)
+    except ValueError:
+        # Python refuses to parse an integer with thousands of digits, so such a value stays text.
+        pass
+    return parameter.value

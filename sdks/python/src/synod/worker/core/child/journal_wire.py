@@ -1,0 +1,95 @@
+"""Converts a journal's entries, writes and answers to and from the cluster's messages."""
+
+from typing import Any, Literal
+
+from synod.worker.core.session.enum_words import enum_word
+from synod.worker.durable.entries import (
+    Answer,
+    CallWrite,
+    Child,
+    Entry,
+    SignalWrite,
+    SleepWrite,
+    StepWrite,
+    StoredError,
+    Write,
+)
+from synod.worker.generated import wire
+
+# The cluster's limit. It is checked here, because a much larger message would end the worker's session.
+_MAX_CALL_BYTES = 4 * 1024 * 1024
+
+_OUTCOMES: dict[int, Literal["accepted", "stale", "refused", "no_room"]] = {
+    wire.JOURNAL_OUTCOME_ACCEPTED: "accepted",
+    wire.JOURNAL_OUTCOME_STALE: "stale",
+    wire.JOURNAL_OUTCOME_REFUSED: "refused",
+    wire.JOURNAL_OUTCOME_NO_ROOM: "no_room",
+}
+
+
+def encode_write(write: Write) -> bytes:
+    """Raises ValueError for a call that can't be sent. The supervisor adds the sequence number and the attempt."""
+    message = wire.JournalWrite(name=str.__str__(write.name))
+    match write:
+        case StepWrite():
+            error = write.error and wire.JournalError(**write.error._asdict())
+            message.step.CopyFrom(
+                wire.StepOutcome(
+                    duration_ms=write.duration_ms, value=write.value, error=error, is_caught=write.is_caught
+                )
+            )
+            message.step.SetInParent()
+        case SleepWrite():
+            message.sleep_ms = write.duration_ms
+        case SignalWrite():
+            message.signal.CopyFrom(wire.SignalWait(timeout_ms=write.timeout_ms, prompt=write.prompt))
+            message.signal.SetInParent()
+        case CallWrite():
+            message.call.CopyFrom(_encode_call(write))
+    return message.SerializeToString()
+
+
+def decode_entry(data: bytes) -> Entry:
+    return _entry_of(wire.JournalEntry.FromString(data))
+
+
+def decode_answer(data: bytes) -> Answer:
+    answer = wire.JournalAnswer.FromString(data)
+    return Answer(
+        _OUTCOMES.get(answer.outcome, "refused"),
+        answer.message,
+        _entry_of(answer.entry) if answer.HasField("entry") else None,
+        (answer.failed_attempts, answer.tries_left) if answer.tries_left else None,
+    )
+
+
+def _encode_call(write: CallWrite) -> wire.Call:
+    # This imports the client, which steps and sleeps don't need.
+    from synod.worker.core.child.spec import encode_spec
+
+    call = wire.Call(specs=[encode_spec(job) for job in write.jobs], is_list=write.is_list)
+    if call.ByteSize() > _MAX_CALL_BYTES:
+        raise ValueError(f"its jobs take {call.ByteSize()} bytes, more than {_MAX_CALL_BYTES}: make several calls")
+    return call
+
+
+def _entry_of(entry: wire.JournalEntry) -> Entry:
+    children = [Child(it.job_id, _word_of(it, "state"), it.result, _error_of(it)) for it in entry.children]
+    return Entry(
+        name=entry.name,
+        kind=_word_of(entry, "kind"),
+        state=_word_of(entry, "state"),
+        value=entry.value,
+        error=_error_of(entry),
+        reason=entry.signal.reason,
+        children=children,
+    )
+
+
+def _error_of(holder: wire.JournalEntry | wire.CalledJob) -> StoredError | None:
+    error = holder.error
+    return StoredError(error.type, error.message, error.details) if holder.HasField("error") else None
+
+
+def _word_of(message: Any, field: str) -> str:
+    return enum_word(message.DESCRIPTOR.fields_by_name[field].enum_type, getattr(message, field))

@@ -1,0 +1,43 @@
+"""The child's end of a socket to the supervisor."""
+
+import os
+import socket
+import threading
+
+from synod.worker.core import messages
+
+
+class Link:
+    """One thread may receive, and any thread may send."""
+
+    def __init__(self, fd: int) -> None:
+        os.set_inheritable(fd, False)
+        self._socket = socket.socket(fileno=fd)
+        self._pid = os.getpid()
+        self._received = bytearray()
+        self._lock = threading.RLock()
+
+    @property
+    def is_inherited(self) -> bool:
+        """Whether this process is a fork of the child, which must not use the socket."""
+        return os.getpid() != self._pid
+
+    @property
+    def has_buffered_data(self) -> bool:
+        return bool(self._received)
+
+    def fileno(self) -> int:
+        return self._socket.fileno()
+
+    def receive(self) -> messages.Message:
+        while (message := messages.take_message(self._received)) is None:
+            data = self._socket.recv(messages.READ_BYTES)
+            if not data:
+                return messages.Exit()
+            self._received += data
+        return message
+
+    def send(self, message: messages.Message) -> None:
+        data = messages.encode(message)
+        with self._lock:
+            self._socket.sendall(data)

@@ -1,0 +1,120 @@
+"""Decides which end the worker reports for an attempt."""
+
+import signal
+from dataclasses import dataclass
+
+from synod._retries import NEEDS_UPGRADE
+from synod.worker.core.attempt import StopCause
+from synod.worker.core.messages import Finished
+from synod.worker.generated import wire
+
+_MAX_QUOTED_CHARACTERS = 500
+# Leaves room for a note within the cluster's limit on a message.
+_MAX_ANNOTATED_CHARACTERS = 1_700
+_LOSS_MESSAGES = {
+    "lease_lapsed": "no coordinator acknowledged a heartbeat in time",
+    "outdated": "the cluster has given the attempt up",
+    "evicted": "drained",
+    "stopped": "the worker stopped",
+}
+
+
+@dataclass(frozen=True)
+class ProcessExit:
+    code: int
+    """The exit status, or the negated number of the fatal signal."""
+    killed_by_watchdog: bool = False
+
+    @property
+    def signal_name(self) -> str:
+        try:
+            return signal.Signals(-self.code).name
+        except ValueError:
+            return f"SIG{-self.code}"
+
+    def __str__(self) -> str:
+        if self.code >= 0:
+            return f"exited with status {self.code}"
+        if self.code == -signal.SIGKILL:
+            return "was killed by SIGKILL, which usually means that it ran out of memory"
+        return f"was killed by {self.signal_name}"
+
+
+def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
+    """A handler that was asked to stop may return half a result. Only a cancelled job keeps that result."""
+    if finished.snooze_ms is not None:
+        # A snooze frees the worker, which is all that a drain or a shutdown asks for.
+        if cause is not None and cause not in ("evicted", "stopped"):
+            return of_stop(cause)
+        if finished.suspended_on is not None:
+            return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, suspended_on=finished.suspended_on)
+        return _of_snooze(finished.snooze_ms)
+    has_failed = finished.error_type is not None
+    if cause == "timed_out" or (cause and finished.saw_stop and (has_failed or cause != "cancelled")):
+        return of_stop(cause)
+    if finished.is_disturbed:
+        return lost("it awaited a task that was cancelled because another attempt had left it")
+    if has_failed:
+        return wire.AttemptEnd(
+            outcome=wire.ATTEMPT_STATE_FAILED,
+            error_type=finished.error_type,
+            message=finished.error_message,
+            retry_advice=None if finished.retry_advice is None else wire.RetryAdvice.FromString(finished.retry_advice),
+        )
+    return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_SUCCEEDED, result=finished.result)
+
+
+def is_snooze(end: wire.AttemptEnd) -> bool:
+    """Whether the attempt asks to run again later. It is reported with the outcome FAILED, but is no failure."""
+    return end.HasField("snooze_ms") or bool(end.suspended_on)
+
+
+def apply_retry_for(end: wire.AttemptEnd, assignment: wire.Assignment) -> None:
+    """Makes a failure final unless the child has advised a retry. So a timeout or a crash is always final."""
+    has_failed = end.outcome in (wire.ATTEMPT_STATE_FAILED, wire.ATTEMPT_STATE_TIMED_OUT)
+    if not has_failed or is_snooze(end) or end.HasField("retry_advice"):
+        return
+    if assignment.accepts_retry_advice:
+        end.retry_advice.is_final = True
+    elif NEEDS_UPGRADE not in end.message:
+        end.message = (
+            f"{end.message[:_MAX_ANNOTATED_CHARACTERS]} (the handler has retry_for, but {NEEDS_UPGRADE})".lstrip()
+        )
+
+
+def _of_snooze(snooze_ms: int) -> wire.AttemptEnd:
+    """Only a cluster that ignores `snooze_ms` records the failure."""
+    return wire.AttemptEnd(
+        outcome=wire.ATTEMPT_STATE_FAILED,
+        error_type="SnoozeRefused",
+        message="it asked to snooze, which needs feature level 11: upgrade all coordinators",
+        snooze_ms=snooze_ms,
+    )
+
+
+def of_stop(cause: StopCause, detail: str = "") -> wire.AttemptEnd:
+    if cause == "cancelled":
+        return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_CANCELLED, message=detail)
+    if cause == "timed_out":
+        return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_TIMED_OUT, message=detail)
+    return lost(_LOSS_MESSAGES[cause])
+
+
+def of_crash(process_exit: ProcessExit) -> wire.AttemptEnd:
+    end = wire.AttemptEnd(
+        outcome=wire.ATTEMPT_STATE_FAILED, error_type="ProcessCrashed", message=f"the handler's process {process_exit}"
+    )
+    if process_exit.code >= 0:
+        end.exit_code = process_exit.code
+    else:
+        end.signal = process_exit.signal_name
+    return end
+
+
+def of_interruption(end: wire.AttemptEnd) -> wire.AttemptEnd:
+    detail = end.message[:_MAX_QUOTED_CHARACTERS] or "a program that it ran did not finish"
+    return lost(f"the worker stopped, and its signal also hit the attempt: {detail}")
+
+
+def lost(message: str) -> wire.AttemptEnd:
+    return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_LOST, message=message)

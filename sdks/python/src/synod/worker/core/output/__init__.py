@@ -1,0 +1,1 @@
+"""Keeps what attempts print, and passes it on to the worker's own output."""

@@ -1,0 +1,256 @@
+"""Takes each attempt from its assignment to its report."""
+
+import bisect
+import logging
+import math
+import time
+from collections import deque
+from collections.abc import Callable, Collection, Iterator, Sequence
+
+from synod.worker.core import outcome
+from synod.worker.core.attempt import Attempt, StopCause, fill_in_array_task
+from synod.worker.core.events import Events
+from synod.worker.core.output.attempt_log import AttemptLog, RecentLogs
+from synod.worker.core.pool import Pool
+from synod.worker.core.session.journal_outbox import OnAnswer
+from synod.worker.core.session.lease import Lease
+from synod.worker.core.session.outbox import Outbox
+from synod.worker.core.suspect_failures import SuspectFailures
+from synod.worker.generated import wire
+
+_logger = logging.getLogger("synod.worker")
+
+_MAX_PREFETCH_WAIT_SECONDS = 0.5
+_MAX_HANDOVERS = 3
+
+
+class Runner:
+    def __init__(self, pool: Pool, lease: Lease, outbox: Outbox, events: Events, capacity: int) -> None:
+        self._pool = pool
+        self._lease = lease
+        self._outbox = outbox
+        self._events = events
+        self._capacity = capacity
+        self._waiting: deque[Attempt] = deque()
+        """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
+        self._suspects = SuspectFailures()
+        self._recent_logs = RecentLogs()
+        self._cluster_id = ""
+        self._highest_token = 0
+
+    def attempts(self) -> Iterator[Attempt]:
+        yield from self._waiting
+        for child in self._pool.children:
+            yield from child.attempts.values()
+        yield from self._suspects.attempts()
+
+    def held(self) -> list[wire.AttemptRef]:
+        """The attempts that have not ended, or whose reports are not acknowledged."""
+        reports = self._outbox.unacknowledged()
+        reports.update({attempt.assignment.fencing_token: attempt.report() for attempt in self.attempts()})
+        return [
+            wire.AttemptRef(job_id=report.job_id, attempt=report.attempt, fencing_token=token)
+            for token, report in sorted(reports.items())
+        ]
+
+    def shortest_lease_seconds(self) -> float:
+        """An attempt without a lease counts as 0, because the cluster may still declare it lost at any time."""
+        leases = (attempt.lease_seconds for attempt in self.attempts())
+        return min((0 if seconds == math.inf else seconds for seconds in leases), default=math.inf)
+
+    def log_of(self, job_id: str, number: int) -> AttemptLog | None:
+        for attempt in self.attempts():
+            if attempt.assignment.job_id == job_id and attempt.assignment.attempt == number:
+                return attempt.open_log()
+        return self._recent_logs.find(job_id, number)
+
+    def output_to_copy(self) -> list[wire.AttemptRef]:
+        """The running attempts whose output the cluster should copy: long ones, and those whose buffers fill up."""
+        now = time.monotonic()
+        assignments = (
+            attempt.assignment
+            for attempt in self.attempts()
+            if attempt.log and attempt.log.size_bytes and (now >= attempt.long_at or attempt.log.is_filling_up)
+        )
+        return [
+            wire.AttemptRef(job_id=it.job_id, attempt=it.attempt, fencing_token=it.fencing_token) for it in assignments
+        ]
+
+    def welcomed(self, welcome: wire.Welcome) -> None:
+        unfinished = {attempt.assignment.fencing_token for attempt in self.attempts()}
+        reports = self._outbox.unacknowledged()
+        for ref in welcome.outdated:
+            report = reports.get(ref.fencing_token)
+            if report and ref.fencing_token not in unfinished and report.end.outcome != wire.ATTEMPT_STATE_LOST:
+                _logger.warning(
+                    "Attempt %d of job %s was lost, unless its report had arrived before the session broke.",
+                    ref.attempt,
+                    ref.job_id,
+                )
+        self.stop(welcome.outdated, "outdated", grace=False)
+        self._lease.welcomed()
+        for child in self._pool.children:
+            child.welcomed()
+        if welcome.cluster_id != self._cluster_id:
+            # The fencing tokens of a newly founded cluster start over.
+            self._cluster_id = welcome.cluster_id
+            self._highest_token = 0
+
+    def assign(self, assignments: Sequence[wire.Assignment]) -> bool:
+        """Returns False if an assignment may be outdated. The worker must then accept no more in this session."""
+        now = time.monotonic()
+        longest_gap = self._lease.longest_gap(now)
+        for index, assignment in enumerate(assignments):
+            if index > 0 and not assignment.HasField("spec"):
+                fill_in_array_task(assignment, assignments[index - 1])
+            if assignment.fencing_token <= self._highest_token:
+                continue
+            attempt = Attempt(assignment, now, self._lease.hello_at)
+            if longest_gap >= attempt.lease_seconds:
+                return False
+            self._highest_token = assignment.fencing_token
+            self._waiting.append(attempt)
+        self.dispatch()
+        return True
+
+    def dispatch(self) -> None:
+        """Hands waiting attempts to children, in the order of their assignment."""
+        index = 0
+        while index < len(self._waiting):
+            attempt = self._waiting[index]
+            if time.monotonic() >= attempt.lease_end(self._lease.renewed_at):
+                return
+            if child := self._pool.least_loaded(attempt):
+                del self._waiting[index]
+                child.run(attempt)
+            elif self._pool.has_room:
+                # The room is in processes whose event loops are blocked. A later attempt may need only a thread.
+                index += 1
+            else:
+                return
+
+    def ended(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
+        if attempt.started_at_ms is None and attempt.stop_cause is None and attempt.handovers < _MAX_HANDOVERS:
+            # The process died before it took the attempt, so another one can run it.
+            bisect.insort(self._waiting, attempt, key=lambda it: it.assignment.fencing_token)
+            self.dispatch()
+            return
+        self.dispatch()
+        if not self._suspects.hold(attempt, end, time.monotonic()):
+            self._report_end(attempt, end)
+        # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
+        if len(self._waiting) <= self._capacity:
+            self._outbox.flush()
+
+    def stop(self, refs: Sequence[wire.AttemptRef], cause: StopCause, *, grace: bool = True) -> None:
+        tokens = {ref.fencing_token for ref in refs}
+        self._end_waiting(lambda attempt: attempt.assignment.fencing_token in tokens, outcome.of_stop(cause))
+        for child in self._pool.children:
+            for key, attempt in child.attempts.items():
+                if attempt.assignment.fencing_token in tokens:
+                    child.stop(key, cause, grace=grace)
+
+    def write_journal(self, attempt: Attempt, write: wire.JournalWrite, on_answer: OnAnswer) -> None:
+        assignment = attempt.assignment
+        ref = wire.AttemptRef(
+            job_id=assignment.job_id, attempt=assignment.attempt, fencing_token=assignment.fencing_token
+        )
+        write.attempt.CopyFrom(ref)
+
+        def answered(answer: wire.JournalAnswer) -> None:
+            if answer.outcome == wire.JOURNAL_OUTCOME_STALE:
+                self.stop([ref], "outdated")
+            elif answer.outcome == wire.JOURNAL_OUTCOME_ACCEPTED and answer.tries_left:
+                assignment.failed_attempts = answer.failed_attempts
+                assignment.tries_left = answer.tries_left
+            on_answer(answer)
+
+        self._outbox.journal.add(write, answered)
+
+    def worker_signalled(self) -> None:
+        self._suspects.is_worker_signalled = True
+
+    def give_back_waiting(self, reason: str) -> None:
+        self._end_waiting(lambda _: True, outcome.lost(reason))
+
+    def give_back_unless_for(self, handlers: Collection[str]) -> None:
+        self._end_waiting(
+            lambda attempt: attempt.assignment.spec.handler.handler not in handlers,
+            outcome.lost("the worker no longer has its handler"),
+        )
+
+    def renew_lease(self, sent_at: float) -> None:
+        now = time.monotonic()
+        # A lease that has lapsed must not come back to life.
+        self._enforce_limits(now)
+        self._lease.renew(sent_at, now)
+        for child in self._pool.children:
+            child.update_deadline()
+            child.update_contact()
+        self.dispatch()
+
+    def sweep(self) -> None:
+        """Called periodically. An attempt that starts and ends between two calls needs only one report."""
+        now = time.monotonic()
+        self._enforce_limits(now)
+        for attempt, end in self._suspects.take_decided(now):
+            self._report_end(attempt, end)
+        # A blocked event loop may be running again.
+        self.dispatch()
+        for attempt in self.attempts():
+            if attempt.started_at_ms is not None and not attempt.start_reported:
+                attempt.start_reported = True
+                self._outbox.add(attempt.report())
+        self._outbox.flush()
+
+    def _enforce_limits(self, now: float) -> None:
+        for child in self._pool.children:
+            child.enforce_limits(now)
+        self._end_waiting(
+            lambda attempt: now >= attempt.lease_end(max(self._lease.renewed_at, attempt.hello_at)),
+            outcome.of_stop("lease_lapsed"),
+        )
+        oldest = next((attempt for attempt in self._waiting if attempt.assignment.prefetched), None)
+        if oldest is not None and now - oldest.received_at >= _MAX_PREFETCH_WAIT_SECONDS:
+            # Keeping the later ones would let them overtake the oldest.
+            self._end_waiting(lambda attempt: attempt.assignment.prefetched, outcome.lost("the worker was busy"))
+
+    def _end_waiting(self, is_selected: Callable[[Attempt], bool], end: wire.AttemptEnd) -> None:
+        for attempt in list(filter(is_selected, self._waiting)):
+            self._waiting.remove(attempt)
+            self._report_end(attempt, end)
+
+    def _report_end(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
+        report = attempt.report(end)
+        if attempt.started_at_ms is None and end.outcome == wire.ATTEMPT_STATE_LOST:
+            report.end.error_type = "notStarted"
+        if attempt.stop_cause == "outdated":
+            end = outcome.of_stop("outdated")
+        _log_end(attempt, end)
+        self._events.attempt_ended(attempt, end)
+        if log := attempt.log:
+            log.close()
+            report.end.stdout_tail = log.stdout.tail()
+            report.end.stderr_tail = log.stderr.tail()
+            self._recent_logs.add(report.job_id, report.attempt, attempt.assignment.spec.queue, log)
+        if attempt.stop_cause != "outdated":
+            self._outbox.add(report)
+
+
+def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:
+    number, job_id = attempt.assignment.attempt, attempt.assignment.job_id
+    if end.outcome == wire.ATTEMPT_STATE_LOST and attempt.started_at_ms is None:
+        # Giving back a prefetched attempt is routine, and costs its job nothing.
+        level = logging.INFO if attempt.assignment.prefetched else logging.WARNING
+        _logger.log(level, "Attempt %d of job %s was lost: %s. It had not started.", number, job_id, end.message)
+    elif end.outcome == wire.ATTEMPT_STATE_LOST:
+        _logger.warning("Attempt %d of job %s was lost: %s", number, job_id, end.message)
+    elif end.suspended_on:
+        _logger.debug("Attempt %d of job %s is suspended until %r is over.", number, job_id, end.suspended_on)
+    elif end.HasField("snooze_ms"):
+        # The message of a snooze is meant only for a cluster that refuses it.
+        _logger.debug("Attempt %d of job %s asked to snooze for %d ms.", number, job_id, end.snooze_ms)
+    elif end.message:
+        mask = attempt.author.secret_mask
+        message = mask.apply(end.message) if mask else end.message
+        _logger.warning("Attempt %d of job %s ended: %s", number, job_id, message)

@@ -1,0 +1,85 @@
+"""The parent of one child process: `watchdog.py CONTROL_FD SHARED_FD COMMAND...`.
+
+It kills the child when the deadline in shared memory passes, or when the control socket closes because the supervisor
+wants that or has died. However the child ends, the watchdog kills everything that the child started. Only then does it
+write `EXIT_CODE WAS_KILLED` to the control socket.
+"""
+
+import os
+import select
+import signal
+import sys
+import time
+from contextlib import suppress
+
+# This file runs as a script and doesn't import the package, which keeps the process small and quick to start.
+TYPE_CHECKING = False
+if TYPE_CHECKING:
+    from synod.worker.core import process_tree, shared_state
+else:
+    sys.path.append(os.path.dirname(__file__))
+    import process_tree
+    import shared_state
+
+# How soon the watchdog notices that a new attempt has moved the deadline forward. The lease's margin covers this time.
+_POLL_INTERVAL_SECONDS = 0.1
+
+
+def main(control_fd: int, shared_fd: int, command: list[str]) -> None:
+    process_tree.adopt_orphans()
+    os.set_inheritable(control_fd, False)
+    shared = shared_state.SharedState(shared_fd)
+    signal_fd = _redirect_signals(shared)
+    # The supervisor has blocked these signals. The child inherits that, so they can't kill it while it starts.
+    child = os.posix_spawn(command[0], command, os.environ)
+    signal.pthread_sigmask(signal.SIG_UNBLOCK, process_tree.STOP_SIGNALS)
+
+    status = _watch(child, shared, control_fd, signal_fd)
+    was_killed = status is None or time.monotonic() >= shared.deadline
+    if status is None:
+        # A child with much memory takes long to exit, and its own children must not run on meanwhile.
+        for pid in [child, *process_tree.descendants(os.getpid())]:
+            process_tree.kill(pid)
+        _, status = os.waitpid(child, 0)
+    process_tree.kill_descendants()
+    with suppress(OSError):
+        os.write(control_fd, b"%d %d" % (os.waitstatus_to_exitcode(status), was_killed))
+    # The watchdog leads the process group. Outside Linux, this is what kills the processes that handlers started.
+    os.killpg(os.getpid(), signal.SIGKILL)
+
+
+def _redirect_signals(shared: shared_state.SharedState) -> int:
+    """Returns a pipe that becomes readable at a signal. A service manager's SIGTERM is meant for the supervisor."""
+
+    def note(number: int, _: object) -> None:
+        if number in process_tree.STOP_SIGNALS:
+            shared.is_signalled = True
+
+    reader, writer = os.pipe()
+    os.set_blocking(writer, False)
+    signal.set_wakeup_fd(writer)
+    for number in (signal.SIGCHLD, signal.SIGHUP, *process_tree.STOP_SIGNALS):
+        signal.signal(number, note)
+    return reader
+
+
+def _watch(child: int, shared: shared_state.SharedState, control_fd: int, signal_fd: int) -> int | None:
+    """Returns the child's wait status when it has ended, or None when it must be killed."""
+    poll = select.poll()
+    poll.register(control_fd, select.POLLIN)
+    poll.register(signal_fd, select.POLLIN)
+    while (remaining_seconds := shared.deadline - time.monotonic()) > 0:
+        pid, status = os.waitpid(-1, os.WNOHANG)
+        if pid == child:
+            return status
+        if pid != 0:
+            continue
+        for fd, _ in poll.poll(1000 * min(remaining_seconds, _POLL_INTERVAL_SECONDS)):
+            if fd == control_fd:
+                return None
+            os.read(signal_fd, 1024)
+    return None
+
+
+if __name__ == "__main__":
+    main(int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:])
