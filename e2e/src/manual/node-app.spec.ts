@@ -1,13 +1,40 @@
 import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
-import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { resultOf, type Job } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { ownEnv } from '../harness/processes.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import { killOnExit, LocalCluster, Receivers, ROOT, runToEnd, until, untilPasses } from '../index.js';
 
 const EXAMPLE = join(ROOT, 'examples/node-app');
+
+/** A worker with the example's monitoring, whose handlers leave errors uncaught. SIGUSR2 causes one outside any job. */
+const CARELESS_WORKER = `
+import { once } from 'node:events';
+import { setTimeout } from 'node:timers/promises';
+import { SynodWorker } from '@synod/client';
+import { reportToSentry } from './src/sentry.mjs';
+
+const throwLater = (error) => setImmediate(() => { throw error; });
+const careless = (mistake) => async ({ signal }) => {
+  mistake(signal);
+  await once(signal, 'abort');
+};
+const handlers = {
+  timer: careless(() => throwLater(new TypeError('in a timer'))),
+  callback: careless(() => throwLater(new RangeError('in a callback'))),
+  promise: careless(() => Promise.reject(new SyntaxError('in a promise'))),
+  cancelled: careless((signal) => {
+    setTimeout(2 ** 30, undefined, { signal });
+    console.log('waiting');
+  }),
+};
+const crash = new EvalError('the real crash');
+process.on('SIGUSR2', () => (process.argv[2] === 'throws' ? throwLater(crash) : Promise.reject(crash)));
+await new SynodWorker({ handlers, labels: { crash: process.argv[2] }, middleware: [reportToSentry] }).start();
+`;
 
 interface Manifest {
   readonly version: string;
@@ -62,8 +89,8 @@ class Program {
   private readonly child: ChildProcess;
   private readonly closed: Promise<unknown[]>;
 
-  constructor(script: string, cwd: string, env: NodeJS.ProcessEnv) {
-    this.child = spawn(process.execPath, argumentsOf(script), { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
+  constructor(args: readonly string[], cwd: string, env: NodeJS.ProcessEnv) {
+    this.child = spawn(process.execPath, args, { cwd, env, stdio: ['ignore', 'pipe', 'pipe'] });
     killOnExit(this.child);
     this.child.stdout?.on('data', (data: Buffer) => (this.stdout += data.toString()));
     this.child.stderr?.on('data', (data: Buffer) => (this.stderr += data.toString()));
@@ -95,14 +122,18 @@ describe('examples/node-app, with the client from its package', () => {
     app = await install();
   });
 
+  afterEach(async () => {
+    await Promise.all(programs.splice(0).map((program) => program.end('SIGKILL')));
+    services.all.length = 0;
+  });
+
   afterAll(async () => {
-    await Promise.all(programs.map((program) => program.end('SIGKILL')));
     await services.stop();
     await cluster.stop();
   });
 
-  function start(script: string): Program {
-    const program = new Program(script, app, {
+  function start(args: readonly string[]): Program {
+    const program = new Program(args, app, {
       ...ownEnv(),
       SYNOD_ADDRESS: cluster.addresses.join(),
       PORT: '0',
@@ -158,8 +189,8 @@ describe('examples/node-app, with the client from its package', () => {
       if (body.includes('slow')) return new Promise(() => undefined);
       return body.includes('limited') ? 429 : 400;
     };
-    const web = start('web');
-    const worker = start('worker');
+    const web = start(argumentsOf('web'));
+    const worker = start(argumentsOf('worker'));
     const url = await until('the web server to listen', () => /^http\S+(?=\n)/.exec(web.stdout)?.[0]);
     const call = async (method: string, orderId: string): Promise<unknown> =>
       (await fetch(`${url}/orders/${orderId}/invoice`, { method })).json();
@@ -214,4 +245,34 @@ describe('examples/node-app, with the client from its package', () => {
       expect(linked.length).toBeGreaterThanOrEqual(3);
     });
   });
+
+  it.each(['throws', 'rejects'])(
+    'reports each uncaught error of a handler to Sentry, and then crashes when code outside any job %s',
+    async (how) => {
+      const { client } = cluster;
+      const submit = async (handler: string) =>
+        (await client.submit({ handler: { handler }, workerLabels: { crash: how }, waitForWorker: true })).jobId;
+      writeFileSync(join(app, 'careless.mjs'), CARELESS_WORKER);
+      const worker = start(['--import', './src/monitoring.mjs', 'careless.mjs', how]);
+
+      const expected = ['EvalError in undefined'];
+      for (const [handler, errorType] of Object.entries({
+        timer: 'TypeError',
+        callback: 'RangeError',
+        promise: 'SyntaxError',
+      })) {
+        const jobId = await submit(handler);
+        expect((await client.wait(jobId, { timeoutMs: HANG_LIMIT_MS })).attempts).toMatchObject([{ errorType }]);
+        expected.push(`${errorType} in ${jobId}`);
+      }
+      const cancelled = await submit('cancelled');
+      await until('the handler to wait', () => worker.stdout.includes('waiting') || undefined);
+      await client.cancel(cancelled);
+      await client.wait(cancelled, { timeoutMs: HANG_LIMIT_MS });
+
+      expect(await worker.end('SIGUSR2')).toBe(1);
+      expect(worker.stderr).toContain('EvalError: the real crash');
+      expect(sentryErrors().sort()).toEqual(expected.sort());
+    },
+  );
 });

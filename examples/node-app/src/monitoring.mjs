@@ -2,9 +2,7 @@
 import { OTLPTraceExporter } from '@opentelemetry/exporter-trace-otlp-http';
 import { resourceFromAttributes } from '@opentelemetry/resources';
 import { BatchSpanProcessor, NodeTracerProvider } from '@opentelemetry/sdk-trace-node';
-import * as Sentry from '@sentry/node';
-
-const FLUSH_TIMEOUT_MS = 10_000;
+import { startSentry, stopSentry } from './sentry.mjs';
 
 const tracing = new NodeTracerProvider({
   resource: resourceFromAttributes({ 'service.name': 'shop' }),
@@ -12,9 +10,9 @@ const tracing = new NodeTracerProvider({
 });
 tracing.register();
 
-if (process.env.SENTRY_DSN) Sentry.init({ dsn: process.env.SENTRY_DSN });
+if (process.env.SENTRY_DSN) startSentry({ dsn: process.env.SENTRY_DSN });
 
 /** Sends the spans and errors that are still in memory. */
 export async function stopMonitoring() {
-  await Promise.all([tracing.shutdown(), Sentry.close(FLUSH_TIMEOUT_MS)]);
+  await Promise.all([tracing.shutdown(), stopSentry()]);
 }
