@@ -7,11 +7,13 @@ import functools
 import ssl
 from collections.abc import Awaitable, Callable
 from contextlib import closing
+from contextvars import ContextVar
 from datetime import timedelta
 from typing import Any
 
 import anyio
 import pytest
+from asgiref.sync import async_to_sync
 
 import synod
 from synod.testing import TestClient, run_handler, run_handler_async
@@ -183,6 +185,7 @@ def wrapping(wrapper: Callable[..., Any]) -> Any:
     return functools.wraps(double)(wrapper)
 
 
+RUNNERS = {"default": run_to_end}
 WRAPPERS = {
     "asyncio.run": wrapping(lambda *arguments: asyncio.run(double(*arguments))),
     "a helper with asyncio.run": wrapping(lambda *arguments: run_to_end(double(*arguments))),
@@ -192,7 +195,8 @@ WRAPPERS = {
     "a new loop": wrapping(lambda *arguments: on_new_loop(*arguments)),
     "any loop": wrapping(lambda *arguments: on_any_loop(*arguments)),
     "the coroutine": wrapping(lambda *arguments: double(*arguments)),
-    "a task": wrapping(lambda *arguments: asyncio.create_task(double(*arguments))),
+    "async_to_sync": wrapping(lambda *arguments: async_to_sync(double)(*arguments)),
+    "a runner that is chosen at run time": wrapping(lambda *arguments: RUNNERS["default"](double(*arguments))),
     "a cached value": wrapping(lambda *arguments: 8),
     "no wraps": lambda *arguments: double(*arguments),
     "a declared awaitable": returns_awaitable,
@@ -208,22 +212,44 @@ def test_a_wrapper_runs_whether_it_awaits_or_returns_the_coroutine(name: str) ->
     assert asyncio.run(run_handler_async(handler, 4)) == 8
 
 
-def test_a_wrapper_that_runs_its_own_loop_is_not_async() -> None:
-    assert not define(WRAPPERS["asyncio.run"]).is_async
-    assert not define(WRAPPERS["a helper with asyncio.run"]).is_async
-    assert define(WRAPPERS["an object"]).is_async
-    assert define(WRAPPERS["any loop"]).is_async
+def test_a_handler_is_async_only_if_its_outermost_function_is_an_async_def() -> None:
+    assert [name for name, function in WRAPPERS.items() if define(function).is_async] == ["a partial", "an object"]
 
 
-def test_a_wrapper_that_hides_its_loop_is_entered_once_and_gets_advice() -> None:
-    runners = {"default": asyncio.run}
+def test_a_plain_wrapper_that_needs_a_running_loop_is_entered_once_and_gets_advice() -> None:
     calls = []
 
-    def wrapper(number: int) -> int:
+    def wrapper(number: int) -> Any:
         calls.append(number)
-        with closing(double(number)) as coroutine:
-            return runners["default"](coroutine)
+        return asyncio.get_running_loop().create_task(double(number))
 
-    with pytest.raises(RuntimeError, match="plain `def`"):
+    with pytest.raises(RuntimeError, match="make the decorator's wrapper an `async def`"):
         run_handler(define(wrapping(wrapper)), 4)
     assert calls == [4]
+
+
+def test_a_returned_coroutine_gets_the_context_variables_of_its_wrapper() -> None:
+    tenant = ContextVar("tenant", default="none")
+
+    async def read() -> list[str]:
+        return [tenant.get(), synod.current_context().job_id]
+
+    def wrapper() -> Any:
+        tenant.set("acme")
+        return read()
+
+    assert asyncio.run(run_handler_async(define(wrapper), None)) == ["acme", "test"]
+
+
+def test_a_returned_coroutine_awaits_its_durable_calls() -> None:
+    charges = []
+
+    async def order(_: None, context: synod.AsyncContext) -> int:
+        assert isinstance(context, synod.AsyncContext)
+        await context.step("charge", lambda: charges.append(context.attempt))
+        await context.sleep("nap", timedelta(days=1))
+        return await context.step("double", lambda: double(4))
+
+    handler = define(functools.wraps(order)(lambda *arguments: order(*arguments)))
+    assert TestClient(handler, interrupt_steps=True).run(handler.job()) == 8
+    assert charges == [1]

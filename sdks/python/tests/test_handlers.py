@@ -89,13 +89,12 @@ def test_a_function_gets_only_the_arguments_that_it_takes() -> None:
     assert ping.invoke(None, context) is None
 
 
-def test_a_decorated_function_keeps_its_types_and_stays_async() -> None:
+def test_a_decorated_function_keeps_its_types() -> None:
     @functools.wraps(double.function)
     def traced(*arguments: Any) -> Any:
         return double.function(*arguments)
 
     wrapped: synod.Handler[Any, Any] = synod.handler("traced")(traced)
-    assert wrapped.is_async
     with pytest.raises(synod.InvalidPayload):
         wrapped.job("one")
 

@@ -1,4 +1,5 @@
 import asyncio
+import functools
 import itertools
 import threading
 from collections.abc import Callable
@@ -7,6 +8,7 @@ from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import timedelta
 from typing import Any
+from unittest import mock
 
 import pytest
 
@@ -15,7 +17,7 @@ from synod.testing import AsyncTestClient, TestClient, run_handler, run_handler_
 
 pytestmark = pytest.mark.usefixtures("own_hooks")
 
-STACKS = [stack for size in (1, 2, 3) for stack in itertools.product(["def", "async"], repeat=size)]
+STACKS = [stack for size in (1, 2, 3) for stack in itertools.product(["def", "async", "wrapped"], repeat=size)]
 
 path: ContextVar[str] = ContextVar("path", default="")
 threads: set[int] = set()
@@ -33,6 +35,13 @@ async def asynchronous(suffix: str) -> str:
     await asyncio.sleep(0)
     path.set(path.get() + suffix)
     return path.get()
+
+
+def behind_plain_wrapper(function: Callable[..., Any]) -> Any:
+    return functools.wraps(function)(lambda *arguments, **keywords: function(*arguments, **keywords))
+
+
+wrapped = synod.task(behind_plain_wrapper(asynchronous.function), name="wrapped")
 
 
 @synod.handler("act")
@@ -63,7 +72,7 @@ def register(stack: tuple[str, ...], decorator: Callable[[Any], object], seen: l
             seen.append(path.get())
             return result
 
-        return plain if kind == "def" else coroutine
+        return {"def": plain, "async": coroutine, "wrapped": behind_plain_wrapper(coroutine)}[kind]
 
     threads.clear()
     path.set("")
@@ -72,7 +81,7 @@ def register(stack: tuple[str, ...], decorator: Callable[[Any], object], seen: l
 
 
 @pytest.mark.parametrize("stack", STACKS, ids="-".join)
-@pytest.mark.parametrize("task", [blocking, asynchronous], ids=["def", "async"])
+@pytest.mark.parametrize("task", [blocking, asynchronous, wrapped], ids=["def", "async", "wrapped"])
 @pytest.mark.parametrize("is_async_caller", [False, True])
 def test_middleware_of_any_kind_surrounds_a_handler_of_any_kind(
     stack: tuple[str, ...], task: Any, is_async_caller: bool
@@ -115,6 +124,79 @@ def test_middleware_sees_the_call_and_errors_of_decoding_and_encoding() -> None:
     client.wait(client.submit({"handler": {"handler": "act", "payload": b'{"id": 7}'}}))
     client.wait(client.submit(act.job("bad result")))
     assert seen == [("act", {"id": 7}, synod.InvalidPayload), ("act", "bad result", synod.InvalidResult)]
+
+
+def test_a_timeout_in_middleware_cancels_the_coroutine_that_a_handler_has_returned() -> None:
+    started = asyncio.Event()
+    events = []
+
+    @synod.middleware
+    async def give_up(_: object, next: Any) -> str:
+        call = asyncio.ensure_future(next())
+        await started.wait()
+        with suppress(asyncio.TimeoutError):
+            await asyncio.wait_for(call, timeout=0)
+        return "gave up"
+
+    async def hang() -> Any:
+        try:
+            started.set()
+            await asyncio.Event().wait()
+        finally:
+            events.append("cancelled")
+
+    assert run_handler(synod.handler("hang")(behind_plain_wrapper(hang)), None) == "gave up"
+    assert events == ["cancelled"]
+
+
+def change_in_place(result: dict[str, Any]) -> dict[str, Any]:
+    result["rows"][0] = True
+    return result
+
+
+@pytest.mark.parametrize("is_async", [False, True])
+@pytest.mark.parametrize(
+    ("change", "expected", "encodings"),
+    [
+        (lambda result: result, b'{"rows":[1]}', 1),
+        (lambda result: {**result, "more": 2}, b'{"rows":[1],"more":2}', 2),
+        (change_in_place, b'{"rows":[true]}', 2),
+    ],
+    ids=["unchanged", "replaced", "changed in place"],
+)
+def test_a_result_is_encoded_again_only_if_middleware_has_changed_it(
+    is_async: bool, change: Callable[[Any], Any], expected: bytes, encodings: int
+) -> None:
+    def report() -> Any:
+        return {"rows": [1]}
+
+    async def report_async() -> Any:
+        return report()
+
+    function: Any = report_async if is_async else report
+    handler = synod.handler("report")(function)
+    synod.middleware(lambda _, next: next())
+    synod.middleware(lambda _, next: change(next()))
+    client = TestClient(handler)
+    with mock.patch.object(handler, "encode_result", wraps=handler.encode_result) as encode:
+        job = client.wait(client.submit(handler.job()))
+    assert (job.attempts[-1].result, encode.call_count) == (expected, encodings)
+
+
+def test_a_change_in_place_counts_also_in_a_result_that_cannot_be_pickled() -> None:
+    @dataclass
+    class Local:
+        rows: int
+
+    @synod.middleware
+    def add_row(_: object, next: Any) -> Any:
+        result = next()
+        result.rows += 1
+        return result
+
+    with pytest.warns(synod.SynodWarning, match="arrives as dict"):
+        result: object = run_handler(synod.handler("local")(lambda: Local(1)), None)
+    assert result == {"rows": 2}
 
 
 async def forgets_await(_: object, next: Any) -> Any:

@@ -22,9 +22,9 @@ from synod.serialization import (
     parse_result,
     warn_of,
 )
+from synod.worker.handlers.layers import has_async_layer, is_async, layers_of
 from synod.worker.handlers.options import snapshot, with_defaults
 from synod.worker.handlers.signature import HandlerSignature
-from synod.worker.handlers.wrappers import call_on_event_loop, layers_of, runs_on_event_loop
 
 if TYPE_CHECKING:
     from datetime import timedelta
@@ -46,6 +46,8 @@ Payload = TypeVar("Payload")
 Result = TypeVar("Result")
 
 _MAX_RESULT_BYTES = 64 * 1024
+# How asyncio's errors begin when a function needs an event loop and finds none.
+_NO_LOOP_MESSAGES = ("no running event loop", "There is no current event loop")
 _NO_PAYLOAD: Any = object()
 
 
@@ -209,16 +211,28 @@ class Handler(HandlerDefinition[Payload, Result]):
 
     @cached_property
     def is_async(self) -> bool:
-        """Whether `invoke` must be called on an event loop."""
-        return runs_on_event_loop(self.function)
+        """Whether the outermost function is an `async def`. Any other is called without a running event loop."""
+        return is_async(self.function)
+
+    @cached_property
+    def has_async_layer(self) -> bool:
+        """Whether the function is an `async def`, or wraps one with `functools.wraps`."""
+        return has_async_layer(self.function)
 
     def invoke(self, payload: Payload, context: Context) -> Result | Awaitable[Result]:
         """Calls the function with the arguments that it takes.
 
         Returns an awaitable if `is_async`. A plain function may return one too, which the caller must then await.
         """
-        call = self._signature.bind(payload, context)
-        return cast("Result | Awaitable[Result]", call_on_event_loop(call) if self.is_async else call())
+        try:
+            return cast("Result | Awaitable[Result]", self._signature.bind(payload, context)())
+        except RuntimeError as error:
+            if type(error) is RuntimeError and self.has_async_layer and str(error).startswith(_NO_LOOP_MESSAGES):
+                raise RuntimeError(
+                    f"the outermost function of handler {self.name!r} is a plain `def`, so it is called without a "
+                    "running event loop: make the decorator's wrapper an `async def`"
+                ) from error
+            raise
 
 
 @dataclass(frozen=True)

@@ -133,15 +133,21 @@ def test_an_error_whose_class_cannot_be_restored_fails_the_job_instead_of_taking
         TestClient().run(order.job())
 
 
-def test_an_error_that_ends_the_handler_is_not_caught_because_a_pool_goes_on() -> None:
-    @synod.task(retry={"max_attempts": 2})
-    def fan_out() -> list[int]:
-        context = synod.current_context()
-        with ThreadPoolExecutor(1) as pool:
-            futures = [pool.submit(context.step, str(n), partial(fail_in_first_attempt, context, n)) for n in range(3)]
-            return [future.result() for future in futures]
+def fan_out_in_pool(order: list[int], context: synod.Context) -> list[int]:
+    with ThreadPoolExecutor(1) as pool:
+        futures = [pool.submit(context.step, str(n), partial(fail_in_first_attempt, context, n)) for n in order]
+        return [future.result() for future in futures]
 
-    assert TestClient().run(fan_out.job()) == [0, 1, 2]
+
+def test_an_error_in_a_pool_counts_as_caught_once_a_further_step_starts() -> None:
+    handler = synod.handler("fan-out", retry={"max_attempts": 2})(fan_out_in_pool)
+    with pytest.raises(synod.JobFailedError, match="synod job retry j1 --from 0"):
+        TestClient(handler).run(handler.job([0, 1, 2]))
+
+
+def test_a_step_that_fails_in_a_pool_runs_again_if_no_further_step_has_started() -> None:
+    handler = synod.handler("fan-out", retry={"max_attempts": 2})(fan_out_in_pool)
+    assert TestClient(handler).run(handler.job([2, 1, 0])) == [2, 1, 0]
 
 
 def test_an_error_from_a_pool_is_stored_if_the_handler_compensates_in_that_pool() -> None:

@@ -1,6 +1,7 @@
 """An application with middleware, hooks and listeners. Only workers import it, because it registers them."""
 
 import asyncio
+import functools
 import os
 import threading
 from contextvars import ContextVar
@@ -78,6 +79,12 @@ async def asynchronous(how: str, context: synod.Context) -> list[Any]:
         return [path.get().split(), asyncio.get_running_loop() is start_loops[0]]
     finally:
         record(f"trail-{context.job_id}", "handler")
+
+
+@synod.handler("wrapped")
+@functools.wraps(asynchronous.function)
+def wrapped(*arguments: Any) -> Any:
+    return asynchronous.function(*arguments)
 
 
 @synod.on_process_start

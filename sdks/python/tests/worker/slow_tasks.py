@@ -1,6 +1,7 @@
 """Handlers that run into their timeouts, or fail in ways that `retry_for` has to tell apart."""
 
 import asyncio
+import functools
 import os
 import socket
 import threading
@@ -36,6 +37,12 @@ async def await_softly() -> str:
         await asyncio.sleep(0)
         return "partial"
     return "complete"
+
+
+@synod.handler("await_softly_wrapped", soft_timeout=SOON)
+@functools.wraps(await_softly.function)
+def await_softly_wrapped() -> object:
+    return await_softly.function()
 
 
 @synod.handler("oversleep", retry_for=(OSError,))

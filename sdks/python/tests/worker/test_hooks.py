@@ -24,7 +24,7 @@ from . import tasks
 from .harness import Harness, exit_status, until
 
 MANUAL = Path(__file__).resolve().parents[4] / "docs/using/middleware.md"
-STACKS = [["def"], ["async"], ["def", "async"], ["async", "def"], ["def", "async", "def"]]
+STACKS = [[], ["def"], ["async"], ["def", "async"], ["async", "def"], ["def", "async", "def"]]
 
 
 def job(name: str, payload: object, **options: Any) -> Any:
@@ -60,13 +60,15 @@ def test_any_middleware_surrounds_any_handler_also_when_it_is_cancelled(harness:
         pids.add(harness.run(job("use", stack)))
         assert harness.run(job("def", "")) == [stack, "def" in stack, concurrency == 1]
         assert harness.run(job("async", "")) == [stack, True]
-        for handler in ["def", "async"]:
+        assert harness.run(job("wrapped", "")) == [stack, True]
+        for handler in ["def", "async", "wrapped"]:
             job_id = harness.submit_and_await_start(job(handler, "wait", kill_grace=timedelta(hours=1)))
             harness.client.cancel(job_id)
             assert harness.outcomes(job_id) == ["cancelled"]
             assert lines(harness, f"trail-{job_id}") == ["handler", *reversed(stack)]
     assert harness.run(job("block_softly", "sleep" if concurrency == 1 else "loop")) == "partial"
     assert harness.run(job("await_softly", None)) == "partial"
+    assert harness.run(job("await_softly_wrapped", None)) == "partial"
     [attempt] = harness.wait(harness.submit(job("def", "raise"))).attempts
     assert b"in blocking" in attempt.stderr_tail
     assert b"synod/hooks" not in attempt.stderr_tail

@@ -15,6 +15,7 @@ from django.utils import timezone, translation
 import synod
 from synod import hooks
 from synod._warnings import warn_once
+from synod.hooks.registry import Hook, around_returned_awaitables
 from synod.worker.durable.operations import step_checks
 
 _this_thread = threading.local()
@@ -27,6 +28,7 @@ def install() -> None:
     """Call it only in a worker's process. Elsewhere it would close the connections of a request or a test."""
     synod.on_process_start(_prepare_process)
     hooks.add_outermost(hooks.Dual(_around_attempt, _around_async_attempt))
+    around_returned_awaitables.append(Hook(_around_async_attempt, is_async=True))
     step_checks.append(_warn_of_step_in_transaction)
 
 

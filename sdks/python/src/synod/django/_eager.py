@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import functools
-from collections.abc import Iterable
+from collections.abc import Awaitable, Iterable
 from typing import Any
 
 from asgiref.sync import async_to_sync
@@ -20,7 +20,7 @@ from synod.hooks.bridge import is_loop_running
 from synod.models import Job, RetryResult, SignalResult
 from synod.testing.clients import TestClient
 from synod.testing.jobs import RunningAttempt
-from synod.testing.run import run_encoded_async
+from synod.testing.run import run_encoded, run_encoded_async
 from synod.worker.handlers.options import snapshot
 
 
@@ -126,13 +126,20 @@ class EagerClient(TestClient):
         # As in a worker, the task doesn't get the language and the time zone of the request, and can't change them.
         with translation.override(settings.LANGUAGE_CODE), timezone.override(None):
             try:
+                # Unlike `asyncio.run`, `async_to_sync` runs the async ORM's queries in this thread's transaction.
                 if attempt.handler.is_async:
-                    # Unlike `asyncio.run`, this brings the async ORM's queries back to this thread's transaction.
                     return async_to_sync(run_encoded_async)(attempt.handler, attempt.payload, attempt.context)
-                return super()._run_attempt(attempt)
+                return run_encoded(attempt.handler, attempt.payload, attempt.context, _wait_for)
             except Exception as error:
                 self._errors[attempt.context.job_id] = error
                 raise
+
+
+def _wait_for(awaitable: Awaitable[Any]) -> Any:
+    async def wait() -> Any:
+        return await awaitable
+
+    return async_to_sync(wait)()
 
 
 @functools.cache

@@ -3,6 +3,7 @@
 import inspect
 import os
 import traceback
+from collections.abc import Awaitable, Callable
 from typing import Any
 
 from asgiref.sync import sync_to_async
@@ -21,6 +22,7 @@ from synod.django._tasks_api import (
     task_backends,
 )
 from synod.handlers import Handler
+from synod.worker.handlers.layers import is_async
 
 
 def handler_for(task: Task[Any, Any], name: str, queue: str) -> Handler[Call, Any]:
@@ -28,28 +30,38 @@ def handler_for(task: Task[Any, Any], name: str, queue: str) -> Handler[Call, An
         attempt = _Attempt(task, call, context)
         attempt.start()
         try:
-            value = normalize_json(task.func(*attempt.args, **call.kwargs))
-            handler.encode_result(value)
+            value = task.func(*attempt.args, **call.kwargs)
+            if inspect.isawaitable(value):
+                return finish_async(attempt, lambda: value)
+            result = checked(value)
         except BaseException as error:
             attempt.fail(error)
             raise
-        attempt.succeed(value)
-        return value
+        attempt.succeed(result)
+        return result
 
     async def run_async(call: Call, context: Context) -> Any:
         attempt = _Attempt(task, call, context)
         # Signal receivers may use the ORM.
         await sync_to_async(attempt.start)()
+        return await finish_async(attempt, lambda: task.func(*attempt.args, **call.kwargs))
+
+    async def finish_async(attempt: "_Attempt", work: Callable[[], Awaitable[Any]]) -> Any:
         try:
-            value = normalize_json(await task.func(*attempt.args, **call.kwargs))
-            handler.encode_result(value)
+            result = checked(await work())
         except BaseException as error:
             await sync_to_async(attempt.fail)(error)
             raise
-        await sync_to_async(attempt.succeed)(value)
-        return value
+        await sync_to_async(attempt.succeed)(result)
+        return result
 
-    function = run_async if inspect.iscoroutinefunction(task.func) else run
+    def checked(value: object) -> Any:
+        """The signal `task_finished` must not report a success if the result can't be stored."""
+        result = normalize_json(value)
+        handler.encode_result(result)
+        return result
+
+    function = run_async if is_async(task.func) else run
     handler: Handler[Call, Any] = Handler(name, function, {"queue": queue})
     return handler
 

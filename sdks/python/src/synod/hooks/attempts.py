@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-from collections.abc import Callable, Iterator
+from collections.abc import Awaitable, Callable
 from contextvars import ContextVar
 from functools import partial
 from typing import TYPE_CHECKING, Any
@@ -13,7 +13,8 @@ from synod._variable_scope import VariableScope
 from synod.context import Cancelled, Context
 from synod.hooks.bridge import Bridge, is_loop_running
 from synod.hooks.chain import Chain
-from synod.hooks.registry import Hook, around_attempts
+from synod.hooks.registry import Hook, around_attempts, around_returned_awaitables
+from synod.worker.handlers.result import ResultEncoder
 
 if TYPE_CHECKING:
     from synod.handlers import Handler
@@ -29,18 +30,24 @@ def needs_no_thread(handler: Handler[Any, Any]) -> bool:
 
 def run_attempt(
     handler: Handler[Any, Any], context: Context, invoke: Callable[[], Any], create_bridge: Callable[[], Bridge]
-) -> Any:
+) -> bytes | Awaitable[bytes | None] | None:
     """Calls `invoke`, which decodes the payload and invokes the handler, inside the middleware.
 
-    Like `Handler.invoke`, it may return an awaitable, and it always does for an async handler on an event loop.
+    Returns the result as `Handler.encode_result` does, or an awaitable of that. An async handler on an event loop
+    always yields an awaitable.
     """
     # A test may pass a stand-in of its own, which has no journal.
     if issubclass(type(context), Context):
         invoke = partial(context._open_journal().run_handler, invoke, is_async=handler.is_async)
     if not around_attempts.entries:
-        return invoke()
+        value = invoke()
+        return _encode_awaited(handler, value) if inspect.isawaitable(value) else handler.encode_result(value)
     attempt = _Attempt(handler, context, invoke)
     return attempt.run_async() if handler.is_async and is_loop_running() else attempt.run(create_bridge())
+
+
+async def _encode_awaited(handler: Handler[Any, Any], awaitable: Awaitable[Any]) -> bytes | None:
+    return handler.encode_result(await awaitable)
 
 
 class _Attempt:
@@ -49,16 +56,17 @@ class _Attempt:
         self._context = context
         self._invoke = invoke
         self._layers = around_attempts.hooks(around_async=handler.is_async)
+        self._result = ResultEncoder(handler.encode_result)
         self._handler_error: BaseException | None = None
 
-    def run(self, bridge: Bridge) -> Any:
+    def run(self, bridge: Bridge) -> bytes | None:
         call = self._call_async if self._handler.is_async else lambda: self._call(bridge)
         unsubscribe = self._context.on_cancel(bridge.cancel)
         try:
             with VariableScope(is_in_middleware, True):
                 value = Chain(self._layers, self._context, Hook(call, self._handler.is_async)).run(bridge)
             self._raise_swallowed_stop()
-            return value
+            return self._result.finish(value)
         except asyncio.CancelledError:
             if self._context.cancelled:
                 raise Cancelled(self._context.cancel_reason) from None
@@ -66,19 +74,21 @@ class _Attempt:
         finally:
             unsubscribe()
 
-    async def run_async(self) -> Any:
+    async def run_async(self) -> bytes | None:
         with VariableScope(is_in_middleware, True):
             value = await Chain(self._layers, self._context, Hook(self._call_async, is_async=True)).run_async()
         self._raise_swallowed_stop()
-        return value
+        return self._result.finish(value)
 
     def _call(self, bridge: Bridge) -> Any:
         try:
             self._context.raise_if_cancelled()
             with VariableScope(is_in_middleware, False):
                 value = self._invoke()
-                # A lambda or a decorator may have hidden an `async def`.
-                return self._checked(bridge.wait_for(lambda: value) if inspect.isawaitable(value) else value)
+                if inspect.isawaitable(value):
+                    value = self._wait_for(value, bridge)
+                self._result.check(value)
+                return value
         except BaseException as error:
             self._handler_error = error
             raise
@@ -87,16 +97,15 @@ class _Attempt:
         try:
             self._context.raise_if_cancelled()
             with VariableScope(is_in_middleware, False):
-                return self._checked(await self._invoke())
+                value = await self._invoke()
+                self._result.check(value)
+                return value
         except BaseException as error:
             self._handler_error = error
             raise
 
-    def _checked(self, value: Any) -> Any:
-        """Lets middleware see an invalid result. It is encoded again at the end, since middleware may change it."""
-        if not isinstance(value, Iterator):
-            self._handler.encode_result(value)
-        return value
+    def _wait_for(self, awaitable: Awaitable[Any], bridge: Bridge) -> Any:
+        return Chain(around_returned_awaitables, self._context, Hook(lambda: awaitable, is_async=True)).run(bridge)
 
     def _raise_swallowed_stop(self) -> None:
         """Middleware may handle an error, but a handler that was stopped or has snoozed has not done its work."""

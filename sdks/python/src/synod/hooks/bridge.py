@@ -102,7 +102,10 @@ class Bridge:
         return outcome.unwrap()
 
     async def call_blocking(self, function: Callable[[], Any]) -> Any:
-        """Runs a function in the thread that is in `wait_for`. A cancellation takes effect when it has ended."""
+        """Runs a function in the thread that is in `wait_for`.
+
+        A cancellation is passed on to the coroutine that the function waits for, and is raised when the function ends.
+        """
         loop, pid = asyncio.get_running_loop(), os.getpid()
         outcome, variables, done = _Outcome(), contextvars.copy_context(), loop.create_future()
         request: Future[None] = Future()
@@ -117,10 +120,16 @@ class Bridge:
                 raise SystemExit(0)
             loop.call_soon_threadsafe(done.set_result, None)
 
+        def withdraw() -> bool:
+            is_withdrawn = request.cancel()
+            if not is_withdrawn:
+                self.cancel()
+            return is_withdrawn
+
         task, self._cancellable = self._cancellable, None
         self._post(serve)
         try:
-            await _outlast_cancellation(done, withdraw=request.cancel)
+            await _outlast_cancellation(done, withdraw=withdraw)
         finally:
             self._cancellable = None if self._is_cancelled else task
         return outcome.unwrap()

@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import asyncio
 import inspect
-from collections.abc import Callable, Coroutine, Sequence
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from contextlib import closing
 from functools import partial
 from typing import Any, Literal
@@ -47,6 +47,10 @@ class Chain:
             return hook.function()
         with closing(_Next(hook, partial(self._call, bridge, index + 1))) as next:
             value = hook.function(self._subject, next)
+            if next.is_unused and inspect.isawaitable(value):
+                # A plain decorator has returned the coroutine of an `async def` middleware, which awaits `next()`.
+                next.become_async(partial(self._call_async, bridge, index + 1))
+                value = bridge.wait_for(lambda: value)
         return next.checked(value)
 
     async def _call_async(self, bridge: Bridge, index: int) -> Any:
@@ -66,6 +70,7 @@ class _Next:
     def __init__(self, middleware: Hook, inner: Callable[[], Any]) -> None:
         self._middleware = middleware
         self._inner = inner
+        self._is_async = middleware.is_async
         self._state: Literal["unused", "called", "running", "ended"] = "unused"
         self._is_closed = False
         self._second_call: MiddlewareError | None = None
@@ -77,7 +82,7 @@ class _Next:
             self._second_call = self._error("called next() twice: to run a job again, give it a retry policy")
             raise self._second_call
         self._state = "called"
-        if self._middleware.is_async:
+        if self._is_async:
             self._coroutine = self._run_async()
             return self._coroutine
         self._start()
@@ -86,6 +91,15 @@ class _Next:
         finally:
             self._state = "ended"
         return self._result
+
+    @property
+    def is_unused(self) -> bool:
+        return self._state == "unused"
+
+    def become_async(self, inner: Callable[[], Awaitable[Any]]) -> None:
+        """Makes the call return a coroutine that awaits `inner`."""
+        self._inner = inner
+        self._is_async = True
 
     def close(self) -> None:
         """Call it when the middleware has ended."""
@@ -97,6 +111,8 @@ class _Next:
         """Returns the middleware's result, given what it has returned."""
         if self._second_call is not None:
             raise self._second_call
+        if self._coroutine is not None and value is self._coroutine:
+            raise self._error("returned a coroutine instead of its result: write `return await next()`")
         if self._state in ("called", "running"):
             raise self._error("returned before next() had ended: write `return await next()`")
         if inspect.iscoroutine(value):

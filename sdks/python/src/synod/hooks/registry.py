@@ -9,7 +9,7 @@ from types import CodeType, FunctionType
 from typing import TYPE_CHECKING, Any, Literal, TypeVar, get_args
 
 from synod._warnings import warn_once
-from synod.worker.handlers.wrappers import layers_of, runs_on_event_loop
+from synod.worker.handlers.layers import is_async, layers_of
 
 if TYPE_CHECKING:
     from synod.context import Context
@@ -93,7 +93,7 @@ class HookList:
         outermost = layers_of(function)[0]
         if inspect.isgeneratorfunction(outermost) or inspect.isasyncgenfunction(outermost):
             raise TypeError(f"{usage} and doesn't yield, unlike {function!r}")
-        return Hook(function, runs_on_event_loop(function))
+        return Hook(function, is_async(function))
 
 
 def _is_same(first: object, second: object) -> bool:
@@ -104,7 +104,7 @@ def _is_same(first: object, second: object) -> bool:
 
 def _place_of(function: object) -> tuple[str, str, int] | None:
     """Returns None for lambdas, inner functions and wrappers, because one place can define many of those."""
-    if not isinstance(function, FunctionType) or "<" in function.__qualname__ or function.__closure__:
+    if not isinstance(function, FunctionType) or "<" in function.__qualname__ or hasattr(function, "__wrapped__"):
         return None
     return function.__qualname__, function.__code__.co_filename, function.__code__.co_firstlineno
 
@@ -112,6 +112,8 @@ def _place_of(function: object) -> tuple[str, str, int] | None:
 _LISTS: list[HookList] = []
 
 around_attempts = HookList("@synod.middleware", "context", "next")
+around_returned_awaitables: list[Hook] = []
+"""A framework's `async def` middleware, which runs around an awaitable that a plain handler has returned."""
 around_submissions = HookList("@synod.submit_middleware", "submission", "next")
 at_start = HookList("@synod.on_process_start")
 at_stop = HookList("@synod.on_process_stop")

@@ -24,8 +24,8 @@ from synod.context import Context
 from synod.serialization import InvalidPayload, encode_json, warn_of
 from synod.tasks._argument_codec import ArgumentCodec
 from synod.tasks._type_checking import import_hidden
+from synod.worker.handlers.layers import layers_of
 from synod.worker.handlers.signature import HandlerSignature, _signature_for_calls
-from synod.worker.handlers.wrappers import layers_of
 
 _ITEM_KEY = "$item"
 _ESCAPE = "**"

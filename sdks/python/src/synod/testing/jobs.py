@@ -340,7 +340,7 @@ def _context_of(job: Job, handler: Handler[Any, Any], write_log: Callable[[str],
             values[name] = _PARAMETER_TYPES.get(parameter.get("type", "string"), str)(texts[name])
     number = len(job.attempts) + 1
     rules = retry_rules_of(handler, job.spec, job.failed_attempts)
-    return (AsyncContext if handler.is_async else Context)(
+    return (AsyncContext if handler.has_async_layer else Context)(
         job_id=job.job_id,
         attempt=number,
         failures=job.failed_attempts,

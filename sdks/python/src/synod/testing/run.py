@@ -3,12 +3,13 @@
 from __future__ import annotations
 
 import asyncio
+import contextvars
 import inspect
 import time
-from collections.abc import Awaitable
+from collections.abc import Awaitable, Callable
 from typing import Any, TypeVar, overload
 
-from synod._current_context import running_in
+from synod._current_context import running_context, running_in
 from synod._warnings import warn_once
 from synod.context import Cancelled, Context
 from synod.handlers import Handler, HandlerJob
@@ -20,6 +21,7 @@ from synod.testing.jobs import retry_rules_of
 
 Payload = TypeVar("Payload")
 Result = TypeVar("Result")
+WaitFor = Callable[[Awaitable[Any]], Any]
 
 
 @overload
@@ -67,10 +69,13 @@ def _handler_and_spec(subject: Any, payload: Any) -> tuple[Any, JobSpec]:
     return subject.handler, subject.spec
 
 
-def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
-    """Calls a handler with a JSON payload, and returns its result as JSON."""
+def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context, wait_for: WaitFor | None = None) -> bytes:
+    """Calls a handler with a JSON payload, and returns its result as JSON.
+
+    `wait_for` runs an awaitable that the handler returns to its end, in place of `asyncio.run`.
+    """
     started_at = time.monotonic()
-    value = _invoke(handler, payload, context)
+    value = _invoke(handler, payload, context, wait_for=wait_for)
     if inspect.isawaitable(value):
         if is_loop_running():
             if inspect.iscoroutine(value):
@@ -78,22 +83,25 @@ def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context) ->
             raise RuntimeError(
                 f"{handler.name} is async and so is its caller: use run_handler_async or AsyncTestClient"
             )
-        value = asyncio.run(_await_unless_cancelled(value, context))
+        value = asyncio.run(_await_unless_cancelled(value, context, contextvars.copy_context()))
     _warn_of_soft_timeout(handler, started_at)
-    return handler.encode_result(value) or b""
+    return value or b""
 
 
 async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
     """Like `run_encoded`. A handler that is not async runs in a thread."""
     started_at = time.monotonic()
+    loop = asyncio.get_running_loop()
+    # The awaitable needs the context variables that a plain wrapper has set in its thread.
+    variables = contextvars.copy_context()
     if handler.is_async:
         value = _invoke(handler, payload, context)
     else:
-        value = await asyncio.to_thread(_invoke, handler, payload, context, asyncio.get_running_loop())
+        value = await loop.run_in_executor(None, variables.run, _invoke, handler, payload, context, loop)
     if inspect.isawaitable(value):
-        value = await _await_unless_cancelled(value, context)
+        value = await _await_unless_cancelled(value, context, variables)
     _warn_of_soft_timeout(handler, started_at)
-    return handler.encode_result(value) or b""
+    return value or b""
 
 
 def _warn_of_soft_timeout(handler: Handler[Any, Any], started_at: float) -> None:
@@ -117,22 +125,29 @@ def _context_for(handler: Handler[Any, Any], spec: JobSpec, given: Context | Non
 
 
 def _invoke(
-    handler: Handler[Any, Any], payload: bytes, context: Context, loop: asyncio.AbstractEventLoop | None = None
+    handler: Handler[Any, Any],
+    payload: bytes,
+    context: Context,
+    loop: asyncio.AbstractEventLoop | None = None,
+    wait_for: WaitFor | None = None,
 ) -> Any:
     # A test may pass a stand-in of its own, which need not accept new attributes.
     if isinstance(context, Context):
         context.handler = handler.name
         context.payload_text = payload.decode(errors="replace")
+
+    def invoke() -> Any:
+        value = handler.invoke(handler.decode_payload(payload), context)
+        return wait_for(value) if wait_for is not None and inspect.isawaitable(value) else value
+
     with running_in(context):
-        return run_attempt(
-            handler, context, lambda: handler.invoke(handler.decode_payload(payload), context), lambda: Bridge(loop)
-        )
+        return run_attempt(handler, context, invoke, lambda: Bridge(loop))
 
 
-async def _await_unless_cancelled(awaitable: Awaitable[Any], context: Context) -> Any:
+async def _await_unless_cancelled(awaitable: Awaitable[Any], context: Context, variables: contextvars.Context) -> Any:
     """Cancelling the context cancels the handler's task, as it does in a worker."""
-    with running_in(context):
-        task = asyncio.ensure_future(awaitable)
+    variables.run(running_context.set, context)
+    task = variables.run(asyncio.ensure_future, awaitable)
     unsubscribe = context.on_cancel(lambda: task.get_loop().call_soon_threadsafe(task.cancel))
     try:
         return await task

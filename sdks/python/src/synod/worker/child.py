@@ -63,7 +63,7 @@ def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
     link.send(
         messages.Ready(
             queues,
-            {name for name in queues if handlers[name].is_async},
+            {name for name in queues if handlers[name].has_async_layer},
             os.getpid(),
             observed_outcomes(),
             with_retry_for,

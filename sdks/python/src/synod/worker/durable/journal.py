@@ -21,7 +21,7 @@ from synod._retries import Retry, is_group
 from synod._warnings import warn_once
 from synod.context import Cancelled, Context, Snoozed, Suspended
 from synod.durable.errors import DurableStepError, HandlerEnded
-from synod.worker.durable import limits, stored_errors, thread_pools
+from synod.worker.durable import limits, stored_errors
 from synod.worker.durable.entries import METHODS, Answer, Entry, Kind, StepWrite, Store, StoredError, Write
 from synod.worker.durable.held_log import HeldLog
 from synod.worker.durable.pending_calls import PendingCall, PendingCalls
@@ -36,6 +36,8 @@ _UNKNOWN_CALLER_SECONDS = 30.0
 # How long steps may hold up a wait before the attempt's log says so.
 _HELD_UP_SECONDS = 30.0
 _MAX_NAMED_STEPS = 5
+# How long a wait in another thread than the handler's lets parallel threads start their steps.
+_SIBLING_THREADS_SECONDS = 0.02
 # How often a call asks again while it is unknown whether the job has moved to another worker.
 _OWNERSHIP_POLL_SECONDS = 0.05
 
@@ -52,13 +54,6 @@ class RunningStep:
     @property
     def duration_ms(self) -> int:
         return round((time.monotonic() - self.started_at) * 1000)
-
-
-@dataclass(eq=False)
-class _HeldError:
-    error: BaseException
-    write: StepWrite
-    pool_future: thread_pools.WatchedFuture | None
 
 
 @dataclass(frozen=True)
@@ -93,7 +88,7 @@ class Journal:
         self._wait_name: str | None = None
         self._held_up_wait: str | None = None
         """The last wait that the log has reported as held up."""
-        self._held_errors: list[_HeldError] = []
+        self._held_errors: list[StepWrite] = []
         """The errors of steps, until it is known whether the handler goes on after them."""
         self._error_writes: list[Future[Answer]] = []
         self._replayed_errors: list[tuple[str, BaseException]] = []
@@ -127,7 +122,6 @@ class Journal:
             run_blocking(self._end(BLOCKING, error))
             raise
         if inspect.isawaitable(value):
-            # A lambda or a decorator has hidden an `async def`.
             return self._await_handler(lambda: value)
         run_blocking(self._end(BLOCKING, None))
         return value
@@ -182,7 +176,8 @@ class Journal:
     async def prepare(self, runtime: Runtime) -> None:
         """Stores the errors that the handler has caught, and waits until the attempt certainly still owns its job.
 
-        Call it before a new step or wait starts.
+        Call it before a new step or wait starts. Every error that is held by then counts as caught. That includes an
+        error that is still on its way out of a thread pool, because nothing tells it from one that was handled.
         """
         await self.finish_replays(runtime)
         if self._has_stored_errors:
@@ -190,7 +185,10 @@ class Journal:
             await runtime.let_other_tasks_run()
             await self.finish_replays(runtime)
         while True:
-            caught = await self._find_caught_errors(runtime)
+            caught = list(self._held_errors)
+            if caught:
+                # An error that is on its way out of a `gather` or a task group ends the handler first.
+                await runtime.let_other_tasks_run()
             with self._lock:
                 self.raise_if_left()
                 if (name := self._unawaited.first_dropped()) is not None:
@@ -198,8 +196,8 @@ class Journal:
                 for held in caught:
                     if held in self._held_errors:
                         self._held_errors.remove(held)
-                        _warn_unless_restorable(held.write)
-                        self._error_writes.append(self.write(held.write._replace(is_caught=True)))
+                        _warn_unless_restorable(held)
+                        self._error_writes.append(self.write(held._replace(is_caught=True)))
                 pending = self._error_writes = [write for write in self._error_writes if not write.done()]
             if pending:
                 await runtime.wait(pending[0])
@@ -247,9 +245,8 @@ class Journal:
             stored = stored_errors.store_cancellation(step.duration_ms)
         else:
             stored = stored_errors.store(error, self.last_result_name)
-        write = StepWrite(step.name, step.duration_ms, error=stored)
         with self._lock:
-            self._held_errors.append(_HeldError(error, write, thread_pools.watch_current_future()))
+            self._held_errors.append(StepWrite(step.name, step.duration_ms, error=stored))
 
     def restore_error(self, name: str, stored: StoredError) -> Thrown:
         try:
@@ -374,7 +371,7 @@ class Journal:
             held_errors, self._held_errors = self._held_errors, []
             for held in held_errors:
                 # These writes only inform people, so their answers don't matter.
-                self.store.write(held.write._replace(is_caught=held in caught))
+                self.store.write(held._replace(is_caught=held in caught))
         if has_succeeded and (name := self._unawaited.first()) is not None:
             self._fail_unawaited(name)
         if self.misuse is not None:
@@ -472,27 +469,10 @@ class Journal:
                 "what the handler needs"
             )
 
-    def _is_other_thread(self, runtime: Runtime) -> bool:
-        return runtime.loop is None and threading.get_ident() != self._handler_thread_id
-
     async def _let_siblings_run(self, runtime: Runtime) -> None:
         await runtime.let_other_tasks_run()
-        if self._is_other_thread(runtime):
-            time.sleep(thread_pools.PROPAGATION_SECONDS)
-
-    async def _find_caught_errors(self, runtime: Runtime) -> list[_HeldError]:
-        """Gives the held errors time to end the handler. Returns the errors that the handler seems to have caught."""
-        held_errors = list(self._held_errors)
-        if not held_errors:
-            return []
-        await self._let_siblings_run(runtime)
-        if not self._is_other_thread(runtime):
-            return held_errors
-        return [
-            held
-            for held in held_errors
-            if not thread_pools.is_on_its_way(held.error, held.pool_future, self._handler_thread_id)
-        ]
+        if runtime.loop is None and threading.get_ident() != self._handler_thread_id:
+            time.sleep(_SIBLING_THREADS_SECONDS)
 
     def _patience_of_caller(self, runtime: Runtime) -> float | None:
         if runtime.loop is None:

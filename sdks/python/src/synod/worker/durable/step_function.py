@@ -10,8 +10,8 @@ from types import SimpleNamespace
 from typing import Any, get_args, get_origin, get_type_hints
 
 from synod.serialization import Difference, JsonCodec, warn_of
+from synod.worker.handlers.layers import layers_of
 from synod.worker.handlers.signature import _signature_of
-from synod.worker.handlers.wrappers import layers_of
 
 _VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
 

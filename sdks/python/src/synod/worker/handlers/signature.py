@@ -15,7 +15,7 @@ from typing import Any, get_args, get_origin, get_type_hints
 from synod._warnings import warn_once
 from synod.context import Context
 from synod.serialization._annotations import classes_of
-from synod.worker.handlers.wrappers import layers_of
+from synod.worker.handlers.layers import layers_of
 
 _POSITIONAL = (Parameter.POSITIONAL_ONLY, Parameter.POSITIONAL_OR_KEYWORD)
 _VARIADIC = (Parameter.VAR_POSITIONAL, Parameter.VAR_KEYWORD)
@@ -150,7 +150,8 @@ def _is_named_context(parameter: Parameter) -> bool:
 
 def _is_context_class(cls: type) -> bool:
     """Tells our context, and a protocol that describes it, from others such as `ssl.SSLContext`."""
-    return Context in cls.__mro__ or (getattr(cls, "_is_protocol", False) and "Context" in cls.__name__)
+    is_protocol = any(base.__name__ == "Protocol" for base in cls.__bases__)
+    return Context in cls.__mro__ or (is_protocol and "Context" in cls.__name__)
 
 
 def _signature_for_calls(function: Callable[..., Any]) -> inspect.Signature:

@@ -12,6 +12,7 @@ else:
     from django.tasks import task
 
 from .models import Note
+from .tasks.writing import plain_wrapper
 
 
 class Bounced(Exception):
@@ -25,6 +26,12 @@ def send(context: Any, to: str, *, copies: int = 1) -> list[object]:
 
 @task()
 async def count(text: str) -> int:
+    return await Note.objects.filter(text=text).acount()
+
+
+@task()
+@plain_wrapper
+async def count_behind_wrapper(text: str) -> int:
     return await Note.objects.filter(text=text).acount()
 
 

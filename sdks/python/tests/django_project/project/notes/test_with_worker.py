@@ -35,6 +35,10 @@ class Worker(TestCase):
         self.assertEqual(run(writing.describe_state.job()), ["en-us", "UTC", False, 0])
         self.assertEqual([run(writing.count.job(text)) for text in ("committed", "never committed")], [1, 0])
 
+    def test_a_coroutine_behind_a_plain_wrapper_leaves_no_transaction_open(self) -> None:
+        run(writing.leave_transaction_behind_wrapper.job())
+        self.assertEqual(run(writing.count_behind_wrapper.job("never committed")), 0)
+
 
 class Backend(TestCase):
     def test_a_result_has_the_value_and_the_signals_are_sent(self) -> None:
@@ -70,7 +74,8 @@ class Backend(TestCase):
         run(writing.describe_state.job())
         [worker] = synod.default_client().workers()
         offered = [name for name in worker.handlers if not name.startswith("notes.tasks.")]
-        names = [f"notes.mail.{name}{queue}" for name in ("bounce", "count", "send") for queue in ("", ":mail")]
+        tasks = ("bounce", "count", "count_behind_wrapper", "send")
+        names = [f"notes.mail.{name}{queue}" for name in tasks for queue in ("", ":mail")]
         self.assertEqual(offered, names)
 
     def test_other_ids_have_no_result(self) -> None:

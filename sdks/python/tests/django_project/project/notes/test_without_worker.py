@@ -23,6 +23,7 @@ class EagerMode(TestCase):
         Note.objects.create(text="first")
         self.assertEqual(synod.default_client().result(writing.write.delay(["second"])), 2)
         self.assertEqual(synod.default_client().result(writing.count.delay("first")), 1)
+        self.assertEqual(synod.default_client().result(writing.count_behind_wrapper.delay("first")), 1)
 
     async def test_an_async_test_shares_its_transaction_too(self) -> None:
         await Note.objects.acreate(text="first")
@@ -93,6 +94,10 @@ class EagerMode(TestCase):
             words.append("late")
             self.assertFalse(Note.objects.exists())
         self.assertEqual(Note.objects.get().text, "early")
+
+    def test_the_backend_awaits_the_coroutine_that_a_plain_wrapper_returns(self) -> None:
+        Note.objects.create(text="first")
+        self.assertEqual(mail.count_behind_wrapper.enqueue("first").return_value, 1)
 
     def test_the_backend_puts_an_exception_into_the_result(self) -> None:
         with self.assertLogs(level="ERROR"):

@@ -38,7 +38,7 @@ from synod.worker.core.child.work import Tracker, Work
 from synod.worker.core.messages import Exit, Finished, JournalAnswer, Message, Notify, Retire, Run, Stop, Waiting
 from synod.worker.core.shared_state import SharedState
 from synod.worker.durable.journal import Journal
-from synod.worker.handlers.wrappers import layers_of
+from synod.worker.handlers.layers import layers_of
 
 if TYPE_CHECKING:
     from synod.models import Job, JobSpec
@@ -202,7 +202,7 @@ class Executor:
         nominal_ms = run.context.pop("nominal_ms", None)
         handler = self._handlers.get(run.handler)
         rules = _retry_rules(handler, run.tries)
-        context_class = AsyncContext if handler is not None and handler.is_async else Context
+        context_class = AsyncContext if handler is not None and handler.has_async_layer else Context
         context = context_class(
             **run.context,
             handler=run.handler,
@@ -230,25 +230,22 @@ class Executor:
     def _run_sync(self, call: _Call) -> None:
         try:
             value = self._invoke(call)
-            is_pending = inspect.isawaitable(value)
-            result = None if is_pending else self._encode(call.run, value)
         except BaseException as error:
             self._finish(call, error=error)
             return
-        if is_pending:
-            # A lambda or a decorator has hidden an `async def`.
+        if inspect.isawaitable(value):
             self._run_on_loop(self._run_async(call, value))
         else:
-            self._finish(call, result=result)
+            self._finish(call, result=value)
 
-    async def _run_async(self, call: _Call, awaitable: Awaitable[object] | None = None) -> None:
+    async def _run_async(self, call: _Call, awaitable: Awaitable[bytes | None] | None = None) -> None:
         task = asyncio.current_task()
         assert task is not None
         self._tasks.add(task)
         self._tracker.disown(task)
         call.context.on_cancel(partial(self._loop.call_soon_threadsafe, task.cancel))
         try:
-            result = self._encode(call.run, await (self._invoke(call) if awaitable is None else awaitable))
+            result = await (self._invoke(call) if awaitable is None else awaitable)
         except BaseException as error:
             self._finish(call, error=error)
         else:
@@ -275,9 +272,6 @@ class Executor:
 
     def _create_bridge(self) -> Bridge:
         return Bridge(self._loop, None if self._is_shared else partial(event_loop.run_until_done, self._loop))
-
-    def _encode(self, run: Run, value: object) -> bytes | None:
-        return self._handlers[run.handler].encode_result(value)
 
     def _finish(self, call: _Call, *, result: bytes | None = None, error: BaseException | None = None) -> None:
         if self._link.is_inherited:

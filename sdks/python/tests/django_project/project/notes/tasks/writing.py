@@ -1,5 +1,10 @@
 """Nothing imports this module, so the worker has to find it in the package."""
 
+import functools
+from collections.abc import Callable
+from typing import Any
+
+from asgiref.sync import sync_to_async
 from django.db import connection, transaction
 from django.utils import timezone, translation
 
@@ -17,6 +22,22 @@ def write(words: list[str]) -> int:
 @synod.task
 async def count(text: str) -> int:
     return await Note.objects.filter(text=text).acount()
+
+
+def plain_wrapper(function: Callable[..., Any]) -> Callable[..., Any]:
+    return functools.wraps(function)(lambda *arguments, **keywords: function(*arguments, **keywords))
+
+
+@synod.task
+@plain_wrapper
+async def count_behind_wrapper(text: str) -> int:
+    return await count(text)
+
+
+@synod.task
+@plain_wrapper
+async def leave_transaction_behind_wrapper() -> None:
+    await sync_to_async(leave_state_behind)()
 
 
 @synod.task(retry={"max_attempts": 2})
