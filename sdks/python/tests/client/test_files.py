@@ -22,10 +22,16 @@ IGNORE_PATTERNS = [
     "[[:upper:]]*.bak",
     "\\#hash",
     "spaces  ",
+    "secrets/",
+    "!src/",
+    "deep/**/",
+    "***/stars",
+    "[unclosed",
 ]
 FILES = """
     #comment #hash a.log keep.log top lib/top lib/a.log lib/b.log lib/build build/out docs/a.tmp docs/x/y/a.tmp
     docs/a.md cache/a/b data1.csv dataX.csv xa1 xd1 A.bak a.bak spaces only/a.log größe.txt
+    src/main.py src/secrets/key deep/kept deep/er/left-out stars lib/stars [unclosed
 """.split()  # noqa: SIM905
 
 

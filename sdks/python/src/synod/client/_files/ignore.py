@@ -1,4 +1,7 @@
-"""Applies `.gitignore` files, without needing git."""
+"""Applies `.gitignore` files, without needing git.
+
+The package `pathspec` selects other files than git. With the lines `secrets/` and `!src/`, it would send `src/secrets`.
+"""
 
 from __future__ import annotations
 
@@ -10,6 +13,7 @@ from pathlib import Path
 
 _TOKEN = re.compile(r"\\.|\*+|\[[!^]?\]?(?:\[:\w+:\]|\\.|[^\]\\])*\]|.")
 _CLASS_MEMBER = re.compile(r"\[:\w+:\]|\\.|.")
+_ANY_DEPTH = re.compile(r"\*{2,}")
 _TRAILING_SPACES = re.compile(r"(\\.)| +$")
 _NAMED_CLASSES = {
     "[:alnum:]": "a-zA-Z0-9",
@@ -91,12 +95,12 @@ def _parse(line: str, directory: Path) -> _Pattern | None:
         return None
     # A pattern without a slash matches at any depth.
     *parents, name = (glob.removeprefix("/") if "/" in glob else f"**/{glob}").split("/")
-    source = "".join("(?:[^/]+/)*" if parent == "**" else f"{_translate(parent)}/" for parent in parents)
-    source += ".+" if name == "**" else _translate(name)
+    source = "".join("(?:[^/]+/)*" if _ANY_DEPTH.fullmatch(parent) else f"{_translate(parent)}/" for parent in parents)
+    source += ".+" if _ANY_DEPTH.fullmatch(name) else _translate(name)
     try:
         expression = re.compile(source, re.DOTALL)
     except re.error:
-        # In git, an invalid pattern such as `[z-a]` matches nothing.
+        # A reversed range such as `[z-a]` is invalid.
         return None
     return _Pattern(directory, expression, is_exception=line.startswith("!"), only_directories=line.endswith("/"))
 
@@ -111,6 +115,9 @@ def _translate_token(token: str) -> str:
         return "[^/]*"
     if token == "?":
         return "[^/]"
+    if token in ("[", "\\"):
+        # In git, a pattern with an unclosed bracket or a final backslash matches nothing.
+        return "(?!)"
     if token.startswith("[") and len(token) > 2:
         is_negated = token[1] in "!^"
         members = _CLASS_MEMBER.findall(token[2:-1] if is_negated else token[1:-1])
