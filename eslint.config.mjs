@@ -1,6 +1,7 @@
 import js from '@eslint/js';
 import nx from '@nx/eslint-plugin';
 import tseslint from 'typescript-eslint';
+import { RUNTIME_IMPORTS, RUNTIME_SYNTAX, SAFEGUARD_IMPORTS } from './tools/eslint/client.mjs';
 import { coordinatorLayers } from './tools/eslint/coordinator-layers.mjs';
 import { jobsOrder } from './tools/eslint/jobs-order.mjs';
 import { CORE_PROJECTS, depConstraints } from './tools/eslint/layers.mjs';
@@ -97,6 +98,20 @@ export default tseslint.config(
     ignores: TESTS,
     plugins: { synod: { rules: { 'jobs-order': jobsOrder } } },
     rules: { 'synod/jobs-order': 'error' },
+  },
+  {
+    // oxlint refuses the client's import cycles.
+    files: ['libs/client/src/**/*.ts'],
+    ignores: [...TESTS, 'libs/client/src/worker/safeguards/**'],
+    rules: {
+      'no-restricted-imports': ['error', { paths: RUNTIME_IMPORTS, patterns: [SAFEGUARD_IMPORTS] }],
+      'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, ...RUNTIME_SYNTAX],
+    },
+  },
+  {
+    // These files assemble the worker, the test client and the package.
+    files: ['libs/client/src/{worker/worker,testing,index}.ts'],
+    rules: { 'no-restricted-imports': ['error', { paths: RUNTIME_IMPORTS }] },
   },
   {
     files: TESTS,

@@ -13,7 +13,7 @@ import { dirname, join, relative } from 'node:path';
 import { parseArgs } from 'node:util';
 import protobuf from 'protobufjs';
 import { addedFieldsModule } from './lib/added-fields.mjs';
-import { clientTypesModule } from './lib/client-types.mjs';
+import { clientTypesModules } from './lib/client-types.mjs';
 import { convertersModule, typesModule, wordsModule } from './lib/converters.mjs';
 import { formatted } from './lib/formatted.mjs';
 import { writePythonClient } from './lib/python-client.mjs';
@@ -27,8 +27,8 @@ const require = createRequire(import.meta.url);
 const { values } = parseArgs({ options: { out: { type: 'string' } } });
 const outRoot = values.out ?? ROOT;
 const wireDir = join(outRoot, 'libs/wire/src/generated');
-const clientTypesFile = join(outRoot, 'libs/client/src/generated/api-types.ts');
-const standbySourceFile = join(outRoot, 'libs/client/src/generated/standby-source.ts');
+const clientDir = join(outRoot, 'libs/client/src/generated');
+const standbySourceFile = join(clientDir, 'standby-source.ts');
 
 const protoFiles = filesUnder(PROTO_DIR, (path) => path.endsWith('.proto')).map((path) => relative(PROTO_DIR, path));
 if (protoFiles.length === 0) throw new Error('no .proto file under proto/');
@@ -153,13 +153,15 @@ try {
   rmSync(fresh, { recursive: true, force: true });
 }
 
-const clientTypes = clientTypesModule(schema({ alternateCommentMode: true }));
-mkdirSync(dirname(clientTypesFile), { recursive: true });
-writeFileSync(clientTypesFile, await formatted(clientTypesFile, clientTypes));
+mkdirSync(clientDir, { recursive: true });
+for (const [name, source] of Object.entries(clientTypesModules(schema({ alternateCommentMode: true })))) {
+  const file = join(clientDir, name);
+  writeFileSync(file, await formatted(file, source));
+}
 writeFileSync(standbySourceFile, await formatted(standbySourceFile, await standbySourceModule()));
 
 writePythonClient(schema({ alternateCommentMode: true }), outRoot);
 writePythonProtocol(schema({ keepCase: true }), outRoot);
 
-const outputs = [wireDir, clientTypesFile].map((path) => relative(ROOT, path));
+const outputs = [wireDir, clientDir].map((path) => relative(ROOT, path));
 process.stdout.write(`${protoFiles.length} .proto files -> ${outputs.join(', ')}\n`);

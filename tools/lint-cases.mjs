@@ -1,9 +1,9 @@
 // node tools/lint-cases.mjs: lints the cases in tools/lint-fixtures/ with the repository's configuration, and prints
 // the reports as JSON: `{ failing: [{ name, rule, found, reported }], passing: [{ name, reported }] }`.
 // tools/src/lint.full.spec.ts runs it as a separate process, because jest can't load an ES module configuration.
-import { mkdtempSync, rmSync, writeFileSync, writeSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync, writeSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import nxDevkit from '@nx/devkit';
 import { ESLint } from 'eslint';
 import { run } from './lib/ensure.mjs';
@@ -17,13 +17,16 @@ await nxDevkit.createProjectGraphAsync({ exitOnError: true });
 const eslint = new ESLint({ cwd: ROOT });
 
 /**
- * Lints one test case with oxlint. The code is written to a temporary file, because oxlint can only read files. oxlint
- * reports rule names in the form `plugin(rule)`.
+ * Lints one test case with oxlint. The code is written to a temporary folder, because oxlint can only read files.
+ * `beside` holds the code of further files, by name. oxlint reports rule names in the form `plugin(rule)`.
  */
-async function reportedByOxlint({ code }) {
+async function reportedByOxlint({ as, code, beside = {} }) {
   const folder = mkdtempSync(join(tmpdir(), 'synod-lint-'));
   try {
-    writeFileSync(join(folder, 'case.ts'), code);
+    const file = join(folder, dirname(as), 'case.ts');
+    mkdirSync(dirname(file), { recursive: true });
+    writeFileSync(file, code);
+    for (const [name, other] of Object.entries(beside)) writeFileSync(join(dirname(file), name), other);
     const args = ['node_modules/oxlint/bin/oxlint', '--config', '.oxlintrc.json', '--format', 'json', folder];
     const { output } = await run(process.execPath, args, { quiet: true });
     return JSON.parse(output).diagnostics.map(({ code: ruleId, message, severity }) => ({ ruleId, message, severity }));
@@ -32,8 +35,8 @@ async function reportedByOxlint({ code }) {
   }
 }
 
-async function reportedFor({ as, code, rule }) {
-  if (rule?.endsWith(')')) return reportedByOxlint({ code });
+async function reportedFor({ as, code, beside, rule }) {
+  if (rule?.endsWith(')')) return reportedByOxlint({ as, code, beside });
   const [result] = await eslint.lintText(code, { filePath: join(ROOT, as) });
   return (result?.messages ?? []).map(({ ruleId, message, severity }) => ({ ruleId, message, severity }));
 }

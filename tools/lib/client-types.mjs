@@ -230,8 +230,27 @@ const NOTES = {
  */
 const HAND_WRITTEN = new Set(['JobSpec', 'ScheduleSpec']);
 
-const IMPORTS = `import type { ScheduleSpec } from '../schedule-types.js';
-import type { JobSpec, NeededEnd, ParameterValue, ParameterValues, Resources } from '../types.js';
+/** The hand-written types in `spec-types.ts`. */
+const SPEC_TYPES = ['HandlerTaskSpec', 'NeededEnd', 'ParameterValue', 'ParameterValues', 'Resources'];
+
+/** `JobSpec` and the types of its options refer to each other, so they must be declared in one file. */
+const JOB_SPEC = `/**
+ * Describes a job: its options, and exactly one of the tasks \`exec\`, \`http\`, \`handler\` and \`workflow\`. The job of a
+ * workflow step may have the task \`wait\` instead.
+ */
+export type JobSpec = JobOptions & (Only<'exec'> | Only<'handler'> | Only<'http'> | Only<'workflow'> | Only<'wait'>);
+
+interface Tasks {
+  readonly exec: ExecTaskSpec;
+  readonly handler: HandlerTaskSpec;
+  readonly http: HttpTaskSpec;
+  readonly workflow: WorkflowTaskSpec;
+  readonly wait: WaitTaskSpec;
+}
+
+type Only<Kind extends keyof Tasks> = Pick<Tasks, Kind> & {
+  readonly [Other in Exclude<keyof Tasks, Kind>]?: undefined;
+};
 `;
 
 /** Maps the name of a message or enum in the protos to the name of its type in the client library. */
@@ -240,20 +259,35 @@ const PUBLISHED_NAMES = new Map(
 );
 
 /**
- * Returns the unformatted source code of the client library's types module. `root` is the parsed protobuf schema, and
- * must include the comments of the .proto files.
+ * Returns the unformatted source code of the client library's type modules, by file name. `api-types.ts` exports all
+ * types. The inputs have their own file, because the hand-written `ScheduleSpec` needs them, and a result needs it.
+ * `root` is the parsed protobuf schema, and must include the comments of the .proto files.
  */
-export function clientTypesModule(root) {
+export function clientTypesModules(root) {
   const declare = (table, declaration) =>
     Object.entries(table).map(([name, entry]) =>
       declaration(name, root.lookup(`synod.v1.${entry.from ?? name}`), entry),
     );
-  return [
-    HEADER + IMPORTS,
-    ...declare(ENUMS, enumDeclaration),
-    ...declare(INPUTS, inputDeclaration),
-    ...declare(RESULTS, resultDeclaration),
-  ].join('\n');
+  const inputs = [...declare(ENUMS, enumDeclaration), ...declare(INPUTS, inputDeclaration), JOB_SPEC].join('\n');
+  const results = declare(RESULTS, resultDeclaration).join('\n');
+  const inputNames = [...Object.keys(ENUMS), ...Object.keys(INPUTS)];
+  return {
+    'input-types.ts': [HEADER + importFor(inputs, SPEC_TYPES, '../spec-types.js'), inputs].join('\n'),
+    'api-types.ts': [
+      HEADER +
+        importFor(results, ['ScheduleSpec'], '../schedule-spec.js') +
+        importFor(results, SPEC_TYPES, '../spec-types.js') +
+        importFor(results, [...inputNames, 'JobSpec'], './input-types.js'),
+      `export type { ${inputNames.join(', ')} } from './input-types.js';\n`,
+      results,
+    ].join('\n'),
+  };
+}
+
+/** Returns an import of those of the names that the source code uses outside its comments. */
+function importFor(source, names, path) {
+  const words = new Set(source.replace(/\/\*\*[^]*?\*\//g, '').match(/\w+/g));
+  return `import type { ${names.filter((name) => words.has(name)).join(', ')} } from '${path}';\n`;
 }
 
 function enumDeclaration(name, type, { fallback }) {

@@ -15,8 +15,72 @@ const LAYERS = 'synod/coordinator-layers';
 const JOBS_ORDER = 'synod/jobs-order';
 const CORE = 'libs/hashing/src/index.ts';
 const ADAPTER = 'libs/observability/src/index.ts';
+const WORKER = 'libs/client/src/worker';
+
+/** Code that only a safeguard of the TypeScript worker may contain, by what it does. */
+const RUNTIME_IMPORTS = {
+  'imports node:v8': `import { setFlagsFromString } from 'node:v8';\nexport const x = setFlagsFromString;\n`,
+  'imports vm': `import { runInNewContext } from 'vm';\nexport const x = runInNewContext;\n`,
+  'imports node:inspector': `import { Session } from 'node:inspector';\nexport const x = Session;\n`,
+  'subscribes to a channel': `import { subscribe } from 'node:diagnostics_channel';\nexport const x = subscribe;\n`,
+  'imports createHook': `import { createHook } from 'node:async_hooks';\nexport const x = createHook;\n`,
+  'imports all of async_hooks': `import * as hooks from 'node:async_hooks';\nexport const x = hooks;\n`,
+  'imports the process': `import running from 'node:process';\nexport const x = running;\n`,
+};
+const RUNTIME_SYNTAX = {
+  'listens to the process': `process.on('uncaughtException', () => undefined);\n`,
+  'replaces a method of the process': `process.chdir = () => undefined;\n`,
+  'replaces a global': `globalThis.fetch = () => Promise.reject(new Error());\n`,
+  'patches a prototype': `Promise.prototype.catch = () => Promise.resolve();\n`,
+  'defines a property of a built-in class': `Object.defineProperty(Error, 'x', { value: 1 });\n`,
+  'assigns to a prototype': `Object.assign(Error.prototype, { x: 1 });\n`,
+  'uses Symbol.hasInstance': `export const x = Symbol.hasInstance;\n`,
+  'changes the prototype of an object': `Reflect.setPrototypeOf({}, null);\n`,
+  'lists private symbols': `export const x = Object.getOwnPropertySymbols(new Error());\n`,
+  'observes garbage collection': `export const x = new WeakRef({});\n`,
+  'forces a garbage collection': `globalThis.gc?.();\n`,
+  'imports dynamically': `export const x = import('node:v8');\n`,
+};
+
+function casesInWorkerCore(samples, rule) {
+  return Object.entries(samples).map(([what, code]) => ({
+    name: `the worker's core ${what}`,
+    as: `${WORKER}/core/runner.ts`,
+    rule,
+    message: /Only worker\/safeguards/,
+    code,
+  }));
+}
 
 export const CASES = [
+  ...casesInWorkerCore(RUNTIME_IMPORTS, 'no-restricted-imports'),
+  ...casesInWorkerCore(RUNTIME_SYNTAX, 'no-restricted-syntax'),
+  ...['core/runner.ts', 'handlers/context.ts', 'durable/host.ts'].map((path) => ({
+    name: `the worker's ${path} imports the type of a safeguard`,
+    as: `${WORKER}/${path}`,
+    rule: 'no-restricted-imports',
+    code: `import type { Leftovers } from '../safeguards/leftovers/leftovers.js';\nexport type X = Leftovers;\n`,
+  })),
+  {
+    name: 'the file that assembles the worker imports node:v8',
+    as: `${WORKER}/worker.ts`,
+    rule: 'no-restricted-imports',
+    code: RUNTIME_IMPORTS['imports node:v8'],
+  },
+  {
+    name: 'two files of the client import each other',
+    as: 'libs/client/src/index.ts',
+    rule: 'import(no-cycle)',
+    code: `import { y } from './other.js';\nexport const x = (): unknown => y;\n`,
+    beside: { 'other.ts': `import { x } from './case.js';\nexport const y = (): unknown => x;\n` },
+  },
+  {
+    name: 'two files of the client import the types of each other',
+    as: 'libs/client/src/index.ts',
+    rule: 'import(no-cycle)',
+    code: `import type { Y } from './other.js';\nexport type X = Y[];\n`,
+    beside: { 'other.ts': `import type { X } from './case.js';\nexport type Y = { x: X };\n` },
+  },
 {
 name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', rule: 'no-restricted-syntax', code: `export const x = <p dangerouslySetInnerHTML={{ __html: location.hash }} />;\n` },
   {
@@ -385,6 +449,11 @@ name: 'the console turns a string into HTML', as: 'apps/console/src/main.tsx', r
 
 /** Code that must pass lint, to catch a rule that reports everything. */
 export const PASSING = [
+  ...Object.entries({ ...RUNTIME_IMPORTS, ...RUNTIME_SYNTAX }).map(([what, code]) => ({
+    name: `a safeguard ${what}`,
+    as: `${WORKER}/safeguards/leftovers/leftovers.ts`,
+    code,
+  })),
   {
     name: 'a conditional spread and a swap',
     as: ADAPTER,

@@ -1,6 +1,5 @@
 import { textOf } from './values/text-of.js';
 import { warnOnce } from './warnings.js';
-import { isCausedByAbort } from './worker/core/attempt-scope.js';
 import { isPromiseLike } from './promises.js';
 
 /**
@@ -21,7 +20,5 @@ export function warnIfRejected(name: string, result: unknown): void {
 }
 
 function warnOfFailure(name: string, error: unknown): void {
-  // A subprocess without an `error` listener throws when its signal aborts. The subprocess stops all the same.
-  if (isCausedByAbort(error)) return;
   warnOnce('SYNOD_CALLBACK_FAILED', name, `${name} threw, and should catch its own errors: ${textOf(error)}`);
 }

@@ -79,3 +79,8 @@ export function clientError(
 export function abortedError(signal: AbortSignal | undefined): SynodClientError {
   return clientError('cancelled', 'the operation was aborted by its signal', { cause: signal?.reason });
 }
+
+/** @internal Creates the `invalidArgument` error for an option of a worker. */
+export function invalidOption(field: string, description: string): SynodClientError {
+  return clientError('invalidArgument', description, { violations: [{ field, description }] });
+}

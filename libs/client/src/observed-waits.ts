@@ -3,7 +3,6 @@ import type { Calls } from './calls.js';
 import { jobFromWire } from './convert/job.js';
 import type { Job } from './generated/api-types.js';
 import { getJob } from './jobs.js';
-import { currentScope } from './worker/core/attempt-scope.js';
 
 /** A call that waits for a job to finish. */
 export interface ObservedWait {
@@ -11,9 +10,19 @@ export interface ObservedWait {
   findHeldUp(): Promise<readonly Job[]>;
 }
 
+/** Is called in the scope of the code that starts a wait. If it takes the wait on, returns the function that ends it. */
+export type WaitObserver = (wait: ObservedWait) => (() => void) | undefined;
+
+/** The observers of all clients' waits. Each worker of this process may add one. */
+export const waitObservers = new Set<WaitObserver>();
+
 /** If the caller is a handler, tells its worker that a wait starts. Returns the function that ends the wait. */
 export function observeWait(calls: Calls, jobId: string): (() => void) | undefined {
-  return currentScope()?.observeWait({ findHeldUp: async () => findHeldUp(calls, await getJob(calls, jobId)) });
+  for (const observer of waitObservers) {
+    const endWait = observer({ findHeldUp: async () => findHeldUp(calls, await getJob(calls, jobId)) });
+    if (endWait !== undefined) return endWait;
+  }
+  return undefined;
 }
 
 async function findHeldUp(calls: Calls, job: Job): Promise<readonly Job[]> {

@@ -27,6 +27,7 @@ import type { JobSpec, LogOptions } from './types.js';
 import type { WaitOptions } from './wait.js';
 import type { WorkerEvents } from './worker/core/attempt-events.js';
 import { handlersByName, type WorkerHandlers } from './worker/handlers/handlers.js';
+import { testClientSafeguards, type SafeguardName } from './worker/safeguards/all.js';
 
 export interface TestClientOptions {
   readonly handlers?: WorkerHandlers;
@@ -39,6 +40,8 @@ export interface TestClientOptions {
    * depends on anything that its journal doesn't hold. The interrupted attempts count as snoozed.
    */
   readonly interruptSteps?: boolean | undefined;
+  /** The safeguards to turn off, as in a `SynodWorker`. */
+  readonly disableSafeguards?: readonly SafeguardName[] | 'all' | undefined;
 }
 
 /**
@@ -54,11 +57,13 @@ export interface TestClientOptions {
 export class TestClient extends SynodClient {
   private readonly jobs: TestJobs;
 
-  constructor({ handlers = {}, middleware, submitMiddleware, interruptSteps = false }: TestClientOptions = {}) {
+  constructor(options: TestClientOptions = {}) {
+    const { handlers = {}, middleware, submitMiddleware, interruptSteps = false, disableSafeguards } = options;
     super({ submitMiddleware }, { channels: new NoChannels() });
     this.jobs = new TestJobs(withMiddleware(handlersByName(handlers), middleware), {
       submitMiddleware: checkedMiddleware('submitMiddleware', submitMiddleware),
       interruptSteps,
+      safeguards: testClientSafeguards(disableSafeguards),
     });
     new TestSchedules(this.jobs).replace(this.schedules);
     const bulk = new TestBulk(this.jobs);

@@ -1,46 +1,8 @@
-import type {
-  ExecTaskSpec,
-  HttpTaskSpec,
-  JobOptions,
-  JobState,
-  WaitTaskSpec,
-  WorkflowTaskSpec,
-} from './generated/api-types.js';
+import type { JobOptions, JobState } from './generated/api-types.js';
+import type { HandlerTaskSpec } from './spec-types.js';
 
-/** A task that calls the function which a {@link SynodWorker} registered under the name `handler`. */
-export interface HandlerTaskSpec {
-  readonly handler: string;
-  /** The handler's input, at most 256 KiB. */
-  readonly payload?: Uint8Array;
-  /**
-   * A value to encode as JSON and send as the payload. Use it instead of `payload`. When the job is fetched later, the
-   * encoded bytes appear in `payload`, and `json` is absent.
-   */
-  readonly json?: unknown;
-  /**
-   * If true, the payload is secret, and only the handler receives it. Anyone who reads the job sees `[synod:secret]`
-   * instead.
-   */
-  readonly secretPayload?: boolean;
-}
-
-/**
- * Describes a job: its options, and exactly one of the tasks `exec`, `http`, `handler` and `workflow`. The job of a
- * workflow step may have the task `wait` instead.
- */
-export type JobSpec = JobOptions & (Only<'exec'> | Only<'handler'> | Only<'http'> | Only<'workflow'> | Only<'wait'>);
-
-interface Tasks {
-  readonly exec: ExecTaskSpec;
-  readonly handler: HandlerTaskSpec;
-  readonly http: HttpTaskSpec;
-  readonly workflow: WorkflowTaskSpec;
-  readonly wait: WaitTaskSpec;
-}
-
-type Only<Kind extends keyof Tasks> = Pick<Tasks, Kind> & {
-  readonly [Other in Exclude<keyof Tasks, Kind>]?: undefined;
-};
+export type { JobSpec } from './generated/input-types.js';
+export type { HandlerTaskSpec, NeededEnd, ParameterValue, ParameterValues, Resources } from './spec-types.js';
 
 /**
  * A job spec whose handler returns a `Result`, as created by {@link defineHandler}. The `~result` property only carries
@@ -54,15 +16,6 @@ export type HandlerJob<Result = unknown> = JobOptions & {
   readonly wait?: undefined;
   readonly '~result'?: Result;
 };
-
-/**
- * A value for a parameter. It is sent as text, so give a string or a bigint for a number of more than 15 digits, and a
- * string such as `2026-12-20` for a date.
- */
-export type ParameterValue = string | number | bigint | boolean;
-
-/** Values for parameters, by name. */
-export type ParameterValues = Readonly<Record<string, ParameterValue>>;
 
 export interface WatchOptions {
   /** Resumes after the event with this cursor. By default, the watch starts from now. */
@@ -111,15 +64,6 @@ export interface LogOptions {
   readonly children?: boolean;
   readonly signal?: AbortSignal;
 }
-
-/**
- * How a workflow step must have ended for a step that depends on it to run. A skipped step counts as `succeeded`, and a
- * cancelled step as `failed`. `ran` is like `succeeded`, except that a skipped step makes its dependent skip too.
- */
-export type NeededEnd = 'succeeded' | 'ran' | 'failed' | 'finished';
-
-/** Resource amounts by name: `cpu` in processors, `memory` in bytes, and `gpu` or any other name as a count. */
-export type Resources = Readonly<Record<string, number>>;
 
 /** Describes which TLS certificates the holder of a join token may obtain from the cluster. */
 export interface CertificateGrant {

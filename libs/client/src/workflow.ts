@@ -6,7 +6,7 @@ import { JobFailedError, resultOf } from './job-result.js';
 import type { JobSpec, NeededEnd } from './types.js';
 import { warnOfField } from './values/field-warnings.js';
 import { writeJson } from './values/write-json.js';
-import type { HandlerContext } from './worker/core/attempt.js';
+import type { HandlerContext } from './worker/handlers/context.js';
 
 type Names<Results> = keyof Results & string;
 

@@ -3,7 +3,7 @@ import { TestClient } from '../testing.js';
 import { collectWarnings } from '../values/warnings.spec-support.js';
 import { defineHandler } from '../worker/handlers/define-handler.js';
 import { UnrecoverableError } from '../worker/handlers/retries.js';
-import type { Handler } from '../worker/core/runner.js';
+import type { Handler } from '../worker/handlers/context.js';
 import { withMiddleware, type Middleware } from './attempts.js';
 import { isFailure } from './outcome-errors.js';
 

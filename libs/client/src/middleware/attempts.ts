@@ -1,14 +1,18 @@
 import { placeInHandler } from '../values/field-warnings.js';
 import { jsonText } from '../values/write-json.js';
-import type { HandlerContext, HeldAttempt, RetryMethods } from '../worker/core/attempt.js';
-import { currentScope } from '../worker/core/attempt-scope.js';
-import { contextOf } from '../worker/handlers/context.js';
+import type { HeldAttempt } from '../worker/core/attempt.js';
+import { currentAttempt } from '../worker/core/attempt-scope.js';
+import {
+  contextOf,
+  type Handler,
+  type HandlerContext,
+  type HandlerResult,
+  type RetryMethods,
+} from '../worker/handlers/context.js';
 import { returnsJson } from '../worker/handlers/define-handler.js';
 import { Leaving } from './leaving.js';
 import type { DurableMethods } from '../worker/durable/methods.js';
-import type { HandlerResult } from '../worker/core/outcome.js';
 import { plainValueOf } from '../worker/handlers/plain-value.js';
-import type { Handler } from '../worker/core/runner.js';
 import { checkedMiddleware, runChain } from './chain.js';
 import { durableMethodsOf } from './durable-methods.js';
 import { AttemptStopped, overridingError } from './outcome-errors.js';
@@ -57,11 +61,11 @@ function wrapped(handler: Handler, middleware: readonly DurableMiddleware[]): Ha
   // A handler from `defineHandler` has encoded its result already, but middleware wants the value.
   const isJson = returnsJson(handler);
   return async (context) => {
-    const attempt = currentScope() as HeldAttempt;
+    const attempt = currentAttempt() as HeldAttempt;
     const leaving = new Leaving(
       () => overridingError(attempt) ?? new AttemptStopped('lost', 'the attempt was stopped'),
     );
-    attempt.leaving = leaving;
+    attempt.leaveMiddleware = () => leaving.leave();
     const result = await runChain<MiddlewareContext & DurableMethods, HandlerResult>({
       option: 'middleware',
       middleware,

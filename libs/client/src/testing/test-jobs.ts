@@ -24,7 +24,9 @@ import { systemTime } from '../system-time.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
 import { withWaitLimits, type WaitOptions } from '../wait.js';
 import { AttemptEvents } from '../worker/core/attempt-events.js';
-import { AttemptRunner, type Handler } from '../worker/core/runner.js';
+import { AttemptRunner } from '../worker/core/runner.js';
+import type { Handler } from '../worker/handlers/context.js';
+import type { Safeguard } from '../worker/core/safeguard.js';
 import { checkChildJobs } from './check-workflow.js';
 import { nameOf, partInputOf } from './child-inputs.js';
 import { planRetry, type JournalCut } from './journals/plan-retry.js';
@@ -55,6 +57,7 @@ const methods = () => services.JobService.service;
 export interface TestJobsOptions {
   readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
   readonly interruptSteps: boolean;
+  readonly safeguards: readonly Safeguard[];
 }
 
 /** Stores jobs in memory and runs their handlers. All data is serialized and parsed, as it would be with a cluster. */
@@ -93,6 +96,7 @@ export class TestJobs {
   ) {
     this.runner = new AttemptRunner(handlers, {
       events: this.events,
+      safeguards: options.safeguards,
       clock: systemTime,
       lease: { isSure: () => true, hasLapsed: () => false },
       report: (_, report) => this.reported(report),

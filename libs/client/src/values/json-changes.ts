@@ -64,6 +64,7 @@ export class JsonChanges {
       // An undefined field is left out, and the receiver reads it as undefined again.
       if (value !== undefined) this.visitField(key, value);
     }
+    // eslint-disable-next-line no-restricted-syntax -- These symbols are keys of the program's own value.
     for (const symbol of Object.getOwnPropertySymbols(fields)) {
       if (Object.prototype.propertyIsEnumerable.call(fields, symbol)) this.add(fields, SYMBOL_KEY);
     }

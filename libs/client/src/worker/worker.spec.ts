@@ -9,8 +9,8 @@ import type {
   WireSessionResponseInput,
 } from '@synod/wire';
 import { FakeCoordinator, Signal, type Duplex, type FakeBehaviour } from '../fake-coordinator.spec-support.js';
-import type { HandlerContext } from './core/attempt.js';
-import type { Handler } from './core/runner.js';
+import type { Handler, HandlerContext } from './handlers/context.js';
+import { currentAttempt } from './core/attempt-scope.js';
 import { SynodWorker, type SynodWorkerOptions } from './worker.js';
 
 jest.useFakeTimers(STEPPED_TIME);
@@ -323,6 +323,22 @@ describe('worker', () => {
     ]);
   });
 
+  it('a subprocess neither delays a failure nor causes a warning once unref was called on it', async () => {
+    const bench = new Bench();
+    let helper: ChildProcess | undefined;
+    await start(bench, () => {
+      helper = spawn('cat');
+      helper.unref();
+      // A library may refer to its helper again whenever the helper works for another job.
+      helper.ref();
+      throw new Error('no luck');
+    });
+    bench.assign(await bench.session(1), assignment(1, { killGraceMs: 3_600_000 }));
+    await bench.until(() => bench.events.length > 0);
+    helper?.stdin?.end();
+    expect(emitWarning.mock.calls).toEqual([]);
+  });
+
   it('a handler that changes the working directory causes a warning', async () => {
     const bench = new Bench();
     const cwd = jest.spyOn(process, 'cwd');
@@ -421,6 +437,57 @@ describe("a worker's hooks, events and log", () => {
     const ended = await Promise.allSettled([worker.start(), worker.stop({ graceMs: 0 })]);
     expect(ended).toMatchObject([{ reason: { code: 'closed' } }, { status: 'fulfilled' }]);
     expect(onStop).not.toHaveBeenCalled();
+  });
+
+  it('start may be called twice, but rejects once stop has been called', async () => {
+    const bench = new Bench();
+    const onStart = jest.fn();
+    const worker = await workerWith(bench, () => 1, { onStart });
+    await Promise.all([worker.start(), worker.start()]);
+    await worker.start();
+    const stopping = worker.stop();
+    await expect(worker.start()).rejects.toMatchObject({ code: 'closed' });
+    await stopping;
+    await expect(worker.start()).rejects.toMatchObject({ code: 'closed' });
+    expect(onStart).toHaveBeenCalledTimes(1);
+  });
+
+  it('a worker that was stopped before its start never connects', async () => {
+    const bench = new Bench();
+    const onStart = jest.fn();
+    const worker = await workerWith(bench, () => 1, { onStart });
+    await worker.stop();
+    await expect(worker.start()).rejects.toMatchObject({ code: 'closed' });
+    expect([bench.sessions, onStart.mock.calls]).toEqual([[], []]);
+  });
+
+  it('start rejects if the worker is stopped while it connects', async () => {
+    const worker = await workerWith(new Bench(), () => 1, {});
+    const ended = await Promise.allSettled([worker.start(), worker.stop()]);
+    expect(ended).toMatchObject([{ reason: { code: 'closed' } }, { status: 'fulfilled' }]);
+  });
+
+  it('onStop belongs to no attempt, even if a handler has stopped the worker', async () => {
+    const bench = new Bench();
+    const owners: unknown[] = [];
+    const worker: SynodWorker = await workerWith(bench, () => void worker.stop({ graceMs: 0 }), {
+      onStop: () => owners.push(currentAttempt()),
+    });
+    await worker.start();
+    bench.assign(await bench.session(1), assignment(1));
+    await worker.stopped;
+    expect(owners).toEqual([undefined]);
+  });
+
+  it('with all safeguards off, a failure does not wait for the subprocesses of its attempt', async () => {
+    let subprocess: ChildProcess | undefined;
+    const handler = () => {
+      subprocess = spawn('cat');
+      throw new Error('no luck');
+    };
+    await runOne(handler, { disableSafeguards: 'all' }, { killGraceMs: 3_600_000 });
+    expect(subprocess?.exitCode).toBeNull();
+    subprocess?.stdin?.end();
   });
 
   it('an attempt whose handler never returns is announced as lost, once, before onStop', async () => {

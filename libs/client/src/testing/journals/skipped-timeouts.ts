@@ -1,7 +1,6 @@
 import timers from 'node:timers';
 import type { WireJournalEntry } from '@synod/wire';
-import type { HeldAttempt } from '../../worker/core/attempt.js';
-import { currentScope } from '../../worker/core/attempt-scope.js';
+import { currentAttempt } from '../../worker/core/attempt-scope.js';
 import { hasFinished, type TestJob } from '../test-job.js';
 
 /** Node's own function, which stays the same when a user's test installs fake timers. */
@@ -33,7 +32,7 @@ export class SkippedTimeouts {
 
   /** Call this when a wait for a job starts. Returns the function to call when it ends. */
   startWait(awaited: TestJob): () => void {
-    const waiter = { awaited, waitingJobId: (currentScope() as HeldAttempt | undefined)?.jobId };
+    const waiter = { awaited, waitingJobId: currentAttempt()?.jobId };
     this.waiters.add(waiter);
     this.checkSoon();
     return () => this.waiters.delete(waiter);

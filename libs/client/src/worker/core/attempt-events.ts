@@ -4,7 +4,7 @@ import type { WireAttemptEndInput } from '@synod/wire';
 import { callGuarded } from '../../callbacks.js';
 import { parseResult } from '../../job-result.js';
 import type { HeldAttempt } from './attempt.js';
-import { invalidOption } from '../handlers/handlers.js';
+import { invalidOption } from '../../errors.js';
 import { plainValueOf } from '../handlers/plain-value.js';
 import { isSnooze } from '../handlers/snooze.js';
 
@@ -85,7 +85,7 @@ export class AttemptEvents {
 function outcomeOf(attempt: HeldAttempt, end: WireAttemptEndInput): AttemptOutcome {
   const { outcome } = end;
   // The cluster fails an at-most-once job that asks to snooze.
-  if (isSnooze(end)) return attempt.spec.mode === 'atMostOnce' ? 'failed' : 'snoozed';
+  if (isSnooze(end)) return attempt.isAtMostOnce ? 'failed' : 'snoozed';
   if (outcome === 'ATTEMPT_STATE_SUCCEEDED') return 'succeeded';
   if (outcome === 'ATTEMPT_STATE_TIMED_OUT') return 'timedOut';
   if (outcome === 'ATTEMPT_STATE_CANCELLED') return 'cancelled';

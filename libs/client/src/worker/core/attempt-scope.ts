@@ -1,59 +1,60 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
-import type { ObservedWait } from '../../observed-waits.js';
 import { isObject } from '../../values/plain.js';
 import { unlessThrown } from '../../values/text-of.js';
+import type { GuardedAttempt } from './safeguard.js';
 
-/** The attempt to which a handler's timers, callbacks, promises and subprocesses belong. See ADR 0051. */
-export interface AttemptScope {
-  /** Called instead of ending the process, when code of this attempt throws an error that nobody catches. */
-  readonly onUncaughtError: (error: unknown) => void;
-  /** Called when code of this attempt starts to wait for a job, on any client. Returns the function that ends the wait. */
-  observeWait(wait: ObservedWait): (() => void) | undefined;
+/** A durable step that has started, and whose outcome is not yet stored or given up. */
+export interface RunningStep {
+  readonly name: string;
+  /** Stops waiting for the step's function. Does nothing once that function has ended. */
+  abandon(): void;
+}
+
+/** The attempt and the step to which timers, callbacks, promises and subprocesses belong. See ADR 0051. */
+interface Scope {
+  readonly attempt: GuardedAttempt | undefined;
+  readonly step?: RunningStep;
 }
 
 const MAX_CAUSES = 4;
 
-const scopes = new AsyncLocalStorage<AttemptScope | undefined>();
-const abortReasons = new WeakSet<object>();
-let isMonitoring = false;
+const scopes = new AsyncLocalStorage<Scope | undefined>();
+const attemptsByAbortReason = new WeakMap<object, GuardedAttempt>();
 
-/** Calls `run`. All asynchronous work that it starts belongs to `scope`. */
-export function runInScope<Result>(scope: AttemptScope, run: () => Result): Result {
-  if (!isMonitoring) process.on('uncaughtExceptionMonitor', handleUncaughtError);
-  isMonitoring = true;
-  return scopes.run(scope, run);
+/** Calls `run`. All asynchronous work that it starts belongs to `attempt`. */
+export function runInAttempt<Result>(attempt: GuardedAttempt, run: () => Result): Result {
+  return scopes.run({ attempt }, run);
 }
 
-export function currentScope(): AttemptScope | undefined {
-  return scopes.getStore();
+/** Calls `run`. All asynchronous work that it starts belongs to `step` of the current attempt. */
+export function runInStep<Result>(step: RunningStep, run: () => Result): Result {
+  return scopes.run({ attempt: currentAttempt(), step }, run);
 }
 
-/** Aborts an attempt's signal. The errors that this causes don't end the process, wherever they surface. */
-export function abortInScope(scope: AttemptScope, controller: AbortController, message: string): void {
+/** Calls `run`. The work that it starts belongs to no attempt, even if a handler is the caller. */
+export function runOutsideAttempts<Result>(run: () => Result): Result {
+  return scopes.getStore() === undefined ? run() : scopes.run(undefined, run);
+}
+
+export function currentAttempt(): GuardedAttempt | undefined {
+  return scopes.getStore()?.attempt;
+}
+
+export function currentStep(): RunningStep | undefined {
+  return scopes.getStore()?.step;
+}
+
+/** Aborts an attempt's signal, whose listeners then run as work of that attempt. */
+export function abortInAttempt(attempt: GuardedAttempt, controller: AbortController, message: string): void {
   const reason = new Error(message);
   reason.name = 'AbortError';
-  // Until its stack is first read, an error refers to the functions on that stack. Through them, it could keep the
-  // promise of an abandoned handler from becoming garbage.
-  void reason.stack;
-  abortReasons.add(reason);
-  runInScope(scope, () => controller.abort(reason));
+  attemptsByAbortReason.set(reason, attempt);
+  runInAttempt(attempt, () => controller.abort(reason));
 }
 
-/** Whether the error, or one of its causes, is the reason of an attempt's aborted signal. */
-export function isCausedByAbort(error: unknown, causes = MAX_CAUSES): boolean {
-  if (!isObject(error)) return false;
+/** Returns the attempt whose aborted signal has this error, or one of its causes, as its reason. */
+export function attemptAbortedWith(error: unknown, causes = MAX_CAUSES): GuardedAttempt | undefined {
+  if (!isObject(error) || causes < 0) return undefined;
   const cause = unlessThrown(() => error['cause']);
-  return abortReasons.has(error) || (causes > 0 && isCausedByAbort(cause, causes - 1));
-}
-
-/**
- * Node calls monitors just before it looks for a listener, without which it ends the process. A listener that is added
- * here exists only for this one error, so Node treats all other errors of the program as usual.
- */
-function handleUncaughtError(error: unknown): void {
-  const scope = currentScope();
-  if (scope === undefined && !isCausedByAbort(error)) return;
-  // A capture callback, which `node:domain` sets, gets the error in place of the listeners.
-  if (!process.hasUncaughtExceptionCaptureCallback()) process.once('uncaughtException', () => undefined);
-  if (scope !== undefined) scopes.run(undefined, scope.onUncaughtError, error);
+  return attemptsByAbortReason.get(error) ?? attemptAbortedWith(cause, causes - 1);
 }

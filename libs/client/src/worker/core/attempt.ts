@@ -1,23 +1,22 @@
+import { setMaxListeners } from 'node:events';
 import type { Clock } from '@synod/base';
 import { workerLeaseMs } from '@synod/rpc';
 import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer } from '@synod/wire';
 import { specFromWire } from '../../convert/spec.js';
-import type { ObservedWait } from '../../observed-waits.js';
 import { checkFraction, progressLine } from '../../progress-line.js';
 import type { WebhookDelivery } from '../../schedule-types.js';
 import type { JobSpec } from '../../types.js';
 import { textOf, unlessThrown } from '../../values/text-of.js';
 import { AttemptLog } from './attempt-log.js';
-import { abortInScope, type AttemptScope } from './attempt-scope.js';
-import type { AttemptRuns } from '../durable/attempt-runs.js';
+import { abortInAttempt } from './attempt-scope.js';
+import type { GuardedAttempt, Safeguard } from './safeguard.js';
+import type { HandlerContext, RetryMethods } from '../handlers/context.js';
 import type { DurableRun } from '../durable/durable-run.js';
 import type { DurableStepError } from '../durable/errors.js';
-import type { Leaving } from '../../middleware/leaving.js';
 import type { DurableMethods } from '../durable/methods.js';
 import { ReplayLog } from '../durable/replay-log.js';
 import { parseEarlierResults } from '../handlers/earlier-results.js';
-import { guardedController } from '../safeguards/abort-listeners/guarded-signal.js';
 import type { LogOutput } from './log-output.js';
 import { maskSecrets } from './mask-secrets.js';
 import { typedValue } from '../handlers/parameters.js';
@@ -39,118 +38,23 @@ export const REASONS: Readonly<Record<EndCause, string>> = {
   uncaughtError: 'work that the handler started has thrown an error that nobody caught',
 };
 
-/**
- * The argument that a handler receives for each attempt. To call `retry` or `willRetry`, declare the parameter as
- * `HandlerContext & RetryMethods`, or leave its type to be inferred. The same goes for {@link DurableMethods}.
- */
-export interface HandlerContext extends Partial<RetryMethods>, Partial<DurableMethods> {
-  readonly jobId: string;
-  /** The attempt's number, starting at 1. Lost and snoozed attempts count too, so it is not the number of tries. */
-  readonly attempt: number;
-  /**
-   * How many earlier attempts have failed or timed out. A manual retry resets it, and so does a new durable step or
-   * wait. Undefined if the coordinator is older than version 0.3.
-   */
-  readonly failures?: number | undefined;
-  /**
-   * Whether a failure of this attempt fails the job, which has no retry left. Undefined if the coordinator is older
-   * than version 0.3.
-   */
-  readonly isLastTry?: boolean | undefined;
-  /**
-   * A 64-bit number in decimal that increases with each assignment. Pass it to the systems that the handler writes to,
-   * so that they can reject writes from older attempts.
-   */
-  readonly fencingToken: string;
-  readonly payload: Uint8Array;
-  readonly spec: JobSpec;
-  /**
-   * If the job is a workflow step: the results of the earlier successful steps, by step name. JSON results are parsed,
-   * and other results stay strings. Parsing rounds numbers of more than 15 digits; `resultTexts` has all digits.
-   */
-  readonly results: Readonly<Record<string, unknown>>;
-  /** The same results as `results`, unparsed: exactly the text that each earlier step produced. */
-  readonly resultTexts: Readonly<Record<string, string>>;
-  /** This task's zero-based index, if the job is one task of an array job, a `forEach` step or a broadcast. */
-  readonly arrayIndex: number | undefined;
-  readonly arraySize: number | undefined;
-  /**
-   * The list item to process, if the job is one task of a workflow's `forEach` step. A string item is passed unchanged.
-   * Any other item is encoded as JSON.
-   */
-  readonly item: string | undefined;
-  /**
-   * The job's parameters by name, in their declared types: a boolean is a boolean, an integer or a number is a number,
-   * and a date is a string. A number that JavaScript would round stays a string, so no digit is lost.
-   */
-  readonly params: Readonly<Record<string, string | number | boolean>>;
-  /** The same parameters as `params`, each exactly the text that was given. */
-  readonly paramTexts: Readonly<Record<string, string>>;
-  /** The day that a scheduled job runs for, such as `2026-12-20`. Undefined for other jobs. */
-  readonly date: string | undefined;
-  /** The schedule that the run belongs to. Undefined for other jobs, or if the coordinator is older than version 0.3. */
-  readonly scheduleId?: string | undefined;
-  /** The scheduled time that the run is for, in Unix milliseconds. Set together with `scheduleId`. */
-  readonly nominalMs?: number | undefined;
-  /** The request that started the run, if it came through the schedule's webhook. */
-  readonly webhook: WebhookDelivery | undefined;
-  /** The zero-based indexes of the worker's GPUs that are reserved for this attempt. */
-  readonly gpus: readonly number[];
-  /**
-   * Aborts when the handler should stop: the job was cancelled, timed out or may be running elsewhere, or the worker is
-   * stopping. After a cancellation, a handler that returns normally still counts as successful. In the other cases its
-   * result is ignored. The signal also aborts when the handler has thrown, so that work which it left running stops.
-   */
-  readonly signal: AbortSignal;
-  /**
-   * Appends a line to the attempt's log, which `synod job logs` and `client.logs` show. The worker keeps the last 256
-   * KiB while the attempt runs and for a while afterwards. The job's record keeps the last 4 KiB. The line also goes to
-   * the worker's own output: see the worker's option `log`.
-   */
-  readonly log: (text: string) => void;
-  /** Reports the attempt's progress, from 0 to 1. It writes a log line, which `client.progress` reads. */
-  readonly progress: (fraction: number, text?: string) => void;
-  /**
-   * Ends the attempt, and runs the job again after `delayMs` (at most 366 days) without using up a try. It throws
-   * {@link Snoozed} to leave the handler. The job snoozes even if the handler catches that error. A job in the mode
-   * `atMostOnce` fails instead.
-   */
-  readonly snooze: (delayMs: number) => never;
-}
-
-/**
- * The methods of a context that concern retries. Workers always set them. They are optional in {@link HandlerContext}
- * only so that a test can build a context without them. A function that needs them takes `HandlerContext & RetryMethods`.
- */
-export interface RetryMethods {
-  /**
-   * Fails the attempt with `error`, and runs the job again after `delayMs`, or else after the retry policy's wait. This
-   * uses up a try, and a job without a policy has four. It throws {@link Retry} to leave the handler, and the job is
-   * retried even if the handler catches that. If the job can't be retried, it throws `error`, or {@link RetryRefused}.
-   */
-  readonly retry: (delayMs?: number, error?: unknown) => never;
-  /** Whether the job runs again if the handler throws `error`. Middleware can use it to report only final failures. */
-  readonly willRetry: (error: unknown) => boolean;
-}
-
-/** Learns of the jobs that handlers wait for. */
-export interface WaitObserver {
-  /** Returns the function to call when the wait ends. */
-  startWait(attempt: HeldAttempt, wait: ObservedWait): () => void;
+/** What an attempt needs from the runner that holds it. All attempts of a runner share one such object. */
+export interface AttemptModules {
+  readonly clock: Clock;
+  readonly safeguards: readonly Safeguard[];
+  readonly logOutput: LogOutput | undefined;
+  createDurableRun(attempt: HeldAttempt, assignment: WireAssignment): DurableRun;
+  /** See {@link GuardedAttempt.failWithUncaught}. */
+  failWithUncaught(attempt: HeldAttempt, error: unknown): boolean;
 }
 
 const NO_PAYLOAD = new Uint8Array(0);
-
-/** Returns the process's working directory, or undefined if it was deleted. Node caches the path, so this is cheap. */
-export function workingDirectory(): string | undefined {
-  return unlessThrown(() => process.cwd());
-}
 
 /**
  * An attempt that is running on this worker, or whose final report is not yet acknowledged. A worker creates thousands
  * of these objects per second, so their properties are computed lazily where possible.
  */
-export class HeldAttempt implements HandlerContext, AttemptScope {
+export class HeldAttempt implements HandlerContext, GuardedAttempt {
   readonly jobId: string;
   readonly attempt: number;
   readonly fencingToken: string;
@@ -167,7 +71,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   /** Why the attempt was asked to stop. Undefined if it was not. */
   endCause: EndCause | undefined;
   /** When the attempt was asked to stop, on the monotonic clock. Set together with {@link endCause}. */
-  endAskedAtMs = 0;
+  endAskedAtMs: number | undefined;
   /** Why the attempt's signal is aborted, in words. Undefined if it is not. */
   abortReason: string | undefined;
   /** The state of the handler. It is `overdue` once it has ignored its signal for the whole grace period. */
@@ -176,16 +80,12 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   startedInContact = false;
   /** Whether the attempt's outcome is decided. An overdue handler may still be running. */
   ended = false;
-  /** The promise that the handler has returned, until the attempt's first uncaught error. */
-  promise: Promise<unknown> | undefined;
+  /** Makes the worker go on as if the handler's promise had rejected. Set once the handler has returned a promise. */
+  stopWaiting: (() => void) | undefined;
   /** The outcome that an uncaught error has decided. Set together with the cause `uncaughtError`. */
   uncaughtErrorEnd: WireAttemptEndInput | undefined;
   /** What has made the attempt fail: the first uncaught error, or else what the handler threw. */
   error: unknown;
-  /** An outcome that is not reported while the attempt's subprocesses run, and until when it waits for them. */
-  delayedEnd: { readonly end: WireAttemptEndInput; readonly untilMs: number } | undefined;
-  /** The process's working directory when the handler started. */
-  workingDirectory: string | undefined;
   /** Set once the handler has called `snooze`, or was suspended. */
   snoozeMs: number | undefined;
   /** The durable wait that has suspended the handler. Set together with {@link snoozeMs}. */
@@ -194,8 +94,8 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   misuse: DurableStepError | undefined;
   /** Set once the handler has used a durable step or wait. */
   durableRun: DurableRun | undefined;
-  /** Set if middleware waits for the handler. */
-  leaving: Leaving | undefined;
+  /** Makes the middleware's `next` reject, although the handler has not settled. Set if there is middleware. */
+  leaveMiddleware: (() => void) | undefined;
   /** Whether the handler itself has returned or thrown. Its middleware and its durable steps may still run. */
   hasHandlerEnded = false;
   /** Set if the job has a journal. */
@@ -210,11 +110,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   constructor(
     private readonly assignment: WireAssignment,
-    private readonly clock: Clock,
-    readonly onUncaughtError: AttemptScope['onUncaughtError'],
-    private readonly runs: Pick<AttemptRuns, 'create'>,
-    private readonly logOutput?: LogOutput,
-    private readonly waits?: WaitObserver,
+    private readonly modules: AttemptModules,
   ) {
     const { jobId, attempt, fencingToken, spec } = assignment;
     this.jobId = jobId;
@@ -239,6 +135,14 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   get acceptsRetryAdvice(): boolean {
     return this.assignment.acceptsRetryAdvice;
+  }
+
+  get isAtMostOnce(): boolean {
+    return this.assignment.spec?.mode === 'EXECUTION_MODE_AT_MOST_ONCE';
+  }
+
+  get safeguards(): readonly Safeguard[] {
+    return this.modules.safeguards;
   }
 
   get queue(): string {
@@ -315,10 +219,18 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   }
 
   get signal(): AbortSignal {
-    this.controller ??= guardedController(this.handlerName);
+    this.controller ??= this.createController();
     if (this.abortReason !== undefined && !this.controller.signal.aborted)
-      abortInScope(this, this.controller, this.abortReason);
+      abortInAttempt(this, this.controller, this.abortReason);
     return this.controller.signal;
+  }
+
+  private createController(): AbortController {
+    const controller = new AbortController();
+    // A handler may pass its signal to any number of calls. A test's simulated browser has signals without this limit.
+    unlessThrown(() => setMaxListeners(Infinity, controller.signal));
+    for (const safeguard of this.safeguards) safeguard.signalCreated?.(this, controller.signal);
+    return controller;
   }
 
   // Handlers destructure `log`, `progress` and `snooze` from their context, so these must not depend on `this`.
@@ -332,9 +244,9 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
 
   private writeLogLine(text: string): void {
     this.appendToLog(text);
-    if (this.logOutput === undefined) return;
+    if (this.modules.logOutput === undefined) return;
     const message = this.assignment.spec?.handler?.secretPayload ? maskSecrets(text, this.payload) : text;
-    this.logOutput({
+    this.modules.logOutput({
       jobId: this.jobId,
       attempt: this.attempt,
       handler: this.handlerName,
@@ -344,7 +256,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   }
 
   private appendToLog(line: string): void {
-    this.readableLog().append(line, this.clock.wallMs());
+    this.readableLog().append(line, this.modules.clock.wallMs());
   }
 
   get progress(): HandlerContext['progress'] {
@@ -381,7 +293,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
       if (endCause === 'timedOut') return retries.isRetriedAfter({ outcome: 'ATTEMPT_STATE_TIMED_OUT' });
       if (endCause === 'cancelled') return false;
       if (endCause === undefined && this.misuse !== undefined) return false;
-      if (endCause !== undefined || this.snoozeMs !== undefined) return this.spec.mode !== 'atMostOnce';
+      if (endCause !== undefined || this.snoozeMs !== undefined) return !this.isAtMostOnce;
       return retries.willRetry(error);
     };
   }
@@ -407,7 +319,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   }
 
   private durable(): DurableRun {
-    this.durableRun ??= this.runs.create(this, this.assignment);
+    this.durableRun ??= this.modules.createDurableRun(this, this.assignment);
     return this.durableRun;
   }
 
@@ -437,16 +349,22 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
     return this.lines;
   }
 
-  observeWait(wait: ObservedWait): (() => void) | undefined {
-    return this.waits?.startWait(this, wait);
+  failWithUncaught(error: unknown): boolean {
+    return this.modules.failWithUncaught(this, error);
+  }
+
+  /** Stops waiting for the handler and its steps, which may still be running. */
+  abandon(): void {
+    this.durableRun?.abandonSteps();
+    this.leaveMiddleware?.();
+    this.stopWaiting?.();
   }
 
   /** Call this just before the handler. The attempt's timeout counts from here. */
   begin(): void {
     this.handlerState = 'running';
-    this.workingDirectory = workingDirectory();
-    this.startedAtMs = this.clock.wallMs();
-    this.startedMonotonicMs = this.clock.monotonicMs();
+    this.startedAtMs = this.modules.clock.wallMs();
+    this.startedMonotonicMs = this.modules.clock.monotonicMs();
   }
 
   /** Asks the handler to stop by aborting its signal. Only the first cause is recorded. */
@@ -461,7 +379,7 @@ export class HeldAttempt implements HandlerContext, AttemptScope {
   abort(reason: string): void {
     if (this.abortReason !== undefined) return;
     this.abortReason = reason;
-    if (this.controller !== undefined) abortInScope(this, this.controller, reason);
+    if (this.controller !== undefined) abortInAttempt(this, this.controller, reason);
     this.durableRun?.wake();
   }
 }

@@ -1,6 +1,5 @@
 import type { Clock } from '@synod/base';
 import type { WorkerSession } from '@synod/rpc';
-import { BLOCKED_REASON } from '../safeguards/standby-thread/messages.js';
 import type { StartQueue } from './start-queue.js';
 
 export interface AvailabilityModules {
@@ -12,8 +11,8 @@ export interface AvailabilityModules {
 /** How long the worker stays closed after it has given an attempt back, so that another worker gets the job. */
 const HANDOVER_MS = 500;
 /**
- * How long after a block the worker repeats whether it takes jobs. The standby thread's request to get none may be
- * committed late, but a coordinator gives up on such a request after 5 s.
+ * How long after a block the worker repeats whether it takes jobs. A request to get none that was sent during the block
+ * may be committed late, but a coordinator gives up on such a request after 5 s.
  */
 const REPEAT_AFTER_MS = 10_000;
 
@@ -24,7 +23,8 @@ const REPEAT_AFTER_MS = 10_000;
 export class Availability {
   private advertisedCapacity = 0;
   private reportedReason: string | undefined;
-  private isBlocked = false;
+  /** Why the worker is closed after a block of its event loop. Undefined if it is not. */
+  private blockedReason: string | undefined;
   private repeatAtMs = Infinity;
   /** The fencing tokens of the attempts that were given back, and whose reports are not yet acknowledged. */
   private readonly givenBack = new Set<string>();
@@ -39,8 +39,8 @@ export class Availability {
   }
 
   /** Keeps the worker closed after a block of its event loop, until the attempts that were held up have started. */
-  blocked(): void {
-    this.isBlocked = true;
+  blocked(reason: string): void {
+    this.blockedReason = reason;
     this.repeatAtMs = this.modules.clock.monotonicMs() + REPEAT_AFTER_MS;
     this.update();
   }
@@ -60,7 +60,8 @@ export class Availability {
   update(): void {
     const { clock, queue, session } = this.modules;
     const nowMs = clock.monotonicMs();
-    if (session.isOpen && !queue.hasBacklog && this.reportedReason === BLOCKED_REASON) this.isBlocked = false;
+    if (session.isOpen && !queue.hasBacklog && this.reportedReason === this.blockedReason)
+      this.blockedReason = undefined;
     const reason = this.reasonAt(nowMs);
     const mustRepeat = nowMs >= this.repeatAtMs;
     if (mustRepeat) this.repeatAtMs = Infinity;
@@ -76,7 +77,7 @@ export class Availability {
 
   /** Returns why the worker takes no jobs, or undefined if it takes them. */
   private reasonAt(nowMs: number): string | undefined {
-    if (this.isBlocked) return BLOCKED_REASON;
+    if (this.blockedReason !== undefined) return this.blockedReason;
     if (this.modules.queue.usableCapacity === 0) return 'handlers that ignore their signals occupy all of its slots';
     if (this.givenBack.size > 0 || nowMs < this.closedUntilMs) return 'it is handing jobs over to other workers';
     return undefined;

@@ -2,7 +2,7 @@ import { Console } from 'node:console';
 import { isMainThread } from 'node:worker_threads';
 import { standardError } from '@synod/observability/standard-streams';
 import { callGuarded } from '../../callbacks.js';
-import { invalidOption } from '../handlers/handlers.js';
+import { invalidOption } from '../../errors.js';
 
 /** A line that a handler has logged, with the attempt that it belongs to. */
 export interface HandlerLogEntry {

@@ -4,14 +4,12 @@ import { validStart } from '../../values/text-of.js';
 import type { EndCause, HeldAttempt } from './attempt.js';
 import { replayAdvice } from '../durable/step-errors.js';
 import { resultBytes } from './result-bytes.js';
+import type { HandlerResult } from '../handlers/context.js';
 import { addNote } from '../handlers/retries.js';
 import { endOfSnooze, endOfSuspension } from '../handlers/snooze.js';
 import { describeThrown } from '../handlers/thrown.js';
 
 const encoder = new TextEncoder();
-
-/** A handler's return value, or a promise of it. Bytes and strings are stored unchanged, and other values as JSON. */
-export type HandlerResult = unknown;
 
 function failed(message: string): WireAttemptEndInput {
   return { outcome: 'ATTEMPT_STATE_FAILED', message: validStart(message, MESSAGE_MAX_CHARACTERS) };

@@ -1,6 +1,6 @@
 import { textOf } from '../../values/text-of.js';
 import { warnOnce } from '../../warnings.js';
-import { invalidOption } from '../handlers/handlers.js';
+import { invalidOption } from '../../errors.js';
 
 type Hook = (() => unknown) | undefined;
 

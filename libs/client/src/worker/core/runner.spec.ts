@@ -1,8 +1,8 @@
 import { ReportOutbox, WorkerLease, workerLeaseMs } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import type { WireAssignment, WireAttemptReportInput } from '@synod/wire';
-import type { HandlerContext } from './attempt.js';
-import { AttemptRunner, type Handler } from './runner.js';
+import type { Handler, HandlerContext } from '../handlers/context.js';
+import { AttemptRunner } from './runner.js';
 
 function assignment(token: number, spec: Partial<WireAssignment['spec']> = {}): WireAssignment {
   const handler = { handler: 'work', payload: Buffer.alloc(0) };

@@ -4,34 +4,20 @@ import type { WorkerLease } from '@synod/rpc';
 import { LONG_ATTEMPT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireAttemptRefInput, WireAttemptReportInput } from '@synod/wire';
 import { compareDecimals } from '../../convert/integers.js';
-import { detachFromEmitter, whenAbandoned } from '../abandoned-promise.js';
-import { HeldAttempt, REASONS, type EndCause, type HandlerContext, type WaitObserver } from './attempt.js';
+import { isPromiseLike } from '../../promises.js';
+import { AttemptRuns, type JournalWriter } from '../durable/attempt-runs.js';
+import { contextOf, type Handler, type HandlerResult } from '../handlers/context.js';
+import { createsOwnContext } from '../handlers/typed-handler.js';
+import { HeldAttempt, REASONS, type AttemptModules, type EndCause } from './attempt.js';
 import type { AttemptEvents } from './attempt-events.js';
 import type { AttemptLog } from './attempt-log.js';
-import { isCausedByAbort, runInScope } from './attempt-scope.js';
-import { contextOf } from '../handlers/context.js';
-import { AttemptRuns, type JournalWriter } from '../durable/attempt-runs.js';
-import { warnOfLateError, type AttemptWarnings } from './attempt-warnings.js';
-import { endOfInterruption, type Interruptions } from '../safeguards/interruptions/interruptions.js';
+import { runInAttempt } from './attempt-scope.js';
+import type { AttemptWarnings } from './attempt-warnings.js';
 import type { LogOutput } from './log-output.js';
+import { endOfCause, endOfError, endOfResult, endReport, startReport } from './outcome.js';
 import { RecentLogs } from './recent-logs.js';
-import { endOfCause, endOfError, endOfResult, endReport, startReport, type HandlerResult } from './outcome.js';
-import { isPromiseLike } from '../../promises.js';
-import { isSnooze } from '../handlers/snooze.js';
-import { BLOCKED_BEFORE_START } from '../safeguards/standby-thread/messages.js';
-import type { StandbyThread } from '../safeguards/standby-thread/standby-thread.js';
+import type { Safeguard } from './safeguard.js';
 import type { StartQueue } from './start-queue.js';
-import type { Subprocesses } from '../safeguards/subprocesses.js';
-import { createsOwnContext } from '../handlers/typed-handler.js';
-
-/** Runs one attempt of a job. Throwing fails the attempt. A handler must stop when `context.signal` aborts. */
-export type Handler = (context: HandlerContext) => HandlerResult;
-
-/** A handler, with the name by which jobs refer to it. */
-export interface NamedHandler {
-  readonly name: string;
-  readonly run: Handler;
-}
 
 export interface RunnerModules {
   readonly clock: Clock;
@@ -47,13 +33,10 @@ export interface RunnerModules {
    */
   onDoubt(): void;
   /** Without a queue, as in a test client, each handler starts as soon as it is assigned. */
-  readonly queue?: Pick<StartQueue, 'add' | 'markOverdue' | 'release'>;
-  readonly standby?: Pick<StandbyThread, 'catchUp' | 'claim' | 'release'>;
-  readonly interruptions?: Pick<Interruptions, 'review'>;
-  readonly subprocesses?: Pick<Subprocesses, 'findRunning'>;
+  readonly queue?: Pick<StartQueue, 'turnOf' | 'markOverdue' | 'release'>;
+  readonly safeguards?: readonly Safeguard[];
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
   readonly events?: Pick<AttemptEvents, 'emit'>;
-  readonly waits?: WaitObserver;
   readonly logOutput?: LogOutput | undefined;
   /** Without a journal, a handler that uses durable steps fails. */
   readonly journal?: JournalWriter;
@@ -67,6 +50,8 @@ const FRESH_LEASE_SHARE = 0.6;
 
 /** Runs this worker's attempts, and tracks each from its assignment until its final report is acknowledged. */
 export class AttemptRunner {
+  /** Set once all handlers were asked to stop. No handler starts after that. */
+  isStopped = false;
   private held = new Map<string, HeldAttempt>();
   /**
    * The attempts whose start has not been reported yet. The periodic `sweep()` reports them. An attempt that finishes
@@ -79,22 +64,31 @@ export class AttemptRunner {
    */
   private highestToken = '0';
   private inDoubt = false;
-  /** Set once all handlers were asked to stop. No handler starts after that. */
-  private isStopped = false;
+  /** The attempts with an uncaught error whose handlers are still awaited, and when each is abandoned. */
+  private readonly abandonAtMs = new Map<HeldAttempt, number>();
   private readonly recentLogs = new RecentLogs();
-  private readonly runs: AttemptRuns;
+  private readonly safeguards: readonly Safeguard[];
+  private readonly attemptModules: AttemptModules;
 
   constructor(
     private readonly handlers: ReadonlyMap<string, Handler>,
     private readonly modules: RunnerModules,
   ) {
-    this.runs = new AttemptRuns({
-      clock: modules.clock,
-      journal: modules.journal,
+    const { clock, journal, logOutput, safeguards = [] } = modules;
+    const runs = new AttemptRuns({
+      clock,
+      journal,
       confirmOwnership: (attempt) => this.confirmOwnership(attempt),
       onStale: (attempt) => this.askToEnd(attempt, 'outdated'),
-      endWithoutHandler: (attempt) => this.threw(attempt, undefined),
     });
+    this.safeguards = safeguards;
+    this.attemptModules = {
+      clock,
+      safeguards,
+      logOutput,
+      createDurableRun: (attempt, assignment) => runs.create(attempt, assignment),
+      failWithUncaught: (attempt, error) => this.failWithUncaught(attempt, error),
+    };
   }
 
   get isEmpty(): boolean {
@@ -123,15 +117,8 @@ export class AttemptRunner {
 
   assign(assignment: WireAssignment): void {
     if (this.inDoubt || compareDecimals(assignment.fencingToken, this.highestToken) <= 0) return;
-    const { clock, lease, queue, logOutput, waits } = this.modules;
-    const attempt: HeldAttempt = new HeldAttempt(
-      assignment,
-      clock,
-      (error) => this.uncaughtError(attempt, error),
-      this.runs,
-      logOutput,
-      waits,
-    );
+    const { clock, lease } = this.modules;
+    const attempt = new HeldAttempt(assignment, this.attemptModules);
     // This worker's lease (its permission to run jobs) may have expired, so the job may already be running elsewhere.
     // Ignore the assignment and open a new session, in which the coordinator resends the assignments that are still
     // valid. Until then, ignore later assignments too. Accepting a later one would raise `highestToken`, and the resent
@@ -140,8 +127,65 @@ export class AttemptRunner {
     this.highestToken = assignment.fencingToken;
     this.held.set(attempt.fencingToken, attempt);
     if (this.isStopped) this.askToEnd(attempt, 'stopped');
-    else if (queue === undefined) this.start(attempt);
-    else queue.add(attempt);
+    else void this.run(attempt);
+  }
+
+  /**
+   * Takes an attempt from its assignment to its outcome. A handler that ignores its signal stays here, while `sweep`
+   * reports the attempt. Every `await` is conditional, because most attempts need few of them, and each costs CPU time.
+   */
+  private async run(attempt: HeldAttempt): Promise<void> {
+    const { queue } = this.modules;
+    if (queue !== undefined) await queue.turnOf(attempt);
+    if (!this.begin(attempt)) return queue?.release(attempt);
+
+    let result: HandlerResult;
+    let thrown: { readonly error: unknown } | undefined;
+    try {
+      result = callHandler(this.handlers.get(attempt.handlerName), attempt);
+      // Even the test for a promise can throw, because `then` may be a getter.
+      if (isPromiseLike(result)) result = await unlessGivenUp(attempt, result);
+    } catch (error) {
+      thrown = { error };
+      attempt.error ??= error;
+    }
+
+    // The handler's running steps can still change the outcome.
+    attempt.hasHandlerEnded = true;
+    if (attempt.durableRun !== undefined) await attempt.durableRun.settle();
+    let end = thrown === undefined ? endOfResult(attempt, result) : endOfError(attempt, thrown.error);
+
+    attempt.handlerState = 'returned';
+    this.abandonAtMs.delete(attempt);
+    if (end.outcome !== 'ATTEMPT_STATE_SUCCEEDED') attempt.abort('the attempt has ended without success');
+    queue?.release(attempt);
+
+    for (const safeguard of this.safeguards) {
+      const reviewed = safeguard.attemptEnded?.(attempt, end);
+      if (reviewed !== undefined) end = await reviewed;
+    }
+    this.end(attempt, end);
+  }
+
+  /** Marks the attempt as started. Returns false if it has ended, or if a safeguard has had it given back. */
+  private begin(attempt: HeldAttempt): boolean {
+    if (attempt.ended) return false;
+    attempt.begin();
+    for (const safeguard of this.safeguards) {
+      const refusal = safeguard.attemptStarting?.(attempt);
+      if (refusal === undefined) continue;
+      attempt.handlerState = 'waiting';
+      this.giveBack(attempt, refusal);
+      return false;
+    }
+    attempt.startedInContact = this.modules.lease.isSure(attempt.nominalLeaseMs, attempt.startedMonotonicMs);
+    this.recent.push(attempt);
+    return true;
+  }
+
+  /** Lets the safeguards pass on what they know of the lease and the session. Call this before acting on either. */
+  catchUp(): void {
+    for (const safeguard of this.safeguards) safeguard.catchUp?.();
   }
 
   /** Accepts and starts nothing until a new session has shown which attempts are still valid. */
@@ -152,8 +196,8 @@ export class AttemptRunner {
 
   /** Whether an attempt that has waited for its turn certainly still belongs to this worker. */
   mayStart(attempt: HeldAttempt): boolean {
-    const { clock, lease, standby } = this.modules;
-    standby?.catchUp();
+    const { clock, lease } = this.modules;
+    this.catchUp();
     if (this.inDoubt || attempt.ended) return false;
     const nowMs = clock.monotonicMs();
     if (lease.isSure(attempt.leaseMs, nowMs)) return !lease.hasLapsed(FRESH_LEASE_SHARE * attempt.leaseMs, nowMs);
@@ -166,8 +210,8 @@ export class AttemptRunner {
    * attempt may have finished that step already. A new session then shows whether this attempt is still valid.
    */
   private confirmOwnership(attempt: HeldAttempt): boolean {
-    const { clock, lease, standby } = this.modules;
-    standby?.catchUp();
+    const { clock, lease } = this.modules;
+    this.catchUp();
     if (this.inDoubt) return false;
     if (lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs())) return true;
     this.stopUnsure();
@@ -175,122 +219,19 @@ export class AttemptRunner {
     return false;
   }
 
-  /** Calls the attempt's handler. */
-  start(attempt: HeldAttempt): void {
-    const { lease, queue, standby } = this.modules;
-    attempt.begin();
-    if (standby?.claim(attempt) === false) {
-      attempt.handlerState = 'waiting';
-      queue?.release(attempt);
-      return this.giveBack(attempt, BLOCKED_BEFORE_START);
-    }
-    attempt.startedInContact = lease.isSure(attempt.nominalLeaseMs, attempt.startedMonotonicMs);
-    this.recent.push(attempt);
-    this.callHandler(attempt);
-  }
-
   /** Returns an attempt that has not started to the cluster. */
   giveBack(attempt: HeldAttempt, message: string): void {
     this.end(attempt, { outcome: 'ATTEMPT_STATE_LOST', errorType: NOT_STARTED, message });
   }
 
-  private callHandler(attempt: HeldAttempt): void {
-    const handler = this.handlers.get(attempt.handlerName);
-    if (handler === undefined) {
-      const message = `this worker has no handler named ${attempt.handlerName}`;
-      this.returned(attempt, { outcome: 'ATTEMPT_STATE_FAILED', message });
-      return;
-    }
-    let result: HandlerResult;
-    try {
-      const context = createsOwnContext(handler) ? attempt : contextOf(attempt, attempt.payload);
-      result = runInScope(attempt, () => handler(context));
-      // Even the test for a promise can throw, because `then` may be a getter.
-      if (isPromiseLike(result)) {
-        attempt.promise = Promise.resolve(result);
-        attempt.promise.then(
-          (value) => this.resolved(attempt, value),
-          (error: unknown) => this.threw(attempt, error),
-        );
-        return;
-      }
-    } catch (error) {
-      this.threw(attempt, error);
-      return;
-    }
-    this.resolved(attempt, result);
-  }
-
-  /** Fails the attempt for an error that its handler can't catch, such as one in a timer, and asks the handler to stop. */
-  private uncaughtError(attempt: HeldAttempt, error: unknown): void {
-    if (attempt.handlerState === 'running' && attempt.endCause === undefined) {
-      detachFromEmitter(error);
-      attempt.error = error;
-      attempt.uncaughtErrorEnd = endOfError(attempt, error);
-      this.askToEnd(attempt, 'uncaughtError');
-    } else if (!isCausedByAbort(error)) {
-      warnOfLateError(attempt, error);
-    }
-    // The handler may be waiting for the very callback that has thrown. It would then keep its slot for ever.
-    if (attempt.promise !== undefined) whenAbandoned(attempt.promise, () => this.threw(attempt, undefined));
-    attempt.promise = undefined;
-    attempt.leaving?.weaken();
-    attempt.durableRun?.uncaughtError();
-  }
-
-  private resolved(attempt: HeldAttempt, result: HandlerResult): void {
-    attempt.hasHandlerEnded = true;
-    if (attempt.durableRun === undefined) this.returned(attempt, endOfResult(attempt, result));
-    else void attempt.durableRun.settle().then(() => this.returned(attempt, endOfResult(attempt, result)));
-  }
-
-  private returned(attempt: HeldAttempt, end: WireAttemptEndInput, error?: unknown): void {
-    // A handler may still settle after its attempt has ended without it, for example if it has raced a durable wait
-    // against a timer.
-    if (attempt.handlerState === 'returned') return;
-    const { interruptions } = this.modules;
-    this.release(attempt, end);
-    const isFailure = end.outcome === 'ATTEMPT_STATE_FAILED' && !isSnooze(end);
-    if (interruptions === undefined || !isFailure) return this.endAfterSubprocesses(attempt, end);
-    interruptions.review(error, attempt.startedMonotonicMs, (isInterrupted) => {
-      // An at-most-once job can't run again, so it keeps its error.
-      const runsAgain = isInterrupted && attempt.spec.mode !== 'atMostOnce';
-      this.endAfterSubprocesses(attempt, runsAgain ? endOfInterruption(end) : end);
-    });
-  }
-
-  private threw(attempt: HeldAttempt, error: unknown): void {
-    if (attempt.handlerState === 'returned') return;
-    attempt.error ??= error;
-    attempt.hasHandlerEnded = true;
-    if (attempt.durableRun === undefined) this.returned(attempt, endOfError(attempt, error), error);
-    else void attempt.durableRun.settle().then(() => this.returned(attempt, endOfError(attempt, error), error));
-  }
-
-  /** Frees the slot of a handler that has returned. Unless it succeeded, the work that it left running must stop. */
-  private release(attempt: HeldAttempt, end: WireAttemptEndInput): void {
-    attempt.handlerState = 'returned';
-    attempt.promise = undefined;
-    this.modules.warnings?.checkWorkingDirectory(attempt);
-    if (end.outcome !== 'ATTEMPT_STATE_SUCCEEDED') attempt.abort('the attempt has ended without success');
-    this.modules.standby?.release(attempt);
-    this.modules.queue?.release(attempt);
-  }
-
-  /**
-   * Ends the attempt. If it has neither succeeded nor snoozed, its subprocesses first get the grace period to exit, so
-   * that they don't run beside the retry. They are not killed, because other jobs may share them.
-   */
-  private endAfterSubprocesses(attempt: HeldAttempt, end: WireAttemptEndInput): void {
-    const { clock, subprocesses, warnings } = this.modules;
-    const mayLeaveWork = end.outcome === 'ATTEMPT_STATE_SUCCEEDED' || isSnooze(end);
-    const subprocess = mayLeaveWork ? undefined : subprocesses?.findRunning(attempt);
-    if (subprocess === undefined) return this.end(attempt, end);
-    const nowMs = clock.monotonicMs();
-    attempt.delayedEnd ??= { end, untilMs: nowMs + attempt.killGraceMs };
-    if (nowMs >= attempt.delayedEnd.untilMs) warnings?.subprocessLeft(attempt, subprocess.spawnfile);
-    else if (!this.isStopped) return;
-    this.end(attempt, end);
+  private failWithUncaught(attempt: HeldAttempt, error: unknown): boolean {
+    if (attempt.handlerState === 'returned' || this.abandonAtMs.has(attempt)) return false;
+    this.abandonAtMs.set(attempt, this.modules.clock.monotonicMs() + attempt.killGraceMs);
+    if (attempt.endCause !== undefined) return false;
+    attempt.error = error;
+    attempt.uncaughtErrorEnd = endOfError(attempt, error);
+    this.askToEnd(attempt, 'uncaughtError');
+    return true;
   }
 
   private end(attempt: HeldAttempt, end: WireAttemptEndInput): void {
@@ -304,29 +245,23 @@ export class AttemptRunner {
     if (types.isUint8Array(end.stderrTail)) attempt.readableLog().close(end.stderrTail);
     else attempt.writtenLog?.close();
     // The event comes first, because a test client starts the job's next attempt as soon as it has the report.
-    this.announce(attempt, end);
+    this.modules.events?.emit(attempt, end);
     if (attempt.endCause === 'outdated') this.drop(attempt);
     else this.modules.report(attempt.fencingToken, endReport(attempt, this.modules.clock.wallMs(), end));
-  }
-
-  private announce(attempt: HeldAttempt, end: WireAttemptEndInput): void {
-    this.modules.events?.emit(attempt, end);
-    // An error can refer to the promise of an abandoned handler, which must be able to become garbage.
-    attempt.error = undefined;
   }
 
   /** Announces the attempts that a stopped worker leaves behind, because their handlers may never return. */
   announceUnfinished(): void {
     for (const attempt of this.held.values()) {
-      if (!attempt.ended) this.announce(attempt, endOfCause('stopped'));
+      if (!attempt.ended) this.modules.events?.emit(attempt, endOfCause('stopped'));
     }
   }
 
   /** Warns if the cluster went without a heartbeat for longer than the job allows, while the handler ran. */
   private warnIfSilent(attempt: HeldAttempt): void {
-    const { clock, lease, standby, warnings } = this.modules;
+    const { clock, lease, warnings } = this.modules;
     if (!attempt.startedInContact) return;
-    standby?.catchUp();
+    this.catchUp();
     if (!lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs())) warnings?.probablyLost(attempt);
   }
 
@@ -423,16 +358,15 @@ export class AttemptRunner {
    * timeout, grace period or lease has run out.
    */
   sweep(): void {
+    for (const safeguard of this.safeguards) safeguard.sweep?.(this.held);
     const nowMs = this.modules.clock.monotonicMs();
     // A long-lived map keeps its deleted values alive until the next full garbage collection: see `SlidingWindow`.
     this.held = new Map(this.held);
     const recent = this.recent;
     this.recent = [];
     for (const attempt of recent) if (!attempt.ended) this.modules.report(attempt.fencingToken, startReport(attempt));
-    for (const attempt of this.held.values()) {
-      if (attempt.handlerState === 'running') this.sweepAttempt(attempt, nowMs);
-      else if (attempt.delayedEnd && !attempt.ended) this.endAfterSubprocesses(attempt, attempt.delayedEnd.end);
-    }
+    for (const attempt of this.held.values()) if (attempt.handlerState === 'running') this.sweepAttempt(attempt, nowMs);
+    for (const [attempt, atMs] of this.abandonAtMs) if (nowMs >= atMs) attempt.abandon();
   }
 
   private sweepAttempt(attempt: HeldAttempt, nowMs: number): void {
@@ -443,15 +377,16 @@ export class AttemptRunner {
       else if (this.modules.lease.hasLapsed(attempt.leaseMs, nowMs)) this.askToEnd(attempt, 'leaseLapsed');
       return;
     }
-    if (nowMs - attempt.endAskedAtMs < attempt.killGraceMs) return;
+    if (attempt.endCause === 'uncaughtError') return;
+    if (nowMs - (attempt.endAskedAtMs ?? nowMs) < attempt.killGraceMs) return;
     attempt.handlerState = 'overdue';
     this.modules.queue?.markOverdue(attempt);
     this.modules.warnings?.overdue(attempt);
-    // A cancelled, timed-out or failed attempt is reported as finished now. A lost one is not reported until its handler
+    // A cancelled or timed-out attempt is reported as finished now. A lost one is not reported until its handler
     // stops. Otherwise the cluster would start the job on another worker while this handler still runs.
-    if (isLoss(attempt.endCause)) return this.announce(attempt, endOfCause(attempt.endCause));
+    if (isLoss(attempt.endCause)) return this.modules.events?.emit(attempt, endOfCause(attempt.endCause));
     const detail = 'the handler did not heed its signal within the grace time';
-    this.end(attempt, attempt.uncaughtErrorEnd ?? endOfCause(attempt.endCause, detail));
+    this.end(attempt, endOfCause(attempt.endCause, detail));
   }
 
   /** Asks every handler to stop, and gives back the attempts that have not started or arrive later. */
@@ -462,6 +397,24 @@ export class AttemptRunner {
       if (attempt.handlerState !== 'returned') this.askToEnd(attempt, cause);
     }
   }
+}
+
+function callHandler(handler: Handler | undefined, attempt: HeldAttempt): HandlerResult {
+  if (handler === undefined) {
+    throw Object.assign(new Error(`this worker has no handler named ${attempt.handlerName}`), {
+      name: 'UnknownHandler',
+    });
+  }
+  const context = createsOwnContext(handler) ? attempt : contextOf(attempt, attempt.payload);
+  return runInAttempt(attempt, () => handler(context));
+}
+
+/** Settles as the handler's promise does, or rejects when {@link HeldAttempt.stopWaiting} is called. */
+function unlessGivenUp(attempt: HeldAttempt, promise: PromiseLike<unknown>): Promise<unknown> {
+  return new Promise((resolve, reject) => {
+    attempt.stopWaiting = reject;
+    promise.then(resolve, reject);
+  });
 }
 
 /** Whether an attempt that stops for this cause counts as lost, so that its job runs again. */

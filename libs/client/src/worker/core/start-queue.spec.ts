@@ -2,7 +2,10 @@ import { setImmediate as nextTurn } from 'node:timers/promises';
 import { WorkerLease } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import type { WireAssignment, WireAttemptReportInput } from '@synod/wire';
-import { AttemptRunner, type Handler } from './runner.js';
+import { AttemptRunner } from './runner.js';
+import type { Handler } from '../handlers/context.js';
+import { currentAttempt } from './attempt-scope.js';
+import type { GuardedAttempt } from './safeguard.js';
 import { StartQueue } from './start-queue.js';
 
 /** A runner with a start queue on a virtual clock. The handler `hang` ignores its signal until the test ends it. */
@@ -13,6 +16,7 @@ class Bench {
   /** The fencing tokens of the attempts whose handlers have started. */
   readonly started: string[] = [];
   readonly finishers: (() => void)[] = [];
+  readonly hanging: (GuardedAttempt | undefined)[] = [];
   readonly queue: StartQueue;
   readonly runner: AttemptRunner;
   doubts = 0;
@@ -28,13 +32,13 @@ class Bench {
       },
       hang: ({ fencingToken }) => {
         this.started.push(fencingToken);
+        this.hanging.push(currentAttempt());
         return new Promise<void>((resolve) => this.finishers.push(resolve));
       },
     };
     this.queue = new StartQueue(capacity, {
       time: this.clock,
       mayStart: (attempt) => this.runner.mayStart(attempt),
-      start: (attempt) => this.runner.start(attempt),
       giveBack: (attempt, reason) => this.runner.giveBack(attempt, reason),
     });
     this.runner = new AttemptRunner(new Map(Object.entries(handlers)), {
@@ -131,6 +135,31 @@ describe('the start queue', () => {
     await bench.pass(0);
     await bench.pass(0);
     expect([bench.started, bench.queue.usableCapacity]).toEqual([['1', '2'], 1]);
+  });
+
+  it('frees the slot of a handler when the grace period after its uncaught error is over', async () => {
+    const bench = new Bench(1);
+    bench.assign('j1', 'hang', { killGraceMs: 100 });
+    await bench.pass(0);
+    bench.hanging[0]?.failWithUncaught(new Error('in a timer'));
+    bench.assign('j2', 'quick');
+    await bench.pass(99);
+    expect([bench.started, bench.ends]).toEqual([['1'], []]);
+    await bench.pass(1);
+    await bench.pass(0);
+    expect([bench.started, bench.queue.usableCapacity]).toEqual([['1', '2'], 1]);
+    expect(bench.ends[0]).toMatchObject({ end: { outcome: 'ATTEMPT_STATE_FAILED', message: 'in a timer' } });
+  });
+
+  it('frees the slot of an overdue handler too, a grace period after its uncaught error', async () => {
+    const bench = new Bench(1);
+    await bench.startOverdue();
+    bench.runner.acknowledged('1');
+    expect(bench.hanging[0]?.failWithUncaught(new Error('in a timer'))).toBe(false);
+    await bench.pass(99);
+    expect(bench.queue.usableCapacity).toBe(0);
+    await bench.pass(1);
+    expect([bench.queue.usableCapacity, bench.ends.length]).toEqual([1, 1]);
   });
 
   it('holds back the retry of an overdue handler while other jobs run, and gives it back ever later', async () => {

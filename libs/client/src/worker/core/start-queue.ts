@@ -5,9 +5,13 @@ export interface StartQueueModules {
   readonly time: Pick<Clock & Timers, 'monotonicMs' | 'after'>;
   /** Whether the attempt may start now, apart from slots. If not, it and all later attempts wait for the next `wake`. */
   mayStart(attempt: HeldAttempt): boolean;
-  /** Calls the attempt's handler. {@link StartQueue.release} must follow when the handler has returned. */
-  start(attempt: HeldAttempt): void;
   giveBack(attempt: HeldAttempt, reason: string): void;
+}
+
+/** An attempt that waits to start. */
+interface Turn {
+  readonly attempt: HeldAttempt;
+  readonly start: () => void;
 }
 
 /** How long handlers may occupy the event loop in a row before the queue pauses. */
@@ -31,9 +35,9 @@ const MAX_WAIT_MS = 30_000;
 export class StartQueue {
   /** The slots beyond the usual capacity, which the worker adds while all of its handlers wait for other jobs. */
   extraSlots = 0;
-  private readonly waiting: HeldAttempt[] = [];
+  private readonly waiting: Turn[] = [];
   /** The attempts whose turn has come, but whose slot or job is still in use, with the time to give each back. */
-  private readonly parked = new Map<HeldAttempt, number>();
+  private readonly parked = new Map<Turn, number>();
   /** The fencing tokens of the attempts whose handlers are running, by job id. */
   private readonly running = new Map<string, string>();
   /** The ids of the jobs whose handlers run past their grace period, with how often each job was given back since. */
@@ -62,7 +66,7 @@ export class StartQueue {
    */
   get usableCapacity(): number {
     let usable = this.capacity - this.overdue.size;
-    for (const { jobId, ended } of this.parked.keys()) if (!ended && this.overdue.has(jobId)) usable += 1;
+    for (const { attempt } of this.parked.keys()) if (!attempt.ended && this.overdue.has(attempt.jobId)) usable += 1;
     return Math.min(usable, this.capacity);
   }
 
@@ -75,9 +79,15 @@ export class StartQueue {
     return this.running.get(jobId) === fencingToken;
   }
 
-  add(attempt: HeldAttempt): void {
-    this.waiting.push(attempt);
-    this.wake();
+  /**
+   * Resolves when the attempt has a slot and may start. {@link release} must follow. Never settles if the attempt ends
+   * or is given back first.
+   */
+  turnOf(attempt: HeldAttempt): Promise<void> {
+    return new Promise((start) => {
+      this.waiting.push({ attempt, start });
+      this.wake();
+    });
   }
 
   /** Notes that the attempt's handler has ignored its signal for the whole grace period. */
@@ -95,9 +105,9 @@ export class StartQueue {
   /** Gives back the attempts that have waited too long for another handler. Call this periodically. */
   sweep(): void {
     const nowMs = this.modules.time.monotonicMs();
-    for (const [attempt, giveBackAtMs] of this.parked) {
-      if (attempt.ended) this.parked.delete(attempt);
-      else if (nowMs >= giveBackAtMs && !this.hasRoomFor(attempt)) this.giveBack(attempt);
+    for (const [turn, giveBackAtMs] of this.parked) {
+      if (turn.attempt.ended) this.parked.delete(turn);
+      else if (nowMs >= giveBackAtMs && !this.hasRoomFor(turn.attempt)) this.giveBack(turn);
     }
     this.wake();
   }
@@ -124,26 +134,28 @@ export class StartQueue {
     }
     if (this.isPaused) return;
     if (nowMs - (this.sliceStartMs ?? nowMs) >= SLICE_MS) return this.pause();
-    const attempt = this.next(nowMs);
-    if (attempt === undefined || !this.modules.mayStart(attempt)) return;
+    const turn = this.next(nowMs);
+    if (turn === undefined || !this.modules.mayStart(turn.attempt)) return;
+    const { attempt } = turn;
     // Let the previous handler's report go out before a handler that may block.
     if (previous !== undefined && !this.quickHandlers.has(attempt.handlerName)) return this.pause();
-    if (!this.parked.delete(attempt)) this.waiting.shift();
+    if (!this.parked.delete(turn)) this.waiting.shift();
     this.sliceStartMs ??= nowMs;
     this.justStarted = attempt;
     this.running.set(attempt.jobId, attempt.fencingToken);
-    this.modules.start(attempt);
+    turn.start();
     if (this.scheduledSteps === 0) this.wake();
   };
 
   /** Returns the oldest attempt that has room, and parks the attempts before it. */
-  private next(nowMs: number): HeldAttempt | undefined {
-    for (const attempt of this.parked.keys()) if (!attempt.ended && this.hasRoomFor(attempt)) return attempt;
-    for (let attempt = this.waiting[0]; attempt !== undefined; attempt = this.waiting[0]) {
-      if (!attempt.ended && this.hasRoomFor(attempt)) return attempt;
+  private next(nowMs: number): Turn | undefined {
+    for (const turn of this.parked.keys()) if (!turn.attempt.ended && this.hasRoomFor(turn.attempt)) return turn;
+    for (let turn = this.waiting[0]; turn !== undefined; turn = this.waiting[0]) {
+      const { attempt } = turn;
+      if (!attempt.ended && this.hasRoomFor(attempt)) return turn;
       this.waiting.shift();
       const waitMs = Math.min(FIRST_WAIT_MS * 2 ** (this.overdue.get(attempt.jobId) ?? 0), MAX_WAIT_MS);
-      if (!attempt.ended) this.parked.set(attempt, nowMs + waitMs);
+      if (!attempt.ended) this.parked.set(turn, nowMs + waitMs);
     }
     return undefined;
   }
@@ -152,8 +164,9 @@ export class StartQueue {
     return this.running.size < this.capacity && !this.running.has(jobId);
   }
 
-  private giveBack(attempt: HeldAttempt): void {
-    this.parked.delete(attempt);
+  private giveBack(turn: Turn): void {
+    const { attempt } = turn;
+    this.parked.delete(turn);
     const givenBack = this.overdue.get(attempt.jobId);
     if (givenBack !== undefined) this.overdue.set(attempt.jobId, givenBack + 1);
     const reason = this.running.has(attempt.jobId)

@@ -21,8 +21,6 @@ export interface AttemptRunsModules {
   confirmOwnership(attempt: HeldAttempt): boolean;
   /** Called when the cluster has answered that the attempt is no longer its job's current one. */
   onStale(attempt: HeldAttempt): void;
-  /** Ends an attempt whose handler will never settle. */
-  endWithoutHandler(attempt: HeldAttempt): void;
 }
 
 /** Creates the {@link DurableRun} of each attempt that uses durable steps, and connects it to the worker. */
@@ -44,7 +42,9 @@ export class AttemptRuns {
       hasSecretPayload: assignment.spec?.handler?.secretPayload === true,
       journal: assignment.journal,
       journalScope: journal === undefined ? '' : assignment.journalScope,
-      isAtMostOnce: assignment.spec?.mode === 'EXECUTION_MODE_AT_MOST_ONCE',
+      isAtMostOnce: attempt.isAtMostOnce,
+      killGraceMs: attempt.killGraceMs,
+      safeguards: attempt.safeguards,
       replayLog: attempt.replayLog,
       submitMiddleware: journal?.submitMiddleware,
       signal: () => attempt.signal,
@@ -54,7 +54,6 @@ export class AttemptRuns {
       isGivenUp: () => attempt.ended || (attempt.endCause !== undefined && attempt.endCause !== 'cancelled'),
       confirmOwnership: () => workerContext.runInAsyncScope(() => this.modules.confirmOwnership(attempt)),
       monotonicMs: () => clock.monotonicMs(),
-      log: (line) => attempt.log(line),
       write: (write, onAnswer) => workerContext.runInAsyncScope(() => this.write(attempt, write, onAnswer)),
       leave: (exit) => workerContext.runInAsyncScope(() => this.leave(attempt, exit)),
     });
@@ -82,7 +81,7 @@ export class AttemptRuns {
       attempt.snoozeMs = exit.delayMs;
       if (exit.reason !== undefined) attempt.log(exit.reason);
     }
-    if (attempt.leaving !== undefined) attempt.leaving.leave();
-    else if (!attempt.hasHandlerEnded) this.modules.endWithoutHandler(attempt);
+    // Middleware gets to finish, and then ends the attempt.
+    (attempt.leaveMiddleware ?? attempt.stopWaiting)?.();
   }
 }

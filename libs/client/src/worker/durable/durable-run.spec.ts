@@ -1,12 +1,14 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { createHash } from 'node:crypto';
 import { VirtualClock } from '@synod/testkit';
+import { KILL_GRACE_DEFAULT_MS } from '@synod/wire';
 import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer, WireJournalWriteInput } from '@synod/wire';
 import { withMiddleware, type DurableMiddleware } from '../../middleware/attempts.js';
 import { newEntry } from '../../testing/journals/test-journal.js';
-import type { HandlerContext, RetryMethods } from '../core/attempt.js';
-import { currentScope } from '../core/attempt-scope.js';
-import { AttemptRunner, type Handler } from '../core/runner.js';
+import type { Handler, HandlerContext, RetryMethods } from '../handlers/context.js';
+import { currentAttempt } from '../core/attempt-scope.js';
+import { AttemptRunner } from '../core/runner.js';
+import { HeldUpWaits } from '../safeguards/held-up-waits/held-up-waits.js';
 import type { DurableMethods } from './methods.js';
 
 type Context = HandlerContext & RetryMethods & DurableMethods;
@@ -33,6 +35,7 @@ class Bench {
   constructor(handler: (context: Context) => unknown, fields: object = {}, middleware?: DurableMiddleware[]) {
     this.runner = new AttemptRunner(withMiddleware(new Map([['work', handler as Handler]]), middleware), {
       clock: this.clock,
+      safeguards: [new HeldUpWaits(this.clock)],
       logOutput: ({ message }) => void this.logLines.push(message),
       lease: { isSure: (leaseMs) => this.isSure || leaseMs === Infinity, hasLapsed: () => false },
       report: (_token, { end }) => {
@@ -56,6 +59,13 @@ class Bench {
 
   get names(): unknown[] {
     return this.writes.map(({ name }) => name);
+  }
+
+  async pass(durationMs: number): Promise<void> {
+    await turns();
+    this.clock.advance(durationMs);
+    this.runner.sweep();
+    await turns();
   }
 
   async answer(name: string, fields: Partial<WireJournalAnswer> = {}): Promise<void> {
@@ -151,17 +161,11 @@ it('a wait that a step has held up for 30 s is logged and warned of once, and go
     const nap = sleep('nap', 5);
     return Promise.all([nap, step('stuck', () => Promise.race([nap, slow.opened]))]);
   });
-  const pass = async (durationMs: number): Promise<void> => {
-    await turns();
-    bench.clock.advance(durationMs);
-    bench.runner.sweep();
-    await turns();
-  };
 
-  await pass(29_999);
+  await bench.pass(29_999);
   expect(bench.logLines).toEqual([]);
-  await pass(1);
-  await pass(60_000);
+  await bench.pass(1);
+  await bench.pass(60_000);
   const line = expect.stringMatching(/"nap".+ 30 s by the running step "stuck".+must not await a wait/) as string;
   expect(bench.logLines).toEqual([line]);
   expect(warn.mock.calls).toEqual([[line, { type: 'SynodWarning', code: 'SYNOD_WAIT_HELD_UP' }]]);
@@ -215,16 +219,21 @@ it('a step that ignores a cancellation makes its attempt end after the grace per
 it.each([
   ['without middleware', undefined],
   ['with middleware', [(_context, next) => next()] satisfies DurableMiddleware[]],
-])('a step that an uncaught error has abandoned ends its attempt %s', async (_how, middleware) => {
-  const abandon = () =>
-    new Promise(() => {
-      const scope = currentScope();
-      setImmediate(() => scope?.onUncaughtError(new Error('in a callback')));
-    });
-  const bench = new Bench(({ step }) => step('lost', abandon), {}, middleware);
-  await new Promise<void>((resolve) => (bench.onReport = resolve));
-  expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_FAILED', message: 'in a callback' });
-});
+])(
+  'a step that an uncaught error has abandoned ends its attempt after the grace period, %s',
+  async (_how, middleware) => {
+    const abandon = () =>
+      new Promise(() => {
+        const attempt = currentAttempt();
+        setImmediate(() => attempt?.failWithUncaught(new Error('in a callback')));
+      });
+    const bench = new Bench(({ step }) => step('lost', abandon), {}, middleware);
+    await bench.pass(KILL_GRACE_DEFAULT_MS - 1);
+    expect(bench.end).toBeUndefined();
+    await bench.pass(1);
+    expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_FAILED', message: 'in a callback' });
+  },
+);
 
 it('a step that waits for a refused step does not keep its attempt from ending', async () => {
   const bench = new Bench(({ step }) => {
@@ -235,6 +244,49 @@ it('a step that waits for a refused step does not keep its attempt from ending',
   await bench.answer('first', { outcome: 'JOURNAL_OUTCOME_REFUSED', message: 'too large' });
   await reported;
   expect(bench.end).toMatchObject({ errorType: 'DurableStepError', message: 'too large' });
+});
+
+it('steps that await one another all end when their attempt is drained', async () => {
+  const slow = gate();
+  const bench = new Bench(({ step }) => {
+    const first = step('first', () => slow.opened);
+    const second = step('second', async () => [await first]);
+    return step('third', async () => [await second]);
+  });
+  bench.runner.evict(REF);
+  slow.open();
+  await turns();
+  expect(bench.names).toEqual(['first']);
+  expect(bench.end).toMatchObject({ outcome: 'ATTEMPT_STATE_LOST', message: 'drained' });
+});
+
+it('a drained attempt is not reported while a step still runs, however long that takes', async () => {
+  const slow = gate();
+  const bench = new Bench(({ step }) => Promise.all([step('quick', () => 1), step('slow', () => slow.opened)]));
+  bench.runner.evict(REF);
+  await bench.pass(3_600_000);
+  expect(bench.end).toBeUndefined();
+  slow.open();
+  await turns();
+  expect(bench.end?.outcome).toBe('ATTEMPT_STATE_LOST');
+});
+
+it('after a misuse, a step that never ends delays the failure only for the grace period', async () => {
+  const bench = new Bench(({ step }) => Promise.all([step('twice', () => gate().opened), step('twice', () => 1)]));
+  await bench.pass(KILL_GRACE_DEFAULT_MS - 1);
+  expect(bench.end).toBeUndefined();
+  await bench.pass(1);
+  expect(bench.end).toMatchObject({ errorType: 'DurableStepError' });
+});
+
+it('a wait counts as awaited if the handler awaits it before the next turn of the event loop', async () => {
+  const bench = new Bench(async ({ step, sleep }) => {
+    const both = [sleep('nap', 5), step('first', () => 1)];
+    for (let tick = 0; tick < 100; tick += 1) await Promise.resolve();
+    await Promise.all(both);
+  });
+  for (const name of ['first', 'nap']) await bench.answer(name);
+  expect(bench.end).toMatchObject({ suspendedOn: 'nap' });
 });
 
 it('a call for which the cluster has no room snoozes the job', async () => {
@@ -273,7 +325,7 @@ it("a suspension doesn't pass the handler's asynchronous context on to the worke
   const tenant = new AsyncLocalStorage<string>();
   const bench = new Bench(({ sleep }) => tenant.run('acme', () => sleep('nap', 5)));
   const seen: unknown[] = [];
-  bench.onReport = () => seen.push(tenant.getStore(), currentScope());
+  bench.onReport = () => seen.push(tenant.getStore(), currentAttempt());
   await bench.answer('nap');
   expect(seen).toEqual([undefined, undefined]);
 });

@@ -3,28 +3,28 @@ import type { WireJournalAnswer, WireJournalEntry, WireStepOutcomeInput } from '
 import { submitWithMiddleware } from '../../middleware/submissions.js';
 import type { HandlerJob, JobSpec } from '../../types.js';
 import { isObject } from '../../values/plain.js';
-import { textOf, unlessThrown } from '../../values/text-of.js';
+import { textOf } from '../../values/text-of.js';
+import { currentStep, runInStep, type RunningStep } from '../core/attempt-scope.js';
+import type { DurableProgress } from '../core/safeguard.js';
+import { DurablePromise } from './durable-promise.js';
 import { EntryNames, type Method, type StoredEntry } from './entry-names.js';
-import { leaveUnknowableClasses } from '../safeguards/error-classes/error-classes.js';
 import { DurableStepError } from './errors.js';
-import { HeldUpWait } from '../safeguards/held-up-waits/held-up-wait.js';
 import type { DurableHost, EntryWrite, Exit } from './host.js';
 import type { SignalWaitOptions, StepContext } from './methods.js';
 import { nextTurn } from './next-turn.js';
 import { ReplayOrder } from './replay-order.js';
-import { RunningSteps, type RunningStep } from './running-steps.js';
 import { replayedError, storedError } from './step-errors.js';
 import { decodeValue, encodeStepValue } from './step-values.js';
-import { UnawaitedWaits, warnOfUnawaitedStep } from './unawaited-waits.js';
 import { callOf, callResults, checkCalledJobs, checkedDurationMs, signalOutcome, signalWaitOf } from './waits.js';
 
 /** How many turns of the event loop a step's error gets to end the handler, before it counts as caught. */
 const TURNS_FOR_AN_ERROR = 3;
-/** How many microtasks the handler gets to start awaiting a wait. */
-const TICKS_FOR_AN_AWAIT = 5;
 /** How long a job snoozes if the cluster has no room for the jobs that it calls. */
 const NO_ROOM_SNOOZE_MS = 5_000;
 const KEY_DIGITS = 32;
+
+/** Does the work of a durable call, given the call's entry if the journal has one. */
+type Work<Value> = (stored: StoredEntry | undefined) => Promise<Value>;
 
 /** Unwinds a method of {@link DurableRun} whose caller must not go on. It never reaches the handler. */
 class Halt extends Error {}
@@ -40,9 +40,13 @@ class Halt extends Error {}
  * attempts must get the same error, or they might charge a card after its refund. So held errors are stored as caught
  * before anything new starts.
  */
-export class DurableRun {
+export class DurableRun implements DurableProgress {
+  heldUpWait: DurableProgress['heldUpWait'];
+  outlivingStepName: string | undefined;
   private readonly names: EntryNames;
-  private readonly steps = new RunningSteps(() => this.wake());
+  private readonly steps = new Set<RunningStep>();
+  /** How many steps give the handler a turn of the event loop to await its waits, before they start. */
+  private deferredSteps = 0;
   private readonly heldErrors = new Map<string, WireStepOutcomeInput>();
   /** How many caught errors were sent and are not yet answered. */
   private unansweredErrors = 0;
@@ -50,16 +54,20 @@ export class DurableRun {
   private waitName: string | undefined;
   private exit: Exit | undefined;
   private hasLeft = false;
-  /** A step that still ran when the handler ended. */
-  private outlivingStep: RunningStep | undefined;
+  /** When the running steps are abandoned, on the monotonic clock. Set once the job has failed for good. */
+  private abandonStepsAtMs = Infinity;
   private sleepers: (() => void)[] = [];
   private readonly replayOrder = new ReplayOrder(() => this.wake());
-  private readonly unawaited = new UnawaitedWaits();
+  private readonly waits: { readonly name: string; readonly promise: DurablePromise<unknown> }[] = [];
   /** The step or wait whose result the handler got last. */
   private lastResultName = '';
 
   constructor(private readonly host: DurableHost) {
     this.names = new EntryNames(host.journal);
+  }
+
+  get runningStepNames(): string[] {
+    return Array.from(this.steps, ({ name }) => name);
   }
 
   /** `extra` holds any further arguments, which only JavaScript without types can pass. */
@@ -73,9 +81,11 @@ export class DurableRun {
       }
       if (stored !== undefined) return this.replayStep(stored);
       this.host.replayLog?.endReplay();
-      if (this.unawaited.first !== undefined) {
+      if (this.unawaitedWaitName !== undefined) {
         // `Promise.all` has not yet seen the waits that are listed before this step.
-        for (let tick = 0; tick < TICKS_FOR_AN_AWAIT; tick += 1) await Promise.resolve();
+        this.deferredSteps += 1;
+        await nextTurn();
+        this.deferredSteps -= 1;
         this.failIfUnawaited();
       }
       while (!this.isReadyForMore()) await this.getReadyForMore();
@@ -114,11 +124,13 @@ export class DurableRun {
 
   /**
    * Leaves the handler as soon as its running steps have ended. The first exit counts, except that a failure overrides
-   * every other kind of exit.
+   * every other kind of exit. After a failure, the steps have only the grace period to end.
    */
   exitWith(exit: Exit): void {
     const isFirst = this.exit === undefined;
-    if (isFirst || (exit.kind === 'failed' && this.exit?.kind !== 'failed')) this.exit = exit;
+    const isFirstFailure = exit.kind === 'failed' && this.exit?.kind !== 'failed';
+    if (isFirst || isFirstFailure) this.exit = exit;
+    if (isFirstFailure) this.abandonStepsAtMs = this.host.monotonicMs() + this.host.killGraceMs;
     this.wake();
     if (isFirst) void this.settle();
   }
@@ -129,10 +141,12 @@ export class DurableRun {
    */
   async settle(): Promise<void> {
     if (!this.host.isStopping()) this.failIfUnawaited();
-    this.outlivingStep ??= this.steps.first;
+    this.outlivingStepName ??= this.runningStepNames[0];
     this.wake();
-    do await (this.steps.isEmpty ? undefined : this.nextWake());
-    while (!this.steps.isEmpty);
+    do {
+      await (this.steps.size === 0 ? undefined : this.nextWake());
+      if (this.host.monotonicMs() >= this.abandonStepsAtMs) this.abandonSteps();
+    } while (this.steps.size > 0);
     if (this.exit === undefined || this.hasLeft) return;
     this.hasLeft = true;
     this.host.leave(this.exit);
@@ -140,39 +154,41 @@ export class DurableRun {
 
   /** Sends the errors that are still held, without waiting for answers. Call this before the attempt is reported. */
   flushErrors(hasSucceeded: boolean): void {
-    if (hasSucceeded && this.outlivingStep !== undefined)
-      warnOfUnawaitedStep(this.host.handlerName, this.outlivingStep.name);
     for (const [name, outcome] of this.heldErrors) {
       this.host.write({ name, step: { isCaught: hasSucceeded, ...outcome } }, () => undefined);
     }
     this.heldErrors.clear();
   }
 
-  uncaughtError(): void {
-    this.steps.endWhenAbandoned();
+  /** Stops waiting for the functions of the running steps. Their outcomes are not stored. */
+  abandonSteps(): void {
+    for (const step of this.steps) step.abandon();
   }
 
-  /**
-   * Validates a durable call, and runs `work` with the call's stored entry. Never settles if the handler must not go
-   * on.
-   */
-  private async perform<Value>(
-    method: Method,
-    name: string,
-    work: (stored: StoredEntry | undefined) => Promise<Value>,
-  ): Promise<Value> {
-    try {
-      this.checkNotNested(method, name);
-      this.haltUnlessActive();
-      this.checkUsable(method);
-      const stored = this.checked(() => this.names.claim(method, name));
-      if (stored !== undefined) this.host.replayLog?.entryReplayed();
-      return await work(stored);
-    } catch (error) {
-      if (!(error instanceof Halt)) throw error;
-      this.steps.endWhenAbandoned();
-      return new Promise<never>(() => undefined);
-    }
+  /** Runs a durable call. The promise never settles if the handler must not go on. */
+  private perform<Value>(method: Method, name: string, work: Work<Value>): DurablePromise<Value> {
+    const promise = new DurablePromise<Value>((resolve, reject) => {
+      this.checkAndRun(method, name, work).then(resolve, (error: Error) => {
+        if (error instanceof Halt) promise.halt();
+        else reject(error);
+      });
+    });
+    return promise;
+  }
+
+  private performWait<Value>(method: Method, name: string, work: Work<Value>): Promise<Value> {
+    const promise = this.perform(method, name, work);
+    this.waits.push({ name, promise });
+    return promise;
+  }
+
+  private async checkAndRun<Value>(method: Method, name: string, work: Work<Value>): Promise<Value> {
+    this.checkNotNested(method, name);
+    this.haltUnlessActive();
+    this.checkUsable(method);
+    const stored = this.checked(() => this.names.claim(method, name));
+    if (stored !== undefined) this.host.replayLog?.entryReplayed();
+    return await work(stored);
   }
 
   private checkUsable(method: Method): void {
@@ -183,10 +199,10 @@ export class DurableRun {
   }
 
   private checkNotNested(method: Method, name: string): void {
-    const outer = this.steps.enclosing;
-    if (outer === undefined) return;
+    const outer = currentStep();
+    if (outer === undefined || !this.steps.has(outer)) return;
     // The outer step would wait for ever for this call.
-    this.steps.end(outer);
+    outer.abandon();
     this.fail(
       `${method}("${textOf(name)}") is called inside the step "${outer.name}", which a replay skips: move it out of the step`,
     );
@@ -196,7 +212,8 @@ export class DurableRun {
     const { name, state, value, error } = stored.entry;
     await this.replayOrder.turnOf(stored);
     if (state === 'JOURNAL_ENTRY_STATE_SUCCEEDED') return this.resultOf(name, decodeValue(value));
-    throw this.checked(() => replayedError(name, error, (field) => this.refuseMissingField(name, field)));
+    const onMissingField = (field: string): void => this.refuseMissingField(name, field);
+    throw this.checked(() => replayedError(name, error, { onMissingField, safeguards: this.host.safeguards }));
   }
 
   /** Records `name` as the last entry whose result the handler got, and returns the result. */
@@ -218,46 +235,47 @@ export class DurableRun {
     throw error;
   }
 
+  private get unawaitedWaitName(): string | undefined {
+    return this.waits.find(({ promise }) => !promise.isAwaited)?.name;
+  }
+
+  /** Without `await`, a handler would go on as if its wait were over. */
   private failIfUnawaited(): void {
-    const name = this.unawaited.first;
+    const name = this.unawaitedWaitName;
     if (name === undefined || this.exit !== undefined) return;
     const message = `"${textOf(name)}" is not awaited: put \`await\` before each wait. A signal that comes before its wait is kept`;
     this.exitWith({ kind: 'failed', error: new DurableStepError(message) });
   }
 
-  private performWait<Value>(
-    method: Method,
-    name: string,
-    work: (stored: StoredEntry | undefined) => Promise<Value>,
-  ): Promise<Value> {
-    return this.unawaited.watch(name, this.perform(method, name, work));
-  }
-
   private async runStep(name: string, run: (step: StepContext) => unknown): Promise<unknown> {
     const { host } = this;
-    const step: RunningStep = { name };
+    const step: RunningStep = { name, abandon: () => undefined };
     const key = createHash('sha256').update(`${host.journalScope}\n${name}`).digest('hex').slice(0, KEY_DIGITS);
     const startedAtMs = host.monotonicMs();
     const durationMs = (): number => Math.round(host.monotonicMs() - startedAtMs);
+    this.steps.add(step);
     try {
       let result: unknown;
       try {
-        result = await this.steps.start(step, () => run({ key, signal: host.signal() }));
+        result = await new Promise((resolve, reject) => {
+          step.abandon = () => reject(new Halt());
+          runInStep(step, async () => run({ key, signal: host.signal() })).then(resolve, reject);
+        });
       } catch (error) {
+        if (error instanceof Halt) throw error;
         if (!host.isStopping()) {
-          if (isObject(error)) unlessThrown(() => leaveUnknowableClasses(error));
+          if (isObject(error)) for (const safeguard of host.safeguards) safeguard.stepFailed?.(error);
           this.heldErrors.set(name, { durationMs: durationMs(), error: storedError(error, this.lastResultName) });
         }
         this.haltAfterExit();
         throw error;
       }
-      // `checkNotNested` has already ended a step that made a durable call. Its result is not stored.
-      if (!this.steps.has(step)) throw new Halt();
       const value = this.checked(() => encodeStepValue(name, result, host));
       this.checkAccepted(await this.send({ name, step: { durationMs: durationMs(), value } }));
       return this.resultOf(name, decodeValue(value));
     } finally {
-      this.steps.end(step);
+      this.steps.delete(step);
+      this.wake();
     }
   }
 
@@ -298,33 +316,32 @@ export class DurableRun {
       );
     }
     this.waitName = name;
-    const heldUp = new HeldUpWait(name, this.host);
     this.host.replayLog?.endReplay();
     try {
-      await this.untilQuiet(heldUp);
+      await this.untilQuiet(name);
       const { entry } = this.checkAccepted(await start());
       if (entry !== null && isOver(entry)) return this.resultOf(name, entry);
-      await this.untilQuiet(heldUp);
+      await this.untilQuiet(name);
       return this.halt({ kind: 'suspended', waitName: name });
     } finally {
       this.waitName = undefined;
+      this.heldUpWait = undefined;
     }
   }
 
   /** Waits until no step runs, no other branch of the handler is about to start one, and caught errors are stored. */
-  private async untilQuiet(heldUp: HeldUpWait): Promise<void> {
+  private async untilQuiet(name: string): Promise<void> {
     for (;;) {
       await nextTurn();
-      if (!this.isReadyForMore()) await this.getReadyForMore();
-      else if (this.steps.isEmpty) return;
-      else await this.waitForSteps(heldUp);
+      if (!this.isReadyForMore()) {
+        await this.getReadyForMore();
+      } else if (this.steps.size > 0) {
+        this.heldUpWait ??= { name, sinceMs: this.host.monotonicMs() };
+        await this.nextWake();
+      } else if (this.deferredSteps === 0) {
+        return;
+      }
     }
-  }
-
-  /** The worker's periodic sweep calls `wake`, so `heldUp` is checked regularly without a timer of its own. */
-  private waitForSteps(heldUp: HeldUpWait): Promise<void> {
-    heldUp.check(this.steps);
-    return this.nextWake();
   }
 
   /** Whether a new step or wait may start now. */

@@ -2,7 +2,8 @@ import { types } from 'node:util';
 import { isObject, isPlainArray, isPlainObject, type Fields } from '../../values/plain.js';
 import { unlessThrown, validStart } from '../../values/text-of.js';
 import { isUnrecoverable, UnrecoverableError } from '../handlers/retries.js';
-import { classNamesOf, joinClasses, methodOf, prototypesOf } from '../safeguards/error-classes/error-classes.js';
+import type { Safeguard } from '../core/safeguard.js';
+import { classNamesOf, prototypesOf, replayedClassNames } from './class-names.js';
 
 /** A thrown object, as JSON can hold it. */
 export interface ObjectDescription {
@@ -20,8 +21,12 @@ export interface ObjectDescription {
 
 export type Description = ObjectDescription | { readonly value: unknown } | { readonly items: readonly Description[] };
 
-/** Called when code reads a field that the first error had, but whose value is not stored. */
-export type OnMissingField = (name: string) => void;
+/** What an attempt provides for creating its stored errors again. */
+export interface ErrorReplay {
+  /** Called when code reads a field that the first error had, but whose value is not stored. */
+  readonly onMissingField: (name: string) => void;
+  readonly safeguards: readonly Safeguard[];
+}
 
 /** Loggers read these fields of every error, so they are stored even if only a part of them can be. */
 const INNER_FIELDS = new Set(['cause', 'errors']);
@@ -63,20 +68,23 @@ export function describe(value: unknown, maxCharacters: number, depth = 0): Desc
 }
 
 /** Creates a value like the described one. */
-export function recreate(description: Description, onMissing: OnMissingField): unknown {
-  if ('items' in description) return description.items.map((item) => recreate(item, onMissing));
+export function recreate(description: Description, replay: ErrorReplay): unknown {
+  if ('items' in description) return description.items.map((item) => recreate(item, replay));
   if ('value' in description) return description.value;
   const created = description.isError ? createError(description) : {};
   for (const [name, value] of Object.entries(description.fields ?? {})) setField(created, name, value);
   for (const [name, inner] of Object.entries(description.inner ?? {})) {
-    setField(created, name, recreate(inner, onMissing));
+    setField(created, name, recreate(inner, replay));
   }
   for (const name of description.missing ?? []) {
     Object.defineProperty(created, name, {
       configurable: true,
-      get: () => methodOf(created, name) ?? onMissing(name),
+      get: () => replay.onMissingField(name),
       set: (value: unknown) => setField(created, name, value),
     });
+  }
+  if (replayedClassNames.has(created)) {
+    for (const safeguard of replay.safeguards) safeguard.errorReplayed?.(created as Error, description.missing ?? []);
   }
   return created;
 }
@@ -91,7 +99,7 @@ function createError({ classes = [], name = 'Error', message, isUnrecoverable }:
     className === Base.name ? Base : Object.defineProperty(class extends Base {}, 'name', { value: className });
   const error = new Named(message);
   if (error.name !== name) error.name = name;
-  joinClasses(error, classes);
+  if (classes.length > 0) replayedClassNames.set(error, classes);
   return error;
 }
 

@@ -1,5 +1,6 @@
 import type { WireJournalAnswer, WireJournalEntry, WireJournalWriteInput } from '@synod/wire';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
+import type { Safeguard } from '../core/safeguard.js';
 import type { DurableStepError } from './errors.js';
 import type { ReplayLog } from './replay-log.js';
 import type { StepOwner } from './step-values.js';
@@ -24,6 +25,8 @@ export interface DurableHost extends StepOwner {
   /** Empty if the cluster keeps no journals. */
   readonly journalScope: string;
   readonly isAtMostOnce: boolean;
+  readonly killGraceMs: number;
+  readonly safeguards: readonly Safeguard[];
   readonly replayLog: ReplayLog | undefined;
   readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
   signal(): AbortSignal;
@@ -35,8 +38,6 @@ export interface DurableHost extends StepOwner {
   /** Whether the attempt is certainly still its job's current one. */
   confirmOwnership(): boolean;
   monotonicMs(): number;
-  /** Writes a line to the attempt's log. */
-  log(line: string): void;
   /** Sends a write, before any later report on the attempt. Calls `onAnswer` at most once. */
   write(write: EntryWrite, onAnswer: (answer: WireJournalAnswer) => void): void;
   /** Called at most once, when no step runs any more. The handler's pending calls never settle. */

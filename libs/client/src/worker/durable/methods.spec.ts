@@ -1,5 +1,5 @@
 import type { Middleware, MiddlewareContext } from '../../middleware/attempts.js';
-import type { HandlerContext, RetryMethods } from '../core/attempt.js';
+import type { HandlerContext, RetryMethods } from '../handlers/context.js';
 import { defineHandler } from '../handlers/define-handler.js';
 import type { TypedContext } from '../handlers/typed-handler.js';
 import type { DurableMethods } from './methods.js';

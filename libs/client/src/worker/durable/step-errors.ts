@@ -3,7 +3,7 @@ import type { WireJournalError } from '@synod/wire';
 import { isObject } from '../../values/plain.js';
 import { unlessThrown, validStart } from '../../values/text-of.js';
 import { describeThrown } from '../handlers/thrown.js';
-import { describe, recreate, type Description, type OnMissingField } from './error-fields.js';
+import { describe, recreate, type Description, type ErrorReplay } from './error-fields.js';
 import { DurableStepError } from './errors.js';
 
 /** If the details are too large, the fields that are longer than each of these limits are left out in turn. */
@@ -48,7 +48,7 @@ export function detailsOf(stored: WireJournalError | null): Details {
  * Creates what a later attempt gets from a step whose error was caught.
  * @throws DurableStepError if the journal doesn't say enough about the error
  */
-export function replayedError(stepName: string, stored: WireJournalError | null, onMissing: OnMissingField): unknown {
+export function replayedError(stepName: string, stored: WireJournalError | null, replay: ErrorReplay): unknown {
   const { thrown } = detailsOf(stored);
   if (!isObject(thrown)) {
     throw new DurableStepError(
@@ -57,7 +57,7 @@ export function replayedError(stepName: string, stored: WireJournalError | null,
   }
   // `details` may hold only the start of a long message, so the entry's own message is used.
   const hasMessage = 'message' in thrown && thrown.message !== '';
-  const error = recreate(hasMessage ? { ...thrown, message: stored?.message ?? '' } : thrown, onMissing);
+  const error = recreate(hasMessage ? { ...thrown, message: stored?.message ?? '' } : thrown, replay);
   if (isObject(error)) replayedSteps.set(error, stepName);
   return error;
 }

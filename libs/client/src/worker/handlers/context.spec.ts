@@ -1,6 +1,6 @@
 import { TestClient } from '../../testing.js';
 import { collectWarnings } from '../../values/warnings.spec-support.js';
-import type { HandlerContext } from '../core/attempt.js';
+import type { HandlerContext } from './context.js';
 import { defineHandler } from './define-handler.js';
 
 const warnings = collectWarnings();

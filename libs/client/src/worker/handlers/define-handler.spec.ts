@@ -2,7 +2,7 @@ import { VirtualClock } from '@synod/testkit';
 import { z } from 'zod';
 import { defineHandler } from './define-handler.js';
 import { HeldAttempt } from '../core/attempt.js';
-import type { NamedHandler } from '../core/runner.js';
+import type { NamedHandler } from './context.js';
 
 /** Runs a handler as a worker does, with `json` encoded as its payload. */
 async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
@@ -15,7 +15,14 @@ async function run({ run }: NamedHandler, json: unknown): Promise<unknown> {
     spec,
     journal: [],
   } as unknown as ConstructorParameters<typeof HeldAttempt>[0];
-  const result = await run(new HeldAttempt(assignment, new VirtualClock(), () => undefined, { create: jest.fn() }));
+  const modules = {
+    clock: new VirtualClock(),
+    safeguards: [],
+    logOutput: undefined,
+    createDurableRun: jest.fn(),
+    failWithUncaught: jest.fn(),
+  };
+  const result = await run(new HeldAttempt(assignment, modules));
   return result === undefined ? undefined : JSON.parse(Buffer.from(result as Uint8Array).toString());
 }
 

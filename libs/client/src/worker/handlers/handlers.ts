@@ -1,8 +1,6 @@
-import { clientError, type SynodClientError } from '../../errors.js';
-import type { HandlerContext, RetryMethods } from '../core/attempt.js';
+import { invalidOption } from '../../errors.js';
 import type { DurableMethods } from '../durable/methods.js';
-import type { HandlerResult } from '../core/outcome.js';
-import type { Handler, NamedHandler } from '../core/runner.js';
+import type { Handler, HandlerContext, HandlerResult, NamedHandler, RetryMethods } from './context.js';
 
 /** A worker's handlers: an object that maps names to functions, or a list of handlers from {@link defineHandler}. */
 export type WorkerHandlers =
@@ -19,8 +17,4 @@ export function handlersByName(handlers: WorkerHandlers): ReadonlyMap<string, Ha
 
 function isList(handlers: WorkerHandlers): handlers is readonly NamedHandler[] {
   return Array.isArray(handlers);
-}
-
-export function invalidOption(field: string, description: string): SynodClientError {
-  return clientError('invalidArgument', description, { violations: [{ field, description }] });
 }

@@ -1,7 +1,7 @@
 import { STEPPED_TIME } from '@synod/testkit';
 import { TestClient } from '../../testing.js';
 import type { JobOptions } from '../../index.js';
-import type { HandlerContext } from '../core/attempt.js';
+import type { HandlerContext } from './context.js';
 import { defineHandler } from './define-handler.js';
 
 jest.useFakeTimers(STEPPED_TIME);

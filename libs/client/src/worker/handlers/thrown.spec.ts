@@ -1,6 +1,6 @@
 import { runInNewContext } from 'node:vm';
 import { TestClient } from '../../testing.js';
-import type { Handler } from '../core/runner.js';
+import type { Handler } from './context.js';
 
 async function failureOf(work: Handler) {
   const client = new TestClient({ handlers: { work } });

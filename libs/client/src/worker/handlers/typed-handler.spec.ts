@@ -1,5 +1,5 @@
 import { z } from 'zod';
-import type { HandlerContext } from '../core/attempt.js';
+import type { HandlerContext } from './context.js';
 import { INVALID_PAYLOAD, typedHandler } from './typed-handler.js';
 import type { PayloadSchema } from './schema.js';
 

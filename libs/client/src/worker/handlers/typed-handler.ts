@@ -1,12 +1,9 @@
 import { placeInHandler } from '../../values/field-warnings.js';
 import { roundedNumbersIn, warnOfRoundedNumbers } from '../../values/rounded-numbers.js';
 import { missingFields, warnOfDroppedFields, type Validated } from '../../values/schema-losses.js';
-import type { HandlerContext, RetryMethods } from '../core/attempt.js';
-import { contextOf } from './context.js';
+import { contextOf, type Handler, type HandlerContext, type HandlerResult, type RetryMethods } from './context.js';
 import type { DurableMethods } from '../durable/methods.js';
-import type { HandlerResult } from '../core/outcome.js';
 import { whenResolved } from '../../promises.js';
-import type { Handler } from '../core/runner.js';
 import { issuesText, type PayloadSchema, type PayloadVerdict } from './schema.js';
 
 /** The argument of a typed handler: a {@link HandlerContext} whose payload was parsed as JSON and validated. */

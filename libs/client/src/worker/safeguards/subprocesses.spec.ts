@@ -1,13 +1,14 @@
-import type { ChildProcess } from 'node:child_process';
-import { EventEmitter } from 'node:events';
-import { onExit } from './subprocesses.js';
+import { spawn } from 'node:child_process';
+import { defaultMaxListeners, once } from 'node:events';
+import { addSubprocessListener, removeSubprocessListener } from './subprocesses.js';
 
-it('many workers can observe one subprocess without using up its limit of listeners', () => {
-  const child = new EventEmitter() as ChildProcess;
-  const room = child.getMaxListeners();
-  const exited = jest.fn();
-  for (let worker = 0; worker < 30; worker += 1) onExit(child, exited);
-  expect(child.getMaxListeners() - child.listenerCount('exit')).toBe(room);
-  child.emit('exit', 0, null);
-  expect(exited).toHaveBeenCalledTimes(30);
+it('many workers can observe one subprocess without using up its limit of listeners', async () => {
+  const subprocessEnded = jest.fn();
+  const listeners = Array.from({ length: 30 }, () => ({ subprocessEnded }));
+  for (const listener of listeners) addSubprocessListener(listener);
+  const child = spawn('true');
+  expect(child.getMaxListeners() - child.listenerCount('exit')).toBe(defaultMaxListeners);
+  await once(child, 'exit');
+  for (const listener of listeners) removeSubprocessListener(listener);
+  expect(subprocessEnded).toHaveBeenCalledTimes(30);
 });

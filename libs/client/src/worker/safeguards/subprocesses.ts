@@ -1,45 +1,38 @@
 import type { ChildProcess } from 'node:child_process';
 import { subscribe, unsubscribe } from 'node:diagnostics_channel';
-import { currentScope, type AttemptScope } from '../core/attempt-scope.js';
 
-/**
- * Listens for a subprocess's exit without using up its limit of listeners. Every worker of a process observes every
- * subprocess, so a program with a worker for each queue would otherwise get Node's warning of a leak.
- */
-export function onExit(child: ChildProcess, listener: (code: number | null, signal: string | null) => void): void {
-  const limit = child.getMaxListeners();
-  if (limit > 0) child.setMaxListeners(limit + 1);
-  child.once('exit', listener);
+/** Learns of all subprocesses of this process, except those of `spawnSync` and its relatives. */
+export interface SubprocessListener {
+  /** Called in the asynchronous scope of the code that creates the subprocess, before that code gets the object. */
+  subprocessCreated?(child: ChildProcess): void;
+  /** Called when the subprocess has exited, or could not be started. */
+  subprocessEnded(child: ChildProcess): void;
 }
 
-/** Keeps track of the subprocesses that each attempt has started. */
-export class Subprocesses {
-  private readonly byAttempt = new WeakMap<AttemptScope, Set<ChildProcess>>();
+const listeners = new Set<SubprocessListener>();
 
-  startObserving(): void {
-    subscribe('child_process', this.observe);
-  }
+/** All safeguards of all workers share one subscription, and one `exit` listener for each subprocess. */
+export function addSubprocessListener(listener: SubprocessListener): void {
+  if (listeners.size === 0) subscribe('child_process', observe);
+  listeners.add(listener);
+}
 
-  stopObserving(): void {
-    unsubscribe('child_process', this.observe);
-  }
+export function removeSubprocessListener(listener: SubprocessListener): void {
+  if (listeners.delete(listener) && listeners.size === 0) unsubscribe('child_process', observe);
+}
 
-  /** Returns one of the attempt's subprocesses that is still running, if there is any. */
-  findRunning(attempt: AttemptScope): ChildProcess | undefined {
-    const [child] = this.byAttempt.get(attempt) ?? [];
-    return child;
-  }
-
-  private readonly observe = (message: unknown): void => {
-    const attempt = currentScope();
-    if (attempt === undefined) return;
-    const child = (message as { process: ChildProcess }).process;
-    const children = this.byAttempt.get(attempt) ?? new Set();
-    this.byAttempt.set(attempt, children.add(child));
-    onExit(child, () => children.delete(child));
-    // Node announces a subprocess just before starting it. One that could not be started gets no id, and never exits.
-    queueMicrotask(() => {
-      if (child.pid === undefined) children.delete(child);
-    });
+function observe(message: unknown): void {
+  const child = (message as { process: ChildProcess }).process;
+  for (const listener of listeners) listener.subprocessCreated?.(child);
+  const announceEnd = (): void => {
+    for (const listener of listeners) listener.subprocessEnded(child);
   };
+  // The program keeps its whole limit of listeners.
+  const limit = child.getMaxListeners();
+  if (limit > 0) child.setMaxListeners(limit + 1);
+  child.once('exit', announceEnd);
+  // Node announces a subprocess just before starting it. One that could not be started gets no id, and never exits.
+  queueMicrotask(() => {
+    if (child.pid === undefined) announceEnd();
+  });
 }

@@ -1,9 +1,11 @@
 import type { Clock } from '@synod/base';
 import { CAPACITY_MAX } from '@synod/wire';
 import type { Job } from '../../../generated/api-types.js';
-import type { ObservedWait } from '../../../observed-waits.js';
-import { warnOnce } from '../../../warnings.js';
-import type { HandlerContext, HeldAttempt, WaitObserver } from '../../core/attempt.js';
+import { waitObservers, type ObservedWait, type WaitObserver } from '../../../observed-waits.js';
+import { currentAttempt } from '../../core/attempt-scope.js';
+import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
+import type { ExtraSlots } from '../../core/session.js';
+import { warnAs } from '../warning.js';
 
 /** A shorter wait is ignored. While the worker is full, each waiting handler's job is also looked up this often. */
 const LONG_WAIT_MS = 1_000;
@@ -13,19 +15,12 @@ const MEMORY_MS = 5_000;
 const STALLED_MS = 10_000;
 export const MAX_EXTRA_SLOTS = 64;
 
-/** What a worker offers beyond its capacity. */
-export interface ExtraSlots {
-  readonly count: number;
-  /** The sorted names of the only handlers for which the worker takes jobs while it has extra slots. */
-  readonly handlers: readonly string[];
-}
-
 interface TimedWait {
   readonly wait: ObservedWait;
   readonly sinceMs: number;
 }
 
-type WaitingAttempt = Pick<HeldAttempt, 'jobId' | 'fencingToken' | 'handlerName' | 'log'>;
+type WaitingAttempt = Pick<GuardedAttempt, 'jobId' | 'fencingToken' | 'handlerName' | 'log'>;
 
 /** A running handler that has waited for a job. */
 interface Waiter {
@@ -40,7 +35,7 @@ interface Waiter {
 export interface WaitingHandlersModules {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   /** Whether the handler of this attempt has been called and has not returned. */
-  isRunning(attempt: Pick<HandlerContext, 'jobId' | 'fencingToken'>): boolean;
+  isRunning(attempt: Pick<GuardedAttempt, 'jobId' | 'fencingToken'>): boolean;
   /** Whether the worker still takes jobs. */
   takesJobs(): boolean;
   /** Called when {@link WaitingHandlers.extraSlots} has changed. */
@@ -51,7 +46,7 @@ export interface WaitingHandlersModules {
  * Keeps handlers that wait for other jobs from blocking their worker. When such handlers hold all slots, the worker
  * offers one more slot, and only for the handlers of the awaited jobs. See ADR 0053.
  */
-export class WaitingHandlers implements WaitObserver {
+export class WaitingHandlers implements Safeguard {
   /** Undefined while the worker offers its usual capacity and all handlers. */
   extraSlots: ExtraSlots | undefined;
   private readonly waiters = new Map<string, Waiter>();
@@ -64,6 +59,19 @@ export class WaitingHandlers implements WaitObserver {
     private readonly capacity: number,
     private readonly modules: WaitingHandlersModules,
   ) {}
+
+  workerStarted(): void {
+    waitObservers.add(this.observe);
+  }
+
+  workerStopped(): void {
+    waitObservers.delete(this.observe);
+  }
+
+  private readonly observe: WaitObserver = (wait) => {
+    const attempt = currentAttempt();
+    return attempt?.safeguards.includes(this) ? this.startWait(attempt, wait) : undefined;
+  };
 
   /** Is called periodically. Each call looks up at most one job, however many handlers wait. */
   sweep(): void {
@@ -111,7 +119,8 @@ export class WaitingHandlers implements WaitObserver {
     this.modules.onChange();
     if (slots === undefined) return;
     const names = slots.handlers.join(', ');
-    warnOnce(
+    warnAs(
+      'extra-slots',
       'SYNOD_HANDLERS_WAIT',
       names,
       `All slots of the worker hold handlers that wait for other jobs, so it runs jobs of ${names} beyond its ` +
@@ -152,7 +161,7 @@ export class WaitingHandlers implements WaitObserver {
       `Job ${waiter.attempt.jobId} waits for job ${job.jobId}, which has not started. If that job needs a slot, a ` +
       `limit or a key that waiting handlers hold, this is a deadlock. See: synod job explain ${job.jobId}`;
     waiter.attempt.log(message);
-    if (this.couldRun(job)) warnOnce('SYNOD_WAIT_STALLED', waiter.attempt.handlerName, message);
+    if (this.couldRun(job)) warnAs('extra-slots', 'SYNOD_WAIT_STALLED', waiter.attempt.handlerName, message);
   }
 
   private couldRun(job: Job): boolean {

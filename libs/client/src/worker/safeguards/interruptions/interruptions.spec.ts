@@ -1,26 +1,31 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { VirtualClock } from '@synod/testkit';
+import type { GuardedAttempt } from '../../core/safeguard.js';
 import { Interruptions } from './interruptions.js';
 
+const FAILURE = { outcome: 'ATTEMPT_STATE_FAILED' } as const;
+const LOSS = { outcome: 'ATTEMPT_STATE_LOST' } as const;
 const KILLED = Object.assign(new Error('Command failed'), { signal: 'SIGTERM', code: null });
 const FAILED = Object.assign(new Error('Command failed'), { signal: null, code: 1 });
 
 describe('a failure of a handler', () => {
   let clock: VirtualClock;
   let interruptions: Interruptions;
-  let decisions: boolean[];
 
   beforeEach(() => {
     clock = new VirtualClock();
     interruptions = new Interruptions(clock);
-    interruptions.startObserving();
-    decisions = [];
+    interruptions.workerStarted();
   });
 
-  afterEach(() => interruptions.stopObserving());
+  afterEach(() => interruptions.workerStopped());
 
-  const review = (error: unknown) => interruptions.review(error, 0, (isInterrupted) => decisions.push(isInterrupted));
+  /** Returns the outcome to report: at once, or as a promise if the safeguard has something to decide. */
+  function review(error: unknown) {
+    const attempt = { error, startedMonotonicMs: 0, isAtMostOnce: false } as GuardedAttempt;
+    return interruptions.attemptEnded(attempt, FAILURE) ?? FAILURE;
+  }
 
   it.each<[string, unknown, number, boolean]>([
     ['a killed subprocess', KILLED, 60_000, true],
@@ -30,34 +35,34 @@ describe('a failure of a handler', () => {
     ['a subprocess that failed long after the stop', FAILED, 60_000, false],
     ['a subprocess that the handler killed', { signal: 'SIGTERM', killed: true }, 0, false],
     ['an ordinary error', new Error('out of paper'), 0, false],
-  ])('with %s is judged during a stop', (_, error, afterMs, isInterrupted) => {
+    ['a message that only mentions a signal', new Error('got SIGTERM'), 0, false],
+    ['the signal of an aborted request', { signal: new AbortController().signal }, 0, false],
+  ])('with %s is judged during a stop', async (_, error, afterMs, isInterrupted) => {
     interruptions.workerStopping();
     clock.advance(afterMs);
-    review(error);
-    expect(decisions).toEqual([isInterrupted]);
+    expect(await review(error)).toMatchObject(isInterrupted ? LOSS : FAILURE);
   });
 
-  it('counts as interrupted if the request to stop arrives just after it', () => {
-    review(KILLED);
+  it('counts as interrupted if the request to stop arrives just after it', async () => {
+    const reviewed = review(KILLED);
     clock.advance(500);
     interruptions.workerStopping();
     clock.advance(500);
-    expect(decisions).toEqual([true]);
+    expect(await reviewed).toMatchObject(LOSS);
   });
 
-  it('stays a failure if the worker is not stopped, and waits for that only after a subprocess has ended', () => {
-    review(new Error('out of paper'));
-    review(KILLED);
-    expect(decisions).toEqual([false]);
+  it('stays a failure if the worker is not stopped, and waits for that only after a subprocess has ended', async () => {
+    expect(review(new Error('out of paper'))).toBe(FAILURE);
+    const reviewed = review(KILLED);
+    expect(reviewed).not.toBe(FAILURE);
     clock.advance(1_000);
-    expect(decisions).toEqual([false, false]);
+    expect(await reviewed).toBe(FAILURE);
   });
 
   it('counts as interrupted after a subprocess was killed, even if the error does not say so', async () => {
     const child = spawn('sh', ['-c', 'kill -TERM $$']);
     await once(child, 'exit');
     interruptions.workerStopping();
-    review(new Error('the encoder has ended'));
-    expect(decisions).toEqual([true]);
+    expect(await review(new Error('the encoder has ended'))).toMatchObject(LOSS);
   });
 });

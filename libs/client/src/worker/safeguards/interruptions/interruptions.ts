@@ -1,11 +1,12 @@
 import type { ChildProcess } from 'node:child_process';
-import { subscribe, unsubscribe } from 'node:diagnostics_channel';
 import type { Clock, Timers } from '@synod/base';
 import { MESSAGE_MAX_CHARACTERS, type WireAttemptEndInput } from '@synod/wire';
-import { onExit } from '../subprocesses.js';
+import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
+import { isSnooze } from '../../handlers/snooze.js';
+import { addSubprocessListener, removeSubprocessListener, type SubprocessListener } from '../subprocesses.js';
 
-/** Matches the signals with which a service manager or a terminal stops all processes of a worker. */
-const STOP_SIGNAL = /\bSIG(?:TERM|INT|HUP)\b/;
+/** The signals with which a service manager or a terminal stops all processes of a worker. */
+const STOP_SIGNALS: readonly unknown[] = ['SIGTERM', 'SIGINT', 'SIGHUP'];
 /** The exit codes with which shells and many programs report those signals. */
 const STOP_EXIT_CODES: readonly unknown[] = [143, 130, 129];
 
@@ -19,81 +20,81 @@ const MAX_CAUSES = 4;
 type Ending = 'killed' | 'failed';
 
 /**
- * Recognizes failures that were caused by stopping the worker. systemd and Ctrl-C signal all of a worker's processes,
- * so a handler's subprocess dies, and the handler throws, possibly before the program has called `stop`.
+ * An attempt that fails is lost instead, and runs again, if a subprocess has died of a stop signal during the worker's
+ * stop, or has failed within 2 s of the call of `stop`. systemd and Ctrl-C signal all of a worker's processes, so a
+ * handler's subprocess dies, and the handler throws, possibly before the program has called `stop`.
  *
- * An error need not say how the subprocess ended, so this class also observes all subprocesses of the process. Any of them
- * may have served the handler. In doubt, a job that has really failed runs once more, which is better than losing a job.
+ * Every subprocess that ended while the handler ran counts, because jobs may share one. Node doesn't announce those of
+ * `execFileSync` and its relatives, so the documented fields of their errors count too.
  */
-export class Interruptions {
+export class Interruptions implements Safeguard, SubprocessListener {
   private stoppingSinceMs: number | undefined;
   /** When a subprocess last ended in each way. */
   private readonly endedAtMs: Record<Ending, number> = { killed: -Infinity, failed: -Infinity };
 
   constructor(private readonly time: Clock & Timers) {}
 
-  startObserving(): void {
-    subscribe('child_process', this.observe);
+  workerStarted(): void {
+    addSubprocessListener(this);
   }
 
-  stopObserving(): void {
-    unsubscribe('child_process', this.observe);
+  workerStopped(): void {
+    removeSubprocessListener(this);
   }
 
   workerStopping(): void {
     this.stoppingSinceMs ??= this.time.monotonicMs();
   }
 
-  /**
-   * Decides whether the stop caused the error of a handler that started at `startedAtMs`, on the monotonic clock.
-   * `decided` is called at once, unless a subprocess has just ended badly and the request to stop may still come.
-   */
-  review(error: unknown, startedAtMs: number, decided: (isInterrupted: boolean) => void): void {
+  subprocessEnded({ pid, exitCode, signalCode, killed }: ChildProcess): void {
+    // `killed` means that this process sent the signal.
+    if (pid === undefined || exitCode === 0 || killed) return;
+    this.endedAtMs[isStop(signalCode, exitCode) ? 'killed' : 'failed'] = this.time.monotonicMs();
+  }
+
+  /** If a subprocess has just ended badly, the decision waits a moment, because the call of `stop` may still come. */
+  attemptEnded(attempt: GuardedAttempt, end: WireAttemptEndInput): Promise<WireAttemptEndInput> | undefined {
+    // An at-most-once job can't run again, so it keeps its error.
+    if (end.outcome !== 'ATTEMPT_STATE_FAILED' || isSnooze(end) || attempt.isAtMostOnce) return undefined;
     const nowMs = this.time.monotonicMs();
-    const ending = endingIn(error, MAX_CAUSES);
+    const ending = endingIn(attempt.error, MAX_CAUSES);
     const latestMs = (wanted: Ending): number => {
       if (ending === wanted) return nowMs;
-      return this.endedAtMs[wanted] >= startedAtMs ? this.endedAtMs[wanted] : -Infinity;
+      return this.endedAtMs[wanted] >= attempt.startedMonotonicMs ? this.endedAtMs[wanted] : -Infinity;
     };
     const killedAtMs = latestMs('killed');
     const failedAtMs = latestMs('failed');
-    const decide = (): void => {
+    if (Math.max(killedAtMs, failedAtMs) === -Infinity) return undefined;
+    const decide = (): WireAttemptEndInput => {
       const stopMs = this.stoppingSinceMs ?? Infinity;
-      decided(killedAtMs >= stopMs - SAME_SIGNAL_MS || Math.abs(failedAtMs - stopMs) <= SAME_SIGNAL_MS);
+      const isInterrupted = killedAtMs >= stopMs - SAME_SIGNAL_MS || Math.abs(failedAtMs - stopMs) <= SAME_SIGNAL_MS;
+      return isInterrupted ? endOfInterruption(end) : end;
     };
     const waitMs = Math.max(killedAtMs + WAIT_AFTER_KILL_MS, failedAtMs + WAIT_AFTER_FAILURE_MS) - nowMs;
-    if (this.stoppingSinceMs === undefined && waitMs > 0) this.time.after(waitMs, decide);
-    else decide();
+    if (this.stoppingSinceMs !== undefined || waitMs <= 0) return Promise.resolve(decide());
+    return new Promise((resolve) => this.time.after(waitMs, () => resolve(decide())));
   }
-
-  private readonly observe = (message: unknown): void => {
-    const child = (message as { process: ChildProcess }).process;
-    onExit(child, (code, signal) => {
-      // `killed` means that this process sent the signal.
-      if (code === 0 || child.killed) return;
-      this.endedAtMs[isStop(signal, code) ? 'killed' : 'failed'] = this.time.monotonicMs();
-    });
-  };
 }
 
 /** Turns the failure of an interrupted attempt into a loss, after which the job runs again. */
-export function endOfInterruption({ message = '', stderrTail }: WireAttemptEndInput): WireAttemptEndInput {
+function endOfInterruption({ message = '', stderrTail }: WireAttemptEndInput): WireAttemptEndInput {
   const explained = `a subprocess was stopped together with the worker: ${message}`;
   return { outcome: 'ATTEMPT_STATE_LOST', message: explained.slice(0, MESSAGE_MAX_CHARACTERS), stderrTail };
 }
 
-function isStop(text: unknown, ...exitCodes: unknown[]): boolean {
-  return (typeof text === 'string' && STOP_SIGNAL.test(text)) || exitCodes.some((it) => STOP_EXIT_CODES.includes(it));
+function isStop(signal: unknown, ...exitCodes: unknown[]): boolean {
+  return STOP_SIGNALS.includes(signal) || exitCodes.some((code) => STOP_EXIT_CODES.includes(code));
 }
 
 /** Reads how a subprocess ended from an error of `node:child_process` or a similar library, or from its causes. */
 function endingIn(error: unknown, causes: number): Ending | undefined {
   if (typeof error !== 'object' || error === null) return undefined;
   try {
-    const { signal, message, code, status, exitCode, killed, cause } = error as Record<string, unknown>;
+    const { signal, code, status, exitCode, killed, cause } = error as Record<string, unknown>;
     if (killed === true || code === 'ETIMEDOUT') return undefined;
-    if (isStop(signal) || isStop(message, code, status, exitCode)) return 'killed';
-    return (causes > 0 ? endingIn(cause, causes - 1) : undefined) ?? ('signal' in error ? 'failed' : undefined);
+    if (isStop(signal, code, status, exitCode)) return 'killed';
+    const isOfSubprocess = signal === null || typeof signal === 'string' || typeof exitCode === 'number';
+    return (causes > 0 ? endingIn(cause, causes - 1) : undefined) ?? (isOfSubprocess ? 'failed' : undefined);
   } catch {
     // A getter or a proxy has thrown.
     return undefined;

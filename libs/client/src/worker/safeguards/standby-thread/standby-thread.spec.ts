@@ -1,13 +1,10 @@
-import type { WireWelcome } from '@synod/wire';
+import type { Session } from '../../core/session.js';
 import { StandbyThread } from './standby-thread.js';
 
-const MODULES = {
-  lease: { heard: () => true },
-  heartbeats: { leader: undefined, noteLeader: () => undefined },
-  onTookOver: () => undefined,
-  onCancelled: () => undefined,
-  onGaveBack: () => undefined,
-};
+const SESSION = {
+  opened: { welcome: { clusterId: 'k' }, address: '127.0.0.1:1', hello: {} },
+  heartbeats: { leader: undefined },
+} as Session;
 
 const OPTIONS = { workerId: 'w1', incarnation: 1, capacity: 1, maxBlockedMs: Infinity };
 
@@ -19,11 +16,10 @@ it('a worker whose standby thread cannot start warns, and goes on without it', (
     throw new Error('Access to this API has been restricted');
   });
   const emitWarning = jest.spyOn(process, 'emitWarning').mockImplementation(() => undefined);
-  const standby = new StandbyThread({ ...OPTIONS, addresses: [], security: { insecure: false } }, MODULES);
-  standby.start();
-  standby.welcomed({ clusterId: 'k' } as WireWelcome, '127.0.0.1:1', {});
+  const standby = new StandbyThread({ ...OPTIONS, addresses: [], security: { insecure: false } }, SESSION);
+  standby.workerStarted();
   standby.catchUp();
-  standby.stop();
+  standby.workerStopped();
   expect(emitWarning.mock.calls).toEqual([
     [expect.stringContaining('restricted'), { type: 'SynodWarning', code: 'SYNOD_NO_STANDBY_THREAD' }],
   ]);

@@ -1,11 +1,12 @@
 import { MessageChannel, receiveMessageOnPort, Worker, type MessagePort } from 'node:worker_threads';
-import { plainSettingsOf, type Heartbeats, type PlainSettings, type RpcSecurity, type WorkerLease } from '@synod/rpc';
-import { services, type WireAttemptRef, type WireHelloInput, type WireWelcome } from '@synod/wire';
+import { plainSettingsOf, type PlainSettings, type RpcSecurity } from '@synod/rpc';
+import { services, type WireBallot } from '@synod/wire';
 import { STANDBY_SOURCE } from '../../../generated/standby-source.js';
 import { systemTime } from '../../../system-time.js';
-import { warnOnce } from '../../../warnings.js';
-import type { HeldAttempt } from '../../core/attempt.js';
-import type { Briefing, ThreadData, ThreadEvent } from './messages.js';
+import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
+import type { OpenedSession, Session } from '../../core/session.js';
+import { warnAs } from '../warning.js';
+import { BLOCKED_BEFORE_START, BLOCKED_REASON, type Briefing, type ThreadData, type ThreadEvent } from './messages.js';
 import { SharedState } from './shared-state.js';
 
 export interface StandbyOptions {
@@ -18,39 +19,31 @@ export interface StandbyOptions {
   readonly security: RpcSecurity;
 }
 
-export interface StandbyModules {
-  readonly lease: Pick<WorkerLease, 'heard'>;
-  readonly heartbeats: Pick<Heartbeats, 'leader' | 'noteLeader'>;
-  /** Called when the thread has replaced the worker's session, and has told the cluster to send no more jobs. */
-  onTookOver(): void;
-  onCancelled(ref: WireAttemptRef): void;
-  onGaveBack(ref: WireAttemptRef): void;
-}
-
 /**
  * The main thread's handle on the standby thread, which speaks for the worker while the event loop is blocked (ADR
  * 0052). Without a thread, all methods still work, and a long block loses the worker's leases.
  */
-export class StandbyThread {
+export class StandbyThread implements Safeguard {
   private readonly shared: SharedState;
-  private readonly slots = new Map<HeldAttempt, number>();
+  /** The row of shared memory for each running handler, by fencing token. */
+  private readonly slots = new Map<string, number>();
   private readonly freeSlots: number[] = [];
   private thread: Worker | undefined;
   private port: MessagePort | undefined;
-  private session: Omit<Briefing, 'leader' | 'settings'> | undefined;
+  /** What the thread was last told, and when. */
+  private briefed: { opened: OpenedSession; leader: WireBallot | undefined; atMs: number } | undefined;
   private settings: (() => PlainSettings) | undefined;
 
   constructor(
     private readonly options: StandbyOptions,
-    private readonly modules: StandbyModules,
+    private readonly session: Session,
   ) {
     this.shared = SharedState.forCapacity(options.capacity);
   }
 
   /** Starts the thread, which doesn't keep the process alive. Warns if the thread can't run. */
-  start(): void {
+  workerStarted(): void {
     const { workerId, incarnation, maxBlockedMs } = this.options;
-    if (maxBlockedMs === 0) return;
     try {
       const { port1, port2 } = new MessageChannel();
       this.port = port1;
@@ -79,51 +72,57 @@ export class StandbyThread {
       this.thread.unref();
     } catch (error) {
       warnOfFailure(error);
-      this.stop();
+      this.workerStopped();
     }
   }
 
-  stop(): void {
+  workerStopped(): void {
     this.port?.close();
     this.port = undefined;
     void this.thread?.terminate();
   }
 
-  /** Call this when the main thread's session has opened. */
-  welcomed({ clusterId, heartbeatIntervalMs }: WireWelcome, address: string, hello: WireHelloInput): void {
-    if (this.port === undefined) return;
-    const request = { hello: { ...hello, held: [], assistsCopies: true } };
-    const encoded = services.AgentService.service.Session.requestSerialize(request);
-    this.session = { clusterId, heartbeatIntervalMs, address, hello: encoded };
-    this.settings ??= plainSettingsOf(this.options.addresses, this.options.security);
-    this.brief();
-  }
-
-  /** Sends the thread the latest leader and TLS files. Call this regularly. */
-  brief(): void {
-    if (this.session === undefined || this.settings === undefined) return;
-    const briefing: Briefing = { leader: this.modules.heartbeats.leader, settings: this.settings(), ...this.session };
-    this.port?.postMessage(briefing);
-  }
-
-  /** Shows the thread that the event loop runs. Call this from a timer. */
-  pulse(holdsAttempts: boolean): void {
-    this.shared.holdsAttempts = holdsAttempts;
+  /** Shows the thread that the event loop runs, and sends it the latest TLS files once for each heartbeat. */
+  sweep(attempts: ReadonlyMap<string, GuardedAttempt>): void {
+    this.shared.holdsAttempts = attempts.size > 0;
     this.shared.pulse();
+    const { briefed } = this;
+    if (briefed && systemTime.monotonicMs() - briefed.atMs >= briefed.opened.welcome.heartbeatIntervalMs) this.brief();
+    this.catchUp();
   }
 
-  /** Handles what the thread has done so far. Call this before consulting the lease, which the thread may have renewed. */
+  /** Tells the thread of a new session or leader, and handles what it has done, such as renewing the lease. */
   catchUp(): void {
+    const { opened, heartbeats } = this.session;
+    if (opened !== this.briefed?.opened || heartbeats.leader !== this.briefed?.leader) this.brief();
     const event = this.nextEvent();
     if (event !== undefined) this.handleEventsFrom(event);
   }
 
-  /** Records that the attempt's handler is about to start. Returns false if it must not, because it was given back. */
-  claim(attempt: HeldAttempt): boolean {
+  private brief(): void {
+    const { opened, heartbeats } = this.session;
+    if (opened === undefined || this.port === undefined) return;
+    const { leader } = heartbeats;
+    this.briefed = { opened, leader, atMs: systemTime.monotonicMs() };
+    this.settings ??= plainSettingsOf(this.options.addresses, this.options.security);
+    const request = { hello: { ...opened.hello, held: [], assistsCopies: true } };
+    const briefing: Briefing = {
+      clusterId: opened.welcome.clusterId,
+      heartbeatIntervalMs: opened.welcome.heartbeatIntervalMs,
+      address: opened.address,
+      hello: services.AgentService.service.Session.requestSerialize(request),
+      leader,
+      settings: this.settings(),
+    };
+    this.port.postMessage(briefing);
+  }
+
+  /** Records that the attempt's handler is about to start, unless the thread may have given the attempt back. */
+  attemptStarting(attempt: GuardedAttempt): string | undefined {
     const token = BigInt(attempt.fencingToken);
-    if (!this.shared.claimToStart(token)) return false;
+    if (!this.shared.claimToStart(token)) return BLOCKED_BEFORE_START;
     const slot = this.freeSlots.pop() ?? this.slots.size;
-    this.slots.set(attempt, slot);
+    this.slots.set(attempt.fencingToken, slot);
     const { startedAtMs, startedMonotonicMs, timeoutMs, killGraceMs, leaseMs } = attempt;
     this.shared.occupy(slot, token, {
       startedAtMs,
@@ -132,14 +131,13 @@ export class StandbyThread {
       leaseMs,
     });
     this.shared.holdsAttempts = true;
-    return true;
+    return undefined;
   }
 
-  /** Records that the attempt's handler has returned. */
-  release(attempt: HeldAttempt): void {
-    const slot = this.slots.get(attempt);
+  attemptEnded({ fencingToken }: GuardedAttempt): undefined {
+    const slot = this.slots.get(fencingToken);
     if (slot === undefined) return;
-    this.slots.delete(attempt);
+    this.slots.delete(fencingToken);
     this.freeSlots.push(slot);
     this.shared.vacate(slot);
   }
@@ -153,15 +151,15 @@ export class StandbyThread {
     for (let event: ThreadEvent | undefined = first; event !== undefined; event = this.nextEvent()) events.push(event);
     // The lease must know all heartbeats before any callback consults it, or it would see a gap that never existed.
     for (const event of events) {
-      if (event.type !== 'acknowledged' || event.clusterId !== this.session?.clusterId) continue;
+      if (event.type !== 'acknowledged' || event.clusterId !== this.session.opened?.welcome.clusterId) continue;
       const receivedAtMs = Math.min(event.receivedAtMs, systemTime.monotonicMs());
-      this.modules.lease.heard(Math.min(event.sentAtMs, receivedAtMs), receivedAtMs);
-      this.modules.heartbeats.noteLeader(event.leader);
+      this.session.lease.heard(Math.min(event.sentAtMs, receivedAtMs), receivedAtMs);
+      this.session.heartbeats.noteLeader(event.leader);
     }
     for (const event of events) {
-      if (event.type === 'tookOver') this.modules.onTookOver();
-      else if (event.type === 'cancelled') this.modules.onCancelled(event.ref);
-      else if (event.type === 'gaveBack') this.modules.onGaveBack(event.ref);
+      if (event.type === 'tookOver') this.session.resumeAfterBlock(BLOCKED_REASON);
+      else if (event.type === 'cancelled') this.session.runner.cancel(event.ref);
+      else if (event.type === 'gaveBack') this.session.warnings.lost(event.ref, BLOCKED_BEFORE_START);
     }
   }
 }
@@ -173,9 +171,10 @@ function clockOffsetMs(): number {
 }
 
 function warnOfFailure(error: unknown): void {
-  warnOnce(
+  warnAs(
+    'standby-thread',
     'SYNOD_NO_STANDBY_THREAD',
     '',
-    `The worker's standby thread can't run (${String(error)}), so a handler that blocks the event loop for longer than its job's lostAfterMs loses the job. Allow worker threads, or set maxBlockedMs to 0 to do without the thread.`,
+    `The worker's standby thread can't run (${String(error)}), so a handler that blocks the event loop for longer than its job's lostAfterMs loses the job. Allow worker threads, or turn this safeguard off.`,
   );
 }

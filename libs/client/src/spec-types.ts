@@ -1,0 +1,36 @@
+// The hand-written types to which the generated types of a job's spec refer.
+
+/** A task that calls the function which a {@link SynodWorker} registered under the name `handler`. */
+export interface HandlerTaskSpec {
+  readonly handler: string;
+  /** The handler's input, at most 256 KiB. */
+  readonly payload?: Uint8Array;
+  /**
+   * A value to encode as JSON and send as the payload. Use it instead of `payload`. When the job is fetched later, the
+   * encoded bytes appear in `payload`, and `json` is absent.
+   */
+  readonly json?: unknown;
+  /**
+   * If true, the payload is secret, and only the handler receives it. Anyone who reads the job sees `[synod:secret]`
+   * instead.
+   */
+  readonly secretPayload?: boolean;
+}
+
+/**
+ * A value for a parameter. It is sent as text, so give a string or a bigint for a number of more than 15 digits, and a
+ * string such as `2026-12-20` for a date.
+ */
+export type ParameterValue = string | number | bigint | boolean;
+
+/** Values for parameters, by name. */
+export type ParameterValues = Readonly<Record<string, ParameterValue>>;
+
+/**
+ * How a workflow step must have ended for a step that depends on it to run. A skipped step counts as `succeeded`, and a
+ * cancelled step as `failed`. `ran` is like `succeeded`, except that a skipped step makes its dependent skip too.
+ */
+export type NeededEnd = 'succeeded' | 'ran' | 'failed' | 'finished';
+
+/** Resource amounts by name: `cpu` in processors, `memory` in bytes, and `gpu` or any other name as a count. */
+export type Resources = Readonly<Record<string, number>>;

@@ -1,0 +1,386 @@
+import { randomInt } from 'node:crypto';
+import { hostname } from 'node:os';
+import timers from 'node:timers';
+import { VERSION } from '@synod/base';
+import type { CancelTimer } from '@synod/base';
+import {
+  callOnOwnConnection,
+  connect,
+  CoordinatorAddresses,
+  Heartbeats,
+  invitesCallers,
+  JournalOutbox,
+  LeaderSeeker,
+  LogPusher,
+  ReportOutbox,
+  type RpcSecurity,
+  WorkerLease,
+  WorkerSession,
+  FollowedCluster,
+} from '@synod/rpc';
+import { services } from '@synod/wire';
+import type { WireAttemptReportInput, WireHelloInput, WireSessionResponse, WireWelcome } from '@synod/wire';
+import { clientError, type SynodClientError } from '../../errors.js';
+import { toClientError } from '../../faults.js';
+import type { SubmitMiddleware } from '../../middleware/submissions.js';
+import { systemTime } from '../../system-time.js';
+import type { Resources } from '../../types.js';
+import { withoutUnset } from '../../values/plain.js';
+import type { Handler } from '../handlers/context.js';
+import type { HeldAttempt } from './attempt.js';
+import type { AttemptEvents } from './attempt-events.js';
+import { AttemptWarnings } from './attempt-warnings.js';
+import { Availability } from './availability.js';
+import type { LogOutput } from './log-output.js';
+import { AttemptRunner, NOT_STARTED } from './runner.js';
+import type { Safeguard } from './safeguard.js';
+import { StartQueue } from './start-queue.js';
+
+const SWEEP_INTERVAL_MS = 100;
+/** How long `stop` waits for handlers to return after it has aborted their signals. */
+const ABORT_GRACE_MS = 1_000;
+
+/** Node's own timer functions, which stay the same when a user's test installs fake timers. */
+const { setTimeout: setRealTimeout, clearTimeout: clearRealTimeout } = timers;
+
+/** A worker's options, checked and with their defaults. */
+export interface SessionOptions {
+  readonly workerId: string;
+  readonly incarnation: number;
+  readonly addresses: readonly string[];
+  readonly security: RpcSecurity;
+  readonly capacity: number;
+  readonly labels: Readonly<Record<string, string>>;
+  readonly resources: Resources | undefined;
+  readonly handlers: ReadonlyMap<string, Handler>;
+  readonly submitMiddleware: readonly SubmitMiddleware[] | undefined;
+  readonly logOutput: LogOutput | undefined;
+}
+
+export interface SessionModules {
+  readonly events: AttemptEvents;
+  /** Called once, before the session is complete. The safeguards may use the session from their first event on. */
+  createSafeguards(session: Session): readonly Safeguard[];
+  /** Called whenever a coordinator has accepted the worker, unless the worker is stopping. */
+  onAccepted(): void;
+  onDisconnected(error: SynodClientError): void;
+  /** Called once. `error` is undefined if `stop` was called. */
+  onStopped(error: unknown): void;
+}
+
+/** The connection that a coordinator has accepted last. */
+export interface OpenedSession {
+  readonly hello: WireHelloInput;
+  readonly welcome: WireWelcome;
+  readonly address: string;
+}
+
+/** What a worker offers beyond its capacity. */
+export interface ExtraSlots {
+  readonly count: number;
+  /** The sorted names of the only handlers for which the worker takes jobs while it has extra slots. */
+  readonly handlers: readonly string[];
+}
+
+/** A worker's side of the protocol: it registers, keeps its lease, passes assignments to its runner, and drains. */
+export class Session {
+  readonly lease = new WorkerLease();
+  readonly heartbeats: Heartbeats;
+  readonly queue: StartQueue;
+  readonly runner: AttemptRunner;
+  readonly warnings: AttemptWarnings;
+  opened: OpenedSession | undefined;
+  private readonly coordinators = new CoordinatorAddresses();
+  private readonly followed = new FollowedCluster();
+  private readonly outbox = new ReportOutbox((fencingToken) => this.acknowledged(fencingToken));
+  private readonly journalOutbox = new JournalOutbox();
+  private readonly safeguards: readonly Safeguard[];
+  private readonly availability: Availability;
+  private readonly logs: LogPusher;
+  private readonly stream: WorkerSession;
+  private phase: 'idle' | 'running' | 'draining' | 'stopped' = 'idle';
+  private extraSlots: ExtraSlots | undefined;
+  private helloSentAtMs = 0;
+  private lastHello: WireHelloInput = {};
+  private hasSaidGoodbye = false;
+  /** True after a block of the event loop, until the reports that the block held up are acknowledged. */
+  private hasDelayedReports = false;
+  /** The timers that run until the worker has stopped. */
+  private readonly timers: CancelTimer[] = [];
+  private giveUpAtMs = Infinity;
+
+  constructor(
+    readonly options: SessionOptions,
+    private readonly modules: SessionModules,
+  ) {
+    const { workerId, incarnation, security } = options;
+    this.coordinators.set('options', options.addresses);
+    const service = services.AgentService;
+    this.logs = new LogPusher({
+      read: ({ jobId, attempt, stdoutPosition, stderrPosition }) =>
+        this.runner.logOf(jobId, attempt)?.readingFrom(Number(stdoutPosition), Number(stderrPosition)),
+      open: (address, over) => callOnOwnConnection(service, address, security, (client) => client.pushLogs(over)),
+    });
+    const shared = { clock: systemTime, timers: systemTime, coordinators: this.coordinators };
+    // The session and the heartbeats use separate connections, so that heartbeats never queue behind payloads.
+    this.heartbeats = new Heartbeats(
+      { workerId, incarnation },
+      {
+        ...shared,
+        shortestLeaseMs: () => this.runner.shortestLeaseMs,
+        connect: (address) => connect(service, address, security, { ownConnection: true, keepalive: false }),
+        onAcknowledged: (sentAtMs) => this.heartbeatAcknowledged(sentAtMs),
+        onStranded: (silent, answering) => this.stream.leave(silent, answering),
+      },
+    );
+    this.stream = new WorkerSession(
+      workerId,
+      {
+        ...shared,
+        outbox: this.outbox,
+        journalOutbox: this.journalOutbox,
+        random: { nextUint32: () => randomInt(2 ** 32) },
+        connect: (address) => connect(service, address, security, { ownConnection: true }),
+        followed: this.followed,
+        leaderSeeker: new LeaderSeeker((address) => invitesCallers(address, security)),
+      },
+      {
+        hello: () => this.hello(),
+        welcomed: (welcome, address) => this.welcomed(welcome, address),
+        received: (message, address) => this.receive(message, address),
+        closed: (cause, address) => this.sessionClosed(cause, address),
+        outputToCopy: () => this.runner.outputToCopy(),
+      },
+    );
+    this.warnings = new AttemptWarnings(workerId, systemTime);
+    this.queue = new StartQueue(options.capacity, {
+      time: { monotonicMs: () => systemTime.monotonicMs(), after: afterRealTime },
+      mayStart: (attempt) => this.mayStart(attempt),
+      giveBack: (attempt, reason) => this.runner.giveBack(attempt, reason),
+    });
+    this.availability = new Availability({ clock: systemTime, queue: this.queue, session: this.stream });
+    this.safeguards = modules.createSafeguards(this);
+    this.runner = new AttemptRunner(options.handlers, {
+      clock: systemTime,
+      lease: this.lease,
+      queue: this.queue,
+      safeguards: this.safeguards,
+      warnings: this.warnings,
+      events: modules.events,
+      logOutput: options.logOutput,
+      journal: {
+        submitMiddleware: options.submitMiddleware,
+        write: (write, onAnswer) => {
+          this.journalOutbox.add(write, onAnswer);
+          this.stream.flush();
+        },
+      },
+      report: (fencingToken, report) => this.report(fencingToken, report),
+      onDoubt: () => this.stream.renew(),
+    });
+  }
+
+  get takesJobs(): boolean {
+    return this.phase === 'running';
+  }
+
+  /** Connects, unless the session has been stopped. */
+  start(): void {
+    if (this.phase !== 'idle') return;
+    this.phase = 'running';
+    this.timers.push(systemTime.every(SWEEP_INTERVAL_MS, () => this.sweep()));
+    for (const safeguard of this.safeguards) safeguard.workerStarted?.();
+    this.stream.start();
+  }
+
+  /** Takes no more jobs, and stops once all attempts are reported, or soon after `graceMs`. */
+  stop(graceMs: number | undefined): void {
+    if (this.phase === 'idle') this.finish(undefined);
+    if (this.phase === 'running') {
+      this.phase = 'draining';
+      // Reconnect without advertising any handlers, so that the cluster assigns no more jobs to this worker.
+      // Assignments that are already on their way are still run.
+      this.stream.renew();
+      for (const safeguard of this.safeguards) safeguard.workerStopping?.();
+    }
+    const giveUpAtMs = systemTime.monotonicMs() + (graceMs ?? Infinity);
+    if (this.phase === 'draining' && giveUpAtMs < this.giveUpAtMs) {
+      this.giveUpAtMs = giveUpAtMs;
+      this.timers.push(systemTime.after(graceMs ?? 0, () => this.giveUp()));
+    }
+  }
+
+  /** Offers the cluster these slots beyond the worker's capacity, or none. */
+  offerExtraSlots(extraSlots: ExtraSlots | undefined): void {
+    this.extraSlots = extraSlots;
+    this.queue.extraSlots = extraSlots?.count ?? 0;
+    this.stream.renew();
+  }
+
+  private giveUp(): void {
+    if (this.phase !== 'draining') return;
+    this.runner.endAll('stopped');
+    // Give the aborted handlers a moment to stop, and then disconnect. The attempts of handlers that stop in time are
+    // reported at once. The remaining jobs run on another worker after the cluster has declared this worker lost.
+    const cancel = systemTime.after(ABORT_GRACE_MS, () => {
+      if (!this.hasSaidGoodbye) this.finish(undefined);
+    });
+    this.timers.push(cancel);
+  }
+
+  private sweep(): void {
+    this.warnings.sweep();
+    this.runner.sweep();
+    this.queue.sweep();
+    this.availability.update();
+    this.endWhenDrained();
+  }
+
+  private mayStart(attempt: HeldAttempt): boolean {
+    if (!this.runner.mayStart(attempt)) return false;
+    if (this.outbox.isEmpty) this.hasDelayedReports = false;
+    return !this.hasDelayedReports;
+  }
+
+  private report(fencingToken: string, report: WireAttemptReportInput): void {
+    // A job is not to blame if this worker doesn't start it, or stops in the middle of it.
+    const isLost = report.end?.outcome === 'ATTEMPT_STATE_LOST';
+    if (isLost && (report.end?.errorType === NOT_STARTED || this.phase === 'draining')) {
+      this.availability.givingBack(fencingToken);
+    }
+    this.outbox.add(fencingToken, report);
+    this.stream.flush();
+  }
+
+  private acknowledged(fencingToken: string): void {
+    this.runner.acknowledged(fencingToken);
+    this.availability.acknowledged(fencingToken);
+    if (this.hasDelayedReports) this.queue.wake();
+  }
+
+  private heartbeatAcknowledged(sentAtMs: number): void {
+    this.runner.catchUp();
+    this.lease.heard(sentAtMs, systemTime.monotonicMs());
+    this.queue.wake();
+  }
+
+  /**
+   * Takes over again after a block of the event loop, during which another session has spoken for this worker. `reason`
+   * says why the worker takes no jobs until it has caught up.
+   */
+  resumeAfterBlock(reason: string): void {
+    this.hasDelayedReports = true;
+    this.runner.doubt();
+    this.availability.blocked(reason);
+    this.runner.stopUnsure();
+  }
+
+  private hello(): WireHelloInput {
+    this.helloSentAtMs = systemTime.monotonicMs();
+    this.lease.helloSent(this.helloSentAtMs);
+    this.lastHello = this.describe();
+    return this.lastHello;
+  }
+
+  private describe(): WireHelloInput {
+    const { extraSlots } = this;
+    return {
+      workerId: this.options.workerId,
+      incarnation: this.options.incarnation,
+      labels: withoutUnset(this.options.labels),
+      capacity: this.availability.advertiseCapacity(),
+      runsExec: false,
+      runsParts: true,
+      features: ['params', 'webhooks', 'journals', ...(extraSlots ? ['moreHandlers'] : [])],
+      resources: this.options.resources && withoutUnset(this.options.resources),
+      handlers: this.phase === 'draining' ? [] : (extraSlots?.handlers ?? [...this.options.handlers.keys()].sort()),
+      version: VERSION,
+      host: hostname(),
+      held: this.runner.refs(),
+    };
+  }
+
+  private welcomed(welcome: WireWelcome, address: string): void {
+    // Start this worker's lease, the time for which it may run jobs without hearing from a coordinator. The lease is
+    // counted from when the worker sent its Hello message. The cluster counts from a later moment, when it recorded the
+    // session. So the worker always stops its jobs before the cluster considers it lost.
+    if (this.opened === undefined) this.lease.heard(this.helloSentAtMs, systemTime.monotonicMs());
+    this.lease.welcomed();
+    this.runner.welcomed();
+    this.heartbeats.start(welcome, address);
+    for (const ref of welcome.outdated) this.runner.dropOutdated(ref);
+    this.opened = { hello: { ...this.lastHello, ...this.followed.served }, welcome, address };
+    if (this.takesJobs) this.modules.onAccepted();
+    this.runner.catchUp();
+    this.availability.update();
+    this.queue.wake();
+  }
+
+  private receive(message: WireSessionResponse, address: string): void {
+    const { assignments, cancellations, evictions, tailLogs } = message;
+    this.runner.catchUp();
+    if (tailLogs) this.logs.push(tailLogs, address);
+    if (assignments) {
+      for (const it of assignments.assignments) this.runner.assign(it);
+      this.heartbeats.assigned();
+    }
+    if (cancellations) for (const ref of cancellations.attempts) this.runner.cancel(ref);
+    if (evictions) for (const ref of evictions.attempts) this.runner.evict(ref);
+  }
+
+  private sessionClosed(cause: unknown, address: string): void {
+    this.logs.stop();
+    if (cause === undefined) return;
+    const error = this.sessionError(cause, address);
+    // Another thread of this worker has opened a session. That is no outage.
+    if (error.facts.reason === 'SESSION_REPLACED' && !this.isDrained) return;
+    if (isFatal(error)) this.finish(error);
+    else if (this.isDrained) this.finish(undefined);
+    else this.modules.onDisconnected(error);
+  }
+
+  private sessionError(cause: unknown, address: string): SynodClientError {
+    const error = toClientError(cause);
+    if (error.code !== 'unavailable') return error;
+    const message = `the session with the coordinator at ${address} broke: ${error.message}`;
+    const addresses = this.coordinators.all;
+    return clientError('unavailable', message, { reason: error.facts.reason, addresses, cause });
+  }
+
+  private get isDrained(): boolean {
+    return this.phase === 'draining' && this.runner.isEmpty && this.outbox.isEmpty;
+  }
+
+  private endWhenDrained(): void {
+    if (!this.isDrained || !this.stream.isOpen) return;
+    this.hasSaidGoodbye = true;
+    void this.stream.goodbye().then(() => this.finish(undefined));
+  }
+
+  /** Stops the worker. `error` is undefined if `stop` was called. */
+  finish(error: unknown): void {
+    if (this.phase === 'stopped') return;
+    this.phase = 'stopped';
+    for (const cancel of this.timers.splice(0)) cancel();
+    for (const safeguard of this.safeguards) safeguard.workerStopped?.();
+    this.heartbeats.stop();
+    this.stream.stop();
+    this.logs.stop();
+    if (error !== undefined) this.runner.endAll('stopped');
+    this.runner.announceUnfinished();
+    this.modules.onStopped(error);
+  }
+}
+
+/** A timer for the pauses between handlers. With a fake timer, such a pause would never end. */
+function afterRealTime(delayMs: number, callback: () => void): CancelTimer {
+  const timer = setRealTimeout(callback, delayMs);
+  return () => clearRealTimeout(timer);
+}
+
+/** Whether the error is permanent, so that trying another coordinator would not help. */
+function isFatal(error: SynodClientError): boolean {
+  return ['incarnationOutdated', 'invalidArgument', 'unauthenticated', 'permissionDenied', 'unimplemented'].includes(
+    error.code,
+  );
+}
