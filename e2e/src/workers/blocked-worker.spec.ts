@@ -22,6 +22,7 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
   let free: SynodWorker | undefined;
   let logFile: string;
   let command: string;
+  let commandWith: (options: object) => string;
 
   beforeAll(async () => {
     authority = await Authority.create();
@@ -36,7 +37,8 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
     const source = join(__dirname, 'programs/blocking-worker.ts');
     execFileSync(join(ROOT, 'node_modules/.bin/esbuild'), [source, `--outfile=${bundle}`, ...flags]);
     logFile = join(cluster.directory, 'logs', 'blocking.log');
-    command = `'${process.execPath}' '${bundle}' '${JSON.stringify(credentials)}'`;
+    commandWith = (options) => `'${process.execPath}' '${bundle}' '${JSON.stringify(options)}'`;
+    command = commandWith(credentials);
     blocking = new WorkerProcess({ command, workerId: 'blocking', addresses: cluster.addresses, logFile });
     await blocking.untilRegistered(cluster.client);
   });
@@ -66,7 +68,7 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
     ['a promise', 'uncaught in a promise'],
     ['an event', 'spawn no-such-program ENOENT'],
   ])('an uncaught error in %s fails only its attempt, even if the handler never returns', async (where, message) => {
-    const { attempts } = await run(job('uncaught', where, { killGraceMs: 10 * HANG_LIMIT_MS }));
+    const { attempts } = await run(job('uncaught', where, { killGraceMs: 100 }));
     expect(attempts).toMatchObject([{ state: 'failed', message }]);
   });
 
@@ -75,6 +77,11 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
     const warning = /SYNOD_UNCAUGHT_ERROR.*uncaught in a late timer/;
     await until('the warning', async () => warning.test(readFileSync(logFile, 'utf8')) || undefined);
     expect((await run(job('echo', 1))).attempts).toMatchObject([{ state: 'succeeded' }]);
+  });
+
+  it('a handler that heeds its signal after an uncaught error is reported without waiting for the grace period', async () => {
+    const { attempts } = await run(job('uncaught', 'a promise', { killGraceMs: 10 * HANG_LIMIT_MS }));
+    expect(attempts).toMatchObject([{ state: 'failed', message: 'uncaught in a promise' }]);
   });
 
   it('a blocked worker gives back what has not started, and keeps its job when the leader dies', async () => {
@@ -129,6 +136,15 @@ describe('cluster (3 coordinators with TLS and tokens) and a TypeScript worker i
     await blocking.untilRegistered(cluster.client);
     expect((await run(job('uncaught', 'a promise'))).state).toBe('failed');
     blocking.signal('SIGHUP');
+    expect(await blocking.untilExited()).toBe(1);
+  });
+
+  it("without the safeguard uncaught-errors, a handler's uncaught error ends the process", async () => {
+    const options = { ...credentials, disableSafeguards: ['uncaught-errors'] };
+    const { addresses } = cluster;
+    blocking = new WorkerProcess({ command: commandWith(options), workerId: 'unguarded', addresses, logFile });
+    await blocking.untilRegistered(cluster.client);
+    await cluster.client.submit(job('uncaught', 'a timer'));
     expect(await blocking.untilExited()).toBe(1);
   });
 });
