@@ -15,6 +15,7 @@ from .harness import Harness, exit_status
         ("tasks --max-memory 200000", "Celery's 200000 is 200000Ki"),
         ("tasks --max-memory 0Mi", "above 0"),
         ("tasks --max-memory much", "500Mi"),
+        ("tasks --disable-safeguards leftovers,environ", "no safeguard 'environ': give all, or some of background-"),
         ("tasks --labels zone", "name=value"),
         ("tasks --resources memory=much", "8Gi"),
         ("tasks --stop-timeout 30", "30s"),

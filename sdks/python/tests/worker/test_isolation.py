@@ -27,7 +27,7 @@ def test_the_next_job_finds_the_process_as_the_imports_left_it(harness: Harness,
     for what in untidy.CHANGES:
         [attempt] = harness.wait(harness.submit(untidy.change.job(what))).attempts
         assert attempt.state == "succeeded", what
-        assert (b"SynodWarning" in attempt.stderr_tail) == (what in ("directory", "environment")), what
+        assert (b"SynodWarning" in attempt.stderr_tail) == (what == "directory"), what
         assert_unchanged()
     assert harness.wait(harness.submit(untidy.disturb_loop.job())).attempts[0].error_type == "SystemExit"
     assert_unchanged()
@@ -36,11 +36,6 @@ def test_the_next_job_finds_the_process_as_the_imports_left_it(harness: Harness,
 
     harness.run(untidy.change.job("closed loop" if concurrency == 1 else "stdin"))
     assert_unchanged()
-
-    (harness.directory / "lazy_settings.py").write_text("import os; os.environ['LAZY'] = '1'")
-    harness.run(untidy.change.job("import"))
-    assert "LAZY" in harness.run(untidy.inspect_process.job())["environment"]
-    assert [harness.run(untidy.use_environment.job(tenant)) for tenant in "ab"] == [["key.json", None]] * 2
 
 
 def test_a_process_that_dies_through_no_fault_of_a_job_does_not_fail_it(

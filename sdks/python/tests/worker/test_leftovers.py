@@ -15,7 +15,7 @@ def test_what_an_unsuccessful_attempt_leaves_is_gone_before_its_report(harness: 
     harness.start("untidy", f"--concurrency={concurrency}")
 
     pid = harness.run(untidy.warm_up.job())
-    for what in ["branch", "timer"]:
+    for what in ["branch", "branch with a task of its own"]:
         assert harness.outcomes(harness.submit(untidy.leave_async.job(what, kill_grace=ENDLESS_GRACE))) == ["failed"]
         assert harness.lock_is_free(), what
     assert harness.run(tasks.pid.job()) == pid
@@ -25,12 +25,22 @@ def test_what_an_unsuccessful_attempt_leaves_is_gone_before_its_report(harness: 
     assert harness.outcomes(job_id) == ["cancelled"]
     assert harness.lock_is_free()
 
-    jobs = [untidy.leave.job(what, kill_grace=ENDLESS_GRACE) for what in ["pool call", "daemon", "fork"]]
+    jobs = [untidy.leave.job(what, kill_grace=ENDLESS_GRACE) for what in ["pool call", "daemon", "fork", "fork server"]]
     for job in [*jobs, untidy.leave_async.job("task", kill_grace=ENDLESS_GRACE)]:
         pid = harness.run(untidy.warm_up.job())
         assert harness.outcomes(harness.submit(job)) == ["failed"]
         assert harness.lock_is_free(), job
         assert harness.run(tasks.pid.job()) != pid
+
+
+@pytest.mark.parametrize("concurrency", [1, 2])
+def test_daemon_threads_helpers_and_idle_pools_are_no_leftovers(harness: Harness, concurrency: int) -> None:
+    harness.start("untidy", f"--concurrency={concurrency}")
+    pid = harness.run(tasks.pid.job())
+    for what in untidy.HARMLESS:
+        [attempt] = harness.wait(harness.submit(untidy.fail_after.job(what, kill_grace=ENDLESS_GRACE))).attempts
+        assert attempt.message == f"ValueError: {what}"
+        assert harness.run(tasks.pid.job()) == pid, what
 
 
 def test_a_replaced_process_runs_its_atexit_functions(harness: Harness) -> None:

@@ -1,10 +1,11 @@
 """`--max-jobs-per-process` and `--max-memory`."""
 
+import os
 from collections import Counter
 
 import pytest
 
-from . import tasks
+from . import tasks, untidy
 from .harness import Harness, until
 
 
@@ -43,6 +44,13 @@ def test_a_replaced_process_finishes_its_background_work(harness: Harness) -> No
     harness.run(tasks.finish_later.job())
     harness.release()
     until((harness.directory / "finished").exists)
+
+
+@pytest.mark.parametrize("what", ["fork server pool", "idle pool of a library"])
+def test_helpers_and_idle_pools_do_not_keep_a_replaced_process_alive(harness: Harness, what: str) -> None:
+    harness.start("untidy", "--max-memory=1Mi")
+    pid = harness.run(untidy.succeed_after.job(what))
+    until(lambda: not os.path.exists(f"/proc/{pid}"))
 
 
 def test_a_limit_below_the_imports_warns_once_and_jobs_still_run(

@@ -6,7 +6,7 @@ from pathlib import Path
 import pytest
 
 import synod
-from synod.worker.core.child.interrupts import Interrupts, install
+from synod.worker.safeguards.timeout_errors.in_child import Interrupts, install
 
 from . import slow_tasks
 from .harness import HANG_LIMIT, Harness

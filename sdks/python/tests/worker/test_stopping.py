@@ -1,3 +1,4 @@
+import asyncio
 import os
 import signal
 from contextlib import suppress
@@ -7,11 +8,11 @@ import pytest
 
 from synod.worker.core.attempt import Attempt
 from synod.worker.core.process_tree import descendants
-from synod.worker.core.suspect_failures import SuspectFailures
 from synod.worker.generated import wire
+from synod.worker.safeguards.interruptions.in_supervisor import Interruptions
 
 from . import tasks, untidy
-from .harness import Harness, exit_status, until
+from .harness import HANG_LIMIT, Harness, exit_status, until
 
 SHORT_GRACE = timedelta(milliseconds=100)
 ENDLESS_GRACE = timedelta(hours=1)
@@ -108,23 +109,25 @@ def test_a_signal_to_all_processes_while_they_start_is_an_orderly_stop(harness: 
     assert exit_status(supervisor) == 0
 
 
+@pytest.mark.anyio
 @pytest.mark.parametrize(
-    ("message", "is_signalled", "state"),
+    ("is_hit", "is_signalled", "state"),
     [
-        ("died with <Signals.SIGTERM: 15>.", True, wire.ATTEMPT_STATE_LOST),
-        ("returned non-zero exit status 143.", True, wire.ATTEMPT_STATE_LOST),
-        ("died with <Signals.SIGTERM: 15>.", False, wire.ATTEMPT_STATE_FAILED),
-        ("'convert page-2' returned non-zero exit status 1.", True, wire.ATTEMPT_STATE_FAILED),
+        (True, True, wire.ATTEMPT_STATE_LOST),
+        (True, False, wire.ATTEMPT_STATE_FAILED),
+        (False, True, wire.ATTEMPT_STATE_FAILED),
     ],
 )
-def test_a_programs_death_waits_for_the_supervisors_signal(message: str, is_signalled: bool, state: int) -> None:
+async def test_a_programs_death_waits_for_the_supervisors_signal(is_hit: bool, is_signalled: bool, state: int) -> None:
     attempt = Attempt(wire.Assignment(), received_at=0, hello_at=0)
-    attempt.is_exposed = True
-    suspects = SuspectFailures()
-    assert suspects.hold(attempt, wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, message=message), now=0)
-    assert suspects.take_decided(now=0.1) == []
-    suspects.is_worker_signalled = is_signalled
-    assert [end.outcome for _, end in suspects.take_decided(now=2)] == [state]
+    safeguard = Interruptions(wait_seconds=HANG_LIMIT.total_seconds() if is_signalled else 0)
+    if is_hit:
+        safeguard.note_received(attempt, None)
+    if is_signalled:
+        asyncio.get_running_loop().call_soon(safeguard.worker_stopping)
+
+    failure = wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, message="returned non-zero exit status 143.")
+    assert (await safeguard.attempt_ended(attempt, failure)).outcome == state
 
 
 def test_the_stop_timeout_gives_the_job_back_without_counting_a_loss(harness: Harness) -> None:

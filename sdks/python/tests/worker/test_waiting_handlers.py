@@ -3,9 +3,10 @@ import shutil
 import pytest
 
 from synod.worker.core.attempt import Attempt
-from synod.worker.core.messages import Waiting
-from synod.worker.core.waiting_handlers import ExtraSlots, WaitingHandlers
+from synod.worker.core.safeguard import ExtraSlots
 from synod.worker.generated import wire
+from synod.worker.safeguards.extra_slots import Wait
+from synod.worker.safeguards.extra_slots.in_supervisor import WaitingHandlers
 
 from . import waiting_tasks
 from .harness import Harness
@@ -16,12 +17,20 @@ def attempt_of(handler: str) -> Attempt:
     return Attempt(wire.Assignment(job_id="j1", spec=spec), received_at=0, hello_at=0)
 
 
-@pytest.fixture
-def waiting(monkeypatch: pytest.MonkeyPatch) -> WaitingHandlers:
-    monkeypatch.setattr("time.monotonic", lambda: 100.0)
-    waiting = WaitingHandlers(capacity=2)
-    waiting.handlers = ["book", "page"]
-    return waiting
+class FullWorker:
+    def __init__(self) -> None:
+        self.capacity = 2
+        self.handlers = ["book", "page"]
+        self.running = [attempt_of("book"), attempt_of("book")]
+        self.extra_slots: ExtraSlots | None = None
+
+    def attempts(self) -> list[Attempt]:
+        return self.running
+
+    def offer(self, extra: ExtraSlots | None) -> bool:
+        has_changed = extra != self.extra_slots
+        self.extra_slots = extra
+        return has_changed
 
 
 def test_nested_waits_finish_on_a_worker_with_one_process(harness: Harness) -> None:
@@ -30,21 +39,27 @@ def test_nested_waits_finish_on_a_worker_with_one_process(harness: Harness) -> N
     assert harness.run(waiting_tasks.book.job()) == 2
 
 
-def test_a_slot_is_added_only_while_all_handlers_wait(
-    waiting: WaitingHandlers, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    attempts = [attempt_of("book"), attempt_of("book")]
-    waiting.record(attempts[0], Waiting(1, 2, "j2", ["book", "page", "print"]))
-    assert waiting.extra_slots(attempts) is None
-    waiting.record(attempts[1], Waiting(2, 2, None, []))
-    assert waiting.extra_slots(attempts) == ExtraSlots(1, ["page"])
+def test_a_slot_is_added_only_while_all_handlers_wait(monkeypatch: pytest.MonkeyPatch) -> None:
+    worker = FullWorker()
+    safeguard = WaitingHandlers(worker)
+
+    def offer_after_tick() -> ExtraSlots | None:
+        safeguard.tick()
+        return worker.extra_slots
+
+    monkeypatch.setattr("time.monotonic", lambda: 100.0)
+    safeguard.note_received(worker.running[0], Wait(2, "j2", ["book", "page", "print"]))
+    assert offer_after_tick() is None
+    safeguard.note_received(worker.running[1], Wait(2, None, []))
+    assert offer_after_tick() == ExtraSlots(1, ["page"])
     monkeypatch.setattr("time.monotonic", lambda: 106.0)
-    assert waiting.extra_slots(attempts) is None
+    assert offer_after_tick() is None
 
 
-def test_a_long_wait_for_a_job_that_has_not_started_is_logged_once(waiting: WaitingHandlers) -> None:
+def test_a_long_wait_for_a_job_that_has_not_started_is_logged_once() -> None:
+    safeguard = WaitingHandlers(FullWorker())
     attempt = attempt_of("book")
     for seconds in (2, 10, 12):
-        waiting.record(attempt, Waiting(1, seconds, f"j{seconds}", []))
+        safeguard.note_received(attempt, Wait(seconds, f"j{seconds}", []))
     [line] = attempt.open_log().stderr.tail().splitlines()
     assert b"deadlock. See: synod job explain j10" in line

@@ -4,8 +4,8 @@ import asyncio
 import atexit
 import codecs
 import fcntl
-import functools
 import logging
+import multiprocessing
 import os
 import resource
 import signal
@@ -15,7 +15,7 @@ import sys
 import threading
 import time
 from collections.abc import Callable
-from concurrent.futures import ThreadPoolExecutor
+from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from datetime import timedelta
 from pathlib import Path
 from typing import IO, Any
@@ -65,6 +65,11 @@ def leave(what: str, context: synod.Context) -> None:
         with lock:
             if os.fork() == 0:
                 wait_for("never")
+    elif what == "fork server":
+        lock.close()
+        Path("started").unlink(missing_ok=True)
+        multiprocessing.get_context("forkserver").Process(target=start_and_work_forever).start()
+        wait_for("started")
     else:
         threading.Thread(target=work_until, args=("done", lock)).start()
     if what == "thread, and snooze":
@@ -86,8 +91,8 @@ async def leave_async(what: str) -> None:
     if what == "task":
         TASKS.add(asyncio.create_task(work_forever(take_lock())))
         await asyncio.sleep(0)
-    if what == "timer":
-        asyncio.get_running_loop().call_later(600, take_lock().close)
+    if what == "branch with a task of its own":
+        await asyncio.gather(asyncio.wait_for(work_forever(take_lock()), 600), refuse())
     if what == "to_thread":
         await asyncio.to_thread(start_and_work_forever)
     raise ValueError(what)
@@ -97,6 +102,42 @@ def start_and_work_forever() -> None:
     lock = take_lock()
     Path("started").touch()
     work_until("never", lock)
+
+
+class LibraryPool(Executor):
+    """Like joblib's pool, this starts a thread and a process at its first call, and keeps them until Python exits."""
+
+    def submit(self, function: Callable[..., Any], /, *args: Any, **kwargs: Any) -> Future[Any]:
+        threading.Thread(target=threading.main_thread().join).start()
+        multiprocessing.get_context("spawn").Process(target=time.sleep, args=(600,), daemon=True).start()
+        future: Future[Any] = Future()
+        future.set_result(function(*args, **kwargs))
+        return future
+
+
+def use_pool(start_method: str) -> None:
+    with multiprocessing.get_context(start_method).Pool(1) as pool:
+        pool.apply(int)
+
+
+HARMLESS: dict[str, Callable[[], object]] = {
+    "daemon thread": lambda: threading.Thread(target=wait_for, args=("never",), daemon=True).start(),
+    "spawning pool": lambda: use_pool("spawn"),
+    "fork server pool": lambda: use_pool("forkserver"),
+    "idle pool of a library": lambda: LibraryPool().submit(int),
+}
+
+
+@synod.handler("succeed_after")
+def succeed_after(what: str) -> int:
+    HARMLESS[what]()
+    return os.getpid()
+
+
+@synod.handler("fail_after")
+def fail_after(what: str) -> None:
+    HARMLESS[what]()
+    raise ValueError(what)
 
 
 @synod.handler("start_background")
@@ -136,7 +177,6 @@ def rewrap_stdout() -> None:
 
 CHANGES: dict[str, Callable[[], object]] = {
     "directory": lambda: os.chdir("/"),
-    "environment": lambda: os.environ.clear(),
     "umask": lambda: os.umask(0o777),
     "closed stream": lambda: sys.stderr.close(),
     "detached stream": rewrap_stdout,
@@ -154,29 +194,14 @@ def change(what: str) -> None:
         asyncio.get_event_loop().close()
     elif what == "stdin":
         sys.stdin.close()
-    elif what == "import":
-        __import__("lazy_settings")
     else:
         CHANGES[what]()
 
 
-@functools.cache
-def set_up_once() -> None:
-    os.environ["CREDENTIALS"] = "key.json"
-
-
-@synod.handler("use_environment")
-def use_environment(tenant: str) -> list[str | None]:
-    set_up_once()
-    found = [os.environ.get("CREDENTIALS"), os.environ.get("TENANT")]
-    os.environ["TENANT"] = tenant
-    return found
-
-
 @synod.handler("report_error")
 def report_error() -> None:
-    """Like an error tracker, this starts a thread at the first error, and sends what is left at the exit."""
-    threading.Thread(target=wait_for, args=("never",), daemon=True).start()
+    """Leaves a thread. Like an error tracker, it also sends something at the exit."""
+    threading.Thread(target=wait_for, args=("never",)).start()
     atexit.register(Path("reported").touch)
     raise ValueError("bad row")
 

@@ -2,11 +2,14 @@
 
 A worker is a tree of processes:
 
-    supervisor              talks to the cluster, and imports no user code    supervisor.py, cluster/
-      watchdog              one for each child; kills it at the lease's end   watchdog.py
-        child               imports the user's modules and runs handlers      child/
+    supervisor              talks to the cluster, and imports no user code    supervisor.py, core/
+      watchdog              one for each child; kills it at the lease's end   core/watchdog.py
+        child               imports the user's modules and runs handlers      child.py, core/child/
           other processes   whatever the handlers start
 
 A handler can block every thread of its process by holding the GIL, so the supervisor sends the heartbeats. The
 supervisor can be suspended or killed, so a third process enforces the lease.
+
+Begin with `Runner._run` in core/runner.py, which takes a job from its assignment to its report. The core knows the
+safeguards only through core/safeguard.py.
 """

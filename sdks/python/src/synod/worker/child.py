@@ -1,109 +1,37 @@
-"""A child's entry point: `python -m synod.worker.child WORK_FD STOP_FD SHARED_FD`."""
+"""Assembles a child from the core and the safeguards: `python -m synod.worker.child WORK_FD STOP_FD SHARED_FD`."""
 
-import asyncio
-import faulthandler
-import os
 import sys
-from typing import Any
+from collections.abc import Collection
 
-from synod._default_client import connect_as_worker
-from synod.handlers import Handler
-from synod.hooks.events import observed_outcomes
-from synod.tasks import import_handlers
-from synod.worker.core import messages, process_tree
-from synod.worker.core.child import errors, hooks, interrupts, sources
-from synod.worker.core.child.executor import Executor
-from synod.worker.core.child.lifecycle import run_start_hooks
-from synod.worker.core.child.link import Link
-from synod.worker.core.child.output import Output
-from synod.worker.core.child.signals import StopSignals
-from synod.worker.core.child.work import Tracker
-from synod.worker.core.shared_state import SharedState
-
-
-def main(work_fd: int, stop_fd: int, shared_fd: int) -> None:
-    process_tree.die_with_parent()
-    # A crash in native code then leaves a Python traceback in the attempt's log.
-    if sys.version_info >= (3, 14):
-        # The C stack would push that traceback out of the end of the log, which the attempt's record keeps.
-        faulthandler.enable(all_threads=False, c_stack=False)
-    else:
-        faulthandler.enable(all_threads=False)
-    shared = SharedState(shared_fd)
-    os.close(shared_fd)
-    signals = StopSignals(shared)
-    interrupts.install()
-    link = Link(work_fd)
-    stops = Link(stop_fd)
-    load = link.receive()
-    if not isinstance(load, messages.Load):
-        return
-
-    connect_as_worker(load.connection)
-    output = Output(link, is_shared=load.concurrency > 1)
-    # Modules may create clients that bind to the current event loop when they are imported.
-    loop = asyncio.new_event_loop()
-    asyncio.set_event_loop(loop)
-    tracker = Tracker(loop, is_shared=load.concurrency > 1)
-    late_exit = messages.Retire(None, "left code running that called os._exit")
-    hooks.install(tracker, shared, on_late_exit=lambda: link.send(late_exit))
-    if load.reload:
-        sources.distrust_fresh_bytecode()
-    handlers = _import_handlers(load, link)
-    output.capture_logging(load.log_level)
-    _start_process(tracker, link)
-    tracker.modules_loaded()
-    output.flush()
-    executor = Executor(handlers, link, output, shared, tracker, signals)
-    # Names may be members of a string enum, and messages take only plain strings.
-    queues = {
-        str.__str__(name): str.__str__(handler.options.get("queue") or "default") for name, handler in handlers.items()
-    }
-    with_retry_for = frozenset(name for name in queues if handlers[name].retry_for is not None)
-    link.send(
-        messages.Ready(
-            queues,
-            {name for name in queues if handlers[name].has_async_layer},
-            os.getpid(),
-            observed_outcomes(),
-            with_retry_for,
-        )
-    )
-    executor.serve(load.concurrency, stops)
+from synod.worker.core.child.main import main
+from synod.worker.core.child.process import Process
+from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.safeguards._ownership.patches import track_work
+from synod.worker.safeguards.background_work.in_child import BackgroundWork
+from synod.worker.safeguards.environment.in_child import Environment
+from synod.worker.safeguards.extra_slots.in_child import WaitReports
+from synod.worker.safeguards.interruptions.in_child import InterruptedPrograms
+from synod.worker.safeguards.leftovers.in_child import Leftovers
+from synod.worker.safeguards.log_records.in_child import LogRecords
+from synod.worker.safeguards.process_state.in_child import ProcessState
+from synod.worker.safeguards.timeout_errors.in_child import IgnoredSoftTimeouts, TimeoutErrors
 
 
-def _import_handlers(load: messages.Load, link: Link) -> dict[str, Handler[Any, Any]]:
-    modules = load.modules
-    try:
-        try:
-            handlers = import_handlers(modules)
-        finally:
-            if load.reload:
-                link.send(messages.Sources(sources.source_roots()))
-        _refuse_green_threads()
-        return handlers
-    except Exception as error:
-        message = errors.traceback_of(error)
-        if isinstance(error, ModuleNotFoundError) and any(f"{name}.".startswith(f"{error.name}.") for name in modules):
-            message += f"\nStart the worker in the directory that contains it (not {os.getcwd()}), or set PYTHONPATH."
-        link.send(messages.LoadFailed(message))
-        sys.exit(1)
-
-
-def _start_process(tracker: Tracker, link: Link) -> None:
-    try:
-        run_start_hooks(tracker)
-    except Exception as error:
-        link.send(messages.LoadFailed(f"A hook of on_process_start has failed.\n{errors.traceback_of(error)}"))
-        sys.exit(1)
-
-
-def _refuse_green_threads() -> None:
-    """As a greenlet, the thread that waits for the supervisor's requests would block the whole process."""
-    monkey = sys.modules.get("gevent.monkey")
-    if monkey is not None and monkey.is_module_patched("threading"):
-        raise RuntimeError("gevent has patched threads, which the worker needs: use monkey.patch_all(thread=False)")
+def create_safeguards(process: Process, disabled: Collection[str]) -> list[ChildSafeguard]:
+    """The core calls the safeguards in the order of the list."""
+    safeguards: list[ChildSafeguard] = []
+    if users := [kind for kind in (InterruptedPrograms, Leftovers, BackgroundWork) if kind.name not in disabled]:
+        tracker = track_work(process)
+        # The tracker comes after its users, because it forgets an attempt that has ended.
+        safeguards += [*(kind(process, tracker) for kind in users), tracker]
+    # `ProcessState` comes after `InterruptedPrograms`, which looks for the signal handlers that an attempt has set.
+    others = (LogRecords, ProcessState, Environment, WaitReports, TimeoutErrors)
+    safeguards += [kind(process) for kind in others if kind.name not in disabled]
+    if TimeoutErrors.name in disabled:
+        safeguards.append(IgnoredSoftTimeouts(process))
+    return safeguards
 
 
 if __name__ == "__main__":
-    main(*map(int, sys.argv[1:]))
+    work_fd, stop_fd, shared_fd = map(int, sys.argv[1:])
+    main(work_fd, stop_fd, shared_fd, create_safeguards)

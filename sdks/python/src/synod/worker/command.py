@@ -10,9 +10,10 @@ from collections.abc import Sequence
 from contextlib import suppress
 
 from synod.worker.core.errors import WorkerError
+from synod.worker.core.options import WorkerOptions
 from synod.worker.core.output.own_output import OwnOutput
 from synod.worker.core.process_tree import STOP_SIGNALS
-from synod.worker.options import WorkerOptions, parse_options
+from synod.worker.options import parse_options
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -35,10 +36,10 @@ def run(options: WorkerOptions) -> int:
     child_environment = dict(os.environ)
     os.environ["GRPC_ENABLE_FORK_SUPPORT"] = "0"
     os.environ.setdefault("GRPC_VERBOSITY", "NONE")
-    from synod.worker.core.supervisor import Supervisor
+    from synod.worker.supervisor import supervise
 
     try:
-        asyncio.run(Supervisor(options, child_environment, output).run())
+        asyncio.run(supervise(options, child_environment, output))
     except WorkerError as error:
         output.write_last_words(str(error))
         return 1

@@ -9,64 +9,17 @@ import secrets
 import socket
 import ssl
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field, fields
+from dataclasses import fields
 from typing import Any
 
+from synod.worker.core.options import WorkerOptions
 from synod.worker.processors import usable_processors
+from synod.worker.safeguards import safeguard_names
 
 _DEFAULT_ADDRESSES = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 _MAX_CAPACITY = 10_000
 _SECONDS_PER_UNIT = {"ms": 0.001, "s": 1, "m": 60, "h": 3_600, "d": 86_400}
 _AMOUNT_PER_UNIT = {"": 1, "K": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "Ki": 2**10, "Mi": 2**20, "Gi": 2**30, "Ti": 2**40}
-
-
-@dataclass(frozen=True, kw_only=True)
-class WorkerOptions:
-    modules: list[str]
-    processes: int
-    concurrency: int
-    max_jobs_per_process: int | None
-    max_memory_bytes: int | None
-    reload: bool
-    worker_id: str
-    queues: list[str]
-    labels: dict[str, str]
-    resources: dict[str, float]
-    stop_timeout_seconds: float
-    log_level: str
-    addresses: list[str]
-    submit_addresses: list[str] | None
-    token: str | None = field(repr=False)
-    submit_token: str | None = field(repr=False)
-    tls_ca: str | None
-    tls_cert: str | None
-    tls_key: str | None
-    insecure: bool
-
-    @property
-    def capacity(self) -> int:
-        return self.processes * self.concurrency
-
-    @property
-    def replaces_processes(self) -> bool:
-        """Whether healthy processes are replaced too."""
-        return self.reload or self.max_jobs_per_process is not None or self.max_memory_bytes is not None
-
-    @property
-    def uses_tls(self) -> bool:
-        return bool(self.tls_ca or self.tls_cert or self.tls_key)
-
-    @property
-    def client_arguments(self) -> dict[str, Any]:
-        """The arguments of a `Client` for the worker's cluster. None would let a variable fill in another value."""
-        files = {"tls_ca": self.tls_ca, "tls_cert": self.tls_cert, "tls_key": self.tls_key}
-        return {
-            "address": self.submit_addresses or self.addresses,
-            "token": self.submit_token or self.token or "",
-            "insecure": self.insecure,
-            # A handler may change the working directory before the client reads the files.
-            **{name: os.path.abspath(path) if path else "" for name, path in files.items()},
-        }
 
 
 def parse_options(arguments: Sequence[str], environment: Mapping[str, str]) -> WorkerOptions:
@@ -126,6 +79,15 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
         help="replace a process that has more resident memory than this after an attempt, such as 500Mi",
     )
     add("--reload", action="store_true", help="for development: replace the processes when a Python file changes")
+    add(
+        "--disable-safeguards",
+        dest="disabled_safeguards",
+        type=_safeguards,
+        action="extend",
+        default=[],
+        metavar="A,B",
+        help=f"safeguards to turn off: all, or some of {', '.join(safeguard_names())}",
+    )
     add(
         "--id",
         dest="worker_id",
@@ -263,6 +225,14 @@ def _list(text: str) -> list[str]:
     if not items:
         raise argparse.ArgumentTypeError("give at least one value")
     return list(dict.fromkeys(items))
+
+
+def _safeguards(text: str) -> list[str]:
+    names, known = _list(text), safeguard_names()
+    for name in names:
+        if name != "all" and name not in known:
+            raise argparse.ArgumentTypeError(f"there is no safeguard {name!r}: give all, or some of {', '.join(known)}")
+    return known if "all" in names else names
 
 
 def _pairs(text: str) -> list[tuple[str, str]]:

@@ -47,14 +47,7 @@ class Attempt:
         """The handler's outcome, if it may be reported only when the work that the handler has left is gone."""
         self.has_certain_leftovers = True
         """False if that work may belong to other attempts in the process."""
-        self.is_exposed = False
-        """Whether a signal to all processes of the worker could have failed the attempt, or cut its work short."""
-        self.handovers = 0
-        """How many children have been given the attempt."""
         self._process: SharedState | None = None
-        self.seen_waiting_at = -math.inf
-        """When the handler was last seen waiting for another job."""
-        self.has_reported_stall = False
         self.log: AttemptLog | None = None
 
     @property
@@ -86,7 +79,6 @@ class Attempt:
     def start(self, key: int, process: SharedState) -> Run:
         """Starts the attempt's clock, and returns the message for its child."""
         spec = self.assignment.spec
-        self.handovers += 1
         self._process = process
         self.started_at_ms = time.time_ns() // 1_000_000
         self.long_at = time.monotonic() + _LONG_ATTEMPT_SECONDS

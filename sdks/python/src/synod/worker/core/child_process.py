@@ -34,9 +34,7 @@ _WATCHDOG = str(Path(__file__).with_name("watchdog.py"))
 _NEIGHBOUR_WAIT_SECONDS = 30
 # How long a retired child may stay for the background work of successful attempts.
 _BACKGROUND_WAIT_SECONDS = 300
-# How long a healthy child that is being replaced waits for daemon threads, which often never end.
-_DAEMON_WAIT_SECONDS = 3
-# How long such a child may take to exit before it can be killed to make room for another.
+# How long a healthy child that is being replaced may take to exit before it can be killed to make room for another.
 _PLANNED_EXIT_SECONDS = 10
 # An event loop that has not run for this long counts as blocked.
 _BLOCKED_SECONDS = 1
@@ -46,6 +44,7 @@ _STUCK_SECONDS = 3
 
 class ChildProcess:
     """Calls `on_end` once for each attempt: when it has succeeded, or else when all of its work is gone.
+    The end is None if the process has died before it took the attempt.
 
     A child that is not fit for further attempts is retired. It finishes those that it has, and then exits.
     """
@@ -61,9 +60,9 @@ class ChildProcess:
         *,
         on_sources: Callable[[list[str]], None],
         on_ready: Callable[[messages.Ready], None],
-        on_wait: Callable[[Attempt, messages.Waiting], None],
+        on_note: Callable[[Attempt, messages.Note], None],
         on_write: Callable[[Attempt, wire.JournalWrite, OnAnswer], None],
-        on_end: Callable[[Attempt, wire.AttemptEnd], None],
+        on_end: Callable[[Attempt, wire.AttemptEnd | None], None],
     ) -> None:
         self.attempts: dict[int, Attempt] = {}
         """The running attempts, by their keys in the child's messages."""
@@ -78,7 +77,7 @@ class ChildProcess:
         self._exits_soon = False
         """Whether the child is retired, and has nothing left to run but its `atexit` functions."""
         self._is_planned = False
-        """Whether the child was healthy when it was retired, because of a limit or a reload."""
+        """Whether the child was healthy when it was retired, as at a limit or a reload."""
         self._spared_until = -math.inf
         self._pid = 0
         self._handlers: Collection[str] = ()
@@ -92,7 +91,7 @@ class ChildProcess:
         self._reloads = load.reload
         self._on_sources = on_sources
         self._on_ready = on_ready
-        self._on_wait = on_wait
+        self._on_note = on_note
         self._on_write = on_write
         self._on_end = on_end
         self._last_key = 0
@@ -299,8 +298,8 @@ class ChildProcess:
                     self._cleared(message.key)
                 case messages.Retire():
                     self._retire_requested(message)
-                case messages.Waiting() if message.key in self.attempts:
-                    self._on_wait(self.attempts[message.key], message)
+                case messages.Note() if message.key in self.attempts:
+                    self._on_note(self.attempts[message.key], message)
                 case messages.Output(key=messages.LISTENERS_KEY):
                     self._relay.write(
                         self._recipient.author, message.data, is_stderr=message.is_stderr, key=message.key
@@ -345,7 +344,6 @@ class ChildProcess:
         self._read_output()
         attempt = self.attempts[finished.key]
         end = outcome.of_handler(finished, attempt.stop_cause)
-        attempt.is_exposed = finished.is_exposed
         # A handler that returned before it saw its timeout has succeeded as far as the child knows.
         is_late = finished.may_have_background_work and end.outcome != wire.ATTEMPT_STATE_SUCCEEDED
         if finished.has_leftovers or is_late:
@@ -384,10 +382,14 @@ class ChildProcess:
 
     def _retire_requested(self, request: messages.Retire) -> None:
         attempt = None if request.key is None else self.attempts.get(request.key)
+        reason = f"{attempt or 'an earlier attempt'} {request.reason}"
+        if request.is_routine:
+            self.replace(reason, logging.DEBUG)
+            return
         if attempt is not None:
             attempt.has_certain_leftovers = request.is_certain
         self._exits_soon = not request.has_background_work and not self._running()
-        self._retire(f"{attempt or 'an earlier attempt'} {request.reason}")
+        self._retire(reason)
         self._exit_if_done()
 
     def _retire(self, reason: str, *, at_once: bool = False, level: int = logging.WARNING) -> None:
@@ -403,11 +405,9 @@ class ChildProcess:
     def _exit_if_done(self) -> None:
         if self.retired.is_set() and self._kill_at == math.inf and not self._running():
             self._kill_at = time.monotonic() + _BACKGROUND_WAIT_SECONDS
-            request = messages.Exit(after_background_work=True)
             if self._is_planned:
                 self._spared_until = time.monotonic() + _PLANNED_EXIT_SECONDS
-                request = request._replace(daemon_seconds=_DAEMON_WAIT_SECONDS)
-            self._work.write(messages.encode(request))
+            self._work.write(messages.encode(messages.Exit(is_replaced=True, is_routine=self._is_planned)))
 
     def _end_leftovers(self, attempt: Attempt, now: float) -> None:
         """The attempt's grace is over. Other attempts get more time, because the kill makes them start again."""
@@ -457,7 +457,8 @@ class ChildProcess:
             elif attempt.stop_cause is not None:
                 end = outcome.of_stop(attempt.stop_cause, "the handler had not returned when its process was ended")
             elif key not in started:
-                end = outcome.lost("the process ended before the handler started")
+                self._on_end(attempt, None)
+                continue
             elif was_asked:
                 end = outcome.lost("its process was killed to stop another attempt")
             elif process_exit.killed_by_watchdog:
@@ -466,7 +467,6 @@ class ChildProcess:
                 # The next attempt gets a new process. If it crashes that one too, it is blamed.
                 end = outcome.lost(f"its process, which also ran background work of an earlier job, {process_exit}")
             elif len(started) == 1:
-                attempt.is_exposed = True
                 end = outcome.of_crash(process_exit)
             else:
                 # Nothing shows which of the attempts caused the crash, so none of them is blamed.

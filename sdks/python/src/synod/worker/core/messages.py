@@ -5,9 +5,8 @@ import the user's modules.
 """
 
 import marshal
-import math
 import struct
-from typing import Any, NamedTuple
+from typing import Any, NamedTuple, get_args
 
 from synod.context import CancelReason
 
@@ -21,6 +20,7 @@ class Load(NamedTuple):
     connection: dict[str, Any]
     """The arguments of the default client."""
     reload: bool
+    disabled_safeguards: list[str]
 
 
 class Sources(NamedTuple):
@@ -122,10 +122,8 @@ class Finished(NamedTuple):
     """The attempt did not succeed, and some of its work still runs. `Cleared` follows when that work is gone."""
     may_have_background_work: bool = False
     """The attempt succeeded after starting threads, tasks or programs, which the child leaves alone."""
-    is_exposed: bool = False
-    """A signal to all processes of the worker could have caused the error, or has ended one of its programs."""
-    is_disturbed: bool = False
-    """The error is probably due to the cancellation of a task that another attempt had left."""
+    loss: str | None = None
+    """Why the error is not the attempt's own, so that the attempt is lost."""
     retry_advice: bytes | None = None
     """An encoded `RetryAdvice`, if the handler wants its failure to be retried, or to be final."""
     suspended_on: str | None = None
@@ -147,25 +145,25 @@ class Retire(NamedTuple):
     """False if it is certain that no work of a successful attempt still runs."""
     is_certain: bool = True
     """False if the leftovers may belong to other attempts."""
+    is_routine: bool = False
+    """Whether the process is replaced like one that has reached a limit: without a warning, and without hurry."""
 
 
-class Waiting(NamedTuple):
-    """Sent every few seconds while a handler waits for another job."""
+class Note(NamedTuple):
+    """From a safeguard's part in the child to its part in the supervisor."""
 
+    safeguard: str
     key: int
-    seconds: float
-    held_up_job_id: str | None
-    """The awaited job, or one of its steps or tasks, that is due but has not started."""
-    ready_handlers: list[str]
-    """The handlers of such jobs that need a free slot."""
+    content: Any
 
 
 class Exit(NamedTuple):
     """Asks a child without running handlers to exit normally, so that its `atexit` functions run."""
 
-    after_background_work: bool = False
-    daemon_seconds: float = math.inf
-    """How long daemon threads count as background work."""
+    is_replaced: bool = False
+    """False if the whole worker stops."""
+    is_routine: bool = False
+    """Whether the child is healthy, and no report waits for its exit."""
 
 
 Message = (
@@ -179,7 +177,7 @@ Message = (
     | Finished
     | Cleared
     | Retire
-    | Waiting
+    | Note
     | Exit
     | Notify
     | Notified
@@ -187,24 +185,7 @@ Message = (
     | JournalAnswer
 )
 
-_TYPES = (
-    Load,
-    Sources,
-    Ready,
-    LoadFailed,
-    Run,
-    Stop,
-    Output,
-    Finished,
-    Cleared,
-    Retire,
-    Waiting,
-    Exit,
-    Notify,
-    Notified,
-    JournalWrite,
-    JournalAnswer,
-)
+_TYPES = get_args(Message)
 _HEADER = struct.Struct("<BI")
 READ_BYTES = 64 * 1024
 

@@ -8,7 +8,9 @@ from synod.worker.core.attempt import StopCause
 from synod.worker.core.messages import Finished
 from synod.worker.generated import wire
 
-_MAX_QUOTED_CHARACTERS = 500
+CRASH = "ProcessCrashed"
+"""The error type of an attempt whose process has died."""
+
 # Leaves room for a note within the cluster's limit on a message.
 _MAX_ANNOTATED_CHARACTERS = 1_700
 _LOSS_MESSAGES = {
@@ -52,8 +54,8 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
     has_failed = finished.error_type is not None
     if cause == "timed_out" or (cause and finished.saw_stop and (has_failed or cause != "cancelled")):
         return of_stop(cause)
-    if finished.is_disturbed:
-        return lost("it awaited a task that was cancelled because another attempt had left it")
+    if finished.loss is not None:
+        return lost(finished.loss)
     if has_failed:
         return wire.AttemptEnd(
             outcome=wire.ATTEMPT_STATE_FAILED,
@@ -102,18 +104,13 @@ def of_stop(cause: StopCause, detail: str = "") -> wire.AttemptEnd:
 
 def of_crash(process_exit: ProcessExit) -> wire.AttemptEnd:
     end = wire.AttemptEnd(
-        outcome=wire.ATTEMPT_STATE_FAILED, error_type="ProcessCrashed", message=f"the handler's process {process_exit}"
+        outcome=wire.ATTEMPT_STATE_FAILED, error_type=CRASH, message=f"the handler's process {process_exit}"
     )
     if process_exit.code >= 0:
         end.exit_code = process_exit.code
     else:
         end.signal = process_exit.signal_name
     return end
-
-
-def of_interruption(end: wire.AttemptEnd) -> wire.AttemptEnd:
-    detail = end.message[:_MAX_QUOTED_CHARACTERS] or "a program that it ran did not finish"
-    return lost(f"the worker stopped, and its signal also hit the attempt: {detail}")
 
 
 def lost(message: str) -> wire.AttemptEnd:

@@ -1,21 +1,22 @@
 """Takes each attempt from its assignment to its report."""
 
+import asyncio
 import bisect
 import logging
 import math
 import time
 from collections import deque
-from collections.abc import Callable, Collection, Iterator, Sequence
+from collections.abc import Callable, Collection, Sequence
 
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt, StopCause, fill_in_array_task
 from synod.worker.core.events import Events
 from synod.worker.core.output.attempt_log import AttemptLog, RecentLogs
 from synod.worker.core.pool import Pool
+from synod.worker.core.safeguard import SupervisorSafeguard
 from synod.worker.core.session.journal_outbox import OnAnswer
 from synod.worker.core.session.lease import Lease
 from synod.worker.core.session.outbox import Outbox
-from synod.worker.core.suspect_failures import SuspectFailures
 from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
@@ -25,24 +26,81 @@ _MAX_HANDOVERS = 3
 
 
 class Runner:
-    def __init__(self, pool: Pool, lease: Lease, outbox: Outbox, events: Events, capacity: int) -> None:
+    def __init__(
+        self,
+        pool: Pool,
+        lease: Lease,
+        outbox: Outbox,
+        events: Events,
+        capacity: int,
+        safeguards: Collection[SupervisorSafeguard],
+    ) -> None:
+        self._loop = asyncio.get_running_loop()
         self._pool = pool
         self._lease = lease
         self._outbox = outbox
         self._events = events
         self._capacity = capacity
+        self._safeguards = safeguards
+        self._tasks: dict[Attempt, asyncio.Task[None]] = {}
+        """The attempts that have not been reported, each with the task that runs `_run`."""
+        self._ends: dict[Attempt, asyncio.Future[wire.AttemptEnd | None]] = {}
+        """The attempts that wait for a child or run in one."""
         self._waiting: deque[Attempt] = deque()
         """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
-        self._suspects = SuspectFailures()
         self._recent_logs = RecentLogs()
         self._cluster_id = ""
         self._highest_token = 0
 
-    def attempts(self) -> Iterator[Attempt]:
-        yield from self._waiting
-        for child in self._pool.children:
-            yield from child.attempts.values()
-        yield from self._suspects.attempts()
+    async def _run(self, attempt: Attempt) -> None:
+        """The life of an attempt, from its assignment to its report."""
+        try:
+            for _ in range(_MAX_HANDOVERS):
+                end = await self._run_in_child(attempt)
+                if end is not None:
+                    break
+            else:
+                end = outcome.lost("the process ended before the handler started")
+            for safeguard in self._safeguards:
+                end = await safeguard.attempt_ended(attempt, end)
+        finally:
+            del self._tasks[attempt]
+
+        report = attempt.report(end)
+        if attempt.started_at_ms is None and end.outcome == wire.ATTEMPT_STATE_LOST:
+            report.end.error_type = "notStarted"
+        if attempt.stop_cause == "outdated":
+            end = outcome.of_stop("outdated")
+        _log_end(attempt, end)
+        self._events.attempt_ended(attempt, end)
+        if attempt.log:
+            self._close_log(attempt, attempt.log, report)
+        if attempt.stop_cause != "outdated":
+            self._outbox.add(report)
+        # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
+        if len(self._waiting) <= self._capacity:
+            self._outbox.flush()
+
+    def _run_in_child(self, attempt: Attempt) -> "asyncio.Future[wire.AttemptEnd | None]":
+        """Queues the attempt for the next child with room. The end is None if that child dies before it takes it."""
+        end = self._ends[attempt] = self._loop.create_future()
+        if attempt.stop_cause is None:
+            if self._waiting and _fencing_token(attempt) < _fencing_token(self._waiting[-1]):
+                bisect.insort(self._waiting, attempt, key=_fencing_token)
+            else:
+                self._waiting.append(attempt)
+            self.dispatch()
+        else:
+            self._resume(attempt, outcome.of_stop(attempt.stop_cause))
+        return end
+
+    def ended(self, attempt: Attempt, end: wire.AttemptEnd | None) -> None:
+        """Lets `_run` go on, and gives the free slot to the next attempt."""
+        self._resume(attempt, end)
+        self.dispatch()
+
+    def attempts(self) -> Collection[Attempt]:
+        return self._tasks.keys()
 
     def held(self) -> list[wire.AttemptRef]:
         """The attempts that have not ended, or whose reports are not acknowledged."""
@@ -109,8 +167,7 @@ class Runner:
             if longest_gap >= attempt.lease_seconds:
                 return False
             self._highest_token = assignment.fencing_token
-            self._waiting.append(attempt)
-        self.dispatch()
+            self._tasks[attempt] = self._loop.create_task(self._run(attempt))
         return True
 
     def dispatch(self) -> None:
@@ -129,22 +186,12 @@ class Runner:
             else:
                 return
 
-    def ended(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
-        if attempt.started_at_ms is None and attempt.stop_cause is None and attempt.handovers < _MAX_HANDOVERS:
-            # The process died before it took the attempt, so another one can run it.
-            bisect.insort(self._waiting, attempt, key=lambda it: it.assignment.fencing_token)
-            self.dispatch()
-            return
-        self.dispatch()
-        if not self._suspects.hold(attempt, end, time.monotonic()):
-            self._report_end(attempt, end)
-        # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
-        if len(self._waiting) <= self._capacity:
-            self._outbox.flush()
-
     def stop(self, refs: Sequence[wire.AttemptRef], cause: StopCause, *, grace: bool = True) -> None:
         tokens = {ref.fencing_token for ref in refs}
-        self._end_waiting(lambda attempt: attempt.assignment.fencing_token in tokens, outcome.of_stop(cause))
+        for attempt in self.attempts():
+            if attempt.started_at_ms is None and attempt.assignment.fencing_token in tokens:
+                attempt.stop_cause = attempt.stop_cause or cause
+        self._end_waiting(lambda attempt: attempt.stop_cause is not None, outcome.of_stop(cause))
         for child in self._pool.children:
             for key, attempt in child.attempts.items():
                 if attempt.assignment.fencing_token in tokens:
@@ -166,9 +213,6 @@ class Runner:
             on_answer(answer)
 
         self._outbox.journal.add(write, answered)
-
-    def worker_signalled(self) -> None:
-        self._suspects.is_worker_signalled = True
 
     def give_back_waiting(self, reason: str) -> None:
         self._end_waiting(lambda _: True, outcome.lost(reason))
@@ -193,8 +237,6 @@ class Runner:
         """Called periodically. An attempt that starts and ends between two calls needs only one report."""
         now = time.monotonic()
         self._enforce_limits(now)
-        for attempt, end in self._suspects.take_decided(now):
-            self._report_end(attempt, end)
         # A blocked event loop may be running again.
         self.dispatch()
         for attempt in self.attempts():
@@ -218,23 +260,20 @@ class Runner:
     def _end_waiting(self, is_selected: Callable[[Attempt], bool], end: wire.AttemptEnd) -> None:
         for attempt in list(filter(is_selected, self._waiting)):
             self._waiting.remove(attempt)
-            self._report_end(attempt, end)
+            self._resume(attempt, end)
 
-    def _report_end(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
-        report = attempt.report(end)
-        if attempt.started_at_ms is None and end.outcome == wire.ATTEMPT_STATE_LOST:
-            report.end.error_type = "notStarted"
-        if attempt.stop_cause == "outdated":
-            end = outcome.of_stop("outdated")
-        _log_end(attempt, end)
-        self._events.attempt_ended(attempt, end)
-        if log := attempt.log:
-            log.close()
-            report.end.stdout_tail = log.stdout.tail()
-            report.end.stderr_tail = log.stderr.tail()
-            self._recent_logs.add(report.job_id, report.attempt, attempt.assignment.spec.queue, log)
-        if attempt.stop_cause != "outdated":
-            self._outbox.add(report)
+    def _resume(self, attempt: Attempt, end: wire.AttemptEnd | None) -> None:
+        self._ends.pop(attempt).set_result(end)
+
+    def _close_log(self, attempt: Attempt, log: AttemptLog, report: wire.AttemptReport) -> None:
+        log.close()
+        report.end.stdout_tail = log.stdout.tail()
+        report.end.stderr_tail = log.stderr.tail()
+        self._recent_logs.add(report.job_id, report.attempt, attempt.assignment.spec.queue, log)
+
+
+def _fencing_token(attempt: Attempt) -> int:
+    return attempt.assignment.fencing_token
 
 
 def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:

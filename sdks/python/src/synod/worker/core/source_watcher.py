@@ -10,6 +10,7 @@ import os
 import time
 from collections.abc import Callable, Iterable
 from contextlib import suppress
+from importlib.util import cache_from_source
 
 _logger = logging.getLogger("synod.worker")
 
@@ -41,9 +42,11 @@ class SourceWatcher:
         while True:
             started_at = time.monotonic()
             current = await asyncio.to_thread(self._scan)
-            if current == previous and (path := _changed_file(self._listings, current)):
+            if current == previous and (paths := _changed_files(self._listings, current)):
                 self._listings = current
-                on_change(path)
+                for path in paths:
+                    _remove_bytecode(path)
+                on_change(min(paths))
             previous = current
             await asyncio.sleep(max(_INTERVAL_SECONDS, _PAUSE_PER_SCAN_TIME * (time.monotonic() - started_at)))
 
@@ -80,5 +83,11 @@ def _may_hold_sources(directory: str) -> bool:
     return not directory.startswith(".") and directory not in _IGNORED_DIRECTORIES
 
 
-def _changed_file(before: dict[str, _Listing], after: dict[str, _Listing]) -> str | None:
-    return min((path for root in after for path, _ in before[root].items() ^ after[root].items()), default=None)
+def _changed_files(before: dict[str, _Listing], after: dict[str, _Listing]) -> set[str]:
+    return {path for root in after for path, _ in before[root].items() ^ after[root].items()}
+
+
+def _remove_bytecode(source_path: str) -> None:
+    """Python compares a file's size and its time in whole seconds, so it can miss the second of two quick saves."""
+    with suppress(OSError, NotImplementedError):
+        os.unlink(cache_from_source(source_path))

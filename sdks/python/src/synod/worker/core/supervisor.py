@@ -9,18 +9,21 @@ import os
 import signal
 import socket
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Collection, Mapping
 
 from synod.worker.core import messages
+from synod.worker.core.attempt import Attempt
 from synod.worker.core.child_process import ChildProcess
 from synod.worker.core.errors import WorkerError
 from synod.worker.core.events import Events
+from synod.worker.core.options import WorkerOptions
 from synod.worker.core.output.output_relay import OutputRelay
 from synod.worker.core.output.own_output import OwnOutput
 from synod.worker.core.pool import Pool
 from synod.worker.core.process_limits import ProcessLimits
 from synod.worker.core.process_tree import STOP_SIGNALS
 from synod.worker.core.runner import Runner
+from synod.worker.core.safeguard import ExtraSlots, SupervisorSafeguard, Worker
 from synod.worker.core.session.connector import Connector
 from synod.worker.core.session.heartbeats import Heartbeats
 from synod.worker.core.session.lease import Lease
@@ -29,9 +32,7 @@ from synod.worker.core.session.outbox import Outbox
 from synod.worker.core.session.session import Session
 from synod.worker.core.source_watcher import SourceWatcher
 from synod.worker.core.tasks import race
-from synod.worker.core.waiting_handlers import ExtraSlots, WaitingHandlers
 from synod.worker.generated import wire
-from synod.worker.options import WorkerOptions
 
 _logger = logging.getLogger("synod.worker")
 
@@ -55,7 +56,18 @@ class _Urgency(enum.IntEnum):
 
 
 class Supervisor:
-    def __init__(self, options: WorkerOptions, child_environment: Mapping[str, str], output: OwnOutput) -> None:
+    """Create it on the running event loop. It is the `Worker` of its safeguards."""
+
+    def __init__(
+        self,
+        options: WorkerOptions,
+        child_environment: Mapping[str, str],
+        output: OwnOutput,
+        create_safeguards: Callable[[Worker], list[SupervisorSafeguard]],
+    ) -> None:
+        self.capacity = options.capacity
+        self.handlers: list[str] = []
+        self._safeguards = {safeguard.name: safeguard for safeguard in create_safeguards(self)}
         self._options = options
         self._output = output
         self._child_environment = child_environment
@@ -69,7 +81,9 @@ class Supervisor:
         self._shown_load_error: str | None = None
         self._pool = Pool(self._load_failed if options.reload else None)
         self._events = Events()
-        self._runner = Runner(self._pool, self._lease, self._outbox, self._events, options.capacity)
+        self._runner = Runner(
+            self._pool, self._lease, self._outbox, self._events, options.capacity, self._safeguards.values()
+        )
         connector = Connector(options)
         self._session = Session(connector, self._outbox, self)
         self._log_pusher = LogPusher(connector)
@@ -82,8 +96,6 @@ class Supervisor:
             on_stranded=self._session.move,
         )
         self._queue_by_handler: dict[str, str] = {}
-        self._handlers: list[str] = []
-        self._waiting_handlers = WaitingHandlers(options.capacity)
         self._extra_slots: ExtraSlots | None = None
         self._most_processes = 0
         """The most children that have been ready for attempts at one time."""
@@ -136,7 +148,7 @@ class Supervisor:
             labels=self._options.labels,
             resources=self._options.resources,
             capacity=self._options.capacity + (extra.size if extra else 0),
-            handlers=extra.handlers if extra else self._handlers,
+            handlers=extra.handlers if extra else self.handlers,
             runs_parts=True,
             features=features,
             version=_version(),
@@ -147,7 +159,7 @@ class Supervisor:
 
     def welcomed(self, welcome: wire.Welcome, address: str) -> None:
         _logger.info(
-            "Worker %s is connected to %s and runs %s.", self._options.worker_id, address, ", ".join(self._handlers)
+            "Worker %s is connected to %s and runs %s.", self._options.worker_id, address, ", ".join(self.handlers)
         )
         self._runner.welcomed(welcome)
         self._heartbeats.session_opened(welcome, address)
@@ -172,10 +184,27 @@ class Supervisor:
     def session_closed(self) -> None:
         self._log_pusher.cancel_all()
 
+    def attempts(self) -> Collection[Attempt]:
+        return self._runner.attempts()
+
+    def offer(self, extra: ExtraSlots | None) -> bool:
+        if extra == self._extra_slots:
+            return False
+        if extra:
+            processes = math.ceil((self.capacity + extra.size) / self._options.concurrency)
+            self._pool.grow(processes, self._spawn)
+            if self._most_processes < processes:
+                return False
+        self._extra_slots = extra
+        self._session.renew()
+        return True
+
     async def _deliver_last_events(self) -> None:
         """Another signal ends the wait. Attempts that still run have no heartbeats, so they can't wait either."""
         urgency = self._urgency
-        if urgency == _Urgency.KILL or self._has_lost_pool or self._is_broken or any(self._runner.attempts()):
+        if urgency == _Urgency.KILL or self._has_lost_pool or self._is_broken:
+            return
+        if any(child.attempts for child in self._pool.children):
             return
         deadline = time.monotonic() + _LISTENER_TIMEOUT_SECONDS
         await self._events.wait_until_delivered(lambda: self._urgency != urgency or time.monotonic() >= deadline)
@@ -197,7 +226,12 @@ class Supervisor:
     def _spawn(self) -> ChildProcess:
         options = self._options
         load = messages.Load(
-            options.modules, options.concurrency, options.log_level, options.client_arguments, options.reload
+            options.modules,
+            options.concurrency,
+            options.log_level,
+            options.client_arguments,
+            options.reload,
+            options.disabled_safeguards,
         )
         return ChildProcess(
             load,
@@ -208,10 +242,13 @@ class Supervisor:
             self._events,
             on_sources=self._watcher.watch,
             on_ready=self._child_ready,
-            on_wait=self._waiting_handlers.record,
+            on_note=self._pass_note,
             on_write=self._runner.write_journal,
             on_end=self._runner.ended,
         )
+
+    def _pass_note(self, attempt: Attempt, note: messages.Note) -> None:
+        self._safeguards[note.safeguard].note_received(attempt, note.content)
 
     def _child_ready(self, ready: messages.Ready) -> None:
         if self._options.reload and not self._announce(ready.queue_by_handler):
@@ -238,8 +275,8 @@ class Supervisor:
             self._is_broken = True
             return False
         self._is_broken = False
-        if handlers != self._handlers:
-            self._handlers = self._waiting_handlers.handlers = handlers
+        if handlers != self.handlers:
+            self.handlers = handlers
             self._session.renew()
         return True
 
@@ -252,15 +289,14 @@ class Supervisor:
 
     async def _run_session(self) -> None:
         await self._loaded.wait()
-        self._handlers = _offered_handlers(self._queue_by_handler, self._options)
-        self._waiting_handlers.handlers = self._handlers
+        self.handlers = _offered_handlers(self._queue_by_handler, self._options)
         await self._session.run()
 
     async def _sweep(self) -> None:
         while True:
             await asyncio.sleep(_SWEEP_INTERVAL_SECONDS)
             if self._options.reload and self._pool.has_room and not self._is_broken:
-                self._runner.give_back_unless_for(self._handlers)
+                self._runner.give_back_unless_for(self.handlers)
             if self._is_broken:
                 # The attempts that have already arrived wait for the corrected code.
                 self._session.pause(_BROKEN)
@@ -270,31 +306,16 @@ class Supervisor:
             if self._session.is_open and any(child.needs_new_session for child in self._pool.children):
                 self._session.renew()
             if not self._draining.is_set():
-                self._offer(self._waiting_handlers.extra_slots(self._runner.attempts()))
-
-    def _offer(self, extra: ExtraSlots | None) -> None:
-        """Tells the cluster of extra slots, as soon as there are processes for them."""
-        if extra == self._extra_slots:
-            return
-        if extra:
-            processes = math.ceil((self._options.capacity + extra.size) / self._options.concurrency)
-            self._pool.grow(processes, self._spawn)
-            if self._most_processes < processes:
-                return
-            _logger.warning(
-                "All slots hold handlers that wait for other jobs, so jobs of %s run in an extra process. "
-                "This is slow: run those jobs on a worker of their own, or use a workflow.",
-                ", ".join(extra.handlers),
-            )
-        self._extra_slots = extra
-        self._session.renew()
+                for safeguard in self._safeguards.values():
+                    safeguard.tick()
 
     def _signalled(self) -> None:
         self._urgency = _Urgency(min(self._urgency + 1, _Urgency.KILL))
         # The cluster must learn of the drain before any attempt is reported as lost, or it counts the loss.
         self._session.drain()
         self._draining.set()
-        self._runner.worker_signalled()
+        for safeguard in self._safeguards.values():
+            safeguard.worker_stopping()
         if self._is_closing:
             self._pool.kill()
         elif self._urgency == _Urgency.DRAIN:
@@ -316,7 +337,7 @@ class Supervisor:
                 self._runner.stop(self._runner.held(), "stopped", grace=self._urgency < _Urgency.KILL)
             if self._has_lost_pool or self._is_broken:
                 self._runner.give_back_waiting("the worker stopped")
-            is_idle = not any(self._runner.attempts())
+            is_idle = not self._runner.attempts()
             self._session.leave_when_idle(is_idle)
             if not is_idle:
                 last_busy_at = now

@@ -15,18 +15,18 @@ from synod.hooks.bridge import Bridge
 from synod.worker.core import messages
 from synod.worker.core.child.link import Link
 from synod.worker.core.child.output import current_key
-from synod.worker.core.child.work import Tracker
+from synod.worker.core.child.process import Process
 
 # How long an exiting process works off waiting events. Staying longer could keep its successors from starting.
 _BACKLOG_SECONDS = 1
 
 
-def run_start_hooks(tracker: Tracker) -> None:
+def run_start_hooks(process: Process) -> None:
     """An `async def` hook runs on the handlers' loop, so that they can use the connections that it opens."""
     for hook in registry.at_start.hooks():
-        events.call_hook(hook, tracker.loop.run_until_complete)
+        events.call_hook(hook, process.loop.run_until_complete)
         # The hook may have started tasks, which must run between attempts too.
-        tracker.has_used_loop |= bool(asyncio.all_tasks(tracker.loop))
+        process.has_used_loop |= bool(asyncio.all_tasks(process.loop))
 
 
 def run_stop_hooks(loop: asyncio.AbstractEventLoop) -> None:

@@ -1,6 +1,7 @@
 """The child's end of a socket to the supervisor."""
 
 import os
+import select
 import socket
 import threading
 
@@ -16,6 +17,8 @@ class Link:
         self._pid = os.getpid()
         self._received = bytearray()
         self._lock = threading.RLock()
+        self._poll = select.poll()
+        self._poll.register(fd, select.POLLIN)
 
     @property
     def is_inherited(self) -> bool:
@@ -29,6 +32,10 @@ class Link:
     def fileno(self) -> int:
         return self._socket.fileno()
 
+    def wait_for_data(self, seconds: float) -> bool:
+        """Returns False if nothing has arrived within that time."""
+        return bool(self._poll.poll(1000 * seconds))
+
     def receive(self) -> messages.Message:
         while (message := messages.take_message(self._received)) is None:
             data = self._socket.recv(messages.READ_BYTES)
@@ -36,6 +43,10 @@ class Link:
                 return messages.Exit()
             self._received += data
         return message
+
+    def stop_receiving(self) -> None:
+        """Makes `receive` return `Exit`, also in a thread that is waiting in it."""
+        self._socket.shutdown(socket.SHUT_RD)
 
     def send(self, message: messages.Message) -> None:
         data = messages.encode(message)

@@ -1,14 +1,13 @@
 """Sends what handlers print or log to their attempts' logs."""
 
 import io
+import logging
 import os
 import sys
-from contextlib import suppress
 from contextvars import ContextVar
 from typing import Any
 
 from synod.worker.core import messages
-from synod.worker.core.child import log_records
 from synod.worker.core.child.link import Link
 
 current_key: ContextVar[int | None] = ContextVar("synod_attempt", default=None)
@@ -17,6 +16,7 @@ current_key: ContextVar[int | None] = ContextVar("synod_attempt", default=None)
 # The output of hooks must not reach the log of an attempt that happens to be running.
 _HOOK_KEYS = (messages.STOP_HOOKS_KEY, messages.LISTENERS_KEY)
 
+_LOG_FORMAT = "%(levelname)s %(name)s: %(message)s"
 _STDOUT_FD = 1
 _STDERR_FD = 2
 
@@ -27,19 +27,18 @@ class Output:
     def __init__(self, link: Link, *, is_shared: bool) -> None:
         self._link = link
         self._is_shared = is_shared
-        self._log_queues: list[Any] = []
-        sys.stdout = self._stdout = self._open(_STDOUT_FD)
-        sys.stderr = self._stderr = self._open(_STDERR_FD)
+        sys.stdout = self.stdout = self._open(_STDOUT_FD)
+        sys.stderr = self.stderr = self._open(_STDERR_FD)
+        self.log_handler = logging.StreamHandler(self.stderr)
+        self.log_handler.setFormatter(logging.Formatter(_LOG_FORMAT))
 
-    def capture_logging(self, default_level: str) -> None:
-        log_records.capture_logging(self._stdout, self._stderr, default_level)
-        # In a shared process, the wait would block other attempts.
-        if not self._is_shared:
-            self._log_queues = log_records.printing_queues()
-
-    def await_queued_records(self) -> None:
-        if self._log_queues:
-            log_records.await_printed(self._log_queues)
+    def configure_logging(self, default_level: str) -> None:
+        """Like `logging.basicConfig`, this does nothing if the modules have given the root logger a handler."""
+        root = logging.getLogger()
+        if not root.handlers:
+            root.addHandler(self.log_handler)
+            if root.level == logging.WARNING:
+                root.setLevel(default_level)
 
     def write_line(self, key: int, text: str, *, is_stderr: bool = False) -> None:
         self.flush()
@@ -55,10 +54,13 @@ class Output:
                 chunk = chunk[os.write(fd, chunk) :]
 
     def flush(self) -> None:
-        # A handler may have closed a descriptor.
-        with suppress(ValueError, OSError):
-            self._stdout.flush()
-            self._stderr.flush()
+        # This runs for every job, and `suppress` would take longer than the flushes.
+        try:
+            self.stdout.flush()
+            self.stderr.flush()
+        except (ValueError, OSError):
+            # A handler has closed a descriptor.
+            pass
 
     def _open(self, fd: int) -> io.TextIOWrapper:
         # A buffer would mix the output of attempts that share the process.
@@ -68,10 +70,6 @@ class Output:
 
 class _LastingStream(io.TextIOWrapper):
     """Stays usable when a handler closes or detaches it, because later attempts and `logging` still need it."""
-
-    def write(self, text: str, /) -> int:
-        log_records.thread_state.has_written = True
-        return super().write(text)
 
     def close(self) -> None:
         self.flush()

@@ -22,11 +22,6 @@ class StopSignals:
         # multiprocessing ends its forks with SIGTERM. The signal stays blocked until a fork no longer ignores it.
         os.register_at_fork(before=self._block, after_in_parent=self._unblock, after_in_child=self._restore_defaults)
 
-    @property
-    def are_ignored(self) -> bool:
-        """False if the user's code has installed a signal handler of its own."""
-        return all(signal.getsignal(number) == self._note for number in _DEFAULT_HANDLERS)
-
     def _note(self, *_: object) -> None:
         """Unlike SIG_IGN, a function is not inherited by the programs that handlers start."""
         self._shared.is_signalled = True

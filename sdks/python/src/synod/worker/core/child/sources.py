@@ -1,30 +1,10 @@
-"""The child's share of `--reload`: it knows where the application's code is, and never runs an outdated copy."""
+"""The child's share of `--reload`: it knows where the application's code is."""
 
 import os
 import sys
 from contextlib import suppress
-from importlib.machinery import SourceFileLoader
-from importlib.util import cache_from_source
-from typing import Any
-
-from synod.worker.core.child.hooks import Function, wrap
 
 _STANDARD_LIBRARY = os.path.dirname(os.__file__) + os.sep
-_DOUBTFUL_SECONDS = 2
-
-
-def distrust_fresh_bytecode() -> None:
-    """Python compares a file's size and its time in whole seconds, so it can miss the second of two quick saves."""
-
-    def path_stats(original: Function, loader: SourceFileLoader, path: str) -> Any:
-        if not _is_installed(path):
-            with suppress(OSError, NotImplementedError):
-                bytecode = cache_from_source(path)
-                if os.stat(bytecode).st_mtime < os.stat(path).st_ctime + _DOUBTFUL_SECONDS:
-                    os.unlink(bytecode)
-        return original(loader, path)
-
-    wrap(SourceFileLoader, "path_stats", path_stats)
 
 
 def source_roots() -> list[str]:

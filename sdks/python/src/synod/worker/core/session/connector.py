@@ -10,8 +10,8 @@ from typing import Any, Generic, TypeVar
 import grpc
 from google.protobuf.message import DecodeError, Message
 
+from synod.worker.core.options import WorkerOptions
 from synod.worker.generated import wire
-from synod.worker.options import WorkerOptions
 
 Response = TypeVar("Response", bound=Message)
 

@@ -5,7 +5,6 @@ thread gets an asynchronous exception, which waits until that thread runs Python
 """
 
 import asyncio
-import contextvars
 import inspect
 import signal
 import threading
@@ -15,8 +14,11 @@ from collections.abc import Awaitable, Callable, Generator
 from typing import Any
 
 from synod._retries import SoftTimeout
+from synod._warnings import warn_once
 from synod.context import Cancelled, Context
 from synod.handlers import Handler
+from synod.worker.core.child.process import Call, Process
+from synod.worker.core.safeguard import ChildSafeguard
 
 # A real-time signal leaves SIGALRM and SIGUSR1 to the user's code.
 _SIGNAL = signal.SIGRTMIN + 7 if hasattr(signal, "SIGRTMIN") else signal.SIGUSR2
@@ -24,6 +26,31 @@ _SIGNAL = signal.SIGRTMIN + 7 if hasattr(signal, "SIGRTMIN") else signal.SIGUSR2
 _RESEND_SECONDS = (0.05, 0.5, 2)
 
 _due_in_main_thread: list[type[BaseException]] = []
+
+
+class TimeoutErrors(ChildSafeguard):
+    name = "timeout-errors"
+
+    def __init__(self, process: Process) -> None:
+        install()
+
+    def attempt_started(self, call: Call) -> None:
+        grace_seconds = call.run.timeout_grace_seconds
+        if grace_seconds is not None or (call.handler and call.handler.soft_timeout is not None):
+            call.invoke = Interrupts(call.context, grace_seconds or 0).invoke
+
+
+class IgnoredSoftTimeouts(ChildSafeguard):
+    """Takes the place of `TimeoutErrors` when that is disabled, so that no declared option is ignored in silence."""
+
+    def __init__(self, process: Process) -> None:
+        self._process = process
+
+    def process_started(self) -> None:
+        for name, handler in self._process.handlers.items():
+            if handler.soft_timeout is not None:
+                message = f"the soft_timeout of {name!r} has no effect without the safeguard {TimeoutErrors.name}"
+                warn_once((handler, "soft_timeout"), message)
 
 
 def install() -> None:
@@ -99,7 +126,7 @@ class Interrupts:
         if self._thread not in (None, threading.main_thread()):
             self._context.log(
                 "The soft timeout has passed. The handler runs in a thread, as with --concurrency, so it gets "
-                "SoftTimeout only when its current blocking call returns."
+                f"SoftTimeout only when its current blocking call returns (safeguard {TimeoutErrors.name})."
             )
         self._raise(SoftTimeout)
 
@@ -108,8 +135,7 @@ class Interrupts:
         timer.name = "synod-worker-interrupt"
         timer.daemon = True
         self._timers.append(timer)
-        # In the attempt's context, this thread would be one of the attempt's leftovers.
-        contextvars.Context().run(timer.start)
+        timer.start()
 
     def _raise(self, error: type[BaseException]) -> None:
         with self._lock:
@@ -156,8 +182,7 @@ async def _await_with_soft_timeout(awaitable: Awaitable[Any], deadline: float, c
         getattr(task, "uncancel", lambda: None)()
         return SoftTimeout()
 
-    # In the attempt's context, this timer could be taken for one of the handler's.
-    timer = contextvars.Context().run(task.get_loop().call_later, deadline - time.monotonic(), expire)
+    timer = task.get_loop().call_later(deadline - time.monotonic(), expire)
     try:
         return await _with_replaced_errors(awaitable.__await__(), replace)
     finally:

@@ -1,0 +1,55 @@
+"""The options of a worker, once they are parsed and checked."""
+
+import os
+from dataclasses import dataclass, field
+from typing import Any
+
+
+@dataclass(frozen=True, kw_only=True)
+class WorkerOptions:
+    modules: list[str]
+    processes: int
+    concurrency: int
+    max_jobs_per_process: int | None
+    max_memory_bytes: int | None
+    reload: bool
+    disabled_safeguards: list[str]
+    worker_id: str
+    queues: list[str]
+    labels: dict[str, str]
+    resources: dict[str, float]
+    stop_timeout_seconds: float
+    log_level: str
+    addresses: list[str]
+    submit_addresses: list[str] | None
+    token: str | None = field(repr=False)
+    submit_token: str | None = field(repr=False)
+    tls_ca: str | None
+    tls_cert: str | None
+    tls_key: str | None
+    insecure: bool
+
+    @property
+    def capacity(self) -> int:
+        return self.processes * self.concurrency
+
+    @property
+    def replaces_processes(self) -> bool:
+        """Whether healthy processes are replaced too."""
+        return self.reload or self.max_jobs_per_process is not None or self.max_memory_bytes is not None
+
+    @property
+    def uses_tls(self) -> bool:
+        return bool(self.tls_ca or self.tls_cert or self.tls_key)
+
+    @property
+    def client_arguments(self) -> dict[str, Any]:
+        """The arguments of a `Client` for the worker's cluster. None would let a variable fill in another value."""
+        files = {"tls_ca": self.tls_ca, "tls_cert": self.tls_cert, "tls_key": self.tls_key}
+        return {
+            "address": self.submit_addresses or self.addresses,
+            "token": self.submit_token or self.token or "",
+            "insecure": self.insecure,
+            # A handler may change the working directory before the client reads the files.
+            **{name: os.path.abspath(path) if path else "" for name, path in files.items()},
+        }

@@ -1,0 +1,47 @@
+"""Waits for the background work of successful attempts, and keeps its crashes from counting against other jobs."""
+
+import os
+import time
+
+from synod.worker.core.child import event_loop
+from synod.worker.core.child.process import Call, Process
+from synod.worker.core.messages import Exit, Retire
+from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.safeguards._ownership.tracker import Tracker
+from synod.worker.safeguards._wrap import Function, wrap
+
+_POLL_SECONDS = 0.25
+# How long a healthy process that is being replaced waits for daemon threads, which often never end.
+_DAEMON_WAIT_SECONDS = 3
+
+
+class BackgroundWork(ChildSafeguard):
+    name = "background-work"
+
+    def __init__(self, process: Process, tracker: Tracker) -> None:
+        self._process = process
+        self._tracker = tracker
+        wrap(os, "_exit", self._exit)
+
+    def attempt_started(self, call: Call) -> None:
+        if self._tracker.has_claims and len(self._process.calls) == 1:
+            self._process.shared.has_background_work = self._tracker.has_background_activities()
+
+    def process_stopping(self, request: Exit) -> None:
+        """The supervisor limits this wait."""
+        if not request.is_replaced:
+            return
+        daemons_end_at = time.monotonic() + (_DAEMON_WAIT_SECONDS if request.is_routine else 0)
+        while self._tracker.has_background_work(with_daemons=time.monotonic() < daemons_end_at):
+            if self._process.can_run_loop:
+                event_loop.run_for(self._process.loop, _POLL_SECONDS)
+            else:
+                time.sleep(_POLL_SECONDS)
+
+    def _exit(self, original: Function, status: int) -> None:
+        """If the caller's attempt is over, only its thread or task ends now. The process may be running another job."""
+        work = None if self._process.link.is_inherited else self._tracker.current()
+        if work is not None and work.state != "running":
+            self._process.retire(self.name, Retire(None, "left code running that called os._exit"))
+            raise SystemExit(status)
+        original(status)

@@ -1,0 +1,86 @@
+"""Notes each write to `os.environ`, because comparing the whole environment after each job would be slow."""
+
+import os
+import threading
+import zipimport
+from dataclasses import dataclass, field
+from importlib.machinery import ExtensionFileLoader, SourceFileLoader, SourcelessFileLoader
+from typing import Any
+
+from synod.worker.core.child.output import current_key
+from synod.worker.core.child.process import Call, Process
+from synod.worker.core.messages import Retire
+from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.safeguards._wrap import Function, wrap
+from synod.worker.safeguards.environment import NAME
+
+
+@dataclass
+class _Variable:
+    """A variable that has been written outside of an import."""
+
+    initial: str | None
+    writers: set[int] = field(default_factory=set)
+    """The keys of the attempts that may have written it. Each of them may still undo its change."""
+
+
+class _Imports(threading.local):
+    depth = 0
+    """How many modules the thread is importing."""
+
+
+class Environment(ChildSafeguard):
+    name = NAME
+
+    def __init__(self, process: Process) -> None:
+        self._process = process
+        self._environ = os.environ
+        self._written: dict[str, _Variable] = {}
+        self._imports = _Imports()
+
+    def process_started(self) -> None:
+        self._environ = os.environ
+        # `os.environ` calls these two functions before it changes its own data.
+        wrap(os, "putenv", self._write)
+        wrap(os, "unsetenv", self._write)
+        for loader in (SourceFileLoader, SourcelessFileLoader, ExtensionFileLoader, zipimport.zipimporter):
+            wrap(loader, "exec_module", self._import)
+
+    def attempt_ended(self, call: Call) -> None:
+        if not self._written and os.environ is self._environ:
+            return
+        if names := self._take_changes():
+            self._process.send_note(self.name, call.run.key, names)
+            self._process.retire(self.name, Retire(call.run.key, "changed os.environ", is_routine=True))
+
+    def _take_changes(self) -> list[str]:
+        """Returns the names of the variables that stay changed, although all of their writers have ended."""
+        changed: set[str] = set()
+        for name, variable in self._written.copy().items():
+            if variable.writers.isdisjoint(self._process.calls):
+                self._written.pop(name, None)
+                if os.environ.get(name) != variable.initial:
+                    changed.add(name)
+        if os.environ is not self._environ:
+            changed.update(name for name, _ in os.environ.items() ^ self._environ.items())
+        return sorted(changed)
+
+    def _import(self, original: Function, /, *args: Any) -> Any:
+        self._imports.depth += 1
+        try:
+            return original(*args)
+        finally:
+            self._imports.depth -= 1
+
+    def _write(self, original: Function, raw_name: str | bytes, /, *value: str | bytes) -> None:
+        original(raw_name, *value)
+        name = os.fsdecode(raw_name)
+        previous = self._environ.get(name)
+        if not self._imports.depth:
+            # A thread that a handler has started doesn't know its attempt, so its write counts for all of them.
+            key = current_key.get()
+            writers = list(self._process.calls) if key is None else [key]
+            self._written.setdefault(name, _Variable(previous)).writers.update(writers)
+        elif (variable := self._written.get(name)) and variable.initial == previous:
+            # A job has undone its own change, so the import's value is the one that later jobs must find.
+            self._written.pop(name, None)
