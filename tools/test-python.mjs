@@ -1,5 +1,5 @@
-// node tools/test-python.mjs [PYTEST ARGUMENTS]: checks sdks/python with ruff, mypy and pytest, and the Python files
-// in e2e, bench and examples with ruff.
+// node tools/test-python.mjs [PYTEST ARGUMENTS]: checks sdks/python with ruff, its own lint, mypy and pytest, and the
+// Python files in e2e, bench and examples with ruff.
 // With arguments, only pytest runs. Without a usable Python the checks are skipped, or fail if CI=true.
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
@@ -11,7 +11,12 @@ import { findPython } from './python.mjs';
 
 const REPORT = join(PYTHON_PACKAGE, 'test-full.results.json');
 const RUFF_FOLDERS = [PYTHON_PACKAGE, join(ROOT, 'e2e'), join(ROOT, 'bench'), join(ROOT, 'examples')];
-const STATIC_CHECKS = [['ruff', 'format', '--check', ...RUFF_FOLDERS], ['ruff', 'check', ...RUFF_FOLDERS], ['mypy']];
+const STATIC_CHECKS = [
+  ['ruff', 'format', '--check', ...RUFF_FOLDERS],
+  ['ruff', 'check', ...RUFF_FOLDERS],
+  ['lint.check_internals'],
+  ['mypy'],
+];
 
 const { path, reason } = findPython();
 if (path === undefined) reportMissingPython();

@@ -5,6 +5,7 @@ from __future__ import annotations
 from collections.abc import Iterable, Sequence
 from dataclasses import dataclass
 from datetime import timedelta
+from functools import cached_property
 from typing import TYPE_CHECKING, Any, NamedTuple
 
 if TYPE_CHECKING:
@@ -86,7 +87,7 @@ class RetryRules:
             return NEEDS_UPGRADE
         return None if self._tries_left() > 1 else NO_TRY_LEFT
 
-    @property
+    @cached_property
     def is_last_try(self) -> bool | None:
         if self._applies_retry_for:
             return self.refusal is not None

@@ -47,7 +47,7 @@ def forget_warnings() -> None:
 def _level_of_caller() -> int:
     """The `stacklevel`, as seen from `warn_once`, of the nearest frame outside this package."""
     level = 1
-    frame: FrameType | None = sys._getframe(1)
+    frame: FrameType | None = sys._getframe(1)  # noqa: TID251 (only for the line that a warning names)
     while frame is not None and frame.f_code.co_filename.startswith(_PACKAGE_FOLDER):
         frame = frame.f_back
         level += 1

@@ -5,11 +5,9 @@ from __future__ import annotations
 import asyncio
 import inspect
 from collections.abc import Awaitable, Callable
-from contextvars import ContextVar
 from functools import partial
 from typing import TYPE_CHECKING, Any
 
-from synod._variable_scope import VariableScope
 from synod.context import Cancelled, Context
 from synod.hooks.bridge import Bridge, is_loop_running
 from synod.hooks.chain import Chain
@@ -18,9 +16,6 @@ from synod.worker.handlers.result import ResultEncoder
 
 if TYPE_CHECKING:
     from synod.handlers import Handler
-
-is_in_middleware: ContextVar[bool] = ContextVar("synod_is_in_middleware", default=False)
-"""Whether the running code belongs to an attempt's middleware, and not to its handler."""
 
 
 def needs_no_thread(handler: Handler[Any, Any]) -> bool:
@@ -63,8 +58,7 @@ class _Attempt:
         call = self._call_async if self._handler.is_async else lambda: self._call(bridge)
         unsubscribe = self._context.on_cancel(bridge.cancel)
         try:
-            with VariableScope(is_in_middleware, True):
-                value = Chain(self._layers, self._context, Hook(call, self._handler.is_async)).run(bridge)
+            value = Chain(self._layers, self._context, Hook(call, self._handler.is_async)).run(bridge)
             self._raise_swallowed_stop()
             return self._result.finish(value)
         except asyncio.CancelledError:
@@ -75,20 +69,18 @@ class _Attempt:
             unsubscribe()
 
     async def run_async(self) -> bytes | None:
-        with VariableScope(is_in_middleware, True):
-            value = await Chain(self._layers, self._context, Hook(self._call_async, is_async=True)).run_async()
+        value = await Chain(self._layers, self._context, Hook(self._call_async, is_async=True)).run_async()
         self._raise_swallowed_stop()
         return self._result.finish(value)
 
     def _call(self, bridge: Bridge) -> Any:
         try:
             self._context.raise_if_cancelled()
-            with VariableScope(is_in_middleware, False):
-                value = self._invoke()
-                if inspect.isawaitable(value):
-                    value = self._wait_for(value, bridge)
-                self._result.check(value)
-                return value
+            value = self._invoke()
+            if inspect.isawaitable(value):
+                value = self._wait_for(value, bridge)
+            self._result.check(value)
+            return value
         except BaseException as error:
             self._handler_error = error
             raise
@@ -96,10 +88,9 @@ class _Attempt:
     async def _call_async(self) -> Any:
         try:
             self._context.raise_if_cancelled()
-            with VariableScope(is_in_middleware, False):
-                value = await self._invoke()
-                self._result.check(value)
-                return value
+            value = await self._invoke()
+            self._result.check(value)
+            return value
         except BaseException as error:
             self._handler_error = error
             raise

@@ -14,7 +14,7 @@ from typing import Any
 
 from synod.worker.core.options import WorkerOptions
 from synod.worker.processors import usable_processors
-from synod.worker.safeguards import safeguard_names
+from synod.worker.safeguards import safeguard_names  # noqa: TID251 (imports no safeguard)
 
 _DEFAULT_ADDRESSES = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
 _MAX_CAPACITY = 10_000

@@ -1,6 +1,6 @@
 """Keeps track of the processes that handlers start. This needs Linux; elsewhere only the process group is known."""
 
-import ctypes
+import ctypes  # noqa: TID251 (only to call Linux's prctl)
 import os
 import signal
 import sys

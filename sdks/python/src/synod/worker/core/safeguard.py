@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Collection
+from collections.abc import Callable, Collection, Iterable
 from typing import TYPE_CHECKING, Any, ClassVar, NamedTuple, Protocol
 
 if TYPE_CHECKING:
@@ -31,6 +31,11 @@ class ChildSafeguard:
 
     def process_stopped(self) -> None:
         """The stop hooks have run, and Python is about to exit."""
+
+
+def overrides_of(method: str, safeguards: Iterable[ChildSafeguard]) -> list[Callable[[Call], None]]:
+    """Leaves out the safeguards that don't define the method, because even empty calls slow short jobs down."""
+    return [getattr(it, method) for it in safeguards if getattr(type(it), method) != getattr(ChildSafeguard, method)]
 
 
 class SupervisorSafeguard:

@@ -2,7 +2,6 @@
 
 import asyncio
 import contextvars
-import inspect
 import math
 import os
 import threading
@@ -28,7 +27,7 @@ from synod.worker.core.child.output import current_key
 from synod.worker.core.child.process import Call, Process
 from synod.worker.core.child.retry_advice import as_final, with_note, with_retry_advice
 from synod.worker.core.messages import Cleared, Exit, Finished, JournalAnswer, Message, Notify, Run, Stop
-from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.core.safeguard import ChildSafeguard, overrides_of
 from synod.worker.durable.journal import Journal
 
 if TYPE_CHECKING:
@@ -44,7 +43,8 @@ class Executor:
     def __init__(self, process: Process, safeguards: Sequence[ChildSafeguard]) -> None:
         self.listeners = Listeners(process.link)
         self._process = process
-        self._safeguards = safeguards
+        self._start_hooks = overrides_of("attempt_started", safeguards)
+        self._end_hooks = overrides_of("attempt_ended", safeguards)
         self._handlers = process.handlers
         self._link = process.link
         self._output = process.output
@@ -70,11 +70,9 @@ class Executor:
             if not isinstance(run, Run):
                 return run
             call = self._accept(run)
-            if self._is_async(run):
+            if call.handler and needs_no_thread(call.handler):
                 self._run_on_loop(self._run_async(call))
             else:
-                # `asyncio.run` in an earlier handler has unset the current loop.
-                asyncio.set_event_loop(self._loop)
                 contextvars.copy_context().run(self._run_sync, call)
 
     def _run_loop_while_idle(self) -> None:
@@ -91,7 +89,7 @@ class Executor:
             threads = ThreadPoolExecutor(concurrency, _THREAD_PREFIX)
             while isinstance(run := self._link.receive(), Run):
                 call = self._accept(run)
-                if self._is_async(run):
+                if call.handler and needs_no_thread(call.handler):
                     self._run_on_loop(self._run_async(call))
                 else:
                     threads.submit(contextvars.copy_context().run, self._run_sync, call)
@@ -134,9 +132,6 @@ class Executor:
                 with suppress(BaseException):
                     call.context.request_cancel(stop.reason)
 
-    def _is_async(self, run: Run) -> bool:
-        return run.handler in self._handlers and needs_no_thread(self._handlers[run.handler])
-
     def _accept(self, run: Run) -> Call:
         if time.monotonic() >= self._shared.deadline:
             # The supervisor was suspended while it sent the attempt, and the watchdog is about to kill this process.
@@ -173,10 +168,10 @@ class Executor:
         except BaseException as error:
             self._finish(call, error=error)
             return
-        if inspect.isawaitable(value):
-            self._run_on_loop(self._run_async(call, value))
-        else:
+        if value is None or isinstance(value, bytes):
             self._finish(call, result=value)
+        else:
+            self._run_on_loop(self._run_async(call, value))
 
     async def _run_async(self, call: Call, awaitable: Awaitable[bytes | None] | None = None) -> None:
         # The event loop itself keeps only a weak reference to the task.
@@ -195,8 +190,8 @@ class Executor:
         current_key.set(run.key)
         running_context.set(context)
         with self._lock:
-            for safeguard in self._safeguards:
-                safeguard.attempt_started(call)
+            for attempt_started in self._start_hooks:
+                attempt_started(call)
         context.raise_if_cancelled()
         if handler is None:
             raise LookupError(f"the worker's modules no longer have the handler {run.handler}: restart the worker")
@@ -224,8 +219,8 @@ class Executor:
         call.has_succeeded = error is None and not is_stopped and not has_left_early
         with self._lock:
             del self._process.calls[key]
-            for safeguard in self._safeguards:
-                safeguard.attempt_ended(call)
+            for attempt_ended in self._end_hooks:
+                attempt_ended(call)
 
         if call.has_succeeded:
             finished = Finished(key, result, may_have_background_work=call.has_background_work)

@@ -5,7 +5,7 @@ import time
 from collections.abc import Iterator
 from contextlib import suppress
 from dataclasses import dataclass, replace
-from typing import Generic, NamedTuple, TypeVar
+from typing import Generic, TypeVar
 
 from synod.worker.core import process_tree
 
@@ -17,7 +17,8 @@ _TICKS_PER_SECOND = os.sysconf("SC_CLK_TCK")
 _BOOT_CLOCK = getattr(time, "CLOCK_BOOTTIME", time.CLOCK_MONOTONIC)
 
 
-class Moment(NamedTuple):
+@dataclass(slots=True)
+class Moment:
     """A point in time to compare the starts of processes with. It is far cheaper to take than a list of processes."""
 
     tick: int
@@ -47,16 +48,21 @@ class ProgramTable(Generic[Owner]):
     def __init__(self) -> None:
         self._records: dict[int, tuple[Owner, int]] = {}
         """The owner of each recent process id, with the tick at which it was recorded."""
+        self._last_pid = 0
         self._load_fd = -1
         with suppress(OSError):
             self._load_fd = os.open("/proc/loadavg", os.O_RDONLY)
 
     def now(self) -> Moment:
         try:
-            last_pid = int(os.pread(self._load_fd, 128, 0).split()[4])
+            self._last_pid = int(os.pread(self._load_fd, 128, 0).split()[4])
         except (OSError, IndexError, ValueError):
-            last_pid = 0
-        return Moment(_current_tick(), last_pid)
+            self._last_pid = 0
+        return self.roughly_now()
+
+    def roughly_now(self) -> Moment:
+        """Needs no system call. A process from the current tick counts as later, unless it was there at `now`."""
+        return Moment(_current_tick(), self._last_pid)
 
     def may_have_changed_since(self, moment: Moment) -> bool:
         return moment.last_pid == 0 or moment.last_pid != self.now().last_pid

@@ -64,18 +64,21 @@ class Tracker(ChildSafeguard):
         self._loaded = self.programs.now()
 
     def attempt_started(self, call: Call) -> None:
-        work = Work(call.run.key, self.programs.now())
         if self.has_run_programs:
+            work = Work(call.run.key, self.programs.now())
             work.has_rival = any(other.has_programs for other in self.active())
+        else:
+            work = Work(call.run.key, self.programs.roughly_now())
         self._active[work.key] = work
         _current.set(work)
 
     def attempt_ended(self, call: Call) -> None:
-        self.work_of(call).state = "succeeded" if call.has_succeeded else "abandoned"
+        key = call.run.key
+        self._active[key].state = "succeeded" if call.has_succeeded else "abandoned"
         if call.cleanups:
-            call.cleanups += (partial(self._forget, call.run.key),)
+            call.cleanups += (partial(self._forget, key),)
         else:
-            self._forget(call.run.key)
+            del self._active[key]
 
     def work_of(self, call: Call) -> Work:
         return self._active[call.run.key]

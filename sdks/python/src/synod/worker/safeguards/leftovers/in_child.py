@@ -39,6 +39,8 @@ class Leftovers(ChildSafeguard):
         wrap(asyncio, "gather", self._gather)
 
     def attempt_ended(self, call: Call) -> None:
+        if call.has_succeeded and not (self._tracker.has_claims or self._tracker.has_run_programs):
+            return
         work = self._tracker.work_of(call)
         if call.task is not None and work.has_activities:
             self._tracker.disown(call.task)

@@ -1,5 +1,6 @@
 """Decides when to compare the settings. Reading all of them would take longer than the rest of a short job."""
 
+import asyncio
 import os
 import resource
 import signal
@@ -35,6 +36,7 @@ class ProcessState(ChildSafeguard):
         """The result of `_read_quick_settings` when all settings were last found intact."""
         self._was_setter_called = False
         self._may_change_while_idle = False
+        self._was_loop_set = False
         self._default_pool: object = None
         self._is_loop_broken = False
         for module, names in _SETTERS:
@@ -42,8 +44,12 @@ class ProcessState(ChildSafeguard):
                 if hasattr(module, name):
                     wrap(module, name, self._set)
         wrap(os, "close", self._close)
+        # `asyncio.run` unsets the thread's event loop through the second module.
+        for module in (asyncio, asyncio.events):
+            wrap(module, "set_event_loop", self._set_event_loop)
         wrap(process.loop, "set_default_executor", self._set_default_pool)
-        wrap(process.loop, "shutdown_default_executor", self._shut_down_default_pool)
+        wrap(process.loop, "shutdown_default_executor", self._break_loop)
+        wrap(process.loop, "close", self._set)
         wrap(ThreadPoolExecutor, "shutdown", self._shut_down_pool)
 
     def process_started(self) -> None:
@@ -52,6 +58,9 @@ class ProcessState(ChildSafeguard):
         self._quick_settings = self._read_quick_settings()
 
     def attempt_started(self, call: Call) -> None:
+        if self._was_loop_set and not self._process.is_shared:
+            asyncio.set_event_loop(self._process.loop)
+            self._was_loop_set = False
         if (self._was_setter_called or self._may_change_while_idle) and len(self._process.calls) == 1:
             self._restore(is_in_use=False)
 
@@ -90,8 +99,9 @@ class ProcessState(ChildSafeguard):
                 sys.getrecursionlimit(),
                 socket.getdefaulttimeout(),
                 (sys.stdin, sys.stdout, sys.stderr, sys.__stdin__, sys.__stdout__, sys.__stderr__),
-                [stream and stream.closed for stream in (sys.stdin, sys.__stdout__, sys.__stderr__)],
-                self._process.loop.is_closed(),
+                sys.stdin.closed,
+                sys.__stdout__ and sys.__stdout__.closed,
+                sys.__stderr__ and sys.__stderr__.closed,
             )
         except Exception:
             # A new object is equal to no earlier result.
@@ -115,11 +125,15 @@ class ProcessState(ChildSafeguard):
         if fd <= _LAST_STANDARD_FD:
             self._was_setter_called = True
 
+    def _set_event_loop(self, original: Function, /, loop: object) -> None:
+        original(loop)
+        self._was_loop_set = True
+
     def _set_default_pool(self, original: Function, /, executor: object) -> None:
         original(executor)
         self._default_pool = executor
 
-    def _shut_down_default_pool(self, original: Function, /, *args: Any, **kwargs: Any) -> Any:
+    def _break_loop(self, original: Function, /, *args: Any, **kwargs: Any) -> Any:
         self._is_loop_broken = self._was_setter_called = True
         return original(*args, **kwargs)
 
