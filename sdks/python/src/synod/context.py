@@ -230,10 +230,10 @@ class Context:
     def _open_journal(self) -> Journal:
         with self._lock:
             if self._journal is None:
-                from synod.worker.durable.journal import Journal
                 from synod.worker.durable.local_store import LocalStore
+                from synod.worker.guarded_journal import create_guarded_journal
 
-                self._journal = Journal(self, LocalStore(self.job_id))
+                self._journal = create_guarded_journal(self, LocalStore(self.job_id))
             return self._journal
 
     def snooze(self, delay: datetime.timedelta) -> NoReturn:

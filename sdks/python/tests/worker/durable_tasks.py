@@ -72,3 +72,23 @@ async def async_order() -> int:
 def repeats_a_name() -> None:
     for _ in range(2):
         synod.current_context().step("same", lambda: note("same"))
+
+
+# Like the errors of some libraries, this class can't be found in its module under its own name.
+GENERATED_ERRORS: dict[str, type[Exception]] = {"Throttled": type("Throttled", (Exception,), {})}
+
+
+@synod.task(name="catch_in_replay")
+def catch_in_replay(is_generated: bool) -> str:
+    context = synod.current_context()
+    error_class = GENERATED_ERRORS["Throttled"] if is_generated else Declined
+
+    def fail() -> None:
+        raise error_class
+
+    try:
+        context.step("fail", fail)
+    except error_class:
+        context.sleep("nap", timedelta(milliseconds=1))
+        return f"caught in attempt {context.attempt}"
+    return "not raised"

@@ -3,6 +3,8 @@ from pathlib import Path
 
 import pytest
 
+from synod.testing import TestClient
+
 from . import durable_tasks
 from .harness import HANG_LIMIT, Harness, until
 
@@ -21,3 +23,19 @@ def test_durable_tasks_resume_after_a_crash_and_after_each_kind_of_wait(harness:
     [attempt] = harness.wait(harness.submit(durable_tasks.repeats_a_name.job())).attempts
     assert attempt.error_type == "DurableStepError"
     assert (harness.directory / "ran").read_text().split() == ["charge", "decline", "refund", "charge", "mail", "same"]
+
+
+def test_a_replayed_error_has_a_class_that_was_created_at_run_time(harness: Harness) -> None:
+    shutil.copy(Path(durable_tasks.__file__), harness.directory)
+    harness.start("durable_tasks")
+    assert harness.run(durable_tasks.catch_in_replay.job(is_generated=True)) == "caught in attempt 2"
+    assert TestClient().run(durable_tasks.catch_in_replay.job(is_generated=True)) == "caught in attempt 2"
+
+
+def test_without_the_safeguard_a_replayed_error_needs_a_class_that_its_module_holds(harness: Harness) -> None:
+    shutil.copy(Path(durable_tasks.__file__), harness.directory)
+    harness.start("durable_tasks", "--disable-safeguards=error-classes")
+    assert harness.run(durable_tasks.catch_in_replay.job(is_generated=False)) == "caught in attempt 2"
+    attempt = harness.wait(harness.submit(durable_tasks.catch_in_replay.job(is_generated=True))).attempts[-1]
+    assert attempt.error_type == "DurableStepError"
+    assert "durable_tasks.Throttled is not loaded" in attempt.message

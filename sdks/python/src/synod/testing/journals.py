@@ -17,7 +17,7 @@ from synod.testing.journal_record import JournalRecord, entry_of_step, for_handl
 from synod.testing.workflows import InMemoryWorkflows
 from synod.worker.durable import limits
 from synod.worker.durable.entries import Answer, CallWrite, Entry, SignalWrite, SleepWrite, StepWrite, Write, answered
-from synod.worker.durable.journal import Journal
+from synod.worker.guarded_journal import create_guarded_journal
 from synod.worker.handlers.options import snapshot
 
 _OPTIONS_REFUSED_IN_CALLS = ("on_failure", "array", "broadcast", "unique_key")
@@ -80,7 +80,7 @@ class InMemoryJournals(InMemoryWorkflows):
                 is_at_most_once=spec.get("mode") == "atMostOnce",
                 answer=partial(self._answer, job_id, running.context.attempt),
             )
-            running.context._journal = Journal(running.context, store)
+            running.context._journal = create_guarded_journal(running.context, store)
             return running
 
     def _end(self, job_id: str, attempt: Attempt, *, is_retried: bool) -> Attempt:

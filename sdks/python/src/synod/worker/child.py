@@ -9,7 +9,9 @@ from synod.worker.core.safeguard import ChildSafeguard
 from synod.worker.safeguards._ownership.patches import track_work
 from synod.worker.safeguards.background_work.in_child import BackgroundWork
 from synod.worker.safeguards.environment.in_child import Environment
+from synod.worker.safeguards.error_classes.in_child import ErrorClasses
 from synod.worker.safeguards.extra_slots.in_child import WaitReports
+from synod.worker.safeguards.held_up_waits.in_child import HeldUpWaits
 from synod.worker.safeguards.interruptions.in_child import InterruptedPrograms
 from synod.worker.safeguards.leftovers.in_child import Leftovers
 from synod.worker.safeguards.log_records.in_child import LogRecords
@@ -27,6 +29,7 @@ def create_safeguards(process: Process, disabled: Collection[str]) -> list[Child
     # `ProcessState` comes after `InterruptedPrograms`, which looks for the signal handlers that an attempt has set.
     others = (LogRecords, ProcessState, Environment, WaitReports, TimeoutErrors)
     safeguards += [kind(process) for kind in others if kind.name not in disabled]
+    safeguards += [kind() for kind in (ErrorClasses, HeldUpWaits) if kind.name not in disabled]
     if TimeoutErrors.name in disabled:
         safeguards.append(IgnoredSoftTimeouts(process))
     return safeguards

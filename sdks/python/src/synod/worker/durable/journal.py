@@ -8,7 +8,7 @@ import inspect
 import threading
 import time
 import weakref
-from collections.abc import Awaitable, Callable, Coroutine
+from collections.abc import Awaitable, Callable, Coroutine, Sequence
 from concurrent.futures import Future
 from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
@@ -35,7 +35,6 @@ _NO_ROOM_SNOOZE = timedelta(seconds=5)
 _UNKNOWN_CALLER_SECONDS = 30.0
 # How long steps may hold up a wait before the attempt's log says so.
 _HELD_UP_SECONDS = 30.0
-_MAX_NAMED_STEPS = 5
 # How long a wait in another thread than the handler's lets parallel threads start their steps.
 _SIBLING_THREADS_SECONDS = 0.02
 # How often a call asks again while it is unknown whether the job has moved to another worker.
@@ -69,6 +68,11 @@ current_step: ContextVar[RunningStep | None] = ContextVar("synod_step", default=
 
 
 class Journal:
+    # Safeguards may set these two attributes.
+    search_class: stored_errors.SearchClass | None = None
+    describe_held_up_wait: Callable[[str, Sequence[str], float], str] | None = None
+    """Gets the names of the wait and of the running steps, and the seconds. Returns a line for the attempt's log."""
+
     def __init__(self, context: Context, store: Store) -> None:
         self.store = store
         self.misuse: DurableStepError | None = None
@@ -196,7 +200,7 @@ class Journal:
                 for held in caught:
                     if held in self._held_errors:
                         self._held_errors.remove(held)
-                        _warn_unless_restorable(held)
+                        _warn_unless_restorable(held, self.search_class)
                         self._error_writes.append(self.write(held._replace(is_caught=True)))
                 pending = self._error_writes = [write for write in self._error_writes if not write.done()]
             if pending:
@@ -250,7 +254,7 @@ class Journal:
 
     def restore_error(self, name: str, stored: StoredError) -> Thrown:
         try:
-            error = stored_errors.restore(stored, partial(self._refuse_missing_attribute, name))
+            error = stored_errors.restore(stored, partial(self._refuse_missing_attribute, name), self.search_class)
         except stored_errors.NotRestorable as problem:
             raise self.fail(
                 f"the step {name!r} raised {stored.type} in an earlier attempt, and the handler must get that error "
@@ -501,16 +505,9 @@ class Journal:
     def _warn_of_held_up_wait(self, name: str) -> None:
         with self._lock:
             steps = sorted(step.name for step in self._running)
-        if not steps or self._held_up_wait == name:
-            return
-        self._held_up_wait = name
-        listed = ", ".join(map(repr, steps[:_MAX_NAMED_STEPS]))
-        others = f" and {len(steps) - _MAX_NAMED_STEPS} more" if len(steps) > _MAX_NAMED_STEPS else ""
-        self._context.log(
-            f"the wait {name!r} has been held up for {_HELD_UP_SECONDS:g} s by the running "
-            f"{'step' if len(steps) == 1 else 'steps'} {listed}{others}. A wait begins only when no step runs, so a "
-            "step must not await a wait: it would never end. A step that is only slow needs no change"
-        )
+        if steps and self._held_up_wait != name and self.describe_held_up_wait is not None:
+            self._held_up_wait = name
+            self._context.log(self.describe_held_up_wait(name, steps, _HELD_UP_SECONDS))
 
     async def _settle(self, runtime: Runtime, timeout_seconds: float | None = None) -> bool:
         """Waits until no step runs. Returns False if the timeout has passed first."""
@@ -525,12 +522,12 @@ class Journal:
             await runtime.wait(ended, None if deadline is None else deadline - time.monotonic())
 
 
-def _warn_unless_restorable(write: StepWrite) -> None:
+def _warn_unless_restorable(write: StepWrite, search_class: stored_errors.SearchClass | None) -> None:
     assert write.error is not None, "only errors are held"
     if stored_errors.cancelled_after_ms(write.error) is not None:
         return
     try:
-        stored_errors.restore(write.error)
+        stored_errors.restore(write.error, search_class=search_class)
     except stored_errors.NotRestorable as problem:
         message = f"the job fails if it has to replay the {write.error.type} of step {write.name!r}, because {problem}"
         warn_once((write.error.type, "not restorable"), message)

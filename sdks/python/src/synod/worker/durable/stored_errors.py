@@ -9,10 +9,10 @@ import json
 import math
 import re
 import sys
-from collections.abc import Callable, Iterator
+from collections.abc import Callable
 from contextlib import suppress
 from types import MemberDescriptorType
-from typing import Any
+from typing import Any, NamedTuple
 
 from synod._retries import is_group
 from synod.worker.durable.entries import StoredError
@@ -37,6 +37,13 @@ _SECRET_NAME = re.compile(
 
 OnMissing = Callable[[str], None]
 """Is called when code reads an attribute that the first error had, but whose value is not stored."""
+SearchClass = Callable[[str], type[Exception] | None]
+"""Finds a class that its module doesn't hold, by the module's name and the class's qualified name."""
+
+
+class _Callbacks(NamedTuple):
+    on_missing: OnMissing
+    search_class: SearchClass | None
 
 
 class NotRestorable(Exception):
@@ -72,10 +79,12 @@ def previous_result_of(stored: StoredError) -> str | None:
     return after if isinstance(after, str) else None
 
 
-def restore(stored: StoredError, on_missing: OnMissing = lambda _: None) -> Exception:
+def restore(
+    stored: StoredError, on_missing: OnMissing = lambda _: None, search_class: SearchClass | None = None
+) -> Exception:
     """Creates an exception like the stored one. Raises NotRestorable."""
     try:
-        return _create(_details_of(stored), stored.message, on_missing)
+        return _create(_details_of(stored), stored.message, _Callbacks(on_missing, search_class))
     except NotRestorable:
         raise
     except Exception:
@@ -158,10 +167,10 @@ def _is_json(value: Any, depth: int = 0) -> bool:
     return value is None or type(value) in (str, int, bool) or (type(value) is float and math.isfinite(value))
 
 
-def _create(details: dict[str, Any], message: str, on_missing: OnMissing) -> Exception:
-    cls = _find_class(details["module"], details["class"])
-    error = _instantiate(cls, details, message, on_missing)
-    missing = {name: _MissingAttribute(name, on_missing) for name in details.get("missing", [])}
+def _create(details: dict[str, Any], message: str, callbacks: _Callbacks) -> Exception:
+    cls = _find_class(details["module"], details["class"], callbacks.search_class)
+    error = _instantiate(cls, details, message, callbacks)
+    missing = {name: _MissingAttribute(name, callbacks.on_missing) for name in details.get("missing", [])}
     attributes = {**details.get("slots", {}), **missing}
     if not attributes and (_message_of(error) == message or "errors" in details):
         return error
@@ -173,7 +182,7 @@ def _create(details: dict[str, Any], message: str, on_missing: OnMissing) -> Exc
         "__qualname__": cls.__qualname__,
     }
     try:
-        return _instantiate(type(cls.__name__, (cls,), namespace | attributes), details, message, on_missing)
+        return _instantiate(type(cls.__name__, (cls,), namespace | attributes), details, message, callbacks)
     except Exception:
         if attributes:
             raise
@@ -193,18 +202,18 @@ class _MissingAttribute:
         return (str(error),) if self._name == "args" else None
 
 
-def _create_cause(details: dict[str, Any], on_missing: OnMissing) -> Exception:
+def _create_cause(details: dict[str, Any], callbacks: _Callbacks) -> Exception:
     try:
-        return _create(details, details["message"], on_missing)
+        return _create(details, details["message"], callbacks)
     except Exception:
         # Few handlers look at a cause, so one that can't be restored doesn't fail the job.
         return Exception(f"{details['class']}: {details['message']}")
 
 
-def _instantiate(cls: type[Exception], details: dict[str, Any], message: str, on_missing: OnMissing) -> Exception:
+def _instantiate(cls: type[Exception], details: dict[str, Any], message: str, callbacks: _Callbacks) -> Exception:
     args = details.get("args", [message])
     if "errors" in details:
-        args = [*args, [_create(inner, inner["message"], on_missing) for inner in details["errors"]]]
+        args = [*args, [_create(inner, inner["message"], callbacks) for inner in details["errors"]]]
     # The application's constructor may take other arguments than those that end up in `args`.
     base: Any = next(base for base in cls.__mro__ if base.__module__ in ("builtins", "exceptiongroup"))
     error: Exception = base.__new__(cls, *args)
@@ -217,11 +226,11 @@ def _instantiate(cls: type[Exception], details: dict[str, Any], message: str, on
         with suppress(AttributeError):
             object.__setattr__(error, name, value)
     if "cause" in details:
-        object.__setattr__(error, "__cause__", _create_cause(details["cause"], on_missing))
+        object.__setattr__(error, "__cause__", _create_cause(details["cause"], callbacks))
     return error
 
 
-def _find_class(module: str, qualified_name: str) -> type[Exception]:
+def _find_class(module: str, qualified_name: str, search_class: SearchClass | None) -> type[Exception]:
     path = f"{module}.{qualified_name}"
     if "<locals>" in qualified_name:
         raise NotRestorable(f"the class {path} is defined inside a function: move it to the top level of its module")
@@ -230,16 +239,6 @@ def _find_class(module: str, qualified_name: str) -> type[Exception]:
         found = getattr(found, "__dict__", {}).get(name)
     if isinstance(found, type) and issubclass(found, Exception):
         return found
-    # Some libraries create their classes at run time, and put them into no module. A class that has its base's name is
-    # one that `_create` has derived.
-    matches = {cls for cls in _subclasses_of(Exception) if f"{cls.__module__}.{cls.__qualname__}" == path}
-    matches = {cls for cls in matches if matches.isdisjoint(cls.__bases__)}
-    if len(matches) == 1:
-        return matches.pop()
+    if search_class is not None and (searched := search_class(path)) is not None:
+        return searched
     raise NotRestorable(f"the class {path} is not loaded: keep it under that name, and import it before the step")
-
-
-def _subclasses_of(cls: type[Exception]) -> Iterator[type[Exception]]:
-    for subclass in type.__subclasses__(cls):
-        yield subclass
-        yield from _subclasses_of(subclass)
