@@ -1,4 +1,4 @@
-import { AsyncLocalStorage } from 'node:async_hooks';
+import { AsyncLocalStorage, AsyncResource } from 'node:async_hooks';
 import { isObject } from '../../values/plain.js';
 import { unlessThrown } from '../../values/text-of.js';
 import type { GuardedAttempt } from './safeguard.js';
@@ -23,7 +23,8 @@ const attemptsByAbortReason = new WeakMap<object, GuardedAttempt>();
 
 /** Calls `run`. All asynchronous work that it starts belongs to `attempt`. */
 export function runInAttempt<Result>(attempt: GuardedAttempt, run: () => Result): Result {
-  return scopes.run({ attempt }, run);
+  // Without a resource of its own, a handler's call of `enterWith` would also affect the next job's handler.
+  return new AsyncResource('SynodAttempt').runInAsyncScope(() => scopes.run({ attempt }, run));
 }
 
 /** Calls `run`. All asynchronous work that it starts belongs to `step` of the current attempt. */

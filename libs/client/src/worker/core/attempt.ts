@@ -2,7 +2,7 @@ import { setMaxListeners } from 'node:events';
 import type { Clock } from '@synod/base';
 import { workerLeaseMs } from '@synod/rpc';
 import { KILL_GRACE_DEFAULT_MS, LOST_AFTER_DEFAULT_MS } from '@synod/wire';
-import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer } from '@synod/wire';
+import type { WireAssignment, WireAttemptEndInput, WireJournalAnswer, WireParameterValue } from '@synod/wire';
 import { specFromWire } from '../../convert/spec.js';
 import { checkFraction, progressLine } from '../../progress-line.js';
 import type { WebhookDelivery } from '../../schedule-types.js';
@@ -80,7 +80,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   startedInContact = false;
   /** Whether the attempt's outcome is decided. An overdue handler may still be running. */
   ended = false;
-  /** Makes the worker go on as if the handler's promise had rejected. Set once the handler has returned a promise. */
+  /** Makes the worker go on as if the handler's promise had rejected. Set while that promise is awaited. */
   stopWaiting: (() => void) | undefined;
   /** The outcome that an uncaught error has decided. Set together with the cause `uncaughtError`. */
   uncaughtErrorEnd: WireAttemptEndInput | undefined;
@@ -188,13 +188,19 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   }
 
   get params(): HandlerContext['params'] {
-    const values = this.assignment.inputs?.params ?? [];
-    return Object.fromEntries(values.map((parameter) => [parameter.name, typedValue(parameter)]));
+    return this.paramsAs(typedValue);
   }
 
   get paramTexts(): HandlerContext['paramTexts'] {
-    const values = this.assignment.inputs?.params ?? [];
-    return Object.fromEntries(values.map(({ name, value }) => [name, value]));
+    return this.paramsAs(({ value }) => value);
+  }
+
+  private paramsAs<Value>(valueOf: (parameter: WireParameterValue) => Value): Record<string, Value> {
+    const params = this.assignment.inputs?.params ?? [];
+    // Most jobs have no parameters, and `fromEntries` is slow even then.
+    return params.length === 0
+      ? {}
+      : Object.fromEntries(params.map((parameter) => [parameter.name, valueOf(parameter)]));
   }
 
   get date(): string | undefined {

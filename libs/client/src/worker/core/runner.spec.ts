@@ -1,3 +1,4 @@
+import { AsyncLocalStorage } from 'node:async_hooks';
 import { ReportOutbox, WorkerLease, workerLeaseMs } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import type { WireAssignment, WireAttemptReportInput } from '@synod/wire';
@@ -200,6 +201,24 @@ describe('attempts of a worker', () => {
     await bench.settled();
     expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
     expect(bench.ends()).toEqual(['ATTEMPT_STATE_FAILED', 'ATTEMPT_STATE_SUCCEEDED']);
+  });
+
+  it('what a handler enters into an AsyncLocalStorage does not reach the next handler', () => {
+    const tenant = new AsyncLocalStorage<string>();
+    const seen: unknown[] = [];
+    const work: Handler = ({ jobId }) => {
+      seen.push(tenant.getStore());
+      tenant.enterWith(jobId);
+    };
+    const runner = new AttemptRunner(new Map([['work', work]]), {
+      clock: new VirtualClock(),
+      lease: { isSure: () => true, hasLapsed: () => false },
+      report: () => undefined,
+      onDoubt: () => undefined,
+    });
+    runner.assign(assignment(1));
+    runner.assign(assignment(2));
+    expect(seen).toEqual([undefined, undefined]);
   });
 
   it('an outdated attempt is stopped, and is not reported', async () => {

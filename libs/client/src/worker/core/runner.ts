@@ -33,7 +33,7 @@ export interface RunnerModules {
    */
   onDoubt(): void;
   /** Without a queue, as in a test client, each handler starts as soon as it is assigned. */
-  readonly queue?: Pick<StartQueue, 'turnOf' | 'markOverdue' | 'release'>;
+  readonly queue?: Pick<StartQueue, 'takeFreeSlot' | 'turnOf' | 'markOverdue' | 'release'>;
   readonly safeguards?: readonly Safeguard[];
   readonly warnings?: Omit<AttemptWarnings, 'sweep'>;
   readonly events?: Pick<AttemptEvents, 'emit'>;
@@ -136,7 +136,7 @@ export class AttemptRunner {
    */
   private async run(attempt: HeldAttempt): Promise<void> {
     const { queue } = this.modules;
-    if (queue !== undefined) await queue.turnOf(attempt);
+    if (queue?.takeFreeSlot(attempt) === false) await queue.turnOf(attempt);
     if (!this.begin(attempt)) return queue?.release(attempt);
 
     let result: HandlerResult;
@@ -152,6 +152,7 @@ export class AttemptRunner {
 
     // The handler's running steps can still change the outcome.
     attempt.hasHandlerEnded = true;
+    attempt.stopWaiting = undefined;
     if (attempt.durableRun !== undefined) await attempt.durableRun.settle();
     let end = thrown === undefined ? endOfResult(attempt, result) : endOfError(attempt, thrown.error);
 
@@ -260,9 +261,10 @@ export class AttemptRunner {
   /** Warns if the cluster went without a heartbeat for longer than the job allows, while the handler ran. */
   private warnIfSilent(attempt: HeldAttempt): void {
     const { clock, lease, warnings } = this.modules;
-    if (!attempt.startedInContact) return;
+    const isInContact = (): boolean => lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs());
+    if (!attempt.startedInContact || isInContact()) return;
     this.catchUp();
-    if (!lease.isSure(attempt.nominalLeaseMs, clock.monotonicMs())) warnings?.probablyLost(attempt);
+    if (!isInContact()) warnings?.probablyLost(attempt);
   }
 
   /** Aborts the handler's signal, or ends the attempt at once if its handler has not started. */

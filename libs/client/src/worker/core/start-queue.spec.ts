@@ -101,6 +101,20 @@ describe('the start queue', () => {
     expect(bench.started).toEqual(['1', '2', '3', '4']);
   });
 
+  it('starts a handler that is known to be quick at once, until the handlers of one turn have taken too long', async () => {
+    const bench = new Bench(10);
+    bench.assign('j1', 'quick');
+    await nextTurn();
+    bench.assign('j2', 'quick');
+    expect(bench.started).toEqual(['1', '2']);
+    bench.clock.advance(50);
+    bench.assign('j3', 'quick');
+    await nextTurn();
+    expect(bench.started).toEqual(['1', '2']);
+    await bench.pass(5);
+    expect(bench.started).toEqual(['1', '2', '3']);
+  });
+
   it('waits for a heartbeat if most of the lease has passed, and for a new session if all of it has', async () => {
     const bench = new Bench(10);
     for (const jobId of ['j1', 'j2', 'j3']) bench.assign(jobId, 'block', { lostAfterMs: 4_000 });

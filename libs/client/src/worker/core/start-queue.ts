@@ -47,7 +47,7 @@ export class StartQueue {
   private scheduledSteps = 0;
   private isPaused = false;
   private sliceStartMs: number | undefined;
-  /** The attempt that the previous step started. */
+  /** The attempt that has started last, until a step has measured it. */
   private justStarted: HeldAttempt | undefined;
 
   constructor(
@@ -77,6 +77,21 @@ export class StartQueue {
   /** Whether the attempt's handler has been called and has not returned. */
   isRunning({ jobId, fencingToken }: Pick<HeldAttempt, 'jobId' | 'fencingToken'>): boolean {
     return this.running.get(jobId) === fencingToken;
+  }
+
+  /**
+   * Gives the attempt a slot if nothing speaks against starting it now, which saves a turn of the event loop. If this
+   * returns true, {@link release} must follow. Otherwise wait for {@link turnOf}.
+   */
+  takeFreeSlot(attempt: HeldAttempt): boolean {
+    if (this.isPaused || this.waiting.length > 0 || this.parked.size > 0) return false;
+    if (!this.quickHandlers.has(attempt.handlerName) || !this.hasRoomFor(attempt)) return false;
+    const nowMs = this.modules.time.monotonicMs();
+    // One step measures all handlers that start in this turn.
+    this.scheduleSteps(1);
+    if (this.isSliceOver(nowMs) || !this.modules.mayStart(attempt)) return false;
+    this.occupySlot(attempt, nowMs);
+    return true;
   }
 
   /**
@@ -118,9 +133,12 @@ export class StartQueue {
    */
   wake(): void {
     const attempts = Math.min(this.waiting.length + this.parked.size, MAX_STARTS_PER_TURN);
-    if (this.isPaused || attempts === 0) return;
+    if (!this.isPaused && attempts > 0) this.scheduleSteps(attempts + 1);
+  }
+
+  private scheduleSteps(count: number): void {
     if (this.scheduledSteps === 0) this.sliceStartMs = undefined;
-    for (; this.scheduledSteps <= attempts; this.scheduledSteps += 1) setImmediate(this.step);
+    for (; this.scheduledSteps < count; this.scheduledSteps += 1) setImmediate(this.step);
   }
 
   private readonly step = (): void => {
@@ -128,24 +146,35 @@ export class StartQueue {
     const nowMs = this.modules.time.monotonicMs();
     const previous = this.justStarted;
     this.justStarted = undefined;
-    if (previous !== undefined) {
-      if (nowMs - previous.startedMonotonicMs < SLICE_MS) this.quickHandlers.add(previous.handlerName);
-      else this.quickHandlers.delete(previous.handlerName);
-    }
+    if (previous !== undefined) this.noteSpeed(previous, nowMs);
     if (this.isPaused) return;
-    if (nowMs - (this.sliceStartMs ?? nowMs) >= SLICE_MS) return this.pause();
+    if (this.isSliceOver(nowMs)) return this.pause();
     const turn = this.next(nowMs);
     if (turn === undefined || !this.modules.mayStart(turn.attempt)) return;
     const { attempt } = turn;
     // Let the previous handler's report go out before a handler that may block.
     if (previous !== undefined && !this.quickHandlers.has(attempt.handlerName)) return this.pause();
     if (!this.parked.delete(turn)) this.waiting.shift();
-    this.sliceStartMs ??= nowMs;
-    this.justStarted = attempt;
-    this.running.set(attempt.jobId, attempt.fencingToken);
+    this.occupySlot(attempt, nowMs);
     turn.start();
     if (this.scheduledSteps === 0) this.wake();
   };
+
+  /** After a block, no handler counts as quick, because any that started in the same turn may have caused it. */
+  private noteSpeed({ handlerName, startedMonotonicMs }: HeldAttempt, nowMs: number): void {
+    if (nowMs - startedMonotonicMs < SLICE_MS) this.quickHandlers.add(handlerName);
+    else this.quickHandlers.clear();
+  }
+
+  private isSliceOver(nowMs: number): boolean {
+    return nowMs - (this.sliceStartMs ?? nowMs) >= SLICE_MS;
+  }
+
+  private occupySlot(attempt: HeldAttempt, nowMs: number): void {
+    this.sliceStartMs ??= nowMs;
+    this.justStarted = attempt;
+    this.running.set(attempt.jobId, attempt.fencingToken);
+  }
 
   /** Returns the oldest attempt that has room, and parks the attempts before it. */
   private next(nowMs: number): Turn | undefined {

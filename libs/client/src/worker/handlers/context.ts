@@ -112,6 +112,7 @@ export interface RetryMethods {
 const LAZY_FIELDS = ['signal', 'spec', 'results'] as const;
 /** The fields that change when a new durable step or wait resets the job's failures. */
 const TRY_FIELDS = ['failures', 'isLastTry'] as const;
+/** The key of a function that returns a context's source. A hidden property would take much longer to create. */
 const SOURCE = Symbol('source');
 
 type Context<Payload> = Omit<HandlerContext, 'payload'> & RetryMethods & DurableMethods & { readonly payload: Payload };
@@ -124,8 +125,8 @@ function propertyFromSource(name: keyof HandlerContext) {
   const descriptor = {
     enumerable: true,
     configurable: true,
-    get(this: { readonly [SOURCE]: HandlerContext }) {
-      return this[SOURCE][name];
+    get(this: { readonly [SOURCE]: () => HandlerContext }) {
+      return this[SOURCE]()[name];
     },
   };
   return { name, descriptor };
@@ -136,7 +137,7 @@ function propertyFromSource(name: keyof HandlerContext) {
  * enumerable property, so that `{ ...context }` and `({ payload, ...rest })` lose nothing.
  */
 export function contextOf<Payload>(source: HandlerContext, payload: Payload): Context<Payload> {
-  const context: Omit<Context<Payload>, (typeof LAZY_FIELDS)[number]> = {
+  const context: Omit<Context<Payload>, (typeof LAZY_FIELDS)[number]> & { readonly [SOURCE]: unknown } = {
     jobId: source.jobId,
     attempt: source.attempt,
     failures: source.failures,
@@ -164,12 +165,12 @@ export function contextOf<Payload>(source: HandlerContext, payload: Payload): Co
     waitForSignal: source.waitForSignal as DurableMethods['waitForSignal'],
     call: source.call as DurableMethods['call'],
     callAll: source.callAll as DurableMethods['callAll'],
+    [SOURCE]: () => source,
   };
-  Object.defineProperty(context, SOURCE, { value: source });
   for (const { name, descriptor } of LAZY_PROPERTIES) Object.defineProperty(context, name, descriptor);
   // A job without failures has all of its tries, so these fields can't change.
   if (context.failures) {
     for (const { name, descriptor } of TRY_PROPERTIES) Object.defineProperty(context, name, descriptor);
   }
-  return context as Context<Payload>;
+  return context as typeof context & Context<Payload>;
 }

@@ -76,7 +76,7 @@ export function workerSafeguards(session: Session, maxBlockedMs: number, disable
   const all = {
     ...handlerSafeguards(),
     'standby-thread': maxBlockedMs === 0 ? undefined : new StandbyThread(standbyOptions, session),
-    'working-directory': new WorkingDirectory(),
+    'working-directory': new WorkingDirectory(systemTime),
     'extra-slots': waitingHandlers,
     interruptions: new Interruptions(systemTime),
     leftovers: new Leftovers(systemTime, () => session.runner.isStopped),

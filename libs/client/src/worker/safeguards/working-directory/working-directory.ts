@@ -1,26 +1,36 @@
+import type { Clock } from '@synod/base';
 import { unlessThrown } from '../../../values/text-of.js';
 import type { GuardedAttempt, Safeguard } from '../../core/safeguard.js';
 import { warnAs } from '../warning.js';
 
-/** Warns if the working directory, which all handlers share, is not the same when a handler ends as when it started. */
+/** Warns if the working directory, which all handlers share, changes while a handler runs. */
 export class WorkingDirectory implements Safeguard {
-  /** The directory in which each running handler started, by fencing token. */
-  private readonly startedIn = new Map<string, string | undefined>();
+  private directory: string | undefined;
+  /** When the last change was noticed, on the monotonic clock. */
+  private changedAtMs = -Infinity;
 
-  attemptStarting({ fencingToken }: GuardedAttempt): undefined {
-    this.startedIn.set(fencingToken, unlessThrown(currentDirectory));
+  constructor(private readonly clock: Clock) {}
+
+  attemptStarting({ startedMonotonicMs }: GuardedAttempt): undefined {
+    if (this.updateDirectory()) this.changedAtMs = startedMonotonicMs;
   }
 
-  attemptEnded({ fencingToken, handlerName }: GuardedAttempt): undefined {
-    const before = this.startedIn.get(fencingToken);
-    this.startedIn.delete(fencingToken);
-    if (unlessThrown(currentDirectory) === before) return;
+  attemptEnded({ startedMonotonicMs, handlerName }: GuardedAttempt): undefined {
+    if (this.updateDirectory()) this.changedAtMs = this.clock.monotonicMs();
+    else if (this.changedAtMs <= startedMonotonicMs) return;
     warnAs(
       'working-directory',
       'SYNOD_DIRECTORY_CHANGED',
       handlerName,
       `The working directory changed while the handler ${handlerName} ran, which affects all jobs of this process. Instead of process.chdir, use absolute paths, or the option cwd of a subprocess.`,
     );
+  }
+
+  /** Reads the working directory, and returns whether it has changed. */
+  private updateDirectory(): boolean {
+    const before = this.directory;
+    this.directory = unlessThrown(currentDirectory);
+    return this.directory !== before;
   }
 }
 
