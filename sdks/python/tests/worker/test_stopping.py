@@ -1,4 +1,3 @@
-import asyncio
 import os
 import signal
 from contextlib import suppress
@@ -12,7 +11,7 @@ from synod.worker.generated import wire
 from synod.worker.safeguards.interruptions.in_supervisor import Interruptions
 
 from . import tasks, untidy
-from .harness import HANG_LIMIT, Harness, exit_status, until
+from .harness import Harness, exit_status, until
 
 SHORT_GRACE = timedelta(milliseconds=100)
 ENDLESS_GRACE = timedelta(hours=1)
@@ -109,25 +108,26 @@ def test_a_signal_to_all_processes_while_they_start_is_an_orderly_stop(harness: 
     assert exit_status(supervisor) == 0
 
 
-@pytest.mark.anyio
 @pytest.mark.parametrize(
-    ("is_hit", "is_signalled", "state"),
-    [
-        (True, True, wire.ATTEMPT_STATE_LOST),
-        (True, False, wire.ATTEMPT_STATE_FAILED),
-        (False, True, wire.ATTEMPT_STATE_FAILED),
-    ],
+    ("is_signalled", "state"), [(True, wire.ATTEMPT_STATE_LOST), (False, wire.ATTEMPT_STATE_FAILED)]
 )
-async def test_a_programs_death_waits_for_the_supervisors_signal(is_hit: bool, is_signalled: bool, state: int) -> None:
+def test_a_programs_death_waits_for_the_supervisors_signal(
+    is_signalled: bool, state: int, monkeypatch: pytest.MonkeyPatch
+) -> None:
     attempt = Attempt(wire.Assignment(), received_at=0, hello_at=0)
-    safeguard = Interruptions(wait_seconds=HANG_LIMIT.total_seconds() if is_signalled else 0)
-    if is_hit:
-        safeguard.note_received(attempt, None)
-    if is_signalled:
-        asyncio.get_running_loop().call_soon(safeguard.worker_stopping)
-
     failure = wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, message="returned non-zero exit status 143.")
-    assert (await safeguard.attempt_ended(attempt, failure)).outcome == state
+    safeguard = Interruptions()
+    monkeypatch.setattr("time.monotonic", lambda: 100.0)
+    assert safeguard.attempt_ended(attempt, failure) == failure, "the text of an error is no sign of a signal"
+
+    safeguard.note_received(attempt, None)
+    assert safeguard.attempt_ended(attempt, failure) is None
+    if is_signalled:
+        safeguard.worker_stopping()
+    monkeypatch.setattr("time.monotonic", lambda: 102.0)
+    end = safeguard.attempt_ended(attempt, failure)
+    assert end is not None
+    assert end.outcome == state
 
 
 def test_the_stop_timeout_gives_the_job_back_without_counting_a_loss(harness: Harness) -> None:

@@ -89,6 +89,7 @@ class Attempt:
         task = spec.handler
         context = _context_arguments(self.assignment)
         tries = tuple(_tries_of(self.assignment))
+        journal = self.assignment.journal
         encoded_spec = spec.SerializeToString()
         return Run(
             key,
@@ -101,7 +102,7 @@ class Attempt:
             timeout_grace_seconds,
             self.nominal_lease_seconds,
             self.assignment.journal_scope,
-            tuple(entry.SerializeToString() for entry in self.assignment.journal),
+            tuple(entry.SerializeToString() for entry in journal) if journal else (),
         )
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:

@@ -1,12 +1,10 @@
 """Takes each attempt from its assignment to its report."""
 
-import asyncio
-import bisect
 import logging
 import math
 import time
 from collections import deque
-from collections.abc import Callable, Collection, Sequence
+from collections.abc import Callable, Collection, Generator, Sequence
 
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt, StopCause, fill_in_array_task
@@ -24,6 +22,8 @@ _logger = logging.getLogger("synod.worker")
 _MAX_PREFETCH_WAIT_SECONDS = 0.5
 _MAX_HANDOVERS = 3
 
+_Life = Generator[None, wire.AttemptEnd | None, None]
+
 
 class Runner:
     def __init__(
@@ -35,37 +35,44 @@ class Runner:
         capacity: int,
         safeguards: Collection[SupervisorSafeguard],
     ) -> None:
-        self._loop = asyncio.get_running_loop()
         self._pool = pool
         self._lease = lease
         self._outbox = outbox
         self._events = events
         self._capacity = capacity
         self._safeguards = safeguards
-        self._tasks: dict[Attempt, asyncio.Task[None]] = {}
-        """The attempts that have not been reported, each with the task that runs `_run`."""
-        self._ends: dict[Attempt, asyncio.Future[wire.AttemptEnd | None]] = {}
-        """The attempts that wait for a child or run in one."""
+        self._lives: dict[Attempt, _Life] = {}
+        """The attempts that have not been reported, each with its paused call of `_run`."""
+        self._held_back: list[Attempt] = []
+        """The attempts whose ends a safeguard has not decided yet."""
         self._waiting: deque[Attempt] = deque()
         """Attempts that were prefetched, or that wait for a new child or for the session's first heartbeat."""
         self._recent_logs = RecentLogs()
         self._cluster_id = ""
         self._highest_token = 0
 
-    async def _run(self, attempt: Attempt) -> None:
-        """The life of an attempt, from its assignment to its report."""
-        try:
-            for _ in range(_MAX_HANDOVERS):
-                end = await self._run_in_child(attempt)
-                if end is not None:
-                    break
-            else:
-                end = outcome.lost("the process ended before the handler started")
-            for safeguard in self._safeguards:
-                end = await safeguard.attempt_ended(attempt, end)
-        finally:
-            del self._tasks[attempt]
+    def _run(self, attempt: Attempt) -> _Life:
+        """Takes an attempt from its assignment to its report, and pauses at each `yield` until `_resume`.
 
+        It is a generator, because an asyncio task for each attempt would add a quarter to the supervisor's CPU time.
+        """
+        for _ in range(_MAX_HANDOVERS):
+            # `dispatch` hands the attempt to a child with room. The end is None if that child dies before it starts.
+            self._waiting.append(attempt)
+            end = yield
+            if end is not None:
+                break
+        else:
+            end = outcome.lost("the process ended before the handler started")
+
+        for safeguard in self._safeguards:
+            while (decided := safeguard.attempt_ended(attempt, end)) is None:
+                # The next `sweep` asks again.
+                self._held_back.append(attempt)
+                yield
+            end = decided
+
+        del self._lives[attempt]
         report = attempt.report(end)
         if attempt.started_at_ms is None and end.outcome == wire.ATTEMPT_STATE_LOST:
             report.end.error_type = "notStarted"
@@ -77,30 +84,22 @@ class Runner:
             self._close_log(attempt, attempt.log, report)
         if attempt.stop_cause != "outdated":
             self._outbox.add(report)
+
+    def ended(self, attempt: Attempt, end: wire.AttemptEnd | None) -> None:
+        """A child has released the attempt. The end is None if the child has died before it started the handler."""
+        if end is None:
+            self._resume(attempt)
+            self._waiting = deque(sorted(self._waiting, key=lambda it: it.assignment.fencing_token))
+            self.dispatch()
+            return
+        self.dispatch()
+        self._resume(attempt, end)
         # Each batch of reports costs the cluster a log entry, so reports gather while there is enough work in stock.
         if len(self._waiting) <= self._capacity:
             self._outbox.flush()
 
-    def _run_in_child(self, attempt: Attempt) -> "asyncio.Future[wire.AttemptEnd | None]":
-        """Queues the attempt for the next child with room. The end is None if that child dies before it takes it."""
-        end = self._ends[attempt] = self._loop.create_future()
-        if attempt.stop_cause is None:
-            if self._waiting and _fencing_token(attempt) < _fencing_token(self._waiting[-1]):
-                bisect.insort(self._waiting, attempt, key=_fencing_token)
-            else:
-                self._waiting.append(attempt)
-            self.dispatch()
-        else:
-            self._resume(attempt, outcome.of_stop(attempt.stop_cause))
-        return end
-
-    def ended(self, attempt: Attempt, end: wire.AttemptEnd | None) -> None:
-        """Lets `_run` go on, and gives the free slot to the next attempt."""
-        self._resume(attempt, end)
-        self.dispatch()
-
     def attempts(self) -> Collection[Attempt]:
-        return self._tasks.keys()
+        return self._lives.keys()
 
     def held(self) -> list[wire.AttemptRef]:
         """The attempts that have not ended, or whose reports are not acknowledged."""
@@ -167,7 +166,9 @@ class Runner:
             if longest_gap >= attempt.lease_seconds:
                 return False
             self._highest_token = assignment.fencing_token
-            self._tasks[attempt] = self._loop.create_task(self._run(attempt))
+            self._lives[attempt] = self._run(attempt)
+            self._resume(attempt)
+        self.dispatch()
         return True
 
     def dispatch(self) -> None:
@@ -188,10 +189,7 @@ class Runner:
 
     def stop(self, refs: Sequence[wire.AttemptRef], cause: StopCause, *, grace: bool = True) -> None:
         tokens = {ref.fencing_token for ref in refs}
-        for attempt in self.attempts():
-            if attempt.started_at_ms is None and attempt.assignment.fencing_token in tokens:
-                attempt.stop_cause = attempt.stop_cause or cause
-        self._end_waiting(lambda attempt: attempt.stop_cause is not None, outcome.of_stop(cause))
+        self._end_waiting(lambda attempt: attempt.assignment.fencing_token in tokens, outcome.of_stop(cause))
         for child in self._pool.children:
             for key, attempt in child.attempts.items():
                 if attempt.assignment.fencing_token in tokens:
@@ -237,6 +235,9 @@ class Runner:
         """Called periodically. An attempt that starts and ends between two calls needs only one report."""
         now = time.monotonic()
         self._enforce_limits(now)
+        held_back, self._held_back = self._held_back, []
+        for attempt in held_back:
+            self._resume(attempt)
         # A blocked event loop may be running again.
         self.dispatch()
         for attempt in self.attempts():
@@ -262,18 +263,17 @@ class Runner:
             self._waiting.remove(attempt)
             self._resume(attempt, end)
 
-    def _resume(self, attempt: Attempt, end: wire.AttemptEnd | None) -> None:
-        self._ends.pop(attempt).set_result(end)
+    def _resume(self, attempt: Attempt, end: wire.AttemptEnd | None = None) -> None:
+        try:
+            self._lives[attempt].send(end)
+        except StopIteration:
+            return
 
     def _close_log(self, attempt: Attempt, log: AttemptLog, report: wire.AttemptReport) -> None:
         log.close()
         report.end.stdout_tail = log.stdout.tail()
         report.end.stderr_tail = log.stderr.tail()
         self._recent_logs.add(report.job_id, report.attempt, attempt.assignment.spec.queue, log)
-
-
-def _fencing_token(attempt: Attempt) -> int:
-    return attempt.assignment.fencing_token
 
 
 def _log_end(attempt: Attempt, end: wire.AttemptEnd) -> None:

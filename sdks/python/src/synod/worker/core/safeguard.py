@@ -46,8 +46,8 @@ class SupervisorSafeguard:
     def note_received(self, attempt: Attempt, note: Any) -> None:
         """The safeguard's part in a child has called `Process.send_note`."""
 
-    async def attempt_ended(self, attempt: Attempt, end: wire.AttemptEnd) -> wire.AttemptEnd:
-        """Returns the end to report. The worker holds the job until then."""
+    def attempt_ended(self, attempt: Attempt, end: wire.AttemptEnd) -> wire.AttemptEnd | None:
+        """Returns the end to report, or None to be asked again in a moment. The worker holds the job meanwhile."""
         return end
 
     def tick(self) -> None:

@@ -56,7 +56,7 @@ class _Urgency(enum.IntEnum):
 
 
 class Supervisor:
-    """Create it on the running event loop. It is the `Worker` of its safeguards."""
+    """It is the `Worker` of its safeguards."""
 
     def __init__(
         self,
@@ -202,9 +202,7 @@ class Supervisor:
     async def _deliver_last_events(self) -> None:
         """Another signal ends the wait. Attempts that still run have no heartbeats, so they can't wait either."""
         urgency = self._urgency
-        if urgency == _Urgency.KILL or self._has_lost_pool or self._is_broken:
-            return
-        if any(child.attempts for child in self._pool.children):
+        if urgency == _Urgency.KILL or self._has_lost_pool or self._is_broken or self._runner.attempts():
             return
         deadline = time.monotonic() + _LISTENER_TIMEOUT_SECONDS
         await self._events.wait_until_delivered(lambda: self._urgency != urgency or time.monotonic() >= deadline)

@@ -1,8 +1,6 @@
 """Holds back the end of an attempt that a stop signal has hit, until it is clear whether the worker stops."""
 
-import asyncio
-from contextlib import suppress
-from weakref import WeakSet
+import time
 
 from synod.worker.core import outcome
 from synod.worker.core.attempt import Attempt
@@ -10,37 +8,40 @@ from synod.worker.core.safeguard import SupervisorSafeguard
 from synod.worker.generated import wire
 from synod.worker.safeguards.interruptions import NAME
 
+_WAIT_SECONDS = 2
 _MAX_QUOTED_CHARACTERS = 500
 
 
 class Interruptions(SupervisorSafeguard):
     name = NAME
 
-    def __init__(self, wait_seconds: float = 2) -> None:
-        self._wait_seconds = wait_seconds
-        self._stopping = asyncio.Event()
-        self._hit: WeakSet[Attempt] = WeakSet()
+    def __init__(self) -> None:
+        self._is_stopping = False
+        self._hit: set[Attempt] = set()
+        self._ended_at: dict[Attempt, float] = {}
 
     def note_received(self, attempt: Attempt, note: None) -> None:
         self._hit.add(attempt)
 
     def worker_stopping(self) -> None:
-        self._stopping.set()
+        self._is_stopping = True
 
-    async def attempt_ended(self, attempt: Attempt, end: wire.AttemptEnd) -> wire.AttemptEnd:
-        if not self._was_hit(attempt, end):
+    def attempt_ended(self, attempt: Attempt, end: wire.AttemptEnd) -> wire.AttemptEnd | None:
+        if attempt not in self._hit and not (end.error_type == outcome.CRASH and _has_died_of_signal(attempt, end)):
             return end
-        if not self._stopping.is_set():
-            with suppress(asyncio.TimeoutError):
-                await asyncio.wait_for(self._stopping.wait(), self._wait_seconds)
-        if not self._stopping.is_set():
+        is_handlers_outcome = end.outcome in (wire.ATTEMPT_STATE_FAILED, wire.ATTEMPT_STATE_SUCCEEDED)
+        is_suspect = is_handlers_outcome and not outcome.is_snooze(end)
+        now = time.monotonic()
+        if is_suspect and not self._is_stopping and now - self._ended_at.setdefault(attempt, now) < _WAIT_SECONDS:
+            return None
+        self._hit.discard(attempt)
+        self._ended_at.pop(attempt, None)
+        if not (is_suspect and self._is_stopping):
             return end
         detail = end.message[:_MAX_QUOTED_CHARACTERS] or "a program that it ran did not finish"
         return outcome.lost(f"the worker stopped, and its signal also hit the attempt (safeguard {NAME}): {detail}")
 
-    def _was_hit(self, attempt: Attempt, end: wire.AttemptEnd) -> bool:
-        if attempt in self._hit:
-            is_handlers_outcome = end.outcome in (wire.ATTEMPT_STATE_FAILED, wire.ATTEMPT_STATE_SUCCEEDED)
-            return is_handlers_outcome and not outcome.is_snooze(end)
-        # A process that has crashed can send no note.
-        return end.error_type == outcome.CRASH and (attempt.is_process_signalled or end.signal in ("SIGTERM", "SIGINT"))
+
+def _has_died_of_signal(attempt: Attempt, crash: wire.AttemptEnd) -> bool:
+    """A process that has crashed can send no note."""
+    return attempt.is_process_signalled or crash.signal in ("SIGTERM", "SIGINT")
