@@ -120,7 +120,10 @@ class Context:
         self._is_watched = False
         """Whether the handler has looked for its cancellation. The worker then doesn't interrupt it at a timeout."""
         self._journal: Journal | None = None
-        """Set by the worker and the test clients. Any other context gets a journal that stores nothing."""
+        self._create_journal: Callable[[Context], Journal] | None = None
+        """The worker sets this, and test clients set `_journal`. Other contexts get a journal that stores nothing."""
+        self._handler_thread_id: int | None = None
+        self._has_handler_ended = False
         self._lock = threading.RLock()
 
     @cached_property
@@ -229,7 +232,9 @@ class Context:
 
     def _open_journal(self) -> Journal:
         with self._lock:
-            if self._journal is None:
+            if self._journal is None and self._create_journal is not None:
+                self._journal = self._create_journal(self)
+            elif self._journal is None:
                 from synod.worker.durable.local_store import LocalStore
                 from synod.worker.guarded_journal import create_guarded_journal
 
@@ -307,7 +312,7 @@ class Context:
 
     def raise_if_cancelled(self) -> None:
         """Raises `Cancelled` if the handler should stop."""
-        if self.cancelled:
+        if self.cancel_reason is not None:
             raise Cancelled(self._cancel_reason)
 
     def wait_cancelled(self, timeout: datetime.timedelta | None = None) -> bool:

@@ -12,6 +12,7 @@ from synod.context import Cancelled, Context
 from synod.hooks.bridge import Bridge, is_loop_running
 from synod.hooks.chain import Chain
 from synod.hooks.registry import Hook, around_attempts, around_returned_awaitables
+from synod.worker.durable.handler_run import run_handler
 from synod.worker.handlers.result import ResultEncoder
 
 if TYPE_CHECKING:
@@ -33,10 +34,11 @@ def run_attempt(
     """
     # A test may pass a stand-in of its own, which has no journal.
     if issubclass(type(context), Context):
-        invoke = partial(context._open_journal().run_handler, invoke, is_async=handler.is_async)
+        invoke = partial(run_handler, context, invoke, handler.is_async)
     if not around_attempts.entries:
         value = invoke()
-        return _encode_awaited(handler, value) if inspect.isawaitable(value) else handler.encode_result(value)
+        is_pending = value is not None and inspect.isawaitable(value)
+        return _encode_awaited(handler, value) if is_pending else handler.encode_result(value)
     attempt = _Attempt(handler, context, invoke)
     return attempt.run_async() if handler.is_async and is_loop_running() else attempt.run(create_bridge())
 

@@ -118,6 +118,7 @@ def _context_for(handler: Handler[Any, Any], spec: JobSpec, given: Context | Non
     if isinstance(given, Context):
         # A test may use one context for several runs, whose durable calls have the same names.
         given._journal = None
+        given._has_handler_ended = False
     if given is not None:
         return given
     rules = retry_rules_of(handler, spec, failures=0)

@@ -9,6 +9,7 @@ if TYPE_CHECKING:
     from synod.worker.core.attempt import Attempt
     from synod.worker.core.child.process import Call
     from synod.worker.core.messages import Exit
+    from synod.worker.durable.journal import Journal
     from synod.worker.generated import wire
 
 
@@ -22,6 +23,9 @@ class ChildSafeguard:
 
     def attempt_started(self, call: Call) -> None:
         """Runs in the handler's thread and context. Calls of this method and of `attempt_ended` never overlap."""
+
+    def journal_opened(self, journal: Journal) -> None:
+        """An attempt replays earlier durable calls, or is about to make its first one."""
 
     def attempt_ended(self, call: Call) -> None:
         """The handler and its middleware have ended, and the supervisor has not been told yet."""

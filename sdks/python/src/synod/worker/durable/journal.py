@@ -4,11 +4,10 @@ from __future__ import annotations
 
 import asyncio
 import hashlib
-import inspect
 import threading
 import time
 import weakref
-from collections.abc import Awaitable, Callable, Coroutine, Sequence
+from collections.abc import Callable, Coroutine, Sequence
 from concurrent.futures import Future
 from contextvars import ContextVar
 from dataclasses import dataclass, field, replace
@@ -100,10 +99,9 @@ class Journal:
         self.last_result_name = ""
         """The step or wait whose result the handler got last."""
         self._unawaited = PendingCalls()
-        self._handler_thread_id: int | None = None
-        self._blocked_task: asyncio.Task[Any] | None = None
+        self.blocked_task: asyncio.Task[Any] | None = None
         """The task of a test that runs a `def` handler in its own thread."""
-        self._has_ended = False
+        self._has_ended = context._has_handler_ended
 
     @property
     def _context(self) -> Context:
@@ -111,30 +109,11 @@ class Journal:
         assert context is not None, "a journal is used only while its context is"
         return context
 
-    def run_handler(self, invoke: Callable[[], Any], *, is_async: bool) -> Any:
-        """Calls `invoke`, and lets the running steps settle afterwards. May return an awaitable, as `invoke` may.
-
-        A suspension or a misuse is raised here again, whatever the handler has done with the exception.
-        """
-        if is_async:
-            return self._await_handler(invoke)
-        self._handler_thread_id = threading.get_ident()
-        self._blocked_task = current_task()
-        try:
-            value = invoke()
-        except BaseException as error:
-            run_blocking(self._end(BLOCKING, error))
-            raise
-        if inspect.isawaitable(value):
-            return self._await_handler(lambda: value)
-        run_blocking(self._end(BLOCKING, None))
-        return value
-
     def perform(self, name: str, operation: Operation, *, is_wait: bool) -> Any:
         """Runs a durable call. A caller that is a coroutine gets an awaitable, and any other caller is blocked."""
         self._context_in_use = self._context
         task = current_task()
-        if task is None or task is self._blocked_task:
+        if task is None or task is self.blocked_task:
             return self._unwrap(run_blocking(operation(self, BLOCKING)))
         call = PendingCall(partial(self._perform_async, operation), partial(self._fail_unawaited, name))
         self._unawaited.add(name, call, is_wait=is_wait)
@@ -351,17 +330,8 @@ class Journal:
             causes += [it for it in related if it is not None and not any(it is seen for seen in causes)]
         return None
 
-    async def _await_handler(self, invoke: Callable[[], Awaitable[Any]]) -> Any:
-        try:
-            value = await invoke()
-        except BaseException as error:
-            if not isinstance(error, GeneratorExit):
-                await self._end(OnLoop(asyncio.get_running_loop()), error)
-            raise
-        await self._end(OnLoop(asyncio.get_running_loop()), None)
-        return value
-
-    async def _end(self, runtime: Runtime, error: BaseException | None) -> None:
+    async def end(self, runtime: Runtime, error: BaseException | None) -> None:
+        """Call it when the handler has returned or raised `error`."""
         with self._lock:
             has_succeeded = error is None and self._exit() is None
             caught = list(self._held_errors) if has_succeeded else []
@@ -475,12 +445,12 @@ class Journal:
 
     async def _let_siblings_run(self, runtime: Runtime) -> None:
         await runtime.let_other_tasks_run()
-        if runtime.loop is None and threading.get_ident() != self._handler_thread_id:
+        if runtime.loop is None and threading.get_ident() != self._context._handler_thread_id:
             time.sleep(_SIBLING_THREADS_SECONDS)
 
     def _patience_of_caller(self, runtime: Runtime) -> float | None:
         if runtime.loop is None:
-            is_known = threading.get_ident() == self._handler_thread_id
+            is_known = threading.get_ident() == self._context._handler_thread_id
         else:
             is_known = running_context.get() is self._context
         return None if is_known else _UNKNOWN_CALLER_SECONDS

@@ -43,6 +43,7 @@ class Executor:
     def __init__(self, process: Process, safeguards: Sequence[ChildSafeguard]) -> None:
         self.listeners = Listeners(process.link)
         self._process = process
+        self._safeguards = safeguards
         self._start_hooks = overrides_of("attempt_started", safeguards)
         self._end_hooks = overrides_of("attempt_ended", safeguards)
         self._handlers = process.handlers
@@ -152,8 +153,10 @@ class Executor:
             write_log=partial(self._output.write_line, run.key),
             load_spec=partial(_load_spec, run.spec),
         )
-        store = ClusterStore(run, self._journal_writes, self._shared, is_at_most_once=rules.job.is_at_most_once)
-        context._journal = Journal(context, store)
+        context._create_journal = partial(self._create_journal, run)
+        if run.journal:
+            # A replay holds its log back from the handler's first line.
+            context._open_journal()
         call = Call(run, context, handler)
         with self._lock:
             self._shared.started_key = run.key
@@ -161,6 +164,15 @@ class Executor:
             if reason := self._early_stops.pop(run.key, None):
                 context.request_cancel(reason)
         return call
+
+    def _create_journal(self, run: Run, context: Context) -> Journal:
+        is_at_most_once = JobTries(*run.tries).is_at_most_once
+        journal = Journal(
+            context, ClusterStore(run, self._journal_writes, self._shared, is_at_most_once=is_at_most_once)
+        )
+        for safeguard in self._safeguards:
+            safeguard.journal_opened(journal)
+        return journal
 
     def _run_sync(self, call: Call) -> None:
         try:
@@ -213,8 +225,9 @@ class Executor:
         if self._link.is_inherited:
             self._exit_fork(call, error)
         key, context = call.run.key, call.context
-        is_stopped = context.cancelled
-        has_left_early = context.snoozed_for is not None or context.retry_request or context._open_journal().misuse
+        is_stopped = context.cancel_reason is not None
+        misuse = context._journal and context._journal.misuse
+        has_left_early = context.snoozed_for is not None or context.retry_request or misuse
         call.error = error
         call.has_succeeded = error is None and not is_stopped and not has_left_early
         with self._lock:
