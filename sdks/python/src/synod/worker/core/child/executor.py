@@ -35,7 +35,7 @@ if TYPE_CHECKING:
 
 _THREAD_PREFIX = "synod-worker"
 _PULSE_SECONDS = 0.25
-# An event loop without tasks runs between attempts only after this long, which saves starting it for each job.
+# The event loop runs between attempts once the process has been idle this long, which saves starting it for each job.
 _IDLE_SECONDS = 0.01
 
 
@@ -64,23 +64,27 @@ class Executor:
         return request
 
     def _serve_in_main_thread(self) -> Message:
+        if self._process.has_used_loop:
+            self._run_loop_while_idle(at_once=True)
         while True:
-            if self._process.has_used_loop:
-                self._run_loop_while_idle()
             run = self._link.receive()
             if not isinstance(run, Run):
                 return run
             call = self._accept(run)
             if call.handler and needs_no_thread(call.handler):
                 self._run_on_loop(self._run_async(call))
+                self._run_loop_while_idle(at_once=False)
             else:
                 contextvars.copy_context().run(self._run_sync, call)
+                if self._process.has_used_loop:
+                    # A stream of `def` jobs must not starve the tasks.
+                    self._run_loop_while_idle(at_once=bool(asyncio.all_tasks(self._loop)))
 
-    def _run_loop_while_idle(self) -> None:
+    def _run_loop_while_idle(self, *, at_once: bool) -> None:
         """Tasks and timers that an attempt has left must run on now, and not wake up inside a later job."""
         if self._link.has_buffered_data or not self._process.can_run_loop:
             return
-        if asyncio.all_tasks(self._loop) or not self._link.wait_for_data(_IDLE_SECONDS):
+        if at_once or not self._link.wait_for_data(_IDLE_SECONDS):
             event_loop.run_until_readable(self._loop, self._link.fileno())
 
     def _serve_in_parallel(self, concurrency: int) -> Message:

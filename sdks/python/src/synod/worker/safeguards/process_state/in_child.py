@@ -87,7 +87,8 @@ class ProcessState(ChildSafeguard):
                 self._warn_of_directory()
         if changed is None:
             self._quick_settings = self._read_quick_settings()
-        self._was_setter_called = changed is not None
+        # A running attempt may have called a setter during this comparison.
+        self._was_setter_called = is_in_use or changed is not None
         return changed
 
     def _read_quick_settings(self) -> object:
