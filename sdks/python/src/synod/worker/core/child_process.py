@@ -376,7 +376,8 @@ class ChildProcess:
         self._report(attempt, end)
 
     def _report(self, attempt: Attempt, end: wire.AttemptEnd) -> None:
-        if attempt.assignment.spec.handler.handler in self._handlers_with_retry_for:
+        names = self._handlers_with_retry_for
+        if names and attempt.assignment.spec.handler.handler in names:
             outcome.apply_retry_for(end, attempt.assignment)
         self._on_end(attempt, end)
 

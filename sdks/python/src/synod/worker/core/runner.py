@@ -78,7 +78,8 @@ class Runner:
             report.end.error_type = "notStarted"
         if attempt.stop_cause == "outdated":
             end = outcome.of_stop("outdated")
-        _log_end(attempt, end)
+        if end.outcome != wire.ATTEMPT_STATE_SUCCEEDED:
+            _log_end(attempt, end)
         self._events.attempt_ended(attempt, end)
         if attempt.log:
             self._close_log(attempt, attempt.log, report)
