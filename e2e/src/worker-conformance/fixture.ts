@@ -16,6 +16,8 @@ export const NEVER_MS = 10 * HANG_LIMIT_MS;
 /** One rule of the worker protocol, with the test that checks it. */
 export interface ConformanceCase {
   readonly claim: string;
+  /** The safeguard without which a worker of this repository fails the case. Undefined if its core is enough. */
+  readonly safeguard?: string;
   readonly check: (fixture: Fixture) => Promise<void>;
 }
 

@@ -20,9 +20,10 @@ const GROUPS: Record<string, Record<string, ConformanceCase>> = {
 
 /**
  * Declares the tests of the conformance suite for one worker. `prepare` runs once, and returns the shell command that
- * starts the worker. docs/internals/worker-conformance.md describes what that program has to do.
+ * starts the worker. docs/internals/worker-conformance.md describes what that program has to do. Cases that need
+ * one of the `disabledSafeguards` are left out.
  */
-export function workerConformance(prepare: () => string): void {
+export function workerConformance(prepare: () => string, disabledSafeguards: readonly string[] = []): void {
   let testbed: Testbed;
   let command: string;
 
@@ -34,6 +35,9 @@ export function workerConformance(prepare: () => string): void {
   afterAll(() => testbed.cluster.stop());
 
   describe.each(Object.entries(GROUPS))('%s:', (_group, cases) => {
-    for (const testCase of Object.values(cases)) it(testCase.claim, () => runCase(testbed, command, testCase));
+    for (const testCase of Object.values(cases)) {
+      if (testCase.safeguard !== undefined && disabledSafeguards.includes(testCase.safeguard)) continue;
+      it(testCase.claim, () => runCase(testbed, command, testCase));
+    }
   });
 }

@@ -23,6 +23,7 @@ async function blockBeyondLease(fixture: Fixture): Promise<readonly string[]> {
 export const BLOCKING_CASES = {
   keptLease: {
     claim: 'a handler that blocks for longer than its lease keeps its job',
+    safeguard: 'standby-thread',
     async check(fixture) {
       let states = await blockBeyondLease(fixture);
       for (let chance = 2; chance <= CHANCES && states.length > 1; chance += 1)
@@ -33,6 +34,7 @@ export const BLOCKING_CASES = {
 
   timeout: {
     claim: 'a timeout ends an attempt whose handler blocks',
+    safeguard: 'standby-thread',
     async check(fixture) {
       const { jobId } = await fixture.submitProgram({ action: 'block', startToCloseTimeoutMs: 500, killGraceMs: 200 });
       expect((await fixture.finished(jobId)).attempts.at(-1)?.state).toBe('timedOut');
@@ -41,6 +43,7 @@ export const BLOCKING_CASES = {
 
   cancel: {
     claim: 'a cancellation ends an attempt whose handler blocks',
+    safeguard: 'standby-thread',
     async check(fixture) {
       const { jobId, hold } = await fixture.submitProgram({ action: 'block', killGraceMs: 200 });
       await hold.untilCalled();

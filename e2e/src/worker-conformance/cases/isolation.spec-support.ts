@@ -8,6 +8,7 @@ const AT_ONCE = { backoff: 'fixed', initialMs: 1 } as const;
 export const ISOLATION_CASES = {
   failedAttempt: {
     claim: 'a program that a failed attempt started has ended before the retry starts',
+    safeguard: 'leftovers',
     async check(fixture) {
       const { jobId, hold } = await fixture.submitProgram({ action: 'fail', retry: { ...AT_ONCE, maxAttempts: 2 } });
       expect(await fixture.finished(jobId)).toMatchObject({ state: 'failed', failedAttempts: 2 });

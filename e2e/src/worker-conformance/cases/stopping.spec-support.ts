@@ -71,6 +71,7 @@ export const STOPPING_CASES = {
 
   sigtermToAll: {
     claim: "SIGTERM to all of the worker's processes fails no job whose program it ends",
+    safeguard: 'interruptions',
     async check(fixture) {
       const { jobId, hold } = await fixture.submitProgram({ action: 'wait', maxLostAttempts: 1 });
       await hold.untilCalled();

@@ -87,6 +87,7 @@ const program = defineHandler<{ command: string[]; action: string }>('program').
 const worker = new SynodWorker({
   workerId: process.env['WORKER_ID'] ?? '',
   capacity: 2,
+  disableSafeguards: process.argv.includes('--without-safeguards') ? 'all' : [],
   handlers: [echo, fail, throwing, tries, snooze, retry, describe, hold, program, durable],
 });
 process.once('SIGTERM', () => {
