@@ -9,6 +9,8 @@ import { until } from '../harness/until.js';
 export interface WorkerProcessOptions {
   /** A shell command that starts the worker. It runs in the repository's root. */
   readonly command: string;
+  /** Variables for the worker, besides those of this process. */
+  readonly env?: NodeJS.ProcessEnv;
   readonly workerId: string;
   readonly addresses: readonly string[];
   /** The file to which the worker's output is appended. */
@@ -23,7 +25,7 @@ export class WorkerProcess {
     const log = openSync(options.logFile, 'a');
     this.child = spawn('sh', ['-c', `exec env ${options.command}`], {
       cwd: ROOT,
-      env: { ...ownEnv(), SYNOD_ADDRESS: options.addresses.join(','), WORKER_ID: options.workerId },
+      env: { ...ownEnv(), ...options.env, SYNOD_ADDRESS: options.addresses.join(','), WORKER_ID: options.workerId },
       stdio: ['ignore', log, log],
       detached: true,
     });
