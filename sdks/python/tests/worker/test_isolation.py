@@ -38,6 +38,24 @@ def test_the_next_job_finds_the_process_as_the_imports_left_it(harness: Harness,
     assert_unchanged()
 
 
+@pytest.mark.parametrize("concurrency", [1, 2])
+def test_what_an_import_inside_a_handler_changes_stays(harness: Harness, concurrency: int) -> None:
+    (harness.directory / "strict.py").write_text("import os, socket\nos.umask(0o077)\nsocket.setdefaulttimeout(7)\n")
+    (harness.directory / "lenient.py").write_text("import os\nos.umask(0o002)\n")
+    harness.start("untidy", f"--concurrency={concurrency}")
+    pid = harness.run(tasks.pid.job())
+
+    harness.run(untidy.import_late.job("strict"))
+    harness.run(untidy.change.job("umask"))
+    settings = harness.run(untidy.inspect_process.job())
+    assert (settings["umask"], settings["socket timeout"]) == (0o077, 7)
+    assert harness.run(tasks.pid.job()) == pid
+
+    # The changes of a job and of its import can't be told apart, so neither of them reaches the next job.
+    harness.run(untidy.change_and_import.job("lenient"))
+    assert harness.run(tasks.pid.job()) != pid
+
+
 def test_a_process_that_dies_through_no_fault_of_a_job_does_not_fail_it(
     harness: Harness, capfd: pytest.CaptureFixture[str]
 ) -> None:

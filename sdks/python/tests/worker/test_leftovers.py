@@ -15,8 +15,9 @@ def test_what_an_unsuccessful_attempt_leaves_is_gone_before_its_report(harness: 
     harness.start("untidy", f"--concurrency={concurrency}")
 
     pid = harness.run(untidy.warm_up.job())
-    for what in ["branch", "branch with a task of its own"]:
-        assert harness.outcomes(harness.submit(untidy.leave_async.job(what, kill_grace=ENDLESS_GRACE))) == ["failed"]
+    for what in ["branch", "branch of a library", "branch with a task of its own"]:
+        [attempt] = harness.wait(harness.submit(untidy.leave_async.job(what, kill_grace=ENDLESS_GRACE))).attempts
+        assert (attempt.state, attempt.error_type) == ("failed", "ValueError"), what
         assert harness.lock_is_free(), what
     assert harness.run(tasks.pid.job()) == pid
 
@@ -25,7 +26,8 @@ def test_what_an_unsuccessful_attempt_leaves_is_gone_before_its_report(harness: 
     assert harness.outcomes(job_id) == ["cancelled"]
     assert harness.lock_is_free()
 
-    jobs = [untidy.leave.job(what, kill_grace=ENDLESS_GRACE) for what in ["pool call", "daemon", "fork", "fork server"]]
+    kinds = ["pool call", "daemon", "fork", "fork server", "process pool"]
+    jobs = [untidy.leave.job(what, kill_grace=ENDLESS_GRACE) for what in kinds]
     for job in [*jobs, untidy.leave_async.job("task", kill_grace=ENDLESS_GRACE)]:
         pid = harness.run(untidy.warm_up.job())
         assert harness.outcomes(harness.submit(job)) == ["failed"]

@@ -4,8 +4,10 @@ import asyncio
 import atexit
 import codecs
 import fcntl
+import importlib
 import logging
 import multiprocessing
+import multiprocessing.pool
 import os
 import resource
 import signal
@@ -14,7 +16,7 @@ import subprocess
 import sys
 import threading
 import time
-from collections.abc import Callable
+from collections.abc import Callable, Coroutine, Generator
 from concurrent.futures import Executor, Future, ThreadPoolExecutor
 from datetime import timedelta
 from pathlib import Path
@@ -23,6 +25,7 @@ from typing import IO, Any
 import synod
 
 POOL = ThreadPoolExecutor(1)
+PROCESS_POOLS: list[multiprocessing.pool.Pool] = []
 TASKS: set[asyncio.Task[None]] = set()
 
 
@@ -65,6 +68,10 @@ def leave(what: str, context: synod.Context) -> None:
         with lock:
             if os.fork() == 0:
                 wait_for("never")
+    elif what == "process pool":
+        with lock:
+            PROCESS_POOLS.append(multiprocessing.get_context("fork").Pool(2))
+        PROCESS_POOLS[-1].apply(int)
     elif what == "fork server":
         lock.close()
         Path("started").unlink(missing_ok=True)
@@ -84,10 +91,33 @@ async def warm_up() -> int:
     return await asyncio.to_thread(os.getpid)
 
 
+class Request(Coroutine[Any, Any, None]):
+    """Like the requests of aiohttp, this is a coroutine to which no weak reference can be created."""
+
+    __slots__ = ("_coroutine",)
+
+    def __init__(self, coroutine: Coroutine[Any, Any, None]) -> None:
+        self._coroutine = coroutine
+
+    def send(self, value: Any) -> Any:
+        return self._coroutine.send(value)
+
+    def throw(self, *error: Any) -> Any:
+        return self._coroutine.throw(*error)
+
+    def close(self) -> None:
+        self._coroutine.close()
+
+    def __await__(self) -> Generator[Any, None, None]:
+        return self._coroutine.__await__()
+
+
 @synod.handler("leave_async")
 async def leave_async(what: str) -> None:
     if what == "branch":
         await asyncio.gather(work_forever(take_lock()), refuse())
+    if what == "branch of a library":
+        await asyncio.gather(Request(work_forever(take_lock())), refuse())
     if what == "task":
         TASKS.add(asyncio.create_task(work_forever(take_lock())))
         await asyncio.sleep(0)
@@ -196,6 +226,17 @@ def change(what: str) -> None:
         sys.stdin.close()
     else:
         CHANGES[what]()
+
+
+@synod.handler("import_late")
+def import_late(module: str) -> None:
+    importlib.import_module(module)
+
+
+@synod.handler("change_and_import")
+def change_and_import(module: str) -> None:
+    os.umask(0o777)
+    importlib.import_module(module)
 
 
 @synod.handler("report_error")

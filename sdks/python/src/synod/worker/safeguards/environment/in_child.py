@@ -1,16 +1,13 @@
 """Notes each write to `os.environ`, because comparing the whole environment after each job would be slow."""
 
 import os
-import threading
-import zipimport
 from dataclasses import dataclass, field
-from importlib.machinery import ExtensionFileLoader, SourceFileLoader, SourcelessFileLoader
-from typing import Any
 
 from synod.worker.core.child.output import current_key
 from synod.worker.core.child.process import Call, Process
 from synod.worker.core.messages import Retire
 from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.safeguards._imports import Imports, observe_imports
 from synod.worker.safeguards._wrap import Function, wrap
 from synod.worker.safeguards.environment import NAME
 
@@ -24,11 +21,6 @@ class _Variable:
     """The keys of the attempts that may have written it. Each of them may still undo its change."""
 
 
-class _Imports(threading.local):
-    depth = 0
-    """How many modules the thread is importing."""
-
-
 class Environment(ChildSafeguard):
     name = NAME
 
@@ -36,15 +28,14 @@ class Environment(ChildSafeguard):
         self._process = process
         self._environ = os.environ
         self._written: dict[str, _Variable] = {}
-        self._imports = _Imports()
+        self._imports = Imports()
 
     def process_started(self) -> None:
         self._environ = os.environ
         # `os.environ` calls these two functions before it changes its own data.
         wrap(os, "putenv", self._write)
         wrap(os, "unsetenv", self._write)
-        for loader in (SourceFileLoader, SourcelessFileLoader, ExtensionFileLoader, zipimport.zipimporter):
-            wrap(loader, "exec_module", self._import)
+        observe_imports(self._imports)
 
     def attempt_ended(self, call: Call) -> None:
         if not self._written and os.environ is self._environ:
@@ -65,18 +56,11 @@ class Environment(ChildSafeguard):
             changed.update(name for name, _ in os.environ.items() ^ self._environ.items())
         return sorted(changed)
 
-    def _import(self, original: Function, /, *args: Any) -> Any:
-        self._imports.depth += 1
-        try:
-            return original(*args)
-        finally:
-            self._imports.depth -= 1
-
     def _write(self, original: Function, raw_name: str | bytes, /, *value: str | bytes) -> None:
         original(raw_name, *value)
         name = os.fsdecode(raw_name)
         previous = self._environ.get(name)
-        if not self._imports.depth:
+        if not self._imports.is_running:
             # A thread that a handler has started doesn't know its attempt, so its write counts for all of them.
             key = current_key.get()
             writers = list(self._process.calls) if key is None else [key]

@@ -3,13 +3,15 @@
 import asyncio
 import atexit
 import os
+import threading
 import time
 from collections.abc import Callable
 from concurrent.futures import Future
 from contextlib import suppress
 from functools import partial
+from multiprocessing.pool import Pool, ThreadPool
 from typing import Any
-from weakref import WeakSet
+from weakref import WeakKeyDictionary, WeakSet
 
 from synod.worker.core import process_tree
 from synod.worker.core.child.process import Call, Process
@@ -24,6 +26,11 @@ _FIRST_POLL_SECONDS = 0.002
 _LONGEST_POLL_SECONDS = 0.2
 
 
+class _Gathering(threading.local):
+    is_running = False
+    """Whether the thread is inside `asyncio.gather`, which creates a task for each of its coroutines."""
+
+
 class Leftovers(ChildSafeguard):
     """If an attempt's work doesn't end in time, the supervisor kills the process."""
 
@@ -32,11 +39,16 @@ class Leftovers(ChildSafeguard):
     def __init__(self, process: Process, tracker: Tracker) -> None:
         self._process = process
         self._tracker = tracker
-        self._branches: WeakSet[object] = WeakSet()
-        """The coroutines and tasks that were passed to `asyncio.gather`."""
+        self._branches: WeakSet[asyncio.Task[Any]] = WeakSet()
+        """The tasks that `asyncio.gather` was given or has created."""
+        self._gathering = _Gathering()
+        self._pools: WeakKeyDictionary[Pool, Work | None] = WeakKeyDictionary()
+        """The owner of each of multiprocessing's process pools."""
         self._disturbed_up_to_key = 0
         """The attempts up to this key may have been awaiting a task that was cancelled as another's leftover."""
         wrap(asyncio, "gather", self._gather)
+        wrap(asyncio.BaseEventLoop, "create_task", self._create_task)
+        wrap(Pool, "__init__", self._create_pool)
 
     def attempt_ended(self, call: Call) -> None:
         if call.has_succeeded and not (self._tracker.has_claims or self._tracker.has_run_programs):
@@ -60,8 +72,23 @@ class Leftovers(ChildSafeguard):
             os._exit(0)
 
     def _gather(self, original: Function, /, *awaitables: object, **options: Any) -> Any:
-        self._branches.update(it for it in awaitables if isinstance(it, asyncio.Task) or asyncio.iscoroutine(it))
-        return original(*awaitables, **options)
+        self._branches.update(it for it in awaitables if isinstance(it, asyncio.Task))
+        was_running, self._gathering.is_running = self._gathering.is_running, True
+        try:
+            return original(*awaitables, **options)
+        finally:
+            self._gathering.is_running = was_running
+
+    def _create_task(self, original: Function, /, *args: Any, **kwargs: Any) -> Any:
+        task = original(*args, **kwargs)
+        if self._gathering.is_running:
+            self._branches.add(task)
+        return task
+
+    def _create_pool(self, original: Function, pool: Pool, /, *args: Any, **kwargs: Any) -> None:
+        original(pool, *args, **kwargs)
+        if not isinstance(pool, ThreadPool):
+            self._pools[pool] = self._tracker.current()
 
     def _has_leftovers(self, work: Work) -> bool:
         """Also withdraws the pool calls that have not started."""
@@ -82,7 +109,15 @@ class Leftovers(ChildSafeguard):
             self._retire(work, "left programs running", is_certain=not suspected)
         elif had_other_tasks:
             self._retire(work, "left tasks running")
+        self._terminate_pools(work)
         _poll_while(partial(self._end_the_rest, work))
+
+    def _terminate_pools(self, work: Work) -> None:
+        """A pool would replace its killed workers, and would hang at the exit on a lock that one of them held."""
+        # Unlike `items`, `keyrefs` is safe while other threads add entries.
+        for reference in self._pools.keyrefs():
+            if (pool := reference()) is not None and self._pools.get(pool) is work:
+                pool.terminate()
 
     def _end_the_rest(self, work: Work) -> bool:
         """Returns whether any work remains."""
@@ -98,7 +133,7 @@ class Leftovers(ChildSafeguard):
         """
         had_other_tasks = False
         while tasks := self._tasks_of(work):
-            branches = [task for task in tasks if task in self._branches or task.get_coro() in self._branches]
+            branches = [task for task in tasks if task in self._branches]
             had_other_tasks |= not branches
             self._cancel_and_wait(branches or tasks)
         return had_other_tasks

@@ -6,6 +6,7 @@ import resource
 import signal
 import socket
 import sys
+from collections.abc import Callable
 from concurrent.futures import ThreadPoolExecutor
 from typing import Any
 
@@ -13,8 +14,9 @@ from synod._warnings import warn_once
 from synod.worker.core.child.process import Call, Process
 from synod.worker.core.messages import Retire
 from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.safeguards._imports import Imports, observe_imports
 from synod.worker.safeguards._wrap import Function, wrap
-from synod.worker.safeguards.process_state.settings import WORKING_DIRECTORY, Setting, current_settings
+from synod.worker.safeguards.process_state.settings import WORKING_DIRECTORY, Setting, setting_factories
 
 #: The functions that change those settings which `_read_quick_settings` doesn't read.
 _SETTERS = [
@@ -31,6 +33,7 @@ class ProcessState(ChildSafeguard):
 
     def __init__(self, process: Process) -> None:
         self._process = process
+        self._factories = setting_factories(lambda: self._is_loop_broken or process.loop.is_closed())
         self._settings: list[Setting] = []
         self._quick_settings: object = None
         """The result of `_read_quick_settings` when all settings were last found intact."""
@@ -54,8 +57,9 @@ class ProcessState(ChildSafeguard):
 
     def process_started(self) -> None:
         self._is_loop_broken = False
-        self._settings = current_settings(lambda: self._is_loop_broken or self._process.loop.is_closed())
+        self._settings = [create() for create in self._factories]
         self._quick_settings = self._read_quick_settings()
+        observe_imports(Imports(), self._import)
 
     def attempt_started(self, call: Call) -> None:
         if self._was_loop_set and not self._process.is_shared:
@@ -69,6 +73,25 @@ class ProcessState(ChildSafeguard):
         self._may_change_while_idle = call.error is not None
         if setting := self._restore(is_in_use=bool(self._process.calls)):
             self._process.retire(self.name, Retire(call.run.key, f"ended with a change to {setting}"))
+
+    def _import(self, run_module: Callable[[], None]) -> None:
+        """A module runs only once, so later jobs need its changes, also if a handler has imported it."""
+        values_before = [setting.read() for setting in self._settings]
+        was_alone = len(self._process.calls) <= 1
+        try:
+            run_module()
+        finally:
+            self._keep_changes(values_before, was_alone=was_alone)
+
+    def _keep_changes(self, values_before: list[list[Any] | None], *, was_alone: bool) -> None:
+        for index, (setting, before) in enumerate(zip(self._settings, values_before, strict=True)):
+            if not setting.has_changed_since(before):
+                continue
+            if was_alone and len(self._process.calls) <= 1 and setting.accepts(before):
+                self._settings[index] = self._factories[index]()
+            else:
+                # The import's change can't be told apart from that of an attempt.
+                self._process.retire(self.name, Retire(None, f"changed {setting.name} during an import"))
 
     def _restore(self, *, is_in_use: bool) -> str | None:
         """Returns the name of a setting that stays changed, if there is one.

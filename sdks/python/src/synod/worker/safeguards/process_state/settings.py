@@ -44,11 +44,28 @@ class Setting:
         self._write = write
         self._is_acceptable = is_acceptable
 
-    def is_intact(self) -> bool:
+    def read(self) -> list[Any] | None:
+        """Returns the current values of all probes, or None if a handler has broken one of them."""
         try:
-            return all(map(self._is_acceptable, _read(self._probes), self._initial))
+            return _read(self._probes)
         except Exception:
+            return None
+
+    def is_intact(self) -> bool:
+        return self.accepts(self.read())
+
+    def accepts(self, values: list[Any] | None) -> bool:
+        return values is not None and all(map(self._is_acceptable, values, self._initial))
+
+    def has_changed_since(self, earlier: list[Any] | None) -> bool:
+        """Whether a change that `restore` would undo has happened since `read` returned `earlier`."""
+        values = self.read()
+        if values is None or earlier is None:
             return False
+        return any(
+            now != before and not self._is_acceptable(now, initial)
+            for now, before, initial in zip(values, earlier, self._initial, strict=True)
+        )
 
     def restore(self) -> bool:
         """Returns whether the setting is intact again."""
@@ -59,23 +76,23 @@ class Setting:
         return self.is_intact()
 
 
-def current_settings(is_loop_broken: Callable[[], bool]) -> list[Setting]:
-    """Returns the settings in the order in which to restore them. Call it in the main thread."""
+def setting_factories(is_loop_broken: Callable[[], bool]) -> list[Callable[[], Setting]]:
+    """Each function creates a setting whose initial value is the current one. The order is that of restoring them."""
     # Limits and alarms come first, because they could interrupt the restoring of the other settings.
     # Streams come before descriptors, because a stream that is dropped may close its descriptor.
     return [
-        _recursion_limit(),
-        _resource_limits(),
-        _alarms(),
-        _signal_handlers(),
-        _signal_mask(),
-        _streams(),
-        _descriptors(),
-        _directory(),
-        _umask(),
-        _value("the default timeout of sockets", socket.getdefaulttimeout, socket.setdefaulttimeout),
-        Setting("the user or group", [os.geteuid, os.getegid]),
-        _value("the event loop", is_loop_broken),
+        _recursion_limit,
+        _resource_limits,
+        _alarms,
+        _signal_handlers,
+        _signal_mask,
+        _streams,
+        _descriptors,
+        _directory,
+        _umask,
+        partial(_value, "the default timeout of sockets", socket.getdefaulttimeout, socket.setdefaulttimeout),
+        partial(Setting, "the user or group", [os.geteuid, os.getegid]),
+        partial(_value, "the event loop", is_loop_broken),
     ]
 
 
@@ -117,8 +134,10 @@ def _alarms() -> Setting:
         for timer in unused:
             signal.setitimer(timer, 0)
 
-    probes = [partial(signal.getitimer, timer) for timer in unused]
-    return Setting("an alarm", probes, write, lambda times, _: not times[0])
+    def is_set(timer: int) -> bool:
+        return signal.getitimer(timer)[0] > 0
+
+    return Setting("an alarm", [partial(is_set, timer) for timer in unused], write)
 
 
 def _signal_handlers() -> Setting:
