@@ -1,5 +1,7 @@
 """Runs a task of Django's Tasks API as a handler, and sends that API's signals."""
 
+from __future__ import annotations
+
 import inspect
 import os
 import traceback
@@ -46,7 +48,7 @@ def handler_for(task: Task[Any, Any], name: str, queue: str) -> Handler[Call, An
         await sync_to_async(attempt.start)()
         return await finish_async(attempt, lambda: task.func(*attempt.args, **call.kwargs))
 
-    async def finish_async(attempt: "_Attempt", work: Callable[[], Awaitable[Any]]) -> Any:
+    async def finish_async(attempt: _Attempt, work: Callable[[], Awaitable[Any]]) -> Any:
         try:
             result = checked(await work())
         except BaseException as error:

@@ -1,5 +1,7 @@
 """Describes Synod's jobs as the results of Django's Tasks API."""
 
+from __future__ import annotations
+
 import builtins
 import json
 import re

@@ -1,4 +1,10 @@
-"""Django's Tasks API, from Django 6 or from its backport, the package django-tasks."""
+"""Django's Tasks API, from Django 6 or from its backport, the package django-tasks.
+
+Django's `Task` and `TaskResult` are generic only in type stubs. A module that writes `Task[...]` in an annotation
+therefore needs `from __future__ import annotations`.
+"""
+
+from __future__ import annotations
 
 import sys
 from typing import TYPE_CHECKING, Any
@@ -38,7 +44,7 @@ __all__ = [
 ]
 
 
-def send_signal(name: str, sender: type, result: "TaskResult[Any]", *, robust: bool = False) -> None:
+def send_signal(name: str, sender: type, result: TaskResult[Any], *, robust: bool = False) -> None:
     for signal in _from_each_package("signals", name):
         (signal.send_robust if robust else signal.send)(sender, task_result=result)
 

@@ -1,5 +1,7 @@
 """A backend for Django's Tasks API: `TASKS = {"default": {"BACKEND": "synod.django.backend.SynodBackend"}}`."""
 
+from __future__ import annotations
+
 from collections.abc import Iterable
 from typing import Any
 
