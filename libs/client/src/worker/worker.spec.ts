@@ -1,4 +1,4 @@
-import { spawn, type ChildProcess } from 'node:child_process';
+import { execFileSync, spawn, type ChildProcess } from 'node:child_process';
 import { rpcError } from '@synod/rpc';
 import { STEPPED_TIME } from '@synod/testkit';
 import type {
@@ -321,6 +321,19 @@ describe('worker', () => {
     expect(emitWarning.mock.calls).toEqual([
       [expect.stringContaining('program cat'), { type: 'SynodWarning', code: 'SYNOD_SUBPROCESS_LEFT' }],
     ]);
+  });
+
+  it('a subprocess that has exited while the event loop was blocked causes no warning', async () => {
+    const bench = new Bench();
+    await start(bench, () => {
+      const { pid } = spawn('true');
+      // This blocks until the subprocess is a zombie, whose exit Node has not seen yet.
+      execFileSync('sh', ['-c', `until grep -q '^State:.Z' /proc/${String(pid)}/status; do :; done`]);
+      throw new Error('no luck');
+    });
+    bench.assign(await bench.session(1), assignment(1, { killGraceMs: 0 }));
+    await bench.until(() => bench.events.length > 0);
+    expect(emitWarning).not.toHaveBeenCalled();
   });
 
   it('a subprocess neither delays a failure nor causes a warning once unref was called on it', async () => {

@@ -4,6 +4,7 @@ import functools
 import importlib
 import os
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 from unittest import mock
 
@@ -37,6 +38,11 @@ def change_variables(how: str) -> None:
         del os.environ["PATH"]
     elif how == "clear":
         os.environ.clear()
+    elif how == "putenv":
+        os.putenv("PATH", "nowhere")
+    elif how == "in a pool":
+        with ThreadPoolExecutor() as pool:
+            pool.submit(os.environ.update, REGION="north")
     else:
         os.environ = {}  # type: ignore[assignment]  # noqa: B003
 

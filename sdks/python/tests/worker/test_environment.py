@@ -30,6 +30,19 @@ def test_a_job_that_changes_a_variable_gets_its_process_replaced_with_one_warnin
     assert "--disable-safeguards environment" in warning
 
 
+@pytest.mark.parametrize("how", ["putenv", "in a pool"])
+def test_an_indirect_change_is_noticed_at_the_end_of_its_own_job(harness: Harness, how: str) -> None:
+    start(harness, "--concurrency=2")
+    pid = harness.run(tasks.pid.job())
+    neighbour = harness.submit_and_await_start(tasks.hold.job("a"))
+
+    [attempt] = harness.wait(harness.submit(change_variables.job(how))).attempts
+    assert b"The safeguard environment" in attempt.stderr_tail
+    assert harness.run(tasks.pid.job()) != pid
+    harness.release()
+    assert harness.outcomes(neighbour) == ["succeeded"]
+
+
 def test_what_an_import_sets_stays_and_a_change_that_is_undone_keeps_the_process(
     harness: Harness, capfd: pytest.CaptureFixture[str]
 ) -> None:

@@ -37,6 +37,7 @@ def test_what_an_unsuccessful_attempt_leaves_is_gone_before_its_report(harness: 
 
 @pytest.mark.parametrize("concurrency", [1, 2])
 def test_daemon_threads_helpers_and_idle_pools_are_no_leftovers(harness: Harness, concurrency: int) -> None:
+    (harness.directory / "with_helper.py").write_text("import subprocess\nhelper = subprocess.Popen(['sleep', '600'])")
     harness.start("untidy", f"--concurrency={concurrency}")
     pid = harness.run(tasks.pid.job())
     for what in untidy.HARMLESS:

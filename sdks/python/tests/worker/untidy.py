@@ -150,10 +150,23 @@ def use_pool(start_method: str) -> None:
         pool.apply(int)
 
 
+class Shell:
+    """The worker's wrapper of a built-in function must stay a plain function, and must reach a pool's process."""
+
+    run = os.system
+
+
+def use_builtin() -> None:
+    with multiprocessing.Pool(1) as pool:
+        assert pool.apply(Shell().run, ["true"]) == 0
+
+
 HARMLESS: dict[str, Callable[[], object]] = {
     "daemon thread": lambda: threading.Thread(target=wait_for, args=("never",), daemon=True).start(),
     "spawning pool": lambda: use_pool("spawn"),
     "fork server pool": lambda: use_pool("forkserver"),
+    "built-in function": use_builtin,
+    "program of an import": lambda: importlib.import_module("with_helper"),
     "idle pool of a library": lambda: LibraryPool().submit(int),
 }
 

@@ -22,12 +22,14 @@ from synod.worker.safeguards.timeout_errors.in_child import IgnoredSoftTimeouts,
 def create_safeguards(process: Process, disabled: Collection[str]) -> list[ChildSafeguard]:
     """The core calls the safeguards in the order of the list."""
     safeguards: list[ChildSafeguard] = []
-    if users := [kind for kind in (InterruptedPrograms, Leftovers, BackgroundWork) if kind.name not in disabled]:
+    if users := [
+        kind for kind in (InterruptedPrograms, Leftovers, BackgroundWork, Environment) if kind.name not in disabled
+    ]:
         tracker = track_work(process)
         # The tracker comes after its users, because it forgets an attempt that has ended.
         safeguards += [*(kind(process, tracker) for kind in users), tracker]
     # `ProcessState` comes after `InterruptedPrograms`, which looks for the signal handlers that an attempt has set.
-    others = (LogRecords, ProcessState, Environment, WaitReports, TimeoutErrors)
+    others = (LogRecords, ProcessState, WaitReports, TimeoutErrors)
     safeguards += [kind(process) for kind in others if kind.name not in disabled]
     safeguards += [kind() for kind in (ErrorClasses, HeldUpWaits) if kind.name not in disabled]
     if TimeoutErrors.name in disabled:

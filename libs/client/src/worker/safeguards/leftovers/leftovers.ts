@@ -56,10 +56,13 @@ export class Leftovers implements Safeguard, SubprocessListener {
 
   private async waitForLeftovers(attempt: GuardedAttempt): Promise<void> {
     const untilMs = (attempt.endAskedAtMs ?? this.time.monotonicMs()) + attempt.killGraceMs;
-    for (let child = this.leftoverOf(attempt); child !== undefined; child = this.leftoverOf(attempt)) {
-      if (this.time.monotonicMs() >= untilMs) return warnOfLeftover(attempt, child.spawnfile);
-      if (this.isWorkerGivingUp()) return;
+    while (!this.isWorkerGivingUp()) {
+      // The last check follows a further wait, in which Node learns of exits that a blocked event loop has missed.
+      const isLastCheck = this.time.monotonicMs() >= untilMs;
       await new Promise<void>((resolve) => this.time.after(CHECK_INTERVAL_MS, resolve));
+      const child = this.leftoverOf(attempt);
+      if (child === undefined) return;
+      if (isLastCheck) return warnOfLeftover(attempt, child.spawnfile);
     }
   }
 

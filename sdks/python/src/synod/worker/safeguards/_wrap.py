@@ -2,10 +2,22 @@
 
 import functools
 from collections.abc import Callable
-from types import ModuleType
+from types import BuiltinFunctionType, ModuleType
 from typing import Any
 
 Function = Callable[..., Any]
+
+
+class _BuiltinWrapper(functools.partial[Any]):
+    """Like a built-in function, this doesn't become a method as an attribute of a class, and is pickled by name."""
+
+    __name__: str
+
+    def __get__(self, instance: object, owner: type | None = None) -> "_BuiltinWrapper":
+        return self
+
+    def __reduce__(self) -> str:  # type: ignore[override]
+        return self.__name__
 
 
 def wrap(holder: object, name: str, hook: Function) -> None:
@@ -15,10 +27,12 @@ def wrap(holder: object, name: str, hook: Function) -> None:
     """
     original = getattr(holder, name)
 
-    @functools.wraps(original)
-    def wrapper(*args: Any, **kwargs: Any) -> Any:
+    def function(*args: Any, **kwargs: Any) -> Any:
         return hook(original, *args, **kwargs)
 
+    is_builtin = isinstance(original, BuiltinFunctionType | _BuiltinWrapper)
+    wrapper: Function = _BuiltinWrapper(hook, original) if is_builtin else function
+    functools.update_wrapper(wrapper, original)
     if isinstance(holder, ModuleType):
         # pickle finds a function by its module, as in `pool.map(os.system, commands)`.
         wrapper.__module__ = holder.__name__

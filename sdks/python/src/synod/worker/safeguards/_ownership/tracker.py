@@ -2,7 +2,7 @@
 
 import asyncio
 import threading
-from collections.abc import Iterator
+from collections.abc import Callable, Iterator
 from concurrent.futures import Future
 from contextlib import contextmanager
 from contextvars import ContextVar
@@ -13,6 +13,7 @@ from weakref import WeakKeyDictionary
 
 from synod.worker.core.child.process import Call, Process
 from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.safeguards._imports import Imports, observe_imports
 from synod.worker.safeguards._ownership.programs import Moment, ProgramTable
 
 Activity = threading.Thread | Future[Any] | asyncio.Task[Any]
@@ -33,7 +34,7 @@ class Work:
 
 
 INFRASTRUCTURE = Work(0, Moment(0, 0), "infrastructure")
-"""Owns the workers of pools and multiprocessing's helpers, which serve all attempts and do nothing while idle."""
+"""Owns the workers of pools, multiprocessing's helpers, and whatever an import starts. These serve all attempts."""
 
 _current: ContextVar[Work | None] = ContextVar("synod_work", default=None)
 
@@ -62,6 +63,7 @@ class Tracker(ChildSafeguard):
 
     def process_started(self) -> None:
         self._loaded = self.programs.now()
+        observe_imports(Imports(), _import_for_all)
 
     def attempt_started(self, call: Call) -> None:
         if self.has_run_programs:
@@ -165,6 +167,12 @@ class Tracker(ChildSafeguard):
         for reference in self._owners.keyrefs():
             if (activity := reference()) is not None and (owner := self._owners.get(activity)):
                 yield activity, owner
+
+
+def _import_for_all(run_module: Callable[[], None]) -> None:
+    """A module runs only once, so what it starts doesn't belong to the attempt that imports it first."""
+    with acting_for(INFRASTRUCTURE):
+        run_module()
 
 
 def _is_daemon(activity: Activity) -> bool:

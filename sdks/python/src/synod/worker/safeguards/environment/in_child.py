@@ -3,11 +3,11 @@
 import os
 from dataclasses import dataclass, field
 
-from synod.worker.core.child.output import current_key
 from synod.worker.core.child.process import Call, Process
 from synod.worker.core.messages import Retire
 from synod.worker.core.safeguard import ChildSafeguard
 from synod.worker.safeguards._imports import Imports, observe_imports
+from synod.worker.safeguards._ownership.tracker import INFRASTRUCTURE, Tracker
 from synod.worker.safeguards._wrap import Function, wrap
 from synod.worker.safeguards.environment import NAME
 
@@ -17,6 +17,8 @@ class _Variable:
     """A variable that has been written outside of an import."""
 
     initial: str | None
+    current: str | None = None
+    """The value that programs inherit. After a direct call of `os.putenv`, `os.environ` has another one."""
     writers: set[int] = field(default_factory=set)
     """The keys of the attempts that may have written it. Each of them may still undo its change."""
 
@@ -24,8 +26,9 @@ class _Variable:
 class Environment(ChildSafeguard):
     name = NAME
 
-    def __init__(self, process: Process) -> None:
+    def __init__(self, process: Process, tracker: Tracker) -> None:
         self._process = process
+        self._tracker = tracker
         self._environ = os.environ
         self._written: dict[str, _Variable] = {}
         self._imports = Imports()
@@ -50,7 +53,7 @@ class Environment(ChildSafeguard):
         for name, variable in self._written.copy().items():
             if variable.writers.isdisjoint(self._process.calls):
                 self._written.pop(name, None)
-                if os.environ.get(name) != variable.initial:
+                if variable.current != variable.initial:
                     changed.add(name)
         if os.environ is not self._environ:
             changed.update(name for name, _ in os.environ.items() ^ self._environ.items())
@@ -61,10 +64,14 @@ class Environment(ChildSafeguard):
         name = os.fsdecode(raw_name)
         previous = self._environ.get(name)
         if not self._imports.is_running:
-            # A thread that a handler has started doesn't know its attempt, so its write counts for all of them.
-            key = current_key.get()
-            writers = list(self._process.calls) if key is None else [key]
-            self._written.setdefault(name, _Variable(previous)).writers.update(writers)
-        elif (variable := self._written.get(name)) and variable.initial == previous:
+            written = self._written.setdefault(name, _Variable(previous))
+            written.current = os.fsdecode(value[0]) if value else None
+            written.writers.update(self._possible_writers())
+        elif (variable := self._written.get(name)) and variable.initial == variable.current:
             # A job has undone its own change, so the import's value is the one that later jobs must find.
             self._written.pop(name, None)
+
+    def _possible_writers(self) -> list[int]:
+        """A write by code that no attempt has started counts for all running attempts."""
+        work = self._tracker.current()
+        return list(self._process.calls) if work is None or work is INFRASTRUCTURE else [work.key]
