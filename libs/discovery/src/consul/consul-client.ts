@@ -64,11 +64,8 @@ const MAX_TEXT_CHARACTERS = 500;
  */
 const TOO_MANY = "; if this host has many connections to it, raise http_max_conns_per_client in Consul's configuration";
 
-/** Advice to append to an error message, by HTTP status. */
-const HINTS: Readonly<Record<number, string>> = {
-  403: '; check --consul-token',
-  429: TOO_MANY,
-};
+/** Advice to append to an error that is caused by a rate limit of the Consul agent or of its servers. */
+const RATE_LIMITED = "; if this lasts, raise rpc_rate or request_limits in Consul's configuration";
 
 /** Matches Consul's error for an unknown service or check. The status is 404, or 500 in versions before 1.11. */
 const UNKNOWN_ID = /does not have associated TTL|does not exist|unknown (check|service)/i;
@@ -186,17 +183,26 @@ export class ConsulClient {
    * Lists a service's healthy instances with a Consul blocking query. `index` is the Consul index from the previous
    * response. The call returns when the list has changed since that response, or after `waitMs`. With index 0, it
    * returns immediately.
+   *
+   * Since Consul 1.10, the Consul agent answers a blocking query from its own copy of the list (the streaming backend).
+   * Such a response always says that no leader is known. It doesn't say whether ACLs hid instances, and it also arrives
+   * while the servers are down. So it serves only as the signal to read the list with a plain query, which always goes
+   * to the servers.
    */
   async passingSince(name: string, index: bigint, waitMs: number): Promise<ServicesAnswer> {
-    const waits = index !== 0n;
-    const query = {
-      ...this.instancesOf(name),
-      ...(waits ? { index: index.toString(), wait: `${waitMs}ms` } : {}),
+    const send = (blocking: object, timeoutMs: number): Promise<Answer> => {
+      const query = { ...this.instancesOf(name), ...blocking };
+      return this.request((common) => this.watching.health.service({ ...query, ...common }), timeoutMs);
     };
-    const timeoutMs = this.timeoutMs + (waits ? waitMs * (1 + BLOCKING_SLACK) : 0);
-    return this.services(
-      await this.request((common) => this.watching.health.service({ ...query, ...common }), timeoutMs),
-    );
+    const readNow = async (): Promise<ServicesAnswer> => this.services(await send({}, this.timeoutMs));
+    if (index === 0n) return readNow();
+
+    const blocking = { index: index.toString(), wait: `${waitMs}ms` };
+    const answer = await send(blocking, this.timeoutMs + waitMs * (1 + BLOCKING_SLACK));
+    if (!lacksLeader(answer)) return this.services(answer);
+    const { services } = await readNow();
+    // The next blocking query is compared with the index of the agent's copy, which can differ from the servers' index.
+    return { index: indexOf(answer), services };
   }
 
   /** Cancels all requests and closes connections. */
@@ -212,13 +218,14 @@ export class ConsulClient {
     return { service, passing: true, ...(datacenter === undefined ? {} : { dc: datacenter }) };
   }
 
-  private services([{ headers }, body]: Answer): ServicesAnswer {
+  private services(answer: Answer): ServicesAnswer {
+    const [{ headers }, body] = answer;
     // A response from a Consul server that has no leader may be arbitrarily stale.
-    if (headers['x-consul-knownleader'] === 'false') throw storeUnavailable('consul', 'Consul has no leader');
+    if (lacksLeader(answer)) throw storeUnavailable('consul', 'Consul has no leader');
     if (headers['x-consul-results-filtered-by-acls'] === 'true') {
       throw storeUnavailable('consul', 'the token may not read all services');
     }
-    return { index: parseIndex(headers['x-consul-index']), services: Object.values(this.json(body)).map(parseService) };
+    return { index: indexOf(answer), services: Object.values(this.json(body)).map(parseService) };
   }
 
   /** Checks that a response body was JSON. The `consul` package returns other bodies as a string or a Buffer. */
@@ -276,7 +283,7 @@ export class ConsulClient {
     const { host } = this;
     if (statusCode !== undefined) {
       const detail = textOf(response?.body).trim().slice(0, MAX_TEXT_CHARACTERS);
-      return `Consul answered ${statusCode}${detail === '' ? '' : `: ${detail}`}${HINTS[statusCode] ?? ''}`;
+      return `Consul answered ${statusCode}${detail === '' ? '' : `: ${detail}`}${adviceFor(statusCode, detail)}`;
     }
     if (isTimeout === true) return this.timeoutMessage(timeoutMs);
     if (code === 'ECONNREFUSED') return `nothing listens at ${host}`;
@@ -303,7 +310,19 @@ function checkId(serviceId: string): string {
   return `service:${serviceId}`;
 }
 
-function parseIndex(header: string | undefined): bigint {
+/** Returns the advice to append to the message of an error response, or an empty string if there is none. */
+function adviceFor(statusCode: number, text: string): string {
+  if (statusCode === 403) return '; check --consul-token';
+  if (statusCode === 429) return /concurrent connections/i.test(text) ? TOO_MANY : RATE_LIMITED;
+  return /rate limit/i.test(text) ? RATE_LIMITED : '';
+}
+
+function lacksLeader([{ headers }]: Answer): boolean {
+  return headers['x-consul-knownleader'] === 'false';
+}
+
+function indexOf([{ headers }]: Answer): bigint {
+  const header = headers['x-consul-index'];
   return header !== undefined && /^\d+$/.test(header) ? BigInt(header) : 0n;
 }
 

@@ -23,6 +23,8 @@ afterAll(() => {
 });
 
 const LONG = 'w'.repeat(200);
+/** The headers with which Consul 1.10 and later answer every blocking query for a service's health. */
+const STREAMED = { 'x-consul-query-backend': 'streaming', 'x-consul-knownleader': 'false' };
 
 describe('node store on a Consul that misbehaves', () => {
   let consul: FakeConsul;
@@ -55,8 +57,8 @@ describe('node store on a Consul that misbehaves', () => {
       check(store.health());
     });
 
-  it('gives the index back, and starts again from nothing when it falls or is 0', async () => {
-    const given = ['7', '9', '3', '5', '0', '6'];
+  it('a watch sends the last index, starts over when the index falls, and waits even if the index is 0', async () => {
+    const given = ['7', '9', '3', '5', '0', '0', '0', '6'];
     const seen: (string | null)[] = [];
     const done = new Promise<void>((resolve) => {
       consul.script = ({ query }) => {
@@ -68,14 +70,14 @@ describe('node store on a Consul that misbehaves', () => {
     });
     open().watch('worker', () => undefined);
     await done;
-    expect(seen).toEqual([null, '7', '9', null, '5', null, '6']);
+    expect(seen).toEqual([null, '7', '9', null, '5', null, '1', '1', '6']);
   });
 
   it('an answer of servers without a leader, a refusal or a failure changes no membership and is reported', async () => {
     const reported: string[][] = [];
     const bad = [
-      { headers: { 'x-consul-knownleader': 'false' } },
       { headers: { 'x-consul-results-filtered-by-acls': 'true' } },
+      { headers: { 'x-consul-knownleader': 'false' } },
       { status: 500, body: 'No cluster leader' },
       { status: 403, body: 'Permission denied' },
     ];
@@ -92,11 +94,56 @@ describe('node store on a Consul that misbehaves', () => {
     await healthIs(true);
     expect(reported).toEqual([['w1']]);
     expect(reasons).toEqual([
-      'Consul has no leader',
       'the token may not read all services',
+      'Consul has no leader',
       expect.stringContaining('No cluster leader'),
       expect.stringContaining('--consul-token'),
     ]);
+  });
+
+  it.each([
+    ['names its streaming backend', STREAMED],
+    ["doesn't name its backend", { 'x-consul-knownleader': 'false' }],
+  ])('a change is no outage if the blocking query knows no leader, on a Consul that %s', async (_what, headers) => {
+    const changes: StoreHealth[] = [];
+    const nodes = [testNode()];
+    consul.script = ({ query }) => {
+      if (!query.has('index')) return { body: entries(...nodes) };
+      nodes.push(testNode({ nodeId: `w${nodes.length + 1}` }));
+      return { headers: { ...headers, 'x-consul-index': String(nodes.length) }, body: entries(...nodes) };
+    };
+    open().onHealth((health) => changes.push(health));
+    const counts: number[] = [];
+    await new Promise<void>((resolve) => {
+      store.watch('worker', ({ length }) => {
+        counts.push(length);
+        if (length === 3) resolve();
+      });
+    });
+    expect(counts).toEqual([1, 2, 3]);
+    expect(changes).toEqual([]);
+    expect(consul.asked.map(({ query }) => query.get('index'))).toEqual([null, '1', null, '2', null]);
+  });
+
+  it.each([
+    [{ status: 500, body: 'No cluster leader' }, 'Consul answered 500: No cluster leader'],
+    [{ headers: { 'x-consul-knownleader': 'false' } }, 'Consul has no leader'],
+    [{ headers: { 'x-consul-results-filtered-by-acls': 'true' } }, 'the token may not read all services'],
+  ])("the streaming backend doesn't hide that the servers answer %j", async (ofServers, reason) => {
+    consul.script = ({ query }) => {
+      if (query.has('index')) return { headers: STREAMED };
+      return consul.asked.length === 1 ? { body: entries(testNode()) } : ofServers;
+    };
+    open().watch('worker', () => undefined);
+    expect(await healthIs(false)).toMatchObject({ reason });
+    expect(store.nodes('worker')).toHaveLength(1);
+  });
+
+  it("a registration succeeds although ACLs hide the checks of the host's other services", async () => {
+    const filtered = { headers: { 'x-consul-results-filtered-by-acls': 'true' } };
+    consul.script = ({ path }) => (path === '/v1/agent/checks' ? filtered : {});
+    await open().register(testNode());
+    expect(consul.asked.filter(isRegister)).toHaveLength(1);
   });
 
   it.each([
@@ -184,6 +231,13 @@ describe('node store on a Consul that misbehaves', () => {
     [403, `Permission denied: ${LONG}`, `Consul answered 403: Permission denied: ${LONG}; check --consul-token`],
     [400, `Invalid Service Meta: ${LONG}`, `Consul answered 400: Invalid Service Meta: ${LONG}`],
     [429, 'Your IP is issuing too many concurrent connections', expect.stringContaining('http_max_conns_per_client')],
+    [429, '', expect.stringContaining('rpc_rate')],
+    [
+      429,
+      'rate limit exceeded, try again later or against a different server',
+      expect.stringContaining('request_limits'),
+    ],
+    [503, 'rate limit exceeded, try again later', expect.stringContaining('request_limits')],
     [502, '', 'Consul answered 502'],
     [200, '<html>Welcome</html>', expect.stringMatching(/^127\.0\.0\.1:\d+ does not answer as Consul does$/)],
   ])('a Consul error with status %i is reported in full, with advice', async (status, body, reason: unknown) => {

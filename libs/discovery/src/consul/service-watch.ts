@@ -22,8 +22,7 @@ const PAUSE_MS = 50;
 
 /**
  * Watches one Consul service by long polling (Consul's "blocking queries"). Each response carries a change counter,
- * called the index, and the next query waits for a change after that index. If the index is 0 or goes backwards, as
- * after Consul's servers were restored, the watch starts over, as Consul recommends.
+ * called the index, and the next query waits for a change after that index.
  */
 export class ServiceWatch {
   private index = 0n;
@@ -64,7 +63,7 @@ export class ServiceWatch {
       const known = this.failures > 0 ? 0n : this.index;
       const answer = await this.client.passingSince(name, known, waitMs);
       if (this.closed) return;
-      this.index = answer.index < this.index ? 0n : answer.index;
+      this.index = nextIndex(known, answer.index);
       this.failures = 0;
       this.answered = true;
       health.recovered(component);
@@ -86,4 +85,13 @@ export class ServiceWatch {
   private again(delayMs: number): void {
     this.cancelTimer = this.context.modules.timers.after(delayMs, () => void this.query());
   }
+}
+
+/**
+ * Returns the index for the next query, by the rules of Consul's API. If the index has gone backwards, as after Consul's
+ * servers were restored, the watch starts over. Otherwise the index is at least 1, because a query with 0 doesn't wait.
+ */
+function nextIndex(sent: bigint, received: bigint): bigint {
+  const index = received === 0n ? 1n : received;
+  return index < sent ? 0n : index;
 }
