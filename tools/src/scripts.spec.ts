@@ -30,6 +30,19 @@ describe('Node versions', () => {
   });
 });
 
+describe('npm start', () => {
+  it.each([
+    ['win32', 1, 'synod: on Windows, Synod needs WSL. Run this command in a WSL terminal.\n'],
+    ['darwin', 0, ''],
+  ])('on %s, its first command exits with %i', (platform, status, stderr) => {
+    const pretend = `data:text/javascript,Object.defineProperty(process, 'platform', { value: '${platform}' })`;
+    const run = spawnSync(process.execPath, ['--import', pretend, join(TOOLS, 'refuse-windows.mjs')], {
+      encoding: 'utf8',
+    });
+    expect(run).toMatchObject({ status, stderr });
+  });
+});
+
 describe('a bundle that is given a code cache', () => {
   const folder = mkdtempSync(join(tmpdir(), 'synod-code-cache-'));
   const entry = join(folder, 'main.cjs');

@@ -5,6 +5,7 @@ import { restrictDirectory, rpcSecurity } from '@synod/config';
 import { SECRETS_LABELS, type WorkerFeature } from '@synod/jobs';
 import {
   createLogger,
+  HAS_PROC,
   limitingMemoryGroup,
   systemClock,
   systemRandom,
@@ -61,6 +62,14 @@ import type { ReportTarget } from './guard/guard-protocol.js';
 import { isRootWithoutPtrace } from './platform/environments.js';
 import { hostClock, messageOf } from './platform/platform.js';
 
+/** What the agent can't guarantee on a host without Linux's /proc, such as macOS. */
+const WEAKER_WITHOUT_PROC = [
+  "a process that leaves its command's process group, such as a daemon, is not stopped with the job",
+  "if the guard dies, a command's other processes are stopped only if its first process is still running",
+  'if the guard is frozen, or dies together with the agent, commands keep running after their lease has expired',
+  "limits on memory, CPU and processes can't be enforced, and ulimits need the program prlimit",
+];
+
 export interface AgentEnvironment {
   /** Aborts when the process is asked to stop during startup. */
   readonly signal: AbortSignal;
@@ -84,6 +93,7 @@ export async function bootstrap(
   const rules = { ...(await workerRules(options, env, security, log)), containers: containerRules(options, env) };
   const problem = restrictDirectory(directory.root);
   if (problem !== undefined) log.warn({ problem }, 'the data directory is open to others');
+  if (!HAS_PROC) log.warn({ weaker: WEAKER_WITHOUT_PROC }, 'this host has no /proc, so some guarantees are weaker');
   if (isRootWithoutPtrace()) {
     log.info(
       { guardLog: directory.guardLog },

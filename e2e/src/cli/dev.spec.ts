@@ -1,7 +1,8 @@
-import { cpSync, readFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { SynodClient } from '@synod/client';
-import { appMain, AppProcess, freePorts, ROOT, runToEnd, until } from '../index.js';
+import { appMain, AppProcess, freePorts, hasEnded, killOnExit, ROOT, runToEnd, until, untilRunning } from '../index.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 
 interface ClusterFile {
@@ -90,6 +91,44 @@ describe('synod dev', () => {
     ]);
   });
 
+  it('on a host like macOS, runs commands, cleans up after a dead guard, and names what is weaker', async () => {
+    // The agent's socket doesn't fit into this data directory.
+    const data = join(directory, 'd'.repeat(100));
+    // After a restart of the host, the pid in the lock file of an earlier run can belong to another program.
+    const other = spawn('sleep', ['600']);
+    killOnExit(other);
+    mkdirSync(data);
+    writeFileSync(join(data, 'dev.lock'), String(other.pid));
+    const dev = startDev(data, ['--coordinators', '1', '--agents', '1'], likeMacos(directory));
+    await dev.line('ready');
+    other.kill();
+    expect(readFileSync(join(data, 'logs', 'w1.log'), 'utf8')).toContain('some guarantees are weaker');
+
+    const address = `127.0.0.1:${String(basePort + 1)}`;
+    const run = await runToEnd(process.execPath, [appMain('cli'), 'run', '--address', address, '--', 'echo', 'hi']);
+    expect(run).toMatchObject({ status: 0, stdout: 'hi\n' });
+
+    const client = new SynodClient({ addresses: [address] });
+    const startChild = async (name: string) => {
+      const file = join(directory, name);
+      const script = `sleep 600 & echo $! > ${file}; wait`;
+      const { jobId } = await client.submit({ exec: { command: 'sh', args: ['-c', script] } });
+      const pid = await until('the child runs', () => (existsSync(file) && Number(readFileSync(file))) || undefined);
+      await untilRunning(client, [jobId]);
+      return { jobId, pid };
+    };
+    const cancelled = await startChild('cancelled.pid');
+    await client.cancel(cancelled.jobId);
+    await until("the cancelled job's child has ended", () => hasEnded(cancelled.pid) || undefined);
+
+    const orphaned = await startChild('orphaned.pid');
+    const guard = JSON.parse(readFileSync(join(data, 'w1', 'guard', 'guard.lock'), 'utf8')) as { pid: number };
+    process.kill(guard.pid, 'SIGKILL');
+    await until("the orphaned job's child has ended", () => hasEnded(orphaned.pid) || undefined);
+    client.close();
+    expect((await dev.end('SIGTERM')).code).toBe(0);
+  });
+
   it('the built coordinator and agent run when copied elsewhere: a one-member cluster by defaults alone', async () => {
     const copies = join(directory, 'copies');
     for (const app of ['coordinator', 'worker-agent'] as const) {
@@ -127,8 +166,16 @@ describe('synod dev', () => {
       expect(affected).not.toContain(unconcerned);
   });
 
-  function startDev(data: string, more: readonly string[] = []): AppProcess {
+  function startDev(data: string, more: readonly string[] = [], wrapper: readonly string[] = []): AppProcess {
     const args = ['dev', '--data', data, '--base-port', String(basePort), ...more];
-    return new AppProcess('cli', 'dev', args, join(directory, 'dev.log'));
+    return new AppProcess('cli', 'dev', args, join(directory, 'dev.log'), wrapper);
   }
 });
+
+/** Returns a command prefix that hides /proc, and leaves only programs on the PATH that macOS has too. */
+function likeMacos(directory: string): readonly string[] {
+  const programs = join(directory, 'programs');
+  mkdirSync(programs);
+  for (const name of ['cat', 'echo', 'sh', 'sleep', 'true']) symlinkSync(`/bin/${name}`, join(programs, name));
+  return ['env', `PATH=${programs}`, `NODE_OPTIONS=--require ${join(ROOT, 'e2e/src/harness/like-macos.cjs')}`];
+}

@@ -23,6 +23,7 @@ import {
   writeSync,
 } from 'node:fs';
 import { join } from 'node:path';
+import { processLookup } from '@synod/observability';
 import { directoryLocked } from './storage-error.js';
 
 export interface DirectoryLock {
@@ -37,7 +38,7 @@ export interface LockDirectoryOptions {
 
 interface Holder {
   readonly pid: number;
-  /** Start time of the process in clock ticks since boot; empty where there is no /proc. */
+  /** The start time of the process, which tells it from a later one with the same pid. Empty if it is unknown. */
   readonly startTime: string;
   readonly bootId: string;
   /**
@@ -131,33 +132,20 @@ function readHolder(descriptor: number): Holder | undefined {
 }
 
 function writeHolder(descriptor: number, kernelLock: boolean): void {
-  const holder: Holder = { pid: process.pid, startTime: startTimeOf(process.pid), bootId: bootId(), kernelLock };
+  const startTime = processLookup.startTime(process.pid) ?? '';
+  const holder: Holder = { pid: process.pid, startTime, bootId: bootId(), kernelLock };
   ftruncateSync(descriptor);
   writeSync(descriptor, JSON.stringify(holder));
 }
 
 function isAlive(holder: Holder): boolean {
   if (holder.bootId !== bootId()) return false;
-  if (holder.startTime !== '') return startTimeOf(holder.pid) === holder.startTime;
+  if (holder.startTime !== '') return processLookup.startTime(holder.pid) === holder.startTime;
   try {
     process.kill(holder.pid, 0);
     return true;
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPERM';
-  }
-}
-
-/**
- * Returns a process's start time (field 22 of /proc/<pid>/stat), or '' if it is gone or a zombie. The name in field 2
- * may contain spaces and parentheses, so fields are counted from the last closing parenthesis.
- */
-function startTimeOf(pid: number): string {
-  try {
-    const stat = readFileSync(`/proc/${String(pid)}/stat`, 'utf8');
-    const fields = stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-    return fields[0] === 'Z' || fields[0] === 'X' ? '' : (fields[19] ?? '');
-  } catch {
-    return '';
   }
 }
 

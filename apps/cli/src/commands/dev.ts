@@ -1,9 +1,11 @@
 import { delimiter, dirname, join, resolve } from 'node:path';
 import { kebabCase, option, UsageError, type UsageCommand } from '@synod/config';
+import { HAS_PROC } from '@synod/observability';
 import { proxySettings } from '@synod/outbound';
 import { CAPACITY_MAX } from '@synod/wire';
 import { Option } from 'commander';
 import { Demo } from '../demo/demo.js';
+import { checkPlatform } from '../dev/checks.js';
 import { DevCluster } from '../dev/dev-cluster.js';
 import { awaitServing, type ClusterProbe } from '../dev/probe.js';
 import { checked, withExamples } from '../flags/flags.js';
@@ -138,6 +140,7 @@ async function runDev(
   modules: DevCommandModules,
   command: UsageCommand,
 ): Promise<void> {
+  checkPlatform();
   for (const store of ['consul', 'zookeeper'] as const) {
     if (flags.nodeStore === store || command.getOptionValueSource(store) !== 'cli') continue;
     const option = `--${store}`;
@@ -202,6 +205,12 @@ async function runDev(
     starting.catch(() => undefined);
     await Promise.race([starting, stopAsked]);
     if (!stopping) {
+      if (!HAS_PROC && flags.agents > 0) {
+        const log = join(resolve(flags.data), 'logs', 'w1.log');
+        session.note(
+          `without Linux's /proc, the agents supervise commands less strictly; the start of ${log} says how`,
+        );
+      }
       await session.print(banner(cluster, resolve(flags.data), demo));
       await stopAsked;
     }

@@ -9,6 +9,12 @@ import { portsOf, type DevOptions, type PlannedProcess } from './plan.js';
 const CONSUL_TIMEOUT_MS = 3_000;
 const POLL_INTERVAL_MS = 20;
 
+/** Throws CliError `platformUnsupported` on Windows, which lacks the signals and process groups that Synod needs. */
+export function checkPlatform(): void {
+  if (process.platform !== 'win32') return;
+  throw new CliError('platformUnsupported', 'on Windows, synod dev needs WSL. Run this command in a WSL terminal.');
+}
+
 /**
  * Returns the path of the built script (`main.cjs`) that a process of `synod dev` runs. Throws CliError `buildMissing`
  * if the script doesn't exist.

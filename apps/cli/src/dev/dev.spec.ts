@@ -1,4 +1,4 @@
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -148,6 +148,15 @@ describe('synod dev', () => {
     await expect(dev('--demo', '--agents', '0')).resolves.toBe(2);
     expect(io.stderr.text).toContain('--demo needs --agents 1 or more');
     expect(apps.lines('started')).toEqual([]);
+  });
+
+  it('on Windows, it says that WSL is needed, and starts nothing', async () => {
+    const { platform } = process;
+    Object.defineProperty(process, 'platform', { value: 'win32' });
+    const status = await dev().finally(() => Object.defineProperty(process, 'platform', { value: platform }));
+    expect(status).toBe(1);
+    expect(io.stderr.text).toContain('needs WSL');
+    expect(existsSync(data)).toBe(false);
   });
 
   it('a process that exits is reported and not restarted', async () => {

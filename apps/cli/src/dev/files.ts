@@ -2,6 +2,7 @@ import { randomBytes } from 'node:crypto';
 import { existsSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { restrictDirectory } from '@synod/config';
+import { processLookup } from '@synod/observability';
 import { CliError } from '../errors/failure.js';
 import { newSecretsKey, SECRETS_KEY_FILE } from '../setup/secrets-key.js';
 import { KEY_FILE, type DevOptions, type DevRole } from './plan.js';
@@ -143,9 +144,6 @@ function isOurs(pid: number): boolean {
   } catch (error) {
     return (error as NodeJS.ErrnoException).code === 'EPERM';
   }
-  try {
-    return /main\.cjs|synod/.test(readFileSync(`/proc/${pid}/cmdline`, 'utf8'));
-  } catch {
-    return true;
-  }
+  const commandLine = processLookup.commandLine(pid);
+  return commandLine !== undefined && /main\.cjs|synod/.test(commandLine);
 }

@@ -29,6 +29,7 @@ export type CliErrorCode =
   | 'directoryInUse'
   | 'directoryDiffers'
   | 'leftovers'
+  | 'platformUnsupported'
   | 'buildMissing'
   | 'consulMissing'
   | 'childFailed'

@@ -1,5 +1,5 @@
-import { existsSync } from 'node:fs';
 import type { Clock, Logger, Timers } from '@synod/base';
+import { HAS_PROC } from '@synod/observability';
 import type { AttemptDirectory } from '../storage/data-directory.js';
 import { writeAttemptRecord } from '../storage/data-directory.js';
 import type { StartOrder } from '../guard/guard-protocol.js';
@@ -16,8 +16,6 @@ import type { FifoPool } from '../output/fifo-pool.js';
 import { launch, type Launched, type LaunchRefused } from './launch.js';
 import { keepOutput, type OutputLimits, type OutputLoss } from '../output/output-file.js';
 import type { LeftResult } from './result-files.js';
-
-const HAS_PROC = existsSync('/proc/loadavg');
 
 /** Signals process groups and finds an attempt's live processes. Zombies don't count as live. */
 export interface ProcessSignals {

@@ -1,4 +1,5 @@
 import type { Logger } from '@synod/base';
+import { HAS_PROC } from '@synod/observability';
 import { ContainerRecord } from '../containers/container-record.js';
 import { killContainers } from '../containers/container-removal.js';
 import { attemptDirectory, type DataDirectory } from '../storage/data-directory.js';
@@ -54,8 +55,10 @@ function killOnce(orphans: readonly Orphan[], directory: DataDirectory, takeSnap
   const containers = orphans.flatMap(({ key }) => ContainerRecord.read(attemptDirectory(directory, key).root) ?? []);
   const hadContainers = killContainers(containers);
   const snapshot = takeSnapshot();
-  const left = orphans.flatMap(({ key, process: command }) => {
+  const left = orphans.flatMap<{ parent?: number; group: number }>(({ key, process: command }) => {
     const leader = command !== null && isSameProcess(command.pid, command.identity) ? command.pid : 0;
+    // Without /proc the snapshot is empty, and only the command's own process group can be found.
+    if (!HAS_PROC) return leader === 0 ? [] : [{ group: leader }];
     return snapshot.familyOf({ leader, mark: familyMark(attemptDirectory(directory, key).root) });
   });
   // Spare this agent's own child processes, such as its new guard (the process that supervises jobs). They can be

@@ -13,13 +13,16 @@ const BATCH = 64;
  * sockets. A socket can't be reopened by path, so `echo oops > /dev/stderr` would fail in every job. Node has no API to
  * create a pipe, so this class runs `mkfifo` to create named pipes in batches. It unlinks each named pipe as soon as
  * both ends are open, and reuses the pipes of finished commands where it can.
+ *
+ * On macOS, jobs keep the sockets. `/dev/stderr` works with a socket there, and Node would never see the end of a named
+ * pipe.
  */
 export class FifoPool {
   readonly #reusable = new ReusableFifos();
   #names: string[] = [];
   #created = 0;
   #refill: Promise<void> | undefined;
-  #unavailable = false;
+  #unavailable = process.platform === 'darwin';
 
   constructor(
     readonly directory: string,
@@ -27,7 +30,7 @@ export class FifoPool {
   ) {}
 
   /**
-   * Opens a pipe. Returns undefined if the host has no `mkfifo`; the caller then uses a socket instead. Throws if the
+   * Opens a pipe. Returns undefined on macOS or without `mkfifo`; the caller then uses a socket instead. Throws if the
    * host has run out of a resource, such as disk space.
    */
   async take(): Promise<PipeEnds | undefined> {

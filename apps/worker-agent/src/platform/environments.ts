@@ -1,5 +1,6 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync, statSync } from 'node:fs';
+import { HAS_PROC } from '@synod/observability';
 import { errnoOf } from './platform.js';
 
 /** The result of looking for one variable in the environments that processes were started with. */
@@ -25,7 +26,7 @@ const GREP_TIMEOUT_MS = 1_000;
  * users, but only those users can read the environments of these processes.
  */
 export function isRootWithoutPtrace(): boolean {
-  if (process.platform !== 'linux' || process.getuid?.() !== 0) return false;
+  if (!HAS_PROC || process.getuid?.() !== 0) return false;
   const [, effective = '0'] = /^CapEff:\s*(\w+)/m.exec(readFileSync('/proc/self/status', 'utf8')) ?? [];
   return (BigInt(`0x${effective}`) & CAP_SYS_PTRACE) === 0n;
 }

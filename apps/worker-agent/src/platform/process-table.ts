@@ -1,10 +1,11 @@
-import { existsSync, readFileSync, readdirSync } from 'node:fs';
+import { readFileSync, readdirSync } from 'node:fs';
+import { HAS_PROC, processLookup, readProcFile } from '@synod/observability';
 import { errnoOf } from './platform.js';
 
 /**
- * Tells a process apart from a later one with the same pid. It consists of the machine's boot id and the process's
- * start time. On a system without /proc it is empty. An empty identity matches no process, so the wrong process is
- * never signalled.
+ * Tells a process apart from a later one with the same pid. It consists of the machine's boot id, if it has one, and
+ * the process's start time. It is empty if the start time is unknown. An empty identity matches no process, so the
+ * wrong process is never signalled.
  */
 export type ProcessIdentity = string;
 
@@ -36,7 +37,7 @@ function currentBoot(): string {
  * running out of file descriptors.
  */
 function processFacts(pid: number): ProcessFacts | undefined {
-  const stat = readStat(pid);
+  const stat = readProcFile(pid, 'stat');
   if (stat === undefined) return undefined;
   const fields = fieldsOf(stat);
   const [state = '', parent, group, session] = fields;
@@ -47,17 +48,6 @@ function processFacts(pid: number): ProcessFacts | undefined {
 function fieldsOf(stat: string): string[] {
   // The command name is in parentheses and may contain anything, so parse from the last closing parenthesis.
   return stat.slice(stat.lastIndexOf(')') + 2).split(' ');
-}
-
-const GONE_OR_FORBIDDEN = new Set(['ENOENT', 'ESRCH', 'EACCES', 'EPERM']);
-
-function readStat(pid: number): string | undefined {
-  try {
-    return readFileSync(`/proc/${pid}/stat`, 'utf8');
-  } catch (error) {
-    if (GONE_OR_FORBIDDEN.has(errnoOf(error))) return undefined;
-    throw error;
-  }
 }
 
 function isEnded(facts: ProcessFacts): boolean {
@@ -73,26 +63,25 @@ const FORKED_WITHOUT_EXEC = 0x40;
 
 /** Whether the process has executed a program since it was forked. False if it is gone. */
 export function hasExecuted(pid: number): boolean {
-  const stat = readStat(pid);
+  const stat = readProcFile(pid, 'stat');
   return stat !== undefined && (Number(fieldsOf(stat)[6]) & FORKED_WITHOUT_EXEC) === 0;
 }
 
 export function processIdentity(pid: number): ProcessIdentity {
-  const facts = processFacts(pid);
-  return facts === undefined ? '' : `${currentBoot()}/${facts.startTicks}`;
+  // Read /proc directly where it exists, because a command that has just exited must still get its identity.
+  const startTime = HAS_PROC ? processFacts(pid)?.startTicks : processLookup.startTime(pid);
+  return startTime === undefined ? '' : `${currentBoot()}/${startTime}`;
 }
 
 /** Whether the process with this pid and identity is still alive. A zombie is not. */
 export function isSameProcess(pid: number, identity: ProcessIdentity): boolean {
-  const facts = processFacts(pid);
-  return (
-    facts !== undefined && !isEnded(facts) && identity !== '' && identity === `${currentBoot()}/${facts.startTicks}`
-  );
+  const startTime = processLookup.startTime(pid);
+  return startTime !== undefined && identity === `${currentBoot()}/${startTime}`;
 }
 
 /** Lists all pids, or none without /proc. Throws if /proc can't be read. */
 export function allPids(): number[] {
-  if (!existsSync('/proc')) return [];
+  if (!HAS_PROC) return [];
   return readdirSync('/proc')
     .map(Number)
     .filter((pid) => Number.isInteger(pid));
