@@ -153,7 +153,7 @@ def use_pool(start_method: str) -> None:
 class Shell:
     """The worker's wrapper of a built-in function must stay a plain function, and must reach a pool's process."""
 
-    run = os.system
+    run: Any = os.system
 
 
 def use_builtin() -> None:

@@ -16,7 +16,7 @@ class _BuiltinWrapper(functools.partial[Any]):
     def __get__(self, instance: object, owner: type | None = None) -> "_BuiltinWrapper":
         return self
 
-    def __reduce__(self) -> str:  # type: ignore[override]
+    def __reduce__(self) -> str:
         return self.__name__
 
 
