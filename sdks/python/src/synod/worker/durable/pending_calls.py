@@ -7,6 +7,7 @@ import itertools
 import weakref
 from collections.abc import Callable, Coroutine, Generator
 from functools import cached_property
+from types import CoroutineType
 from typing import Any, NamedTuple
 
 from synod.worker.durable.runtimes import current_task
@@ -66,9 +67,14 @@ class PendingCall(Coroutine[Any, Any, Any]):
         """Fails the job, because `if context.wait_for_signal(…)` without `await` would always be true."""
         raise self._misuse()
 
+    @property  # type: ignore[misc]
+    def __class__(self) -> type[Any]:
+        """Makes `inspect.iscoroutine` true. Older versions of anyio refuse to start a task with anything else."""
+        return CoroutineType
+
     def __getattr__(self, name: str) -> Any:
         """asyncio and anyio inspect the coroutine of a task."""
-        if name.startswith("cr_"):
+        if name.startswith("cr_") or name in ("__name__", "__qualname__"):
             return getattr(self._coroutine, name)
         raise AttributeError(f"{self!r} has no attribute {name!r}")
 

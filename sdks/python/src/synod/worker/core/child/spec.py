@@ -3,6 +3,7 @@
 import base64
 from typing import Any
 
+from google.protobuf.descriptor import FieldDescriptor
 from google.protobuf.message import Message
 
 from synod.client._decode import decode
@@ -64,6 +65,6 @@ def _fill(message: Any, json: dict[str, Any]) -> None:
 def _scalar_of(field: Any, json: Any) -> object:
     if field.enum_type:
         return enum_number(field.enum_type, json)
-    if field.type == field.TYPE_BYTES:
+    if field.type == FieldDescriptor.TYPE_BYTES:
         return base64.b64decode(json)
-    return int(json) if field.cpp_type in (field.CPPTYPE_INT64, field.CPPTYPE_UINT64) else json
+    return int(json) if field.cpp_type in (FieldDescriptor.CPPTYPE_INT64, FieldDescriptor.CPPTYPE_UINT64) else json

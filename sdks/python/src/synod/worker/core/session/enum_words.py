@@ -14,5 +14,5 @@ def enum_word(enum: Any, number: object) -> str:
 
 def enum_number(enum: Any, word: object) -> int:
     """The inverse of `enum_word`."""
-    numbers: dict[object, int] = {enum_word(enum, number): number for number in enum.values_by_number}
+    numbers: dict[object, int] = {enum_word(enum, value.number): value.number for value in enum.values}
     return numbers[word]
