@@ -24,7 +24,7 @@ const TIERS = {
     { name: 'smoke tests on a real cluster', targets: ['smoke'] },
   ],
   full: [
-    { name: 'slow tests and tests with real servers', targets: ['test-full'] },
+    { name: 'slow tests and tests with real servers', targets: ['test-full', 'matrix-full'] },
     {
       name: 'long simulations, mutants and API documentation',
       targets: ['simulate-full', 'fuzz-full', 'mutants', 'docs'],
@@ -33,6 +33,7 @@ const TIERS = {
   ],
   release: [
     { name: 'packages, deployments and older releases', targets: ['e2e-release'] },
+    { name: 'the oldest and the newest supported versions', targets: ['matrix-release'] },
     { name: 'the longest simulations', targets: ['test-release'] },
     { name: 'all mutants', targets: ['mutants-all'] },
     { name: 'random logs with new seeds', targets: ['fuzz-release'] },
@@ -41,7 +42,7 @@ const TIERS = {
 
 const HELP = `npm test              [-- --skip-nx-cache]   the quick tier, which needs only Node and npm
 npm run test:full     [-- --skip-nx-cache]   slow tests, and tests with real servers and clusters
-npm run test:release  [-- --skip-nx-cache]   packages, deployments, older releases and all mutants
+npm run test:release  [-- --skip-nx-cache]   packages, deployments, supported versions, older releases and all mutants
 
 Tasks whose inputs have not changed are replayed from nx's cache, unless --skip-nx-cache is given.
 To run less, call nx:
@@ -51,6 +52,7 @@ To run less, call nx:
   npx nx affected -t test lint typecheck      what your change can affect
   npx nx e2e e2e -- leader-loss               one end-to-end spec
   npx nx e2e-release e2e -- helm-chart        one of the release tier
+  npx nx matrix-release tools -- node-26      one environment of the supported versions
 `;
 
 const [tier, ...nxOptions] = process.argv.slice(2);

@@ -11,6 +11,7 @@ describe('a cluster (3 coordinators, 1 agent) that requires tokens', () => {
   let worker: SynodWorker;
 
   const double = defineHandler<number, number>('double');
+  const quadruple = defineHandler<number, number>('quadruple');
   const listFiles = defineHandler<undefined, { files: string[] }>('listFiles');
   const nameLength = defineHandler<undefined, number>('nameLength');
 
@@ -23,6 +24,11 @@ describe('a cluster (3 coordinators, 1 agent) that requires tokens', () => {
       token,
       handlers: [
         double.handler(({ payload }) => payload * 2),
+        quadruple.handler(async ({ payload, step, sleep, call }) => {
+          const doubled = await step('first', () => payload * 2);
+          await sleep('pause', 1);
+          return call('second', double.job(doubled));
+        }),
         listFiles.handler(() => ({ files: ['a.csv', 'other.csv'] })),
         nameLength.handler(({ item = '' }) => item.length),
       ],
@@ -65,6 +71,10 @@ describe('a cluster (3 coordinators, 1 agent) that requires tokens', () => {
 
   it('runs a handler and returns its result', async () => {
     expect(await cluster.client.run(double.job(21))).toBe(42);
+  });
+
+  it('runs a durable handler that stores a step, sleeps and calls another job', async () => {
+    expect(await cluster.client.run(quadruple.job(10))).toBe(40);
   });
 
   it('accepts a job over HTTP once, although it is sent to two coordinators', async () => {

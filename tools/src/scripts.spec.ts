@@ -2,21 +2,9 @@ import { spawnSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { evaluate } from './evaluate.spec-support.js';
 
 const TOOLS = join(__dirname, '..');
-
-/**
- * Evaluates `expression` in a child process, with the exports of a tools/ module available as `it`. Returns the exit
- * status, stderr and the result.
- */
-function evaluate(module: string, expression: string): { status: number | null; stderr: string; result: unknown } {
-  const url = JSON.stringify(`file://${join(TOOLS, module)}`);
-  const code = `const it = await import(${url}); process.stdout.write(JSON.stringify(${expression}) ?? 'null');`;
-  const { status, stdout, stderr } = spawnSync(process.execPath, ['--input-type=module', '-e', code], {
-    encoding: 'utf8',
-  });
-  return { status, stderr, result: status === 0 ? (JSON.parse(stdout) as unknown) : undefined };
-}
 
 describe('Node versions', () => {
   it.each(['20.19.0', '20.20.2', '22.13.0', '24.0.0', '26.1.0'])('%s is accepted', (version) => {

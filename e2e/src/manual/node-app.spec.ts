@@ -9,6 +9,8 @@ import { createWorkDirectory } from '../harness/work-directory.js';
 import { killOnExit, LocalCluster, Receivers, ROOT, runToEnd, until, untilPasses } from '../index.js';
 
 const EXAMPLE = join(ROOT, 'examples/node-app');
+/** A folder from tools/matrix.mjs, with other versions of OpenTelemetry and Sentry and a monitoring.mjs for them. */
+const OTHER_MONITORING = process.env['SYNOD_E2E_MONITORING'];
 
 /** A worker with the example's monitoring, whose handlers leave errors uncaught. SIGUSR2 causes one outside any job. */
 const CARELESS_WORKER = `
@@ -66,8 +68,8 @@ async function install(): Promise<string> {
   const env = { ...ownEnv(), npm_config_offline: 'true', npm_config_cache: join(directory, 'npm-cache') };
   const installed = await runToEnd('npm', ['install', '--no-audit', '--no-fund', archive], { cwd: directory, env });
   expect(installed).toMatchObject({ status: 0 });
-  for (const [name, version] of Object.entries(manifestIn(EXAMPLE).dependencies)) {
-    const source = join(ROOT, 'node_modules', name);
+  for (const [name, version] of Object.entries(manifestIn(OTHER_MONITORING ?? EXAMPLE).dependencies)) {
+    const source = join(OTHER_MONITORING ?? ROOT, 'node_modules', name);
     const link = join(directory, 'node_modules', name);
     expect([name, manifestIn(source).version]).toEqual([name, version]);
     mkdirSync(dirname(link), { recursive: true });
@@ -75,6 +77,7 @@ async function install(): Promise<string> {
   }
   const app = join(directory, 'app');
   for (const name of ['package.json', 'src', 'test']) cpSync(join(EXAMPLE, name), join(app, name), { recursive: true });
+  if (OTHER_MONITORING !== undefined) cpSync(join(OTHER_MONITORING, 'monitoring.mjs'), join(app, 'src/monitoring.mjs'));
   return app;
 }
 

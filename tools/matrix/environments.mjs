@@ -1,0 +1,77 @@
+// The versions that docs/reference/versions.md promises, and the environments in which the tests run them.
+
+/**
+ * The oldest and the newest version of each Python library that Synod works with. The oldest is an exact release, and
+ * the newest is a series. The oldest version of each dependency is its lower bound in pyproject.toml.
+ */
+export const PYTHON_LIBRARIES = {
+  django: { oldest: '4.2', newest: '6.1' },
+  'django-tasks': { oldest: '0.12', newest: '0.12' },
+  'opentelemetry-api': { oldest: '1.20', newest: '1.46' },
+  pydantic: { oldest: '2.10.6', newest: '2.14' },
+  'sentry-sdk': { oldest: '2.0', newest: '3.1' },
+};
+
+/** The servers, the command and the library as real programs: with TLS, the standby thread and durable steps. */
+const NODE_TESTS = {
+  'libs/client': [],
+  e2e: ['src/smoke', 'access/other-authority', 'workers/blocked-worker'],
+};
+
+const MONITORING_TESTS = { e2e: ['manual/node-app'] };
+
+/**
+ * An environment has one of two forms:
+ *
+ * - `node`, and in `jest` the patterns of each project's spec files, where none means all. With `packages`,
+ *   examples/node-app uses these packages, which the file of the environment's name in `monitoring` sets up.
+ * - `python`, which end of each range its `libraries` are, the packages that it goes `without`, and the arguments
+ *   for `pytest`.
+ */
+export const ENVIRONMENTS = {
+  'node-20': { node: '20.19', jest: NODE_TESTS },
+  'node-22': { node: '22', jest: NODE_TESTS },
+  'node-24': { node: '24', jest: NODE_TESTS },
+  'node-26': { node: '26', jest: NODE_TESTS },
+
+  // Sentry 8 needs a later OpenTelemetry than the oldest, so each has an environment of its own.
+  'opentelemetry-oldest': {
+    node: '20.19',
+    packages: {
+      '@opentelemetry/api': '1.4.0',
+      '@opentelemetry/exporter-trace-otlp-http': '0.35.0',
+      '@opentelemetry/sdk-trace-node': '1.9.0',
+      '@sentry/node': '11.27.0',
+    },
+    jest: MONITORING_TESTS,
+  },
+  'sentry-oldest': {
+    node: '20.19',
+    packages: {
+      '@opentelemetry/api': '1.8.0',
+      '@opentelemetry/context-async-hooks': '1.24.1',
+      '@opentelemetry/exporter-trace-otlp-http': '0.51.1',
+      '@opentelemetry/sdk-trace-node': '1.24.1',
+      '@sentry/node': '8.0.0',
+      '@sentry/opentelemetry': '8.0.0',
+    },
+    jest: MONITORING_TESTS,
+  },
+  'monitoring-newest': {
+    node: '26',
+    packages: {
+      '@opentelemetry/api': '1.10.0',
+      '@opentelemetry/context-async-hooks': '3.1.2',
+      '@opentelemetry/core': '3.1.2',
+      '@opentelemetry/exporter-trace-otlp-http': '0.302.0',
+      '@opentelemetry/sdk-trace': '3.1.2',
+      '@sentry/node': '11.27.0',
+    },
+    jest: MONITORING_TESTS,
+  },
+
+  'python-oldest': { python: '3.10', libraries: 'oldest', pytest: ['tests'] },
+  'python-newest': { python: '3.14', libraries: 'newest', pytest: ['tests'] },
+  // Python 3.14 evaluates annotations lazily, which hides those that fail with another version of Django.
+  'django-newest': { python: '3.13', libraries: 'newest', without: ['django-tasks'], pytest: ['tests/django_project'] },
+};
