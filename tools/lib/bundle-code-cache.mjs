@@ -1,12 +1,12 @@
 // Writes V8's compiled code to a cache file next to each bundle, which makes the program start about a third faster.
 // The build has to do this itself, because Node 20 has no built-in compile cache.
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, statSync, writeFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { setFlagsFromString } from 'node:v8';
 import { Script } from 'node:vm';
 
 /**
- * The suffix of V8 code cache files. A cache works only with the Node version that built it, so published packages
+ * The suffix of V8 code cache files. A cache works only with the Node that built it, so published packages
  * don't include these files.
  */
 export const CODE_CACHE_SUFFIX = '.v8cache';
@@ -26,8 +26,16 @@ export function addCodeCache(entry) {
   setFlagsFromString('--no-lazy');
   const script = new Script(BEFORE + source + AFTER, { filename: bundle });
   setFlagsFromString('--lazy');
-  writeFileSync(bundle + CODE_CACHE_SUFFIX, script.createCachedData());
+  writeFileSync(bundle + CODE_CACHE_SUFFIX, Buffer.concat([headerOfThisNode(), script.createCachedData()]));
   writeFileSync(entry, starterOf(basename(bundle)));
+}
+
+/**
+ * The first line of a cache, which identifies the running Node. V8's own check is not enough: it accepts the cache of
+ * another release of Node 20, and then crashes. The launcher gets a copy of this function's source.
+ */
+function headerOfThisNode() {
+  return Buffer.from(`${process.version} ${process.execPath} ${statSync(process.execPath).mtimeMs}\n`);
 }
 
 /**
@@ -42,16 +50,25 @@ function asAscii(source) {
 
 function starterOf(bundle) {
   return `'use strict';
-// Runs ${bundle}, from its code cache if there is one. V8 ignores the cache of another Node.
-const { existsSync, readFileSync } = require('node:fs');
+// Runs ${bundle}, from its code cache if this Node has built one.
+const { existsSync, readFileSync, statSync } = require('node:fs');
 const { Script } = require('node:vm');
 
+${headerOfThisNode}
+
+function readCache(path) {
+  if (!existsSync(path) || !existsSync(process.execPath) || process.sourceMapsEnabled) return undefined;
+  const cache = readFileSync(path);
+  const header = headerOfThisNode();
+  return header.equals(cache.subarray(0, header.length)) ? cache.subarray(header.length) : undefined;
+}
+
 const filename = require('node:path').join(__dirname, '${bundle}');
-const cache = filename + '${CODE_CACHE_SUFFIX}';
-if (existsSync(cache) && !process.sourceMapsEnabled) {
+const cachedData = readCache(filename + '${CODE_CACHE_SUFFIX}');
+if (cachedData !== undefined) {
   const parts = [Buffer.from(${JSON.stringify(BEFORE)}), readFileSync(filename), Buffer.from(${JSON.stringify(AFTER)})];
   const source = Buffer.concat(parts).toString('latin1');
-  new Script(source, { filename, cachedData: readFileSync(cache) }).runInThisContext()(exports, require, module, filename, __dirname);
+  new Script(source, { filename, cachedData }).runInThisContext()(exports, require, module, filename, __dirname);
 } else {
   require(filename);
 }

@@ -46,6 +46,18 @@ describe('a bundle that is given a code cache', () => {
     expect(spawnSync(process.execPath, [entry], { encoding: 'utf8' }).stdout).toBe('aé😀');
   });
 
+  it('runs from the cache only with the Node that built it', () => {
+    expect(cached(`process.stdout.write('cached');`).status).toBe(0);
+    // V8 compares only the length of the source with the cache, so the output shows which of the two has run.
+    const bundle = join(folder, 'main.bundle.cjs');
+    writeFileSync(bundle, readFileSync(bundle, 'utf8').replace('cached', 'source'));
+    const outputWith = (...flags: string[]) => spawnSync(process.execPath, [...flags, entry]).stdout.toString();
+    const otherRelease = `data:text/javascript,Object.defineProperty(process, 'version', { value: 'v20.0.0' })`;
+
+    expect(outputWith()).toBe('cached');
+    expect(outputWith('--import', otherRelease)).toBe('source');
+  });
+
   it.each(['String.raw`a…`', '/\\…/'])('is refused where an escape would change it: %s', (source) => {
     expect(cached(source)).toMatchObject({ status: 1, stderr: expect.stringContaining("can't be escaped") as string });
   });
