@@ -159,6 +159,20 @@ describe('workers and nodes', () => {
     ]);
   });
 
+  it.each(['shop.größe', 'send mail', '_private.send', `${'long.'.repeat(30)}send`])(
+    'the refusal of a hello quotes the invalid handler name %s',
+    (name) => {
+      const hello = overTheWire('Hello', { workerId: 'w', incarnation: 1, capacity: 1, handlers: ['fine', name] });
+      expect(() => workerDescriptionFromHello(hello)).toThrow(`hello.handlers[1]: "${name}" `);
+    },
+  );
+
+  it('the refusal of a hello quotes only the ends of a very long handler name', () => {
+    const handlers = [`shop.${'x'.repeat(100_000)}.send`];
+    const hello = overTheWire('Hello', { workerId: 'w', incarnation: 1, capacity: 1, handlers });
+    expect(() => workerDescriptionFromHello(hello)).toThrow(/"shop\.x{123}…x{123}\.send" has 100010 characters/);
+  });
+
   it('handlers come out sorted and once each', () => {
     const hello = overTheWire('Hello', { workerId: 'w', incarnation: 1, capacity: 1, handlers: ['b', 'a', 'b'] });
     expect(workerDescriptionFromHello(hello).handlers).toEqual(['a', 'b']);

@@ -9,6 +9,8 @@ export interface TextRule {
   /** A description of the pattern. It completes the error message "must be …". */
   readonly form?: string;
   readonly required?: boolean;
+  /** Whether a violation quotes the text. That suits a name that is no secret, and that the sender may never have typed. */
+  readonly quotesText?: boolean;
 }
 
 export interface IntegerRule {
@@ -65,9 +67,13 @@ export class Violations {
       return '';
     }
     if (value.length > rule.maxCharacters) {
-      this.add(prefix, field, `has ${value.length} characters: shorten it to ${rule.maxCharacters}`);
+      this.add(
+        prefix,
+        field,
+        `${subjectOf(value, rule)}has ${value.length} characters: shorten it to ${rule.maxCharacters}`,
+      );
     } else if (rule.pattern !== undefined && !rule.pattern.test(value)) {
-      this.add(prefix, field, `must be ${rule.form ?? `of the form ${rule.pattern.source}`}`);
+      this.add(prefix, field, `${subjectOf(value, rule)}must be ${rule.form ?? `of the form ${rule.pattern.source}`}`);
     } else if (value.includes('\0')) {
       this.add(prefix, field, 'contains a NUL byte: remove it');
     }
@@ -172,6 +178,13 @@ const EMPTY_BYTES = new Uint8Array(0);
 export function pathOf(prefix: string, field: string): string {
   if (prefix === '') return field;
   return field === '' ? prefix : `${prefix}.${field}`;
+}
+
+/** Starts a violation with the quoted text, if the rule says so. A very long text keeps both of its ends. */
+function subjectOf(text: string, { quotesText = false, maxCharacters }: TextRule): string {
+  if (!quotesText) return '';
+  const isVeryLong = text.length > 2 * maxCharacters;
+  return `${JSON.stringify(isVeryLong ? `${text.slice(0, maxCharacters)}…${text.slice(-maxCharacters)}` : text)} `;
 }
 
 /** Formats a value for an error message: quoted, on one line, and at most 60 characters. */

@@ -1,5 +1,6 @@
 import pytest
 
+import synod
 from synod.worker.options import parse_options
 
 from .harness import Harness, exit_status
@@ -48,6 +49,16 @@ def test_a_worker_that_cannot_start_says_why_once(
     (harness.directory / "broken.py").write_text("1 / 0")
     assert exit_status(harness.spawn(*arguments.split(), "--processes=2")) == 1
     assert capfd.readouterr().err.count(advice) == 1
+
+
+def test_a_worker_and_a_sender_are_told_which_tasks_name_the_cluster_refuses(
+    harness: Harness, capfd: pytest.CaptureFixture[str]
+) -> None:
+    (harness.directory / "shop.py").write_text("import synod\n@synod.task\ndef größe(): ...", encoding="utf-8")
+    assert exit_status(harness.spawn("shop")) == 1
+    assert '"shop.größe" must be a letter or digit' in capfd.readouterr().err
+    with pytest.raises(synod.InvalidArgumentError, match=r"shop\.größe"):
+        harness.client.submit({"handler": {"handler": "shop.größe"}})
 
 
 def test_the_cluster_sees_the_options(harness: Harness) -> None:
