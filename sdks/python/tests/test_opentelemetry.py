@@ -45,6 +45,27 @@ def test_a_failure_is_an_error_and_a_snooze_is_not(spans: InMemorySpanExporter) 
     assert [span.status.is_ok for span in attempts] == [True, True, False]
 
 
+def test_spans_have_the_attributes_that_the_conventions_for_messaging_require(spans: InMemorySpanExporter) -> None:
+    TestClient(traced).run(traced.job(""))
+    finished = spans.get_finished_spans()
+    assert [span.name for span in finished] == ["send default", "process traced"]
+    for span, operation in zip(finished, ["send", "process"], strict=True):
+        attributes = span.attributes or {}
+        assert attributes["messaging.system"] == "synod"
+        assert attributes["messaging.operation.name"] == attributes["messaging.operation.type"] == operation
+        assert attributes["messaging.destination.name"] == "default"
+        assert "error.type" not in attributes
+
+
+def test_a_failed_send_has_the_type_of_its_error(spans: InMemorySpanExporter) -> None:
+    client = TestClient(traced)
+    client.submit(traced.job("first"), idempotency_key="key")
+    with pytest.raises(synod.ConflictError):
+        client.submit(traced.job("second"), idempotency_key="key")
+    failed = spans.get_finished_spans()[-1]
+    assert (failed.status.is_ok, (failed.attributes or {})["error.type"]) == (False, "ConflictError")
+
+
 def test_a_suspension_is_not_an_error(spans: InMemorySpanExporter) -> None:
     TestClient(traced).run(traced.job("sleep"))
     assert [span.status.is_ok for span in spans.get_finished_spans()] == [True, True, True]

@@ -81,7 +81,11 @@ class _Tracing:
     def _send_span(self, submission: Submission) -> Iterator[trace.Span]:
         queues = {job.get("queue") or "default" for job in submission.jobs}
         name = "send"
-        attributes: dict[str, str | int] = {"messaging.system": "synod", "messaging.operation.type": "send"}
+        attributes: dict[str, str | int] = {
+            "messaging.system": "synod",
+            "messaging.operation.name": "send",
+            "messaging.operation.type": "send",
+        }
         if len(queues) == 1:
             queue = attributes["messaging.destination.name"] = str.__str__(queues.pop())
             name = f"send {queue}"
@@ -93,8 +97,9 @@ class _Tracing:
             submission.add_optional_labels(_current_trace_labels(), to=untraced)
             try:
                 yield span
-            except ConflictError as error:
-                if error.reason == "IDEMPOTENCY_KEY_REUSED":
+            except Exception as error:
+                span.set_attribute("error.type", type(error).__name__)
+                if isinstance(error, ConflictError) and error.reason == "IDEMPOTENCY_KEY_REUSED":
                     error.args = (f"{error} {_KEY_ADVICE}",)
                 raise
 
@@ -118,6 +123,7 @@ class _ProcessSpan:
             links=[_link_to_attempt(context, trace.get_current_span(parent).get_span_context())],
             attributes={
                 "messaging.system": "synod",
+                "messaging.operation.name": "process",
                 "messaging.operation.type": "process",
                 "messaging.destination.name": queue,
                 "messaging.message.id": context.job_id,
