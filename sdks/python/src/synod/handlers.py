@@ -290,9 +290,7 @@ def find_handlers(sources: Iterable[str | ModuleType | Handler[Any, Any]]) -> di
         for candidate in _handlers_in(source):
             first = found.setdefault(candidate.name, candidate)
             if first is not candidate:
-                raise ValueError(
-                    f"two handlers are named {candidate.name!r}: rename {_path_of(first)} or {_path_of(candidate)}"
-                )
+                raise ValueError(f"two handlers are named {candidate.name!r}: {_advice_for_clash(first, candidate)}")
             candidate.check_types()
     return found
 
@@ -307,10 +305,17 @@ def _handlers_in(source: str | ModuleType | Handler[Any, Any]) -> list[Handler[A
     return [value for value in vars(module).values() if issubclass(type(value), Handler)]
 
 
+def _advice_for_clash(first: Handler[Any, Any], second: Handler[Any, Any]) -> str:
+    path = _path_of(first)
+    if path == _path_of(second):
+        return f"{path} was defined twice. Run its definition only once, or give each handler its own name"
+    return f"rename {path} or {_path_of(second)}"
+
+
 def _path_of(found: Handler[Any, Any]) -> str:
     return f"{found.function.__module__}.{getattr(found.function, '__qualname__', found.name)}"
 
 
 def _check_name(name: object) -> None:
     if not isinstance(name, str) or not name:
-        raise TypeError('a handler needs a name, as in @synod.handler("resize")')
+        raise TypeError(f'a handler needs a name, as in @synod.handler("resize"), not {name!r}')

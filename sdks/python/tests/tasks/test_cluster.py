@@ -50,6 +50,17 @@ class Reports:
     @synod.task
     def hidden() -> str:
         return "found"
+
+
+def create_app():
+    @synod.task
+    def welcome(to: str) -> str:
+        return to
+
+    return welcome
+
+
+welcome = create_app()
 """
 
 SCRIPT = """
@@ -86,6 +97,7 @@ def test_tasks_run_from_delay_workflows_schedules_scripts_and_the_command_line(
     assert (own_id, synod_client.result(child_id)) == (job_id, 2026)
     assert synod_client.result(dates.forks.delay()) == 0
     assert synod_client.result(dates.Reports.hidden.delay()) == "found"
+    assert synod_client.result(dates.welcome.delay("ann")) == "ann"
 
     flow = (
         synod.Workflow()

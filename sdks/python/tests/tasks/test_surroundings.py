@@ -38,3 +38,19 @@ def test_a_test_that_runs_past_a_soft_timeout_is_warned() -> None:
 
     with pytest.warns(synod.SynodWarning, match="only a worker raises SoftTimeout"):
         run_handler(slow.job())
+
+
+def create_app() -> synod.Task[[], None]:
+    @synod.task
+    def welcome() -> None: ...
+
+    return welcome
+
+
+def test_a_task_inside_a_function_is_named_after_both() -> None:
+    assert create_app().name == f"{__name__}.create_app.welcome"
+
+
+def test_a_factory_that_runs_twice_is_named_as_the_cause_of_the_clash() -> None:
+    with pytest.raises(ValueError, match=r"create_app.*welcome was defined twice"):
+        TestClient(create_app(), create_app())

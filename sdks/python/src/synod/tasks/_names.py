@@ -10,10 +10,14 @@ _MAIN_MODULES = ("__main__", "__mp_main__")
 
 
 def default_name(function: Callable[..., Any]) -> str:
-    """Returns `module.qualname`. Raises TypeError if the function has no name."""
+    """Returns `module.qualname`, without `<locals>`, which the cluster refuses.
+
+    Raises TypeError if the function has no name.
+    """
     name = getattr(function, "__qualname__", "<lambda>")
     if name.endswith("<lambda>"):
         raise TypeError(f'{function!r} has no name: give the task one, as in synod.task(name="resize")')
+    name = name.replace(".<locals>.", ".")
     module = function.__module__
     return f"{_importable_name(module) if module in _MAIN_MODULES else module}.{name}"
 

@@ -28,7 +28,7 @@ if TYPE_CHECKING:
 
     class TaskOptions(HandlerOptions, total=False):
         name: str
-        """The name by which jobs call the task. Defaults to `module.qualname`."""
+        """The name by which jobs call the task. Defaults to `module.qualname`, without `<locals>`."""
         secret_payload: bool
         """The cluster shows the arguments only to the worker."""
 
