@@ -39,7 +39,7 @@ class SynodError(Exception):
         code: A stable name for the kind of error.
         reason: The coordinator's more specific code, such as `REVISION_MISMATCH`. May be empty.
         violations: The invalid fields of the request.
-        retry_after: How long the coordinator asks callers to wait before they try again.
+        retry_after: How long the coordinator, or a proxy, asks callers to wait before they try again.
         idempotency_key: Set if the call failed but may have taken effect anyway. Repeat the call
             with this key to avoid a duplicate job.
     """
@@ -70,6 +70,11 @@ class InvalidArgumentError(SynodError, ValueError):
     def for_field(cls, field: str, description: str) -> InvalidArgumentError:
         """Create the error for one invalid field."""
         return cls(f"{field}: {description}", violations=[FieldViolation(field, description)])
+
+    @classmethod
+    def for_wrong_type(cls, field: str, expected: str, value: object) -> InvalidArgumentError:
+        """Create the error for a value of the wrong type. It names the type, but not the value, which may be secret."""
+        return cls.for_field(field, f"must be {expected}, not {type(value).__name__}")
 
 
 class UnavailableError(SynodError):

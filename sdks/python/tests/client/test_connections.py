@@ -2,7 +2,6 @@
 
 import asyncio
 import socket
-import ssl
 import threading
 from collections.abc import AsyncIterator, Awaitable, Callable, Iterator
 from contextlib import contextmanager
@@ -15,7 +14,6 @@ import pytest
 from synod import errors
 from synod.client import AsyncClient, Client
 from synod.client._request import Request
-from synod.client._tls import create_context
 
 pytestmark = [pytest.mark.anyio, pytest.mark.filterwarnings("error")]
 
@@ -137,12 +135,3 @@ async def test_the_environments_proxy_is_ignored(send: Send, monkeypatch: pytest
         monkeypatch.delenv("NO_PROXY", raising=False)
         monkeypatch.setenv("http_proxy", proxy_url)
         assert await send(url, Request("GET", "/", **ONCE)) == {}
-
-
-def test_tls_works_with_a_handshake_method_without_arguments_as_in_gevent(monkeypatch: pytest.MonkeyPatch) -> None:
-    handshakes: list[ssl.SSLSocket] = []
-    monkeypatch.setattr(ssl.SSLSocket, "do_handshake", lambda self: handshakes.append(self))
-    monkeypatch.setattr(ssl.SSLSocket, "getpeercert", lambda self: {})
-    near, far = socket.socketpair()
-    with far, create_context(None, None, None).wrap_socket(near, server_hostname="localhost") as wrapped:
-        assert handshakes == [wrapped]

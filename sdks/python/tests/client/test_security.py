@@ -154,6 +154,11 @@ def test_tokens_are_sent_with_calls_and_streams(monkeypatch: pytest.MonkeyPatch)
         ({"tls_ca": "missing.pem"}, "missing.pem"),
         ({"tls_cert": "ann.pem"}, "tls_key"),
         ({"deadline": 5}, "timedelta"),
+        ({"deadline": "1500"}, "deadline: must be a timedelta.*, not str"),
+        ({"address": 7401}, "address: must be a str or a list, not int"),
+        ({"address": [7401]}, r"address\[0\]: must be a str, not int"),
+        ({"token": b"secret"}, "token: must be a str, not bytes"),
+        ({"tls_ca": True}, "tls_ca: must be the path of a file, not bool"),
     ],
 )
 def test_bad_settings_are_refused_before_any_connection(settings: dict[str, Any], hint: str) -> None:

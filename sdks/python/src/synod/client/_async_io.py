@@ -2,7 +2,6 @@
 
 import asyncio
 import os
-import time
 from asyncio import sleep
 from asyncio import to_thread as run_blocking
 from collections.abc import AsyncGenerator, AsyncIterator, Iterable, Sequence
@@ -10,10 +9,13 @@ from contextlib import asynccontextmanager
 
 import anyio
 from anyio.abc import ByteStream, SocketAttribute
+from anyio.streams.tls import TLSAttribute
 from typing_extensions import Self
 
+from synod._clock import monotonic_seconds
 from synod.client._http import ConnectError, Endpoint, TransportError, TransportTimeout
 from synod.client._sockets import READ_BYTES, describe, is_reusable
+from synod.client._tls import check_role
 from synod.errors import UnavailableError
 
 __all__ = ["AsyncConnection", "AsyncPool", "run_blocking", "sleep"]
@@ -31,7 +33,7 @@ class AsyncConnection:
 
     def __init__(self, endpoint: Endpoint, stream: ByteStream) -> None:
         self.endpoint = endpoint
-        self.idle_since = time.monotonic()
+        self.idle_since = monotonic_seconds()
         self._stream = stream
         self._socket = stream.extra(SocketAttribute.raw_socket)
 
@@ -39,13 +41,7 @@ class AsyncConnection:
     async def open(cls, endpoint: Endpoint, timeout_seconds: float | None) -> Self:
         try:
             with anyio.fail_after(timeout_seconds) as scope:
-                if endpoint.ssl_context is None:
-                    stream: ByteStream = await anyio.connect_tcp(endpoint.host, endpoint.port)
-                else:
-                    # HTTP marks the end of a message itself, so TLS needs no closing handshake.
-                    stream = await anyio.connect_tcp(
-                        endpoint.host, endpoint.port, ssl_context=endpoint.ssl_context, tls_standard_compatible=False
-                    )
+                stream = await _connect(endpoint)
         except _STREAM_ERRORS as error:
             raise _with_lateness(ConnectError(describe(error)), scope) from error
         return cls(endpoint, stream)
@@ -138,7 +134,7 @@ class AsyncPool:
             await connection.aclose()
         else:
             state = await self._state()
-            connection.idle_since = time.monotonic()
+            connection.idle_since = monotonic_seconds()
             state.idle_by_url[connection.endpoint.url].append(connection)
 
     async def aclose(self) -> None:
@@ -155,6 +151,21 @@ class AsyncPool:
             self._states[key] = _LoopState(self._endpoints)
             await anext(self._states[key].lifetime)
         return self._states[key]
+
+
+async def _connect(endpoint: Endpoint) -> ByteStream:
+    if endpoint.ssl_context is None:
+        return await anyio.connect_tcp(endpoint.host, endpoint.port)
+    # HTTP marks the end of a message itself, so TLS needs no closing handshake.
+    stream = await anyio.connect_tcp(
+        endpoint.host, endpoint.port, ssl_context=endpoint.ssl_context, tls_standard_compatible=False
+    )
+    try:
+        check_role(stream.extra(TLSAttribute.peer_certificate))
+    except BaseException:
+        await anyio.aclose_forcefully(stream)
+        raise
+    return stream
 
 
 def _with_lateness(error: TransportError, timeout: anyio.CancelScope) -> TransportError:

@@ -17,6 +17,7 @@ _MILLISECOND = timedelta(milliseconds=1)
 _FILTER_MODELS = ("JobFilter", "ListOptions")
 _UNTYPED_CODEC: JsonCodec[object] = JsonCodec(Any)
 _invalid = InvalidArgumentError.for_field
+_wrong_type = InvalidArgumentError.for_wrong_type
 
 
 def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
@@ -106,10 +107,6 @@ def _expand_shorthand(model: str, value: object) -> object:
 def _suggest(name: str, known: Iterable[str]) -> str:
     similar = difflib.get_close_matches(name, known, n=1)
     return f"did you mean `{similar[0]}`?" if similar else f"use one of {', '.join(known)}"
-
-
-def _wrong_type(path: str, expected: str, value: object) -> InvalidArgumentError:
-    return _invalid(path, f"must be {expected}, not {type(value).__name__}")
 
 
 def _encode_field(field: Field, value: object, path: str) -> object:

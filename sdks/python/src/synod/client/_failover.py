@@ -2,9 +2,10 @@
 
 import math
 import random
-import time
 from collections.abc import Sequence
 
+from synod._clock import monotonic_seconds
+from synod.client._foreign_response import is_temporary_proxy_error
 from synod.client._http import ConnectError, Endpoint, TransportError, TransportTimeout
 from synod.client._no_answer import no_answer_error
 from synod.client._problems import error_of_tls
@@ -53,7 +54,7 @@ class Failover:
 
     def restart(self) -> None:
         """Forget the failures and renew the deadline, as when a stream has made progress."""
-        self._started_at = time.monotonic()
+        self._started_at = monotonic_seconds()
         self._try_started_at = self._started_at
         self._try_seconds = max(self._coordinators.first_try_seconds, self._request.min_try_seconds)
         self._pause_seconds = _FIRST_PAUSE_SECONDS
@@ -63,6 +64,8 @@ class Failover:
         self._may_have_taken_effect = False
         self._was_slow = False
         self._stall_seconds = 0.0
+        self._retry_at_by_index: dict[int, float] = {}
+        """When each address may be tried again, if a proxy there has sent `Retry-After`."""
 
     @property
     def endpoint(self) -> Endpoint:
@@ -78,7 +81,7 @@ class Failover:
         """Record a successful try. After a slow answer, later calls start with a longer try."""
         coordinators = self._coordinators
         coordinators.has_answered = True
-        coordinators.last_success_at = time.monotonic()
+        coordinators.last_success_at = monotonic_seconds()
         if not self._request.hold_seconds and not self._request.min_try_seconds:
             answer_seconds = coordinators.last_success_at - self._try_started_at
             enough_seconds = max(_FIRST_TRY_SECONDS, 4 * answer_seconds, 0.9 * coordinators.first_try_seconds)
@@ -96,13 +99,14 @@ class Failover:
                 f"the call failed, but may have taken effect: check before you repeat it ({failure})",
                 reason="OUTCOME_UNKNOWN",
             ) from None
-        if self._seconds_left() <= 0 or self._is_cluster_absent():
+        retry_after_seconds = self._retry_after_seconds(self._index)
+        if self._seconds_left() <= retry_after_seconds or self._is_cluster_absent():
             raise self._with_key(self._last_refusal or self._unreachable(failure)) from None
 
-        now = time.monotonic()
+        now = monotonic_seconds()
         if now - self._try_started_at > self._try_seconds / 2:
             self._try_seconds = max(self._try_seconds, min(2 * self._try_seconds, _LONGEST_TRY_SECONDS))
-        pause_seconds = max(0, min(self._next_pause(failure), self._seconds_left()))
+        pause_seconds = max(retry_after_seconds, min(self._next_pause(failure), self._seconds_left()))
         self._try_started_at = now + pause_seconds
         return pause_seconds
 
@@ -116,6 +120,8 @@ class Failover:
             if not _is_retryable(failure):
                 raise self._with_key(failure)
             self._last_refusal = failure
+            if is_temporary_proxy_error(failure) and failure.retry_after:
+                self._retry_at_by_index[self._index] = monotonic_seconds() + failure.retry_after.total_seconds()
             if isinstance(failure, UnavailableError) and failure.reason not in _REFUSED_REASONS:
                 self._may_have_taken_effect = True
         elif tls_error := error_of_tls(failure, self.endpoint.url):
@@ -129,7 +135,10 @@ class Failover:
             self._was_slow |= isinstance(failure, TransportTimeout)
 
     def _move_on(self) -> None:
-        following = (self._index + 1) % len(self._coordinators.endpoints)
+        """Choose the next address in turn, but pass over those whose proxies have asked for a longer wait."""
+        count = len(self._coordinators.endpoints)
+        in_turn = [(self._index + step) % count for step in range(1, count + 1)]
+        following = min(in_turn, key=self._retry_after_seconds)
         if self._coordinators.preferred == self._index:
             self._coordinators.preferred = following
         self._index = following
@@ -139,12 +148,17 @@ class Failover:
         if self._failed_tries % len(self._coordinators.endpoints) == 0:
             pause_seconds = self._pause_seconds * random.uniform(0.5, 1)
             self._pause_seconds = min(2 * self._pause_seconds, _LONGEST_PAUSE_SECONDS)
-        if isinstance(failure, ResourceExhaustedError) and failure.retry_after:
+        # A coordinator's request to wait applies to the whole cluster.
+        is_from_coordinator = not is_temporary_proxy_error(failure)
+        if is_from_coordinator and isinstance(failure, ResourceExhaustedError) and failure.retry_after:
             return max(pause_seconds, failure.retry_after.total_seconds())
         return pause_seconds
 
+    def _retry_after_seconds(self, index: int) -> float:
+        return max(0, self._retry_at_by_index.get(index, -math.inf) - monotonic_seconds())
+
     def _seconds_left(self) -> float:
-        return self._started_at + self._deadline_seconds - time.monotonic()
+        return self._started_at + self._deadline_seconds - monotonic_seconds()
 
     def _is_cluster_absent(self) -> bool:
         """Whether the addresses seem wrong, because nothing there has ever answered this client."""
@@ -152,7 +166,7 @@ class Failover:
             not self._coordinators.has_answered
             and not self._was_slow
             and self._failed_tries >= len(self._coordinators.endpoints)
-            and time.monotonic() - self._started_at >= self._coordinators.connect_deadline_seconds
+            and monotonic_seconds() - self._started_at >= self._coordinators.connect_deadline_seconds
         )
 
     def _unreachable(self, failure: Exception) -> SynodError:
@@ -166,6 +180,8 @@ class Failover:
 
 
 def _is_retryable(error: SynodError) -> bool:
+    if is_temporary_proxy_error(error):
+        return True
     if isinstance(error, ResourceExhaustedError):
         # A queue can stay at its cap for hours, so the caller decides whether to wait.
         return error.retry_after is not None and error.reason != "QUEUE_CAP_REACHED"

@@ -28,7 +28,7 @@ class Group(Workflow):
     ) -> None:
         super().__init__(**options)
         if isinstance(members, Mapping) or not isinstance(members, Iterable):
-            raise InvalidArgumentError.for_field("members", "must be a list of jobs, such as `[add.job(1, 2)]`")
+            raise InvalidArgumentError.for_wrong_type("members", "a list of jobs, such as `[add.job(1, 2)]`", members)
         jobs = {f"{GROUP_MEMBER_PREFIX}{index}": member for index, member in enumerate(members)}
         self._member_names = list(jobs)
         if len(jobs) + (then is not None) > _MAX_STEPS:

@@ -7,6 +7,7 @@ from datetime import timedelta
 from typing import Any
 
 from synod import errors
+from synod.client._foreign_response import error_of_foreign_response
 from synod.client._http import Response
 from synod.client._schema import FIELDS
 
@@ -44,13 +45,7 @@ def error_of_response(response: Response, content: bytes, url: str) -> errors.Sy
     body = _json_object(content)
     if body is not None and str(body.get("type")).startswith("urn:synod:problem:"):
         return error_of_problem(body)
-    status = response.status
-    # A proxy's 404 must not be taken for a job that doesn't exist.
-    error_type = errors.SynodError if status == 404 else _ERROR_TYPES.get(status, errors.SynodError)
-    return error_type(
-        f"{url} answered {status} {response.reason}, but not as a coordinator does: check the address",
-        reason="UNEXPECTED_RESPONSE",
-    )
+    return error_of_foreign_response(response, url)
 
 
 def error_of_problem(problem: Mapping[str, Any]) -> errors.SynodError:
@@ -74,7 +69,7 @@ def error_of_tls(failure: BaseException, url: str) -> errors.SynodError | None:
     if "WRONG_VERSION_NUMBER" in text:
         advice = "this server doesn't use TLS"
     elif "CERTIFICATE_VERIFY_FAILED" in text:
-        advice = "check tls_ca, and that the server's certificate names this host"
+        advice = "check tls_ca, and that the server has a coordinator's certificate for this host"
     elif re.search(r"ALERT_\w*(CERTIFICATE|UNKNOWN_CA)", text):
         advice = "give a tls_cert and tls_key that the cluster trusts"
     else:

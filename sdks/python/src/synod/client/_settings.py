@@ -3,7 +3,7 @@
 import ipaddress
 import os
 import ssl
-from collections.abc import Sequence
+from collections.abc import Iterable, Sequence
 from dataclasses import dataclass, field
 from urllib.parse import quote, urlsplit
 
@@ -44,9 +44,11 @@ def resolve_settings(
     tls_cert = env.get("SYNOD_TLS_CERT") if tls_cert is None else tls_cert
     tls_key = env.get("SYNOD_TLS_KEY") if tls_key is None else tls_key
 
+    if not isinstance(token, str):
+        raise InvalidArgumentError.for_wrong_type("token", "a str", token)
+
     scheme = "https" if tls_ca or tls_cert or tls_key else "http"
-    addresses = address.split(",") if isinstance(address, str) else address
-    urls = [_url_of(item.strip(), scheme, insecure) for item in addresses if item.strip()]
+    urls = [_url_of(item.strip(), scheme, insecure) for item in _address_list(address) if item.strip()]
     if not urls:
         raise InvalidArgumentError.for_field("address", "is empty: give at least one host:port")
 
@@ -57,9 +59,23 @@ def resolve_settings(
 
 def header_value(value: object, name: str) -> str:
     """Check that an HTTP header can carry the value unchanged. The error doesn't show the value."""
-    if not isinstance(value, str) or not value.isascii() or not value.isprintable() or value != value.strip():
+    if not isinstance(value, str):
+        raise InvalidArgumentError.for_wrong_type(name, "a str", value)
+    if not value.isascii() or not value.isprintable() or value != value.strip():
         raise InvalidArgumentError.for_field(name, "must be a str of printable ASCII, without spaces at its ends")
     return value
+
+
+def _address_list(address: object) -> list[str]:
+    if isinstance(address, str):
+        return address.split(",")
+    if not isinstance(address, Iterable) or isinstance(address, bytes):
+        raise InvalidArgumentError.for_wrong_type("address", "a str or a list", address)
+    addresses = list(address)
+    for index, item in enumerate(addresses):
+        if not isinstance(item, str):
+            raise InvalidArgumentError.for_wrong_type(f"address[{index}]", "a str", item)
+    return addresses
 
 
 def _url_of(address: str, scheme: str, insecure: bool) -> str:

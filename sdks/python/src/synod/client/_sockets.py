@@ -1,7 +1,8 @@
 """What the blocking and the asyncio connections have in common."""
 
 import select
-import time
+
+from synod._clock import monotonic_seconds
 
 READ_BYTES = 64 * 1024
 
@@ -11,7 +12,7 @@ _MAX_IDLE_SECONDS = 5
 
 def is_reusable(fd: int, idle_since: float) -> bool:
     """Whether an idle connection can carry a request. One that is readable has been closed by its server."""
-    return fd >= 0 and time.monotonic() - idle_since < _MAX_IDLE_SECONDS and not _is_readable(fd)
+    return fd >= 0 and monotonic_seconds() - idle_since < _MAX_IDLE_SECONDS and not _is_readable(fd)
 
 
 def describe(error: BaseException) -> str:

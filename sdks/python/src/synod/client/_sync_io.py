@@ -7,13 +7,15 @@ import weakref
 from collections import deque
 from collections.abc import Callable, Iterable
 from contextlib import AbstractContextManager, nullcontext
-from time import sleep
 from typing import TypeVar
 
 from typing_extensions import Self
 
+from synod._clock import monotonic_seconds
 from synod.client._http import ConnectError, Endpoint, TransportError, TransportTimeout
 from synod.client._sockets import READ_BYTES, describe, is_reusable
+from synod.client._tls import check_role
+from synod.client._tls_socket import TlsSocket
 
 __all__ = ["Connection", "Pool", "run_blocking", "sleep"]
 
@@ -28,14 +30,21 @@ def run_blocking(function: Callable[[], Result]) -> Result:
     return function()
 
 
+def sleep(seconds: float) -> None:
+    """Look `time.sleep` up on each call, because gevent and eventlet may replace it after this module's import."""
+    time.sleep(seconds)
+
+
 class Connection:
     """A TCP or TLS connection that serves one request at a time. Its methods raise `TransportError`."""
 
-    def __init__(self, endpoint: Endpoint, connected: socket.socket) -> None:
+    def __init__(self, endpoint: Endpoint, connected: socket.socket, stream: socket.socket | TlsSocket) -> None:
         self.endpoint = endpoint
         self.pid = os.getpid()
-        self.idle_since = time.monotonic()
+        self.idle_since = monotonic_seconds()
         self._socket = connected
+        self._stream = stream
+        self._socket_class = socket.socket
 
     @classmethod
     def open(cls, endpoint: Endpoint, timeout_seconds: float | None) -> Self:
@@ -43,18 +52,22 @@ class Connection:
             connected = socket.create_connection((endpoint.host, endpoint.port), timeout_seconds)
             try:
                 connected.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
-                if endpoint.ssl_context is not None:
-                    connected = endpoint.ssl_context.wrap_socket(connected, server_hostname=endpoint.host)
+                if endpoint.ssl_context is None:
+                    return cls(endpoint, connected, connected)
+                secured = TlsSocket(connected, endpoint.ssl_context, endpoint.host)
+                check_role(secured.handshake())
+                return cls(endpoint, connected, secured)
             except BaseException:
                 connected.close()
                 raise
         except OSError as error:
             raise ConnectError(describe(error)) from error
-        return cls(endpoint, connected)
 
     @property
     def is_reusable(self) -> bool:
-        return self.pid == os.getpid() and is_reusable(self._socket.fileno(), self.idle_since)
+        # A socket from before the patches of gevent or eventlet would block all greenlets.
+        is_current = self.pid == os.getpid() and self._socket_class is socket.socket
+        return is_current and is_reusable(self._socket.fileno(), self.idle_since)
 
     def send(self, data: bytes, timeout_seconds: float | None) -> None:
         unsent = memoryview(data)
@@ -62,7 +75,7 @@ class Connection:
             self._socket.settimeout(timeout_seconds)
             # With `sendall`, the timeout would also end a slow upload that is making progress.
             while unsent:
-                unsent = unsent[self._socket.send(unsent) :]
+                unsent = unsent[self._stream.send(unsent) :]
         except OSError as error:
             raise _transport_error(error) from error
 
@@ -70,7 +83,7 @@ class Connection:
         """Return the next bytes, or none if the server has closed the connection."""
         try:
             self._socket.settimeout(timeout_seconds)
-            return self._socket.recv(READ_BYTES)
+            return self._stream.recv(READ_BYTES)
         except OSError as error:
             raise _transport_error(error) from error
 
@@ -108,7 +121,7 @@ class Pool:
         if self.is_closed or len(idle) >= _MAX_IDLE_CONNECTIONS:
             connection.close()
         else:
-            connection.idle_since = time.monotonic()
+            connection.idle_since = monotonic_seconds()
             idle.append(connection)
 
     def close(self) -> None:

@@ -77,6 +77,8 @@ def decode_other(annotation: Any, value: object) -> object:
         return msgspec.json.decode(msgspec.json.encode(value), type=items, dec_hook=decode_other)
     if has_pydantic_schema(cls):
         return pydantic_codec_of(cls).decode(msgspec.json.encode(value))
+    if real_class := _real_date_class(cls):
+        return msgspec.json.decode(msgspec.json.encode(value), type=real_class)
     plain_type = _plain_type_of(cls, arguments)
     if plain_type is None:
         raise _unsupported(cls)
@@ -99,6 +101,13 @@ def is_secret(value: object) -> bool:
 def _is_django(value: object, module: str, class_name: str) -> bool:
     """Whether a value is an instance of one of Django's classes. Django is not imported for that."""
     return isinstance(value, getattr(sys.modules.get(module), class_name, ()))
+
+
+def _real_date_class(cls: Any) -> type | None:
+    """An annotation that is resolved under freezegun names freezegun's subclass of `date` or `datetime`."""
+    if getattr(cls, "__module__", None) != "freezegun.api":
+        return None
+    return next((base for base in cls.__mro__ if base.__module__ == "datetime"), None)
 
 
 def _plain_type_of(cls: Any, arguments: tuple[Any, ...]) -> Any:

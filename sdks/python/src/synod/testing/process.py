@@ -7,6 +7,8 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from pathlib import Path
 
+from synod._clock import monotonic_seconds
+
 _START_TIMEOUT_SECONDS = 120
 _STOP_TIMEOUT_SECONDS = 30
 _POLL_INTERVAL_SECONDS = 0.05
@@ -33,12 +35,12 @@ class BackgroundProcess:
 
     def wait_until_ready(self, name: str, is_ready: Callable[[], bool]) -> None:
         """Raises StartError if the process exits first or takes too long. On any failure, it stops the process."""
-        deadline = time.monotonic() + _START_TIMEOUT_SECONDS
+        deadline = monotonic_seconds() + _START_TIMEOUT_SECONDS
         try:
             while not is_ready():
                 if (status := self._process.poll()) is not None:
                     raise StartError(f"{name} exited with status {status}:\n{self.output()}")
-                if time.monotonic() > deadline:
+                if monotonic_seconds() > deadline:
                     raise StartError(f"{name} was not ready after {_START_TIMEOUT_SECONDS} s:\n{self.output()}")
                 time.sleep(_POLL_INTERVAL_SECONDS)
         except BaseException:

@@ -5,10 +5,10 @@ from __future__ import annotations
 import asyncio
 import contextvars
 import inspect
-import time
 from collections.abc import Awaitable, Callable
 from typing import Any, TypeVar, overload
 
+from synod._clock import monotonic_seconds
 from synod._current_context import running_context, running_in
 from synod._warnings import warn_once
 from synod.context import Cancelled, Context
@@ -74,7 +74,7 @@ def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context, wa
 
     `wait_for` runs an awaitable that the handler returns to its end, in place of `asyncio.run`.
     """
-    started_at = time.monotonic()
+    started_at = monotonic_seconds()
     value = _invoke(handler, payload, context, wait_for=wait_for)
     if inspect.isawaitable(value):
         if is_loop_running():
@@ -90,7 +90,7 @@ def run_encoded(handler: Handler[Any, Any], payload: bytes, context: Context, wa
 
 async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context: Context) -> bytes:
     """Like `run_encoded`. A handler that is not async runs in a thread."""
-    started_at = time.monotonic()
+    started_at = monotonic_seconds()
     loop = asyncio.get_running_loop()
     # The awaitable needs the context variables that a plain wrapper has set in its thread.
     variables = contextvars.copy_context()
@@ -106,7 +106,7 @@ async def run_encoded_async(handler: Handler[Any, Any], payload: bytes, context:
 
 def _warn_of_soft_timeout(handler: Handler[Any, Any], started_at: float) -> None:
     """A test isn't interrupted, because a breakpoint or a busy machine would then change what it does."""
-    if handler.soft_timeout is not None and time.monotonic() - started_at >= handler.soft_timeout.total_seconds():
+    if handler.soft_timeout is not None and monotonic_seconds() - started_at >= handler.soft_timeout.total_seconds():
         warn_once(
             (handler, "soft timeout"),
             f"{handler.name} ran past its soft_timeout, but only a worker raises SoftTimeout: "

@@ -1,23 +1,25 @@
 """Waits for jobs to finish, and collects their results."""
 
 import math
-import time
 from collections.abc import AsyncIterator, Callable
 from contextlib import suppress
 from datetime import timedelta
 from typing import Any
 
 from synod import _wait_observer
+from synod._clock import monotonic_seconds
 from synod.client._async.calls import AsyncCalls
 from synod.client._async_io import sleep
 from synod.client._decode import decode
 from synod.client._encode import encode_query, to_seconds
+from synod.client._foreign_response import is_temporary_proxy_error
 from synod.client._job_id import ResultDecoder
 from synod.client._request import Request, path_of
 from synod.errors import (
     InvalidArgumentError,
     JobFailedError,
     NotFoundError,
+    ResourceExhaustedError,
     SynodError,
     UnavailableError,
     WaitTimeoutError,
@@ -46,32 +48,36 @@ def timeout_seconds_of(timeout: timedelta | None) -> float:
 async def wait_for_job(calls: AsyncCalls, job_id: str, timeout_seconds: float) -> Job:
     """Return the job once it has finished. Only the timeout limits how long an outage may last."""
     read = Request("GET", path_of("jobs", job_id))
-    started_at = time.monotonic()
+    started_at = monotonic_seconds()
     ends_at = started_at + timeout_seconds
     message = f"job {job_id} has not finished within {timeout_seconds:g} s, and is not cancelled"
     can_long_poll = True
 
-    while (seconds_left := ends_at - time.monotonic()) > 0:
+    while (seconds_left := ends_at - monotonic_seconds()) > 0:
         try:
             job = await calls.send(_long_poll(read.path, seconds_left) if can_long_poll else read, seconds_left)
         except InvalidArgumentError as error:
             if not any(violation.field == "wait" for violation in error.violations):
                 raise
             can_long_poll = False
-        except UnavailableError:
-            if time.monotonic() < ends_at:
+        except SynodError as error:
+            if is_temporary_proxy_error(error):
+                # The timeout has passed, or the proxy has asked for no more requests until after it.
+                await sleep(max(0, ends_at - monotonic_seconds()))
+                raise WaitTimeoutError(f"{message}: {error}", job_id=job_id) from error
+            if not isinstance(error, UnavailableError) or monotonic_seconds() < ends_at:
                 raise
         else:
             if job.get("state") in _FINAL_STATES:
                 return decode(Job, job)
-            await _report_wait(calls, job, time.monotonic() - started_at)
+            await _report_wait(calls, job, monotonic_seconds() - started_at)
             if not can_long_poll:
                 await sleep(min(_POLL_PAUSE_SECONDS, seconds_left))
 
     # The timeout may have passed before any long poll had its turn, although the job has finished.
     try:
         job = await calls.send(read, _LAST_READ_SECONDS)
-    except UnavailableError as error:
+    except (UnavailableError, ResourceExhaustedError) as error:
         raise WaitTimeoutError(message, job_id=job_id) from error
     if job.get("state") not in _FINAL_STATES:
         raise WaitTimeoutError(message, job_id=job_id)

@@ -27,7 +27,7 @@ class PackedFiles:
 
 def path_list(paths: Iterable[FilePath]) -> list[str]:
     if isinstance(paths, str | bytes | os.PathLike):
-        raise InvalidArgumentError.for_field("paths", "must be a list of paths, such as ['extract.py', 'lib/']")
+        raise InvalidArgumentError.for_wrong_type("paths", "a list of paths, such as ['extract.py', 'lib/']", paths)
     return [os.fspath(path) for path in paths]
 
 

@@ -4,11 +4,11 @@
 """Sends requests to the cluster, with retries and failover."""
 
 import math
-import time
 from collections.abc import Iterator, Callable
 from dataclasses import replace
 from typing import Any
 
+from synod._clock import monotonic_seconds
 from synod.client._sync.exchange import Exchange
 from synod.client._sync_io import Pool, sleep
 from synod.client._decode import decode
@@ -36,14 +36,14 @@ class Calls:
         `deadline_seconds` limits the whole call. The client's default deadline doesn't count the time spent waiting
         behind calls that succeed, so that a large burst of calls doesn't fail on a healthy cluster.
         """
-        started_at = time.monotonic()
+        started_at = monotonic_seconds()
         turn_seconds = math.inf if deadline_seconds is None else deadline_seconds
         with self.pool.turn(turn_seconds, is_long_poll=request.hold_seconds > 0):
             if deadline_seconds is None:
                 ends_at = max(started_at, self.coordinators.last_success_at) + self.deadline_seconds
             else:
                 ends_at = started_at + deadline_seconds
-            failover = Failover(self.coordinators, request, ends_at - time.monotonic())
+            failover = Failover(self.coordinators, request, ends_at - monotonic_seconds())
             while True:
                 self.check_open()
                 try:

@@ -1,0 +1,209 @@
+"""Calls through a proxy that limits their rate, or that can't reach a coordinator."""
+
+import asyncio
+import threading
+from collections.abc import Callable, Iterator
+from contextlib import AbstractContextManager, ExitStack
+from datetime import timedelta
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any
+
+import freezegun
+import pytest
+import time_machine
+
+from synod import errors
+from synod._clock import monotonic_seconds
+from synod.client import AsyncClient, Client
+from synod.client._request import Request
+from synod.models import JobSpec
+
+Answer = tuple[int, dict[str, str], bytes]
+
+JOB: JobSpec = {"exec": {"command": "true"}}
+LONG = timedelta(seconds=200)
+SHORT = timedelta(milliseconds=100)
+SUCCESS: Answer = (200, {}, b'{"jobId": "j1", "state": "succeeded", "replayed": false}')
+RUNNING: Answer = (200, {}, b'{"jobId": "j1", "state": "running"}')
+
+
+def refusal(status: int, retry_after: str | None = None, body: bytes = b"<html>Sorry</html>") -> Answer:
+    headers = {"Date": "Sun, 06 Nov 1994 08:00:00 GMT"}
+    if retry_after is not None:
+        headers["Retry-After"] = retry_after
+    return status, headers, body
+
+
+class Proxy(ThreadingHTTPServer):
+    """Gives its answers in order, and repeats the last one."""
+
+    def __init__(self, answers: tuple[Answer, ...]) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.url = f"http://127.0.0.1:{self.server_port}"
+        self.answers = answers
+        self.request_times: list[float] = []
+        self.keys: set[str | None] = set()
+
+
+class Handler(BaseHTTPRequestHandler):
+    server: Proxy
+
+    def do_GET(self) -> None:
+        proxy = self.server
+        self.rfile.read(int(self.headers.get("Content-Length", 0)))
+        status, headers, body = proxy.answers[min(len(proxy.request_times), len(proxy.answers) - 1)]
+        proxy.request_times.append(monotonic_seconds())
+        proxy.keys.add(self.headers["Idempotency-Key"])
+        self.send_response_only(status)
+        for name, value in headers.items():
+            self.send_header(name, value)
+        self.end_headers()
+        self.wfile.write(body)
+
+    do_POST = do_GET
+
+
+StartProxy = Callable[..., Proxy]
+Call = Callable[..., Any]
+
+
+@pytest.fixture
+def start_proxy() -> Iterator[StartProxy]:
+    with ExitStack() as stack:
+
+        def start(*answers: Answer) -> Proxy:
+            proxy = stack.enter_context(Proxy(answers))
+            threading.Thread(target=proxy.serve_forever, args=(0.01,)).start()
+            stack.callback(proxy.shutdown)
+            return proxy
+
+        yield start
+
+
+@pytest.fixture(params=["blocking", "asyncio"])
+def call(request: pytest.FixtureRequest) -> Call:
+    """Calls a function with a new client, and awaits its result if the client is for asyncio."""
+
+    def call_blocking(address: str, function: Callable[[Any], Any], deadline: timedelta = LONG) -> Any:
+        with Client(address, deadline=deadline) as client:
+            return function(client)
+
+    async def call_async(address: str, function: Callable[[Any], Any], deadline: timedelta = LONG) -> Any:
+        async with AsyncClient(address, deadline=deadline) as client:
+            return await function(client)
+
+    if request.param == "blocking":
+        return call_blocking
+    return lambda *args, **kwargs: asyncio.run(call_async(*args, **kwargs))
+
+
+def test_a_submission_outlasts_a_proxys_temporary_errors_with_one_key(start_proxy: StartProxy, call: Call) -> None:
+    rate_limit_as_json = refusal(429, body=b'{"type": "about:blank", "status": 429}')
+    proxy = start_proxy(refusal(429), rate_limit_as_json, refusal(408), refusal(502), refusal(504), SUCCESS)
+    assert call(proxy.url, lambda client: client.submit(JOB)) == "j1"
+    assert (len(proxy.request_times), len(proxy.keys)) == (6, 1)
+
+
+@pytest.mark.parametrize("answer", [refusal(429, "1"), refusal(503, "Sun, 06 Nov 1994 08:00:01 GMT")])
+def test_a_retry_waits_as_long_as_the_proxy_asks(start_proxy: StartProxy, answer: Answer) -> None:
+    proxy = start_proxy(answer, SUCCESS)
+    with Client(proxy.url, deadline=LONG) as client:
+        client.get("j1")
+    first, second = proxy.request_times
+    assert second - first >= 1
+
+
+@pytest.mark.parametrize("retry_after", ["0", "-5", "soon", "²", "Sun, 06 Nov 1994 07:00:00 GMT"])
+def test_a_malformed_or_past_retry_after_leaves_the_usual_pause(start_proxy: StartProxy, retry_after: str) -> None:
+    with Client(start_proxy(refusal(429, retry_after), SUCCESS).url, deadline=LONG) as client:
+        assert client.get("j1").state == "succeeded"
+
+
+@pytest.mark.parametrize(
+    ("retry_after", "seconds"),
+    [("3600", 3600), ("Sun, 06 Nov 1994 09:00:00 GMT", 3600), ("Sun Nov  6 09:00:00 1994", 3600), ("9" * 30, 86_400)],
+)
+def test_a_call_fails_at_once_if_the_proxy_asks_to_wait_past_its_deadline(
+    start_proxy: StartProxy, call: Call, retry_after: str, seconds: int
+) -> None:
+    proxy = start_proxy(refusal(429, retry_after))
+    with pytest.raises(errors.ResourceExhaustedError, match=f"429.*limited the rate.*wait {seconds} s") as caught:
+        call(proxy.url, lambda client: client.submit(JOB))
+    assert (caught.value.retry_after, caught.value.idempotency_key) == (timedelta(seconds=seconds), None)
+    assert len(proxy.request_times) == 1
+
+
+def test_one_proxys_retry_after_does_not_delay_the_other_addresses(start_proxy: StartProxy, call: Call) -> None:
+    closed, recovering = start_proxy(refusal(503, "3600")), start_proxy(refusal(502), refusal(502), SUCCESS)
+    call(f"{closed.url},{recovering.url}", lambda client: client.get("j1"))
+    assert (len(closed.request_times), len(recovering.request_times)) == (1, 3)
+
+
+def test_a_stream_is_opened_again_after_a_rate_limit(start_proxy: StartProxy) -> None:
+    proxy = start_proxy(refusal(429), (200, {"Content-Type": "text/event-stream"}, b"event: end\ndata: {}\n\n"))
+    with Client(proxy.url) as client:
+        assert list(client.events()) == []
+
+
+def test_a_wait_that_a_proxy_holds_up_ends_with_its_timeout(start_proxy: StartProxy, call: Call) -> None:
+    proxy = start_proxy(refusal(429, "3600"))
+    with pytest.raises(errors.WaitTimeoutError):
+        call(proxy.url, lambda client: client.wait("j1", timeout=SHORT))
+
+
+ONCE = Request("POST", "/", is_repeatable=False, min_try_seconds=LONG.total_seconds())
+
+
+def test_a_call_that_must_not_happen_twice_is_repeated_after_a_rate_limit(start_proxy: StartProxy, call: Call) -> None:
+    assert call(start_proxy(refusal(429), SUCCESS).url, lambda client: client._calls.send(ONCE))["jobId"] == "j1"
+
+
+@pytest.mark.parametrize("status", [408, 500, 502, 503, 504, 524])
+def test_a_call_that_must_not_happen_twice_is_not_repeated_if_the_proxy_may_have_passed_it_on(
+    start_proxy: StartProxy, call: Call, status: int
+) -> None:
+    proxy = start_proxy(refusal(status, "1"), SUCCESS)
+    with pytest.raises(errors.UnavailableError, match=f"answered {status}.*a proxy") as caught:
+        call(proxy.url, lambda client: client._calls.send(ONCE))
+    assert (caught.value.reason, len(proxy.request_times)) == ("OUTCOME_UNKNOWN", 1)
+
+
+@pytest.mark.parametrize("status", [302, 403, 404, 501])
+def test_other_answers_of_a_proxy_are_final(start_proxy: StartProxy, status: int) -> None:
+    proxy = start_proxy(refusal(status), SUCCESS)
+    with Client(proxy.url) as client, pytest.raises(errors.SynodError, match="check the address") as caught:
+        client.get("j1")
+    assert not isinstance(caught.value, errors.NotFoundError)
+
+
+@pytest.fixture(params=["freezegun", "time-machine"])
+def frozen_time(request: pytest.FixtureRequest) -> AbstractContextManager[object]:
+    # Without `real_asyncio`, freezegun stops the timers of asyncio itself.
+    if request.param == "freezegun":
+        return freezegun.freeze_time("2020-01-01", real_asyncio=True)
+    return time_machine.travel(0, tick=False)
+
+
+def test_waits_and_retries_end_while_a_test_has_frozen_time(
+    start_proxy: StartProxy, call: Call, frozen_time: AbstractContextManager[object]
+) -> None:
+    running = start_proxy(RUNNING).url
+    with frozen_time:
+        with pytest.raises(errors.WaitTimeoutError):
+            call(running, lambda client: client.wait("j1", timeout=SHORT))
+        with pytest.raises(errors.WaitTimeoutError):
+            call(running, lambda client: client.result("j1", timeout=SHORT))
+        with pytest.raises(errors.UnavailableError):
+            call(start_proxy(refusal(502)).url, lambda client: client.get("j1"), deadline=SHORT)
+
+
+def test_a_wait_ends_although_freezegun_has_stopped_the_timers_of_asyncio(start_proxy: StartProxy, call: Call) -> None:
+    url = start_proxy(RUNNING).url
+    with freezegun.freeze_time("2020-01-01"), pytest.raises(errors.WaitTimeoutError):
+        call(url, lambda client: client.wait("j1", timeout=SHORT))
+
+
+def test_moving_frozen_time_forward_does_not_end_a_call(start_proxy: StartProxy) -> None:
+    url = start_proxy(refusal(502), SUCCESS).url
+    with freezegun.freeze_time("2020-01-01", auto_tick_seconds=3600), Client(url, deadline=LONG) as client:
+        assert client.get("j1").state == "succeeded"
