@@ -45,6 +45,29 @@ describe('OpenTelemetry', () => {
     expect(edges()).toEqual(['process work > query', 'request', 'request > send q', 'send q > process work']);
   });
 
+  it('gives each span the attributes that the messaging conventions require', async () => {
+    await clientWith(() => undefined).run(work.job());
+    for (const [name, operation] of [
+      ['send q', 'send'],
+      ['process work', 'process'],
+    ]) {
+      const attributes = exporter.getFinishedSpans().find((span) => span.name === name)?.attributes;
+      expect(attributes).toMatchObject({
+        'messaging.system': 'synod',
+        'messaging.operation.name': operation,
+        'messaging.operation.type': operation,
+        'messaging.destination.name': 'q',
+      });
+      expect(attributes?.['error.type']).toBeUndefined();
+    }
+  });
+
+  it('names the type of the error on the span of a failed submission', async () => {
+    await expect(clientWith(() => undefined).submit(work.job(null, { priority: 0.5 }))).rejects.toThrow();
+    const [span] = exporter.getFinishedSpans();
+    expect(span?.attributes).toMatchObject({ 'messaging.operation.name': 'send', 'error.type': 'SynodClientError' });
+  });
+
   it('records a failure as an error, but not a snooze, and keeps a secret payload out', async () => {
     const client = clientWith(({ attempt, snooze }) => (attempt === 1 ? snooze(0) : Promise.reject(new Error('hush'))));
     await expect(client.run(work.job())).rejects.toThrow();

@@ -30,6 +30,7 @@ export const traceSubmissions: SubmitMiddleware = ({ jobs, addOptionalLabels }, 
   const [queue] = queues.size === 1 ? queues : [];
   const attributes = {
     'messaging.system': 'synod',
+    'messaging.operation.name': 'send',
     'messaging.operation.type': 'send',
     ...(queue !== undefined && { 'messaging.destination.name': queue }),
     ...(jobs.length !== 1 && { 'messaging.batch.message_count': jobs.length }),
@@ -62,6 +63,7 @@ export const traceAttempts: Middleware = (context, next) => {
   const { jobId, attempt, handler, queue } = context;
   const attributes = {
     'messaging.system': 'synod',
+    'messaging.operation.name': 'process',
     'messaging.operation.type': 'process',
     'messaging.destination.name': queue,
     'messaging.message.id': jobId,
