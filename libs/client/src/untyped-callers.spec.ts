@@ -1,4 +1,5 @@
 import { SynodClient } from './client.js';
+import { SynodWorker } from './worker/worker.js';
 
 const client = new SynodClient({ addresses: ['127.0.0.1:1'] });
 afterAll(() => client.close());
@@ -60,5 +61,28 @@ describe('input from untyped callers', () => {
     await expect(client.submitMany([{ exec }], options)).rejects.toThrow();
     expect(emitWarning.mock.calls).toEqual([[expect.stringContaining('set delayMs in the job'), 'SynodWarning']]);
     emitWarning.mockRestore();
+  });
+});
+
+describe('a refusal shows the type of the wrong value', () => {
+  it.each<[object, string]>([
+    [{ delayMs: '1500' }, "not the string '1500'"],
+    [{ delayMs: 1_500n }, 'not 1500n'],
+    [{ delayMs: [1_500] }, 'not [ 1500 ]'],
+    [{ delayMs: Object.create(null) }, 'not [Object: null prototype] {}'],
+    [{ retry: 3n }, 'not 3n'],
+    [{ retry: NaN }, 'not NaN'],
+    [{ exec: { command: 'ls', args: new Set(['-l']) } }, "not Set(1) { '-l' }"],
+    [{ exec: { command: 'ls', args: 'x'.repeat(1_000) } }, `not the string '${'x'.repeat(99)}…`],
+  ])('in the options of a job (%#)', async (options, ending) => {
+    const submitted = client.submit({ exec: { command: 'true' }, ...options });
+    await expect(submitted).rejects.toMatchObject({
+      code: 'invalidArgument',
+      message: expect.stringContaining(ending),
+    });
+  });
+
+  it.each(['capacity', 'maxBlockedMs'])('in the option %s of a worker', (option) => {
+    expect(() => new SynodWorker({ handlers: { work: () => 1 }, [option]: '4' })).toThrow("not the string '4'");
   });
 });

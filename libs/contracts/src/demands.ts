@@ -22,14 +22,14 @@ export function resourceProblem(name: string, amount: unknown): string | undefin
     const isFit = number > 0 && number <= CPUS_MAX && Math.round(number * 1_000) / 1_000 === number;
     return isFit
       ? undefined
-      : `must be a number of processors such as 2 or 0.25, with up to three decimals, not ${String(amount)}`;
+      : `must be a number of processors such as 2 or 0.25, with up to three decimals, not ${shown(amount)}`;
   }
   const min = name === 'memory' ? MEMORY_MIN_BYTES : 1;
   const max = name === 'gpu' ? GPUS_MAX : AMOUNT_MAX;
   if (Number.isInteger(number) && number >= min && number <= max) return undefined;
   return name === 'memory'
-    ? `must be a size from 1Mi on, not ${String(amount)} bytes`
-    : `must be a whole number from 0 to ${max}, not ${String(amount)}`;
+    ? `must be a size from 1Mi on, not ${shown(amount)} bytes`
+    : `must be a whole number from 0 to ${max}, not ${shown(amount)}`;
 }
 
 /** A rule for a map of resource amounts. Amounts of 0 are dropped, and an empty map becomes undefined. */

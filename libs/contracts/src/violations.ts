@@ -189,6 +189,7 @@ function subjectOf(text: string, { quotesText = false, maxCharacters }: TextRule
 
 /** Formats a value for an error message: quoted, on one line, and at most 60 characters. */
 export function shown(value: unknown): string {
-  const text = JSON.stringify(value) ?? String(value);
+  // JSON would show NaN and Infinity as null.
+  const text = typeof value === 'number' ? String(value) : (JSON.stringify(value) ?? String(value));
   return text.length > 60 ? `${text.slice(0, 59)}…` : text;
 }

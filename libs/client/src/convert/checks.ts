@@ -2,6 +2,7 @@ import { messageShape, TOKEN_FIELDS, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { clientError, SynodClientError } from '../errors.js';
 import { isObject, isPlainObject, isUnset, type Fields } from '../values/plain.js';
+import { refusedValue } from '../values/text-of.js';
 import { fieldHint } from './field-hints.js';
 import { givenBytes, givenEntries, givenText } from './loose-fields.js';
 
@@ -31,7 +32,7 @@ export function within<Wire>(field: string, convert: () => Wire): Wire {
  */
 export function required<Value>(value: Value, field: string): Value {
   if (typeof value === 'object' && value !== null) return value;
-  throw invalid(field, value === undefined ? 'is missing' : `must be an object, not ${JSON.stringify(value)}`);
+  throw invalid(field, value === undefined ? 'is missing' : `must be an object, not ${refusedValue(value)}`);
 }
 
 /** Validates the value of one request field, and returns a copy of it. @throws SynodClientError `invalidArgument` */
@@ -112,7 +113,7 @@ function checkOf(message: string, field: FieldShape): Check {
 
 function checkOfList(check: Check): Check {
   return (list, path, name) => {
-    if (!Array.isArray(list)) throw invalid(`${path}${name}`, `must be a list, not ${JSON.stringify(list)}`);
+    if (!Array.isArray(list)) throw invalid(`${path}${name}`, `must be a list, not ${refusedValue(list)}`);
     return Array.from(list, (item, index) => check(item, path, `${name}[${index}]`));
   };
 }
@@ -139,7 +140,7 @@ function checkOfItem({ kind, type }: FieldShape): Check {
     const words = ENUM_NAMES[type as keyof typeof ENUM_NAMES];
     const form = `is one of ${Object.keys(words).join(', ')}`;
     return (word, path, name) => {
-      if (!Object.hasOwn(words, word as string)) throw invalid(`${path}${name}`, `${form}, not ${String(word)}`);
+      if (!Object.hasOwn(words, word as string)) throw invalid(`${path}${name}`, `${form}, not ${refusedValue(word)}`);
       return word;
     };
   }
@@ -148,7 +149,7 @@ function checkOfItem({ kind, type }: FieldShape): Check {
   const [min, max, form] = range;
   return (value, path, name) => {
     if (!Number.isInteger(value) || (value as number) < min || (value as number) > max)
-      throw invalid(`${path}${name}`, `is a whole number ${form}, not ${String(value)}`);
+      throw invalid(`${path}${name}`, `is a whole number ${form}, not ${refusedValue(value)}`);
     return value;
   };
 }

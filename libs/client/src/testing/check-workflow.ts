@@ -1,6 +1,7 @@
 import type { WireJobSpec, WireStep } from '@synod/wire';
 import { invalid } from '../convert/checks.js';
 import { clientError, type SynodClientError } from '../errors.js';
+import { refusedValue } from '../values/text-of.js';
 
 /** The largest array that a test client runs. The limit is low because the client creates all tasks at once. */
 const MAX_ARRAY_SIZE = 10_000;
@@ -45,7 +46,8 @@ function checkSteps(steps: readonly WireStep[]): void {
     const field = `workflow.steps[${index}].needs`;
     for (const [needed, end] of Object.entries(needsOf(step, steps))) {
       if (!names.has(needed)) throw invalid(field, `names ${needed}, which is no step`);
-      if (!NEEDED_ENDS.includes(end)) throw invalid(field, `must be succeeded, ran, failed or finished, not ${end}`);
+      if (!NEEDED_ENDS.includes(end))
+        throw invalid(field, `must be succeeded, ran, failed or finished, not ${refusedValue(end)}`);
     }
   }
   checkCycles(steps);

@@ -32,3 +32,12 @@ export function isWellFormed(text: string): boolean {
 export function validStart(text: string, maxCharacters: number): string {
   return text.slice(0, maxCharacters).replaceAll(/\p{Surrogate}/gu, '\uFFFD');
 }
+
+const MAX_SHOWN_CHARACTERS = 100;
+
+/** Shows a refused value so that its type is plain: `1500`, `1500n`, `the string '1500'` or `[ 1500 ]`. Never throws. */
+export function refusedValue(value: unknown): string {
+  const text = unlessThrown(() => inspect(value, ON_ONE_LINE)) ?? textOf(value);
+  const shown = text.length > MAX_SHOWN_CHARACTERS ? `${validStart(text, MAX_SHOWN_CHARACTERS)}…` : text;
+  return typeof value === 'string' ? `the string ${shown}` : shown;
+}

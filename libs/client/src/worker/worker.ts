@@ -10,6 +10,7 @@ import { checkedMiddleware } from '../middleware/chain.js';
 import type { SubmitMiddleware } from '../middleware/submissions.js';
 import { systemTime } from '../system-time.js';
 import type { Resources } from '../types.js';
+import { refusedValue } from '../values/text-of.js';
 import { AttemptEvents, type WorkerEvents } from './core/attempt-events.js';
 import { runOutsideAttempts } from './core/attempt-scope.js';
 import { logOutputOf, type LogOutput } from './core/log-output.js';
@@ -179,8 +180,14 @@ export class SynodWorker {
 function checkOptions({ addresses, capacity, handlers }: SessionOptions, maxBlockedMs: number): void {
   if (addresses.length === 0) throw invalidOption('addresses', 'give a worker the address of one coordinator at least');
   if (!Number.isInteger(capacity) || capacity < 1 || capacity > CAPACITY_MAX)
-    throw invalidOption('capacity', `a worker's capacity is a whole number from 1 to ${CAPACITY_MAX}, not ${capacity}`);
+    throw invalidOption(
+      'capacity',
+      `a worker's capacity is a whole number from 1 to ${CAPACITY_MAX}, not ${refusedValue(capacity)}`,
+    );
   if (handlers.size === 0) throw invalidOption('handlers', 'give a worker one handler at least');
   if (typeof maxBlockedMs !== 'number' || !(maxBlockedMs >= 0))
-    throw invalidOption('maxBlockedMs', `maxBlockedMs is a number of milliseconds, 0 or more, not ${maxBlockedMs}`);
+    throw invalidOption(
+      'maxBlockedMs',
+      `maxBlockedMs is a number of milliseconds, 0 or more, not ${refusedValue(maxBlockedMs)}`,
+    );
 }
