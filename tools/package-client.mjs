@@ -2,11 +2,13 @@
 // Its dependencies are bundled, so it installs without a registry and uses the gRPC library that it was tested with.
 // ESM and CommonJS share one copy of the code. The type declarations are one self-contained file.
 import { execFileSync } from 'node:child_process';
-import { copyFileSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { builtinsWithoutRequire } from './lib/builtins-without-require.mjs';
+import { bundlerHazardsIn } from './lib/bundler-hazards.mjs';
 import { licencesOf } from './lib/licences.mjs';
+import { longWithoutUmd } from './lib/long-without-umd.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
 
 const source = join(ROOT, 'libs/client');
@@ -21,6 +23,7 @@ mkdirSync(target, { recursive: true });
 try {
   const metafile = await bundleCode();
   await buildOpenTelemetry();
+  checkBundlable();
   bundleTypes();
   writeFileSync(join(target, 'package.json'), `${JSON.stringify(manifest(), null, 2)}\n`);
   writeFileSync(join(target, 'THIRD_PARTY_LICENSES.txt'), licencesOf(metafile));
@@ -85,7 +88,11 @@ async function bundleCode() {
     format: 'cjs',
     target: 'node20',
     keepNames: true,
-    plugins: [builtinsWithoutRequire],
+    inject: [join(source, 'src/real-time/globals.ts')],
+    // grpc-js looks beside itself for the .proto files of services that the client never loads. A user's bundler would
+    // try to follow those paths, and an ES module has no `__dirname`.
+    define: { __dirname: '""' },
+    plugins: [builtinsWithoutRequire, longWithoutUmd],
     legalComments: 'none',
     metafile: true,
     logLevel: 'warning',
@@ -131,6 +138,14 @@ async function buildOpenTelemetry() {
       plugins: [mainEntryPoint],
       logLevel: 'warning',
     });
+  }
+}
+
+/** Fails if the package's code has anything that a user's bundler would misread, such as a dependency's UMD wrapper. */
+function checkBundlable() {
+  for (const file of readdirSync(target)) {
+    const hazards = bundlerHazardsIn(readFileSync(join(target, file), 'utf8'));
+    if (hazards.length > 0) throw new Error(`bundlers would misread ${file} of @synod/client:\n${hazards.join('\n')}`);
   }
 }
 

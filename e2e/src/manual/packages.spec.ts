@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { SynodClient } from '@synod/client';
+import { HANG_LIMIT_MS } from '@synod/testkit';
 import { AppProcess, ownEnv } from '../harness/processes.js';
 import { freePorts, ROOT, runToEnd } from '../index.js';
 import type { Finished } from '../index.js';
@@ -220,6 +221,29 @@ describe('the npm packages, installed in an empty folder without a registry', ()
         env: { ...env, SYNOD_ADDRESS: address },
       });
       expect(ran).toMatchObject({ status: 0, stdout: '42 4 1 SynodClientError\n' });
+    });
+
+    describe('under fake timers', () => {
+      beforeAll(() => cpSync(join(__dirname, '../packaging/programs/fake-timers'), directory, { recursive: true }));
+
+      async function runTests(args: readonly string[], variables: NodeJS.ProcessEnv = {}): Promise<Finished> {
+        const [unusedPort] = await freePorts(1);
+        const addresses = { SYNOD_ADDRESS: address, UNUSED_ADDRESS: `127.0.0.1:${unusedPort}` };
+        return runToEnd(process.execPath, args, { cwd: directory, env: { ...env, ...addresses, ...variables } });
+      }
+
+      it("calls settle under Jest's modern and legacy fake timers, installed before or after the import", async () => {
+        const config = { testMatch: ['<rootDir>/with-jest.cjs'], transform: {}, testTimeout: HANG_LIMIT_MS };
+        const args = [join(ROOT, 'node_modules/jest/bin/jest.js'), '--config', JSON.stringify(config)];
+        expect(await runTests(args)).toMatchObject({ status: 0 });
+      });
+
+      it.each(['before', 'after'])(
+        'calls settle under the fake timers of node:test, installed %s the import',
+        async (moment) => {
+          expect(await runTests(['with-node-test.mjs'], { FAKED: moment })).toMatchObject({ status: 0 });
+        },
+      );
     });
   });
 });

@@ -23,6 +23,7 @@ import { NoChannels } from './testing/no-channels.js';
 import { TestBulk } from './testing/test-bulk.js';
 import { TestJobs } from './testing/test-jobs.js';
 import { TestSchedules } from './testing/test-schedules.js';
+import { testTime } from './testing/test-time.js';
 import type { JobSpec, LogOptions } from './types.js';
 import type { WaitOptions } from './wait.js';
 import type { WorkerEvents } from './worker/core/attempt-events.js';
@@ -63,7 +64,7 @@ export class TestClient extends SynodClient {
     this.jobs = new TestJobs(withMiddleware(handlersByName(handlers), middleware), {
       submitMiddleware: checkedMiddleware('submitMiddleware', submitMiddleware),
       interruptSteps,
-      safeguards: testClientSafeguards(disableSafeguards),
+      safeguards: testClientSafeguards(testTime, disableSafeguards),
     });
     new TestSchedules(this.jobs).replace(this.schedules);
     const bulk = new TestBulk(this.jobs);

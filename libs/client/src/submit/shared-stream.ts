@@ -1,4 +1,3 @@
-import timers from 'node:timers';
 import { SlidingWindow } from '@synod/base';
 import type { CancelTimer, Clock, Timers } from '@synod/base';
 import { decodeStatus, openStrictStream, type EncodedStream } from '@synod/rpc';
@@ -13,10 +12,8 @@ import type {
 import type { Coordinator } from '../channels.js';
 import { clientError, type SynodClientError } from '../errors.js';
 import { toClientError } from '../faults.js';
+import { realTimers } from '../real-time/timers.js';
 import { packSubmissions, type EncodedSubmission, type TimedSubmission } from './encoded-submission.js';
-
-/** Node's own timer functions, which stay the same when a user's test installs fake timers. */
-const { setInterval: setRealInterval, clearInterval: clearRealInterval } = timers;
 
 /** A stream ends when it was not used between two checks, so that a client that is never closed leaves nothing open. */
 const IDLE_CHECK_MS = 30_000;
@@ -53,7 +50,7 @@ export class SharedStream {
   private readonly endWaiters = new Map<number, Waiter<WireJob | null>>();
   private unsent = new Set<Caller>();
   /** The stream's connection doesn't keep the process alive. This timer does, while it is referenced. */
-  private readonly idleCheck = setRealInterval(() => this.checkIdle(), IDLE_CHECK_MS);
+  private readonly idleCheck = realTimers.setInterval(() => this.checkIdle(), IDLE_CHECK_MS);
   private wasUsed = false;
   private isAccepted = false;
   private isFlushPlanned = false;
@@ -113,7 +110,7 @@ export class SharedStream {
     this.idleCheck.unref();
     if (!this.isRetired) return;
     this.isClosed = true;
-    clearRealInterval(this.idleCheck);
+    realTimers.clearTimeout(this.idleCheck);
     // A coordinator that hangs would never end its side of the stream.
     if (this.hasTimedOut) this.stream.cancel();
     else this.stream.end();
@@ -174,7 +171,7 @@ export class SharedStream {
    */
   private closed(error: unknown): void {
     this.isClosed = true;
-    clearRealInterval(this.idleCheck);
+    realTimers.clearTimeout(this.idleCheck);
     const failure = toClientError(error ?? clientError('unavailable', 'the coordinator ended the stream'));
     for (const caller of this.callers.values()) {
       const { requestId, idempotencyKey } = caller.submission;

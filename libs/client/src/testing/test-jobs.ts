@@ -20,7 +20,6 @@ import type { SubmitMiddleware } from '../middleware/submissions.js';
 import type { SignalRequest } from '../signals.js';
 import { warnOfHandlerConflict } from '../submit/handler-conflict.js';
 import type { SubmitResult } from '../submit/submit-results.js';
-import { systemTime } from '../system-time.js';
 import { isFinal, type JobSpec, type LogOptions } from '../types.js';
 import { withWaitLimits, type WaitOptions } from '../wait.js';
 import { AttemptEvents } from '../worker/core/attempt-events.js';
@@ -47,6 +46,7 @@ import {
 } from './test-job.js';
 import { partsOf, TestParents } from './test-parents.js';
 import { snoozeOutcome, suspensionOutcome } from './test-snooze.js';
+import { testTime } from './test-time.js';
 
 const SWEEP_INTERVAL_MS = 100;
 const MAX_CHUNK_BYTES = 64 * 1024;
@@ -62,7 +62,7 @@ export interface TestJobsOptions {
 
 /** Stores jobs in memory and runs their handlers. All data is serialized and parsed, as it would be with a cluster. */
 export class TestJobs {
-  readonly events = new AttemptEvents(systemTime);
+  readonly events = new AttemptEvents(testTime);
   private readonly jobs = new Map<string, TestJob>();
   private readonly keys = new Map<string, readonly SubmitResult[]>();
   private readonly runner: AttemptRunner;
@@ -97,7 +97,7 @@ export class TestJobs {
     this.runner = new AttemptRunner(handlers, {
       events: this.events,
       safeguards: options.safeguards,
-      clock: systemTime,
+      clock: testTime,
       lease: { isSure: () => true, hasLapsed: () => false },
       report: (_, report) => this.reported(report),
       onDoubt: () => undefined,
@@ -229,7 +229,7 @@ export class TestJobs {
     const awaited = this.lookUp(jobId) ?? this.find(jobId.replace(/\..*/, ''));
     if (!isRunnable(awaited.spec) && !hasFinished(awaited))
       throw clientError('unimplemented', `job ${jobId} has no handler: a TestClient runs nothing else`);
-    return withWaitLimits(systemTime, jobId, options, async (signal) => {
+    return withWaitLimits(testTime, jobId, options, async (signal) => {
       await unlessAborted(awaited.ended, signal).finally(this.timeouts.startWait(awaited));
       return awaited.job.jobId === jobId ? recordOf(awaited) : this.get(jobId);
     });
@@ -327,7 +327,7 @@ export class TestJobs {
       spec,
       state: 'JOB_STATE_READY' as const,
       revision: 1,
-      submittedAtMs: Date.now(),
+      submittedAtMs: testTime.wallMs(),
       attempts: [],
     };
     const journal = new TestJournal();
@@ -339,7 +339,7 @@ export class TestJobs {
     const { uniqueKey, delayMs, runAtMs } = this.find(jobId).spec;
     // Delays are skipped, but a debounced job waits for one timer tick, so that a burst of submissions is merged.
     const isDebounced = uniqueKey !== '' && (Number(delayMs) > 0 || runAtMs !== undefined);
-    if (isDebounced) systemTime.after(0, () => this.startIfFree(jobId));
+    if (isDebounced) testTime.after(0, () => this.startIfFree(jobId));
     else this.startIfFree(jobId);
   }
 
@@ -368,8 +368,8 @@ export class TestJobs {
     const attempt = job.attempts.length + 1;
     const state = 'ATTEMPT_STATE_RUNNING';
     job.state = 'JOB_STATE_RUNNING';
-    job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: Date.now() });
-    this.stopSweep ??= systemTime.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
+    job.attempts.push({ attempt, fencingToken, workerId: 'test', state, assignedAtMs: testTime.wallMs() });
+    this.stopSweep ??= testTime.every(SWEEP_INTERVAL_MS, () => this.runner.sweep());
     this.runner.assign({
       jobId,
       attempt,
@@ -423,7 +423,7 @@ export class TestJobs {
   private finish(jobId: string, state: FinalState): void {
     const found = this.find(jobId);
     const { spec, job, end, place } = found;
-    Object.assign(job, { state, finishedAtMs: Date.now(), waitReason: undefined });
+    Object.assign(job, { state, finishedAtMs: testTime.wallMs(), waitReason: undefined });
     end();
     this.journals.jobFinished(found);
     const next = state === 'JOB_STATE_FAILED' && spec.onFailure;

@@ -3,6 +3,7 @@ import type { PartState } from '../generated/api-types.js';
 import { allowedFailuresOf, allowsFailedItems, hasSucceeded } from './allowed-failures.js';
 import { nameOf, neededSteps, readItems, type NotRun } from './child-inputs.js';
 import { hasFinished, hasStarted, type ChildPlace, type FinalState, type TestJob } from './test-job.js';
+import { testTime } from './test-time.js';
 
 /** What workflows and arrays need from the store of jobs. */
 export interface ChildJobs {
@@ -24,7 +25,7 @@ export class TestParents {
   /** Starts a workflow, an array, or a step that has `items`. */
   start(parent: TestJob, items?: readonly string[]): void {
     const { spec, job } = parent;
-    Object.assign(job, { state: 'JOB_STATE_RUNNING', startedAtMs: Date.now() });
+    Object.assign(job, { state: 'JOB_STATE_RUNNING', startedAtMs: testTime.wallMs() });
     parent.children = spec.workflow
       ? spec.workflow.steps.map((step, index) => this.addChild(stepSpec(spec, step), { parent, index, step }))
       : Array.from({ length: items?.length ?? spec.array?.size ?? 0 }, (_, index) =>

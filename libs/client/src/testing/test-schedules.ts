@@ -12,7 +12,9 @@ import type {
   TriggerResult,
 } from '../schedule-types.js';
 import type { RevisionOptions, Schedules, SetScheduleOptions, TriggerOptions } from '../schedules.js';
+import { refusedValue } from '../values/text-of.js';
 import type { TestJobs } from './test-jobs.js';
+import { testTime } from './test-time.js';
 
 type Stored = WireScheduleInput & { revision: number; fired: number; skipped: number };
 
@@ -41,7 +43,7 @@ export class TestSchedules {
   ): SetScheduleResult {
     const spec = scheduleSpecToWire(definition);
     this.checkRevision(scheduleId, ifRevision);
-    const nowMs = Date.now();
+    const nowMs = testTime.wallMs();
     const stored = this.schedules.get(scheduleId);
     if (stored === undefined) {
       const counts = { revision: 1, fired: 0, skipped: 0 };
@@ -114,7 +116,7 @@ export class TestSchedules {
       throw clientError('unimplemented', message);
     }
     const job = spec.params ? { ...spec.job, params: spec.params, paramValues: params } : spec.job;
-    const jobId = this.jobs.fire(job, { scheduleId, nominalMs: Date.now(), date: date ?? todayOf(spec) });
+    const jobId = this.jobs.fire(job, { scheduleId, nominalMs: testTime.wallMs(), date: date ?? todayOf(spec) });
     stored.fired += 1;
     return { outcome: 'fired', reason: 'due', jobId, replayed: false };
   }
@@ -128,7 +130,10 @@ export class TestSchedules {
   private checkRevision(scheduleId: string, ifRevision: number | undefined): void {
     const revision = this.schedules.get(scheduleId)?.revision ?? 0;
     if (ifRevision === undefined || ifRevision === revision) return;
-    throw clientError('aborted', `the schedule ${scheduleId} has revision ${revision}, not ${ifRevision}`);
+    throw clientError(
+      'aborted',
+      `the schedule ${scheduleId} has revision ${revision}, not ${refusedValue(ifRevision)}`,
+    );
   }
 }
 
@@ -146,5 +151,7 @@ function scheduleOf(stored: WireScheduleInput): Schedule {
 
 function todayOf({ timing, timeZone = 'UTC' }: ScheduleSpec): string {
   // Swedish dates are written like 2026-12-20.
-  return new Date().toLocaleDateString('sv', { timeZone: ('cron' in timing && timing.timeZone) || timeZone });
+  return new Date(testTime.wallMs()).toLocaleDateString('sv', {
+    timeZone: ('cron' in timing && timing.timeZone) || timeZone,
+  });
 }

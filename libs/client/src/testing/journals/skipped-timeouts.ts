@@ -1,10 +1,7 @@
-import timers from 'node:timers';
 import type { WireJournalEntry } from '@synod/wire';
+import { realTimers } from '../../real-time/timers.js';
 import { currentAttempt } from '../../worker/core/attempt-scope.js';
 import { hasFinished, type TestJob } from '../test-job.js';
-
-/** Node's own function, which stays the same when a user's test installs fake timers. */
-const { setImmediate: setRealImmediate } = timers;
 
 export interface SkippedTimeoutsModules {
   /** The ids of the jobs whose handlers are running. */
@@ -42,7 +39,7 @@ export class SkippedTimeouts {
   checkSoon(): void {
     if (this.isCheckPlanned || this.waiters.size === 0) return;
     this.isCheckPlanned = true;
-    setRealImmediate(() => {
+    realTimers.setImmediate(() => {
       this.isCheckPlanned = false;
       this.check();
     });

@@ -1,6 +1,7 @@
 import { randomUUID } from 'node:crypto';
 import { JOURNAL_MAX_BYTES, JOURNAL_MAX_ENTRIES } from '@synod/wire';
 import type { WireCalledJob, WireJournalEntry, WireJournalError, WireJournalInput } from '@synod/wire';
+import { testTime } from '../test-time.js';
 
 /** The room that a cluster reserves for a called job's outcome, and for the error of a call. */
 export const CALLED_JOB_RESERVE_BYTES = 128;
@@ -57,7 +58,7 @@ export function newEntry(
 ): WireJournalEntry {
   return {
     state: 'JOURNAL_ENTRY_STATE_WAITING',
-    startedAtMs: String(Date.now()),
+    startedAtMs: String(testTime.wallMs()),
     value: '',
     error: null,
     prompt: '',
@@ -75,7 +76,7 @@ export function isWaiting({ state }: WireJournalEntry): boolean {
 export function finishEntry(entry: WireJournalEntry, error: WireJournalError | null = null): void {
   entry.state = error === null ? 'JOURNAL_ENTRY_STATE_SUCCEEDED' : 'JOURNAL_ENTRY_STATE_FAILED';
   entry.error = error;
-  entry.finishedAtMs = String(Date.now());
+  entry.finishedAtMs = String(testTime.wallMs());
 }
 
 export function journalError(type: string, message: string): WireJournalError {

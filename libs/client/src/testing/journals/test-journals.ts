@@ -10,6 +10,7 @@ import type {
 import type { SignalResult } from '../../generated/api-types.js';
 import type { SignalRequest } from '../../signals.js';
 import { hasFinished, triesLeftOf, type TestJob } from '../test-job.js';
+import { testTime } from '../test-time.js';
 import { isPending, pendingChild, problemOfCall, recordOutcome } from './test-calls.js';
 import { finishEntry, isWaiting, journalError, newEntry } from './test-journal.js';
 import { deliverSignal, giveSignal } from './test-signals.js';
@@ -116,7 +117,7 @@ export class TestJournals {
     if (write.step) return recordStep(found, write.name, write.step);
     if (write.signal) return recordSignalWait(found, write.name, write.signal);
     if (write.call) return this.recordCall(found, write.name, write.call);
-    const untilMs = String(Date.now() + Number(write.sleepMs));
+    const untilMs = String(testTime.wallMs() + Number(write.sleepMs));
     const attempt = found.job.attempts.length;
     return found.journal.add(newEntry({ name: write.name, kind: 'JOURNAL_ENTRY_KIND_SLEEP', attempt, untilMs }));
   }
@@ -141,7 +142,7 @@ type Written<Field extends keyof WireJournalWrite> = NonNullable<WireJournalWrit
 
 function recordStep({ job, journal }: TestJob, name: string, step: Written<'step'>): string | undefined {
   const { value, error, isCaught, durationMs } = step;
-  const startedAtMs = String(Date.now() - Number(durationMs));
+  const startedAtMs = String(testTime.wallMs() - Number(durationMs));
   const entry = newEntry({ name, kind: 'JOURNAL_ENTRY_KIND_STEP', attempt: job.attempts.length, startedAtMs, value });
   finishEntry(entry, error);
   if (error === null || isCaught) return journal.add(entry);

@@ -6,6 +6,7 @@ import type { SignalRequest } from '../../signals.js';
 import { unlessThrown } from '../../values/text-of.js';
 import { isSignalName } from '../../worker/durable/entry-names.js';
 import { hasFinished, type TestJob } from '../test-job.js';
+import { testTime } from '../test-time.js';
 import { finishEntry, isWaiting, journalError, newEntry } from './test-journal.js';
 
 /** A cluster's limits on the signals that one job keeps until its handler waits for them. */
@@ -77,7 +78,7 @@ function keptSignal(name: string, { data, reject, reason, sender }: SignalReques
     state: 'JOURNAL_ENTRY_STATE_KEPT',
     attempt: 0,
     value: data,
-    signal: { rejected: reject, data: '', reason, principal: '', sender, atMs: String(Date.now()) },
+    signal: { rejected: reject, data: '', reason, principal: '', sender, atMs: String(testTime.wallMs()) },
   });
 }
 

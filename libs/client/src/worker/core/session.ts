@@ -1,6 +1,5 @@
 import { randomInt } from 'node:crypto';
 import { hostname } from 'node:os';
-import timers from 'node:timers';
 import { VERSION } from '@synod/base';
 import type { CancelTimer } from '@synod/base';
 import {
@@ -23,6 +22,7 @@ import type { WireAttemptReportInput, WireHelloInput, WireSessionResponse, WireW
 import { clientError, type SynodClientError } from '../../errors.js';
 import { toClientError } from '../../faults.js';
 import type { SubmitMiddleware } from '../../middleware/submissions.js';
+import { realTimers } from '../../real-time/timers.js';
 import { systemTime } from '../../system-time.js';
 import type { Resources } from '../../types.js';
 import { withoutUnset } from '../../values/plain.js';
@@ -39,9 +39,6 @@ import { StartQueue } from './start-queue.js';
 const SWEEP_INTERVAL_MS = 100;
 /** How long `stop` waits for handlers to return after it has aborted their signals. */
 const ABORT_GRACE_MS = 1_000;
-
-/** Node's own timer functions, which stay the same when a user's test installs fake timers. */
-const { setTimeout: setRealTimeout, clearTimeout: clearRealTimeout } = timers;
 
 /** A worker's options, checked and with their defaults. */
 export interface SessionOptions {
@@ -374,8 +371,8 @@ export class Session {
 
 /** A timer for the pauses between handlers. With a fake timer, such a pause would never end. */
 function afterRealTime(delayMs: number, callback: () => void): CancelTimer {
-  const timer = setRealTimeout(callback, delayMs);
-  return () => clearRealTimeout(timer);
+  const timer = realTimers.setTimeout(callback, delayMs);
+  return () => realTimers.clearTimeout(timer);
 }
 
 /** Whether the error is permanent, so that trying another coordinator would not help. */

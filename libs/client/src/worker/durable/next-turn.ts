@@ -1,9 +1,6 @@
-import timers from 'node:timers';
-
-/** Node's own function, which stays the same when a user's test installs fake timers. */
-const { setImmediate: setRealImmediate } = timers;
+import { realTimers } from '../../real-time/timers.js';
 
 /** Resolves in the next turn of the event loop. */
 export function nextTurn(): Promise<void> {
-  return new Promise((resolve) => setRealImmediate(resolve));
+  return new Promise((resolve) => realTimers.setImmediate(() => resolve()));
 }

@@ -1,4 +1,5 @@
 import { inspect } from 'node:util';
+import type { Clock } from '@synod/base';
 import { invalidOption } from '../../errors.js';
 import { systemTime } from '../../system-time.js';
 import type { Safeguard } from '../core/safeguard.js';
@@ -49,8 +50,8 @@ type Disabled = readonly SafeguardName[] | 'all' | undefined;
  * @internal Creates the safeguards of a test client: those that need neither a cluster nor the worker's lifetime.
  * @throws SynodClientError `invalidArgument`
  */
-export function testClientSafeguards(disabled: Disabled): Safeguard[] {
-  return select(handlerSafeguards(), disabled);
+export function testClientSafeguards(clock: Clock, disabled: Disabled): Safeguard[] {
+  return select(handlerSafeguards(clock), disabled);
 }
 
 /**
@@ -74,7 +75,7 @@ export function workerSafeguards(session: Session, maxBlockedMs: number, disable
     onChange: () => session.offerExtraSlots(waitingHandlers.extraSlots),
   });
   const all = {
-    ...handlerSafeguards(),
+    ...handlerSafeguards(systemTime),
     'standby-thread': maxBlockedMs === 0 ? undefined : new StandbyThread(standbyOptions, session),
     'working-directory': new WorkingDirectory(systemTime),
     'extra-slots': waitingHandlers,
@@ -84,12 +85,12 @@ export function workerSafeguards(session: Session, maxBlockedMs: number, disable
   return select(all, disabled);
 }
 
-function handlerSafeguards() {
+function handlerSafeguards(clock: Clock) {
   return {
     'uncaught-errors': uncaughtErrors,
     'abort-listeners': abortListeners,
     'error-classes': errorClasses,
-    'held-up-waits': new HeldUpWaits(systemTime),
+    'held-up-waits': new HeldUpWaits(clock),
     'unawaited-steps': unawaitedSteps,
   };
 }

@@ -167,7 +167,7 @@ export class StandbyThread implements Safeguard {
 /** Reads the clocks in the order in which a delay between the readings can only shorten the worker's lease. */
 function clockOffsetMs(): number {
   const monotonicMs = systemTime.monotonicMs();
-  return Number(process.hrtime.bigint()) / 1e6 - monotonicMs;
+  return process.uptime() * 1_000 - monotonicMs;
 }
 
 function warnOfFailure(error: unknown): void {

@@ -13,7 +13,7 @@ const { workerId, incarnation, maxBlockedMs, clockOffsetMs, sharedBuffer, port }
 const standby = new Standby(
   { workerId, incarnation, maxBlockedMs },
   {
-    clock: { monotonicMs: () => Number(process.hrtime.bigint()) / 1e6 - clockOffsetMs, wallMs: () => Date.now() },
+    clock: { monotonicMs: () => process.uptime() * 1_000 - clockOffsetMs, wallMs: () => Date.now() },
     timers: systemTime,
     shared: new SharedState(sharedBuffer),
     open: openGrpcStream,
