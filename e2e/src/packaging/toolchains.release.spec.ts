@@ -20,7 +20,9 @@ async function install(): Promise<string> {
   const directory = createWorkDirectory('synod-toolchains-');
   cpSync(join(ROOT, 'tools/toolchains'), directory, { recursive: true });
   cpSync(join(__dirname, 'programs'), directory, { recursive: true });
-  expect(await runToEnd('npm', ['ci', '--ignore-scripts'], { cwd: directory })).toMatchObject({ status: 0 });
+  expect(await runToEnd('npm', ['ci', '--ignore-scripts', '--prefer-offline'], { cwd: directory })).toMatchObject({
+    status: 0,
+  });
   const client = join(directory, 'node_modules/@synod/client');
   const archive = join(ROOT, 'dist/packages', `synod-client-${version}.tgz`);
   mkdirSync(client, { recursive: true });
@@ -66,7 +68,7 @@ describe("the client's package with the bundlers and test runners of users", () 
         doubled: 42,
         stepRuns: 1,
         length: 100_000,
-        whileBlocked: expect.stringContaining('blocked'),
+        whileBlocked: 'its event loop is blocked',
         doubledInTest: 4,
         packedFiles: 1,
         error: ['SynodClientError', true],

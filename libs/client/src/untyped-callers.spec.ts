@@ -69,17 +69,15 @@ describe('a refusal shows the type of the wrong value', () => {
     [{ delayMs: '1500' }, "not the string '1500'"],
     [{ delayMs: 1_500n }, 'not 1500n'],
     [{ delayMs: [1_500] }, 'not [ 1500 ]'],
-    [{ delayMs: Object.create(null) }, 'not [Object: null prototype] {}'],
+    [{ delayMs: Object.create(null) as object }, 'not [Object: null prototype] {}'],
     [{ retry: 3n }, 'not 3n'],
     [{ retry: NaN }, 'not NaN'],
     [{ exec: { command: 'ls', args: new Set(['-l']) } }, "not Set(1) { '-l' }"],
     [{ exec: { command: 'ls', args: 'x'.repeat(1_000) } }, `not the string '${'x'.repeat(99)}…`],
   ])('in the options of a job (%#)', async (options, ending) => {
     const submitted = client.submit({ exec: { command: 'true' }, ...options });
-    await expect(submitted).rejects.toMatchObject({
-      code: 'invalidArgument',
-      message: expect.stringContaining(ending),
-    });
+    await expect(submitted).rejects.toMatchObject({ code: 'invalidArgument' });
+    await expect(submitted).rejects.toThrow(ending);
   });
 
   it.each(['capacity', 'maxBlockedMs'])('in the option %s of a worker', (option) => {

@@ -1,7 +1,7 @@
 /// <reference lib="es2024.sharedmemory" />
 import { scheduler } from 'node:timers/promises';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { Timer, TimerFunctions } from './timers.js';
+import type { Timer, TimerFunctions } from './timer-functions.js';
 
 /** Replacements for Node's timer functions, built from what fake timers leave alone. */
 export const standInTimers: TimerFunctions = {

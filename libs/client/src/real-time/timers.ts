@@ -1,24 +1,7 @@
 import nodeTimers from 'node:timers';
 import { runInThisContext } from 'node:vm';
 import { standInTimers } from './stand-in-timers.js';
-
-export interface Timer {
-  ref(): unknown;
-  unref(): unknown;
-  hasRef(): boolean;
-}
-
-type Start<Handle> = <Args extends unknown[]>(callback: (...args: Args) => void, ...args: Args) => Handle;
-type StartAfter = <Args extends unknown[]>(callback: (...args: Args) => void, delayMs?: number, ...args: Args) => Timer;
-
-/** The part of Node's timer functions that the client and the libraries in its package use. */
-export interface TimerFunctions {
-  readonly setTimeout: StartAfter;
-  readonly setInterval: StartAfter;
-  readonly clearTimeout: (timer: Timer | undefined) => void;
-  readonly setImmediate: Start<unknown>;
-  readonly nextTick: Start<void>;
-}
+import type { TimerFunctions } from './timer-functions.js';
 
 /** Timer functions that fire in real time, whether a user's test installs fake timers before or after the import. */
 export const realTimers: TimerFunctions = nodeTimersAreFaked() ? standInTimers : copyNodeTimers();
