@@ -4,7 +4,7 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync } from 'node:fs';
 import { join } from 'node:path';
 import { HANG_LIMIT_MS } from '@synod/testkit';
 import { createWorkDirectory } from '../harness/work-directory.js';
-import { appMain, freePorts, killOnExit, LocalCluster, ROOT, runToEnd, untilPasses } from '../index.js';
+import { appMain, freePorts, killOnExit, LocalCluster, ROOT, runToEnd, until } from '../index.js';
 
 const { version } = JSON.parse(readFileSync(join(ROOT, 'package.json'), 'utf8')) as { version: string };
 const ESBUILD = join(ROOT, 'node_modules/.bin/esbuild');
@@ -86,7 +86,7 @@ describe("the client's package with the bundlers and test runners of users", () 
     const closed = once(server, 'close');
     try {
       const url = `http://127.0.0.1:${port}/double`;
-      await untilPasses('Next.js to listen', () => fetch(url, { method: 'OPTIONS' }));
+      await until('Next.js to listen', () => fetch(url, { method: 'OPTIONS' }));
       const response = await fetch(url, { method: 'POST', body: '21' });
       const { jobId } = (await response.json()) as { jobId: string };
       expect((await cluster.client.get(jobId)).spec).toMatchObject({ handler: { handler: 'next-double' } });
