@@ -18,29 +18,45 @@ import { until } from '../harness/until.js';
 import { createWorkDirectory } from '../harness/work-directory.js';
 import { PACKAGE, PYTHON } from './python-page.spec-support.js';
 
-/** Further ways to use the database, which the test adds to its copy of the example. */
+/** Additions to the copy of the example: further ways to use the database, and a deadline for a busy machine. */
 const EXTRA_SETTINGS = `
-DATABASES["pooled"] = {**DATABASES["default"], "CONN_MAX_AGE": 0, "OPTIONS": {"pool": {"min_size": 1}}}
+SYNOD["DEADLINE"] = timedelta(minutes=2)
+POOLS = {"pooled": {"min_size": 8}, "default_pool": True, "on_demand": {"min_size": 0, "max_size": 2, "timeout": 600}}
+for alias, pool in POOLS.items():
+    DATABASES[alias] = {**DATABASES["default"], "CONN_MAX_AGE": 0, "OPTIONS": {"pool": pool}}
 `;
 const EXTRA_TASKS = `
+import logging
 from concurrent.futures import ThreadPoolExecutor
+from logging.handlers import BufferingHandler
+
+from django.db import connections
 
 import synod
 from shop.models import Order
 
 threads = ThreadPoolExecutor(1)
+pool_log = BufferingHandler(10_000)
+logging.getLogger("psycopg.pool").addHandler(pool_log)
+logging.getLogger("psycopg.pool").setLevel(logging.INFO)
 
-@synod.task(name="pooled")
-def count_with_pool():
-    return Order.objects.using("pooled").count()
+@synod.task(name="plain")
+def count(database):
+    return Order.objects.using(database).count()
 
 @synod.task(name="threaded")
-def count_in_thread():
-    return threads.submit(Order.objects.count).result()
+def count_in_thread(database):
+    return threads.submit(Order.objects.using(database).count).result()
 
 @synod.task(name="async")
-async def count_async():
-    return await Order.objects.acount()
+async def count_async(database):
+    return await Order.objects.using(database).acount()
+
+@synod.task(name="broken")
+def count_broken_connections(database):
+    pool_log.flush()
+    connections[database].ensure_connection()
+    return sum(record.getMessage().startswith("connection failed check") for record in pool_log.buffer)
 `;
 
 interface Span {
@@ -116,7 +132,7 @@ const programs = 'path' in found ? found.path : undefined;
     const [port = 0] = await freePorts(1);
     site = `http://127.0.0.1:${port}`;
     startCommand('runserver', '--noreload', `127.0.0.1:${port}`);
-    startCommand('synod_worker', '--processes=1', `--address=${cluster.addresses.join(',')}`);
+    startCommand('synod_worker', '--processes=1', '--concurrency=3', `--address=${cluster.addresses.join(',')}`);
     await until('the web server', async () => (await fetch(site)).text());
   });
 
@@ -172,21 +188,53 @@ const programs = 'path' in found ? found.path : undefined;
     expect(await (await request(`/orders/${id}`)).json()).toEqual({ id, receipt: '2 x tea: 8 EUR' });
   });
 
+  async function runTask(handler: string, database: string): Promise<Job> {
+    const { jobId } = await client().submit({
+      handler: { handler, payload: Buffer.from(JSON.stringify({ database })) },
+    });
+    return client().wait(jobId, { timeoutMs: HANG_LIMIT_MS });
+  }
+
+  async function restartPostgres(): Promise<void> {
+    await postgres?.stop();
+    await postgres?.start();
+  }
+
   it('fails no job after Postgres has restarted, however the job gets its connection', async () => {
     async function failures(): Promise<string[]> {
-      const jobs = [(await orderAndWait()).job];
-      for (const handler of ['pooled', 'threaded', 'async']) {
-        const { jobId } = await client().submit({ handler: { handler } });
-        jobs.push(await client().wait(jobId, { timeoutMs: HANG_LIMIT_MS }));
-      }
+      const running = ['default', 'pooled', 'default_pool'].flatMap((database) =>
+        ['plain', 'threaded', 'async'].map((handler) => runTask(handler, database)),
+      );
+      const jobs = [...(await Promise.all(running)), (await orderAndWait()).job];
       return jobs.filter(({ state }) => state !== 'succeeded').map(({ attempts }) => attempts[0]?.message ?? '');
     }
     expect(await failures()).toEqual([]);
 
-    await postgres?.stop();
-    await postgres?.start();
+    await restartPostgres();
 
     expect(await failures()).toEqual([]);
+  });
+
+  // From the second broken connection on, the pool would pause before it tries the next.
+  it('lets a job meet only one broken connection of a pool', async () => {
+    await runTask('broken', 'pooled');
+    await restartPostgres();
+
+    const { attempts } = await runTask('broken', 'pooled');
+
+    expect(Buffer.from(attempts[0]?.result ?? []).toString()).toBe('1');
+  });
+
+  it('keeps reconnecting a pool, without backing off, while a job waits for Postgres', async () => {
+    const rounds = () => readFileSync(join(directory, 'synod_worker.log'), 'utf8').split('reconnection attempt').length;
+    const roundsBefore = rounds();
+    await postgres?.stop();
+
+    const job = runTask('plain', 'on_demand');
+    await until('two rounds of reconnecting', () => rounds() >= roundsBefore + 2 || undefined);
+    await postgres?.start();
+
+    expect((await job).state).toBe('succeeded');
   });
 
   it('reports the exception of a task to Sentry', async () => {

@@ -3,12 +3,14 @@
 import logging
 import threading
 from collections.abc import Awaitable, Callable
+from functools import partial
 from typing import Any
 from weakref import WeakSet
 
 from asgiref.sync import ThreadSensitiveContext, sync_to_async
 from django.core.cache import caches
 from django.db import DatabaseError, InterfaceError, close_old_connections, connections, reset_queries
+from django.db.backends.base.base import BaseDatabaseWrapper
 from django.db.backends.signals import connection_created
 from django.utils import timezone, translation
 
@@ -71,11 +73,16 @@ def _prepare_process() -> None:
         # What the application's start has opened doesn't have the check yet.
         connection.close()
         connection.settings_dict["CONN_HEALTH_CHECKS"] = True
-        if connection.vendor == "postgresql" and connection.settings_dict["OPTIONS"].get("pool"):
-            connection.close_pool()
-            # If an attempt started the pool's threads, they would count as its leftovers when it fails.
-            connection.pool.open(wait=False)
+        if _has_pool(connection):
+            # Only a project with a pool is sure to have psycopg.
+            from synod.django import _pools
+
+            _pools.reopen(connection)
     connection_created.connect(_remember)
+
+
+def _has_pool(connection: Any) -> bool:
+    return connection.vendor == "postgresql" and getattr(connection, "pool", None) is not None
 
 
 def _begin_attempt() -> None:
@@ -125,3 +132,7 @@ def _remember(connection: Any, **_: Any) -> None:
     if not getattr(_this_thread, "runs_attempts", False):
         with _lock:
             _other_connections.add(connection)
+        if _has_pool(connection):
+            # Django leaves this check to the pool, but such a thread keeps its connection from one job to the next.
+            check = BaseDatabaseWrapper.close_if_health_check_failed  # type: ignore[attr-defined]
+            connection.close_if_health_check_failed = partial(check, connection)
