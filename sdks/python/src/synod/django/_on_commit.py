@@ -43,7 +43,10 @@ def submit_on_commit(
         )
     job = snapshot(job)
     _check(job)
-    pending = {using} if using else databases_in_transaction() or {DEFAULT_DB_ALIAS}
+    pending = {using} if using else databases_in_transaction() or _database_outside_autocommit()
+    if not pending:
+        _submit(job, idempotency_key, robust=robust)
+        return
 
     def committed(alias: str) -> None:
         pending.discard(alias)
@@ -61,6 +64,19 @@ def databases_in_transaction() -> set[str]:
         for connection in connections.all(initialized_only=True)
         if any(not getattr(block, "_from_testcase", False) for block in getattr(connection, "atomic_blocks", ()))
     }
+
+
+def _database_outside_autocommit() -> set[str]:
+    """The default database if it is outside autocommit mode. In a project without one, the first database that is.
+
+    Django's `on_commit` then lets a `TestCase` capture the job, or refuses a transaction that is managed by hand.
+    """
+    has_default = connections.settings[DEFAULT_DB_ALIAS]["ENGINE"] != "django.db.backends.dummy"
+    for connection in connections.all(initialized_only=True):
+        is_candidate = connection.alias == DEFAULT_DB_ALIAS or not has_default
+        if is_candidate and connection.connection is not None and not connection.get_autocommit():
+            return {connection.alias}
+    return set()
 
 
 def _check(job: Any) -> None:
