@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import inspect
 import os
+import sys
 import traceback
 from collections.abc import Awaitable, Callable
 from typing import Any
@@ -11,9 +12,10 @@ from typing import Any
 from asgiref.sync import sync_to_async
 from django.utils import timezone
 
+from synod._default_client import worker_connection
 from synod.context import Context
 from synod.django._settings import WORKER_ID_VARIABLE
-from synod.django._task_results import Call, class_line, class_path, new_result, update
+from synod.django._task_results import TRACEBACK_LINE, Call, class_line, class_path, new_result, update
 from synod.django._tasks_api import (
     Task,
     TaskContext,
@@ -94,6 +96,9 @@ class _Attempt:
         errors = [TaskError(exception_class_path=class_path(type(error)), traceback=text)]
         self._finish(status=TaskResultStatus.FAILED, errors=errors)
         self._context.log(class_line(error))
+        # A test client records the traceback alone, so it needs no separator.
+        if worker_connection:
+            print(TRACEBACK_LINE, file=sys.stderr, flush=True)
 
     def _finish(self, **fields: Any) -> None:
         update(self._result, finished_at=timezone.now(), **fields)

@@ -24,6 +24,11 @@ _STATUSES = {
     "expired": TaskResultStatus.FAILED,
 }
 _CLASS_LINE = re.compile(rb"\[raised (\S+)\]$", re.MULTILINE)
+_TAIL_BYTES = 4_096
+"""How much of an attempt's stderr a worker puts into the job's record."""
+
+TRACEBACK_LINE = "[the task has failed]"
+"""The line of stderr that separates a task's own output from the traceback, which the worker writes after it."""
 
 
 @dataclass
@@ -101,8 +106,16 @@ def _error_of(attempt: Attempt) -> TaskError:
         path = f"builtins.{attempt.error_type}"
     else:
         path = class_path(JobFailedError)
-    _, heading, frames = attempt.stderr_tail.decode(errors="replace").rpartition("Traceback (most recent call last):")
-    return TaskError(exception_class_path=path, traceback=heading + frames if paths or heading else attempt.message)
+    has_raised = bool(paths) or b"Traceback (most recent call last):" in attempt.stderr_tail
+    return TaskError(exception_class_path=path, traceback=_traceback_of(attempt) if has_raised else attempt.message)
+
+
+def _traceback_of(attempt: Attempt) -> str:
+    _, separator, text = attempt.stderr_tail.decode(errors="replace").rpartition(f"{TRACEBACK_LINE}\n")
+    if separator or len(attempt.stderr_tail) != _TAIL_BYTES:
+        return text or attempt.message
+    # A traceback starts with the causes, so they are cut off first. The message still names them.
+    return f"{attempt.message}\n[the start of the traceback is only in the job's log]\n{text}"
 
 
 def _start_of(attempt: Attempt) -> datetime | None:

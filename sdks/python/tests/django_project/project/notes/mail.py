@@ -1,5 +1,6 @@
 """Tasks of Django's Tasks API, outside `tasks`."""
 
+import sys
 from typing import TYPE_CHECKING, Any
 
 import django
@@ -38,6 +39,18 @@ async def count_behind_wrapper(text: str) -> int:
 @task()
 def bounce() -> None:
     raise Bounced("no such address")
+
+
+@task()
+def bounce_with_cause(characters_before: int = 0, message_characters: int = 0) -> None:
+    print("Traceback (most recent call last):\nunrelated output" + "." * characters_before, file=sys.stderr)
+    try:
+        try:
+            raise KeyError("ann") from OSError("a cause without frames")
+        except KeyError:
+            raise LookupError("no mailbox")  # noqa: B904
+    except LookupError as error:
+        raise Bounced("no such address" + "." * message_characters) from error
 
 
 def undeclared() -> None:
