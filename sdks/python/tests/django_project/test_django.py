@@ -28,6 +28,41 @@ def test_eager_mode_commits_and_settings(project: Path) -> None:
     assert "Ran 0 tests" not in manage(project, "test", "notes.test_without_worker")
 
 
+def append(path: Path, *lines: str) -> None:
+    with path.open("a", encoding="utf-8") as file:
+        file.writelines(f"{line}\n" for line in lines)
+
+
+def test_delay_on_commit_needs_no_default_database(project: Path) -> None:
+    append(project / "settings.py", 'DATABASES["default"] = {}', 'DATABASES["other"]["TEST"] = {"DEPENDENCIES": []}')
+    assert "Ran 4 tests" in manage(project, "test", "notes.test_without_default_database")
+
+
+def test_the_checks_name_the_mistakes_in_tasks_although_nothing_imports_the_tasks_api(project: Path) -> None:
+    append(
+        project / "settings.py",
+        'INSTALLED_APPS = ["synod.django", "notes"]',
+        'TASKS["default"]["QUEUES"] += ["bulk mail", 7]',
+        'TASKS["text"] = {**TASKS["default"], "QUEUES": "mail"}',
+        'TASKS["keys"] = {**TASKS["default"], "QUEUES": ["default"], "QUEUE": "mail", "OPTIONS": {"retries": 3}}',
+    )
+    report = manage(project, "check", status=1)
+    assert sorted(re.findall(r"\(synod\.(\w+)\)", report)) == ["E003", "E004", "E005", "E005", "W005"]
+    assert "TASKS['default']['QUEUES'] has 'bulk mail'" in report
+
+
+def test_the_checks_name_the_tasks_whose_names_or_queues_the_cluster_would_refuse(project: Path) -> None:
+    append(project / "settings.py", 'TASKS["default"]["QUEUES"] = []', 'ROOT_URLCONF = "urls"')
+    append(project / "urls.py", "import synod", "urlpatterns = []", '@synod.task(queue="a b")', "def export(): ...")
+    append(project / "notes/mail.py", '@task(queue_name="c d")', "def digest(): ...", "@task()", "def grüße(): ...")
+    report = manage(project, "check", status=1)
+    assert sorted(re.findall(r"\(synod\.(\w+)\) The task (\S+)", report)) == [
+        ("E005", "notes.mail.digest"),
+        ("E005", "urls.export"),
+        ("E006", "notes.mail.grüße"),
+    ]
+
+
 def test_the_code_in_the_manual_passes_its_own_test(project: Path) -> None:
     page = Path(__file__).parents[4] / "docs/using/django.md"
     (project / "shop").mkdir()

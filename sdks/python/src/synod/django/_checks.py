@@ -1,12 +1,38 @@
 """System checks, which `manage.py check`, `runserver`, `test` and `synod_worker` run."""
 
-from typing import Any
+from collections.abc import Callable
+from contextlib import suppress
+from typing import Any, cast
 
 from django.conf import settings
 from django.core import checks
 
 import synod
-from synod.django import _settings
+from synod.django import _discovery, _settings
+from synod.django._names import QUEUE_NAME
+
+_BACKEND = "synod.django.backend.SynodBackend"
+
+
+def register() -> None:
+    checks.register(check_settings, "synod")
+    checks.register(check_queues, "synod")
+    checks.register(check_deployment, "synod", deploy=True)
+    entries = getattr(settings, "TASKS", None) if settings.is_overridden("TASKS") else None
+    if isinstance(entries, dict) and any(isinstance(entry, dict) and "BACKEND" in entry for entry in entries.values()):
+        checks.register(_tasks_api_check(), "synod")
+
+
+def _tasks_api_check() -> Callable[..., Any]:
+    """Django checks its task backends only if something has imported the Tasks API before the checks start."""
+    try:
+        from synod.django._tasks_api import check_tasks
+    except ImportError as error:
+        # Another backend may work with an older django-tasks.
+        is_ours = any(entry.get("BACKEND") == _BACKEND for entry in settings.TASKS.values())
+        messages = [checks.Error(f"{error}.", id="synod.E007")] if is_ours else []
+        return lambda **_: messages
+    return cast("Callable[..., Any]", check_tasks)
 
 
 def check_settings(**_: Any) -> list[checks.CheckMessage]:
@@ -27,6 +53,19 @@ def check_settings(**_: Any) -> list[checks.CheckMessage]:
             synod.Client(**_settings.client_arguments()).close()
         except synod.SynodError as error:
             messages.append(checks.Warning(f"Jobs can't be submitted: {error}", id="synod.W003"))
+    return messages
+
+
+def check_queues(**_: Any) -> list[checks.CheckMessage]:
+    """Checks the tasks that the apps and the URLconf import. Django's own check reports an error in the URLconf."""
+    with suppress(Exception):
+        _discovery.import_urls()
+    messages: list[checks.CheckMessage] = []
+    for handler in _discovery.loaded(synod.Handler):
+        queue = handler.options.get("queue")
+        if queue and not QUEUE_NAME.accepts(queue):
+            message = f"The task {handler.name} has the queue {queue!r}, whose name Synod refuses."
+            messages.append(checks.Error(message, QUEUE_NAME.hint, id="synod.E005"))
     return messages
 
 

@@ -29,12 +29,16 @@ def import_tasks() -> None:
             importlib.import_module(f"{app.name}.tasks")
     for name in _settings.read().get("IMPORTS", ()):
         importlib.import_module(name)
-    # The views may import further tasks, and connect signal receivers that a task relies on.
-    if urls := getattr(settings, "ROOT_URLCONF", None):
-        importlib.import_module(urls)
+    import_urls()
     for app in apps.get_app_configs():
         if not app.name.startswith(("django.", "synod.")):
             _import_other_modules(app)
+
+
+def import_urls() -> None:
+    """The views may import further tasks, and connect signal receivers that a task relies on."""
+    if urls := getattr(settings, "ROOT_URLCONF", None):
+        importlib.import_module(urls)
 
 
 def loaded(kind: type[Value]) -> list[Value]:

@@ -17,6 +17,7 @@ if TYPE_CHECKING or django.VERSION < (6,) or "django_tasks" in settings.INSTALLE
         from django_tasks import signals, task_backends
         from django_tasks.backends.base import BaseTaskBackend
         from django_tasks.base import Task, TaskContext, TaskError, TaskResult, TaskResultStatus
+        from django_tasks.checks import check_tasks
         from django_tasks.exceptions import TaskResultDoesNotExist
         from django_tasks.utils import normalize_json
     except ImportError as error:
@@ -25,6 +26,7 @@ else:
     from django.tasks import signals, task_backends
     from django.tasks.backends.base import BaseTaskBackend
     from django.tasks.base import Task, TaskContext, TaskError, TaskResult, TaskResultStatus
+    from django.tasks.checks import check_tasks
     from django.tasks.exceptions import TaskResultDoesNotExist
     from django.utils.json import normalize_json
 
@@ -36,6 +38,7 @@ __all__ = [
     "TaskResult",
     "TaskResultDoesNotExist",
     "TaskResultStatus",
+    "check_tasks",
     "missing_result",
     "normalize_json",
     "send_signal",

@@ -5,7 +5,6 @@ from typing import Any
 
 from asgiref.sync import sync_to_async
 from django.apps import AppConfig
-from django.core import checks
 from django.core.signals import setting_changed
 
 import synod
@@ -20,16 +19,18 @@ class SynodConfig(AppConfig):
     name = "synod.django"
     label = "synod"
     verbose_name = "Synod"
+    has_started = False
+    """Unlike `apps.is_installed`, this stays true in a test that limits its `available_apps`."""
 
     def __init__(self, app_name: str, app_module: Any) -> None:
         super().__init__(app_name, app_module)
+        SynodConfig.has_started = True
         # Models and other apps may use the default client before `ready`.
         if not _default_client.worker_connection:
             _default_client.use_settings(_create_client)
 
     def ready(self) -> None:
-        checks.register(_checks.check_settings, "synod")
-        checks.register(_checks.check_deployment, "synod", deploy=True)
+        _checks.register()
         if _default_client.worker_connection:
             # This is a worker's process, whose default client already leads to the worker's cluster.
             from synod.django import _connections

@@ -13,7 +13,7 @@ from django.utils import timezone
 import synod
 from synod._delay import submit_now
 from synod._warnings import warn_once
-from synod.django import _discovery
+from synod.django import _backend_checks, _discovery
 from synod.django._eager import EagerClient
 from synod.django._on_commit import databases_in_transaction
 from synod.django._task_handlers import handler_for
@@ -27,6 +27,7 @@ from synod.django._tasks_api import (
     send_signal,
     task_backends,
 )
+from synod.django.apps import SynodConfig
 from synod.testing import TestClient
 
 __all__ = ["SynodBackend"]
@@ -45,8 +46,12 @@ class SynodBackend(BaseTaskBackend):
     supports_get_result = True
     supports_priority = True
 
+    def __init__(self, alias: str, params: dict[str, Any]) -> None:
+        super().__init__(alias, params)
+        self._entry = params
+
     def enqueue(self, task: Task[Any, Any], args: Any, kwargs: Any) -> TaskResult[Any]:
-        if not apps.is_installed("synod.django"):
+        if not SynodConfig.has_started:
             raise ImproperlyConfigured(_NOT_INSTALLED)
         self.validate_task(task)
         _warn_in_transaction(task)
@@ -89,14 +94,16 @@ class SynodBackend(BaseTaskBackend):
     def check(self, **kwargs: Any) -> Iterable[checks.CheckMessage]:
         if not apps.is_installed("synod.django"):
             yield checks.Error(_NOT_INSTALLED, id="synod.E002")
-        if self.options:
-            message = f"TASKS[{self.alias!r}] has OPTIONS, but SynodBackend takes none."
-            yield checks.Error(message, "The setting SYNOD says how to reach the cluster.", id="synod.E003")
+        yield from _backend_checks.check_entry(self.alias, self._entry)
+        yield from _backend_checks.check_tasks(self)
 
     def handler(self, task: Task[Any, Any], queue: str) -> synod.Handler[Call, Any]:
+        return handler_for(task, self.handler_name(task, queue), queue)
+
+    def handler_name(self, task: Task[Any, Any], queue: str) -> str:
         """Jobs find workers by their handler's name. So `--queues` needs a task to have a name for each queue."""
         has_plain_name = queue == "default" or not self.queues
-        return handler_for(task, task.module_path if has_plain_name else f"{task.module_path}:{queue}", queue)
+        return task.module_path if has_plain_name else f"{task.module_path}:{queue}"
 
     def _job_of(self, task: Task[Any, Any], call: Call) -> synod.HandlerJob[Any]:
         handler = self.handler(task, task.queue_name)

@@ -8,6 +8,7 @@ from asgiref.sync import async_to_sync
 from django.utils import timezone
 
 import synod
+from synod.django._names import HANDLER_NAME, QUEUE_NAME
 from synod.django._tasks_api import TaskResultDoesNotExist
 
 from . import mail
@@ -62,6 +63,36 @@ class Backend(TestCase):
         self.assertIs(error.exception_class, mail.Bounced)
         self.assertIn('raise Bounced("no such address")', error.traceback)
 
+    def test_a_traceback_has_all_causes_and_none_of_the_tasks_output(self) -> None:
+        for characters_before in (0, 10_000):
+            [error] = finished(mail.bounce_with_cause.enqueue(characters_before)).errors
+            self.assertRegex(
+                error.traceback,
+                r"(?s)\AOSError: a cause without frames\n.*direct cause.*KeyError: 'ann'\n.*During handling"
+                r".*LookupError: no mailbox\n.*direct cause.*Bounced: no such address\n\Z",
+            )
+            self.assertNotIn("unrelated output", error.traceback)
+
+    def test_a_traceback_that_is_cut_says_so_and_names_the_causes(self) -> None:
+        [error] = finished(mail.bounce_with_cause.enqueue(message_characters=5_000)).errors
+        self.assertIs(error.exception_class, mail.Bounced)
+        self.assertIn("caused by LookupError: no mailbox", error.traceback)
+        self.assertIn("only in the job's log", error.traceback)
+
+    def test_the_checks_have_the_same_rules_for_names_as_the_cluster(self) -> None:
+        def is_accepted(queue: str, handler: str) -> bool:
+            try:
+                synod.default_client().submit({"queue": queue, "handler": {"handler": handler}})
+            except synod.InvalidArgumentError:
+                return False
+            return True
+
+        names = ["a", "9.a_b-C", "a b", "_a", "-a", "a:b", "a/b", "a,b", "ä", "a\n"]
+        for name in [*names, *("a" * length for length in (64, 65, 128, 129))]:
+            with self.subTest(name):
+                self.assertEqual(QUEUE_NAME.accepts(name), is_accepted(name, "absent"))
+                self.assertEqual(HANDLER_NAME.accepts(name), is_accepted("default", name))
+
     def test_a_deferred_task_waits_and_can_be_cancelled(self) -> None:
         result = mail.send.using(run_after=timezone.now() + timedelta(days=1)).enqueue("ann")
         self.assertEqual(synod.default_client().get(result.id).state, "waiting")
@@ -74,7 +105,7 @@ class Backend(TestCase):
         run(writing.describe_state.job())
         [worker] = synod.default_client().workers()
         offered = [name for name in worker.handlers if not name.startswith("notes.tasks.")]
-        tasks = ("bounce", "count", "count_behind_wrapper", "send")
+        tasks = ("bounce", "bounce_with_cause", "count", "count_behind_wrapper", "send")
         names = [f"notes.mail.{name}{queue}" for name in tasks for queue in ("", ":mail")]
         self.assertEqual(offered, names)
 

@@ -106,6 +106,11 @@ class EagerMode(TestCase):
         statuses = [note.text.split()[1] for note in Note.objects.order_by("pk")]
         self.assertEqual(statuses, ["READY", "RUNNING", "FAILED"])
 
+    def test_the_traceback_in_a_result_has_all_causes(self) -> None:
+        with self.assertLogs(level="ERROR"):
+            [error] = mail.bounce_with_cause.enqueue().errors
+        self.assertRegex(error.traceback, r"(?s)\AOSError.*KeyError: 'ann'.*LookupError: no mailbox.*Bounced: no such")
+
 
 class OnCommit(TransactionTestCase):
     databases = "__all__"
@@ -120,6 +125,13 @@ class OnCommit(TransactionTestCase):
     def test_without_a_transaction_the_job_is_submitted_at_once(self) -> None:
         writing.write.delay_on_commit([])
         self.assertEqual(self.submitted(), 1)
+
+    def test_a_transaction_that_is_managed_by_hand_is_refused(self) -> None:
+        transaction.set_autocommit(False)
+        self.addCleanup(transaction.set_autocommit, True)
+        with self.assertRaises(transaction.TransactionManagementError):
+            writing.write.delay_on_commit([])
+        self.assertEqual(self.submitted(), 0)
 
     def test_a_rolled_back_savepoint_submits_nothing(self) -> None:
         with transaction.atomic(), transaction.atomic():
@@ -176,6 +188,14 @@ class OnCommit(TransactionTestCase):
     def test_the_backend_warns_inside_a_transaction(self) -> None:
         with transaction.atomic(), self.assertWarnsMessage(synod.SynodWarning, "on_commit"):
             mail.send.enqueue("ann")
+
+
+@override_settings(SYNOD={"EAGER": True})
+class FewerApps(TransactionTestCase):
+    available_apps = ("notes",)
+
+    def test_the_backend_works_in_a_test_that_leaves_its_app_out(self) -> None:
+        self.assertEqual(mail.send.enqueue("ann").status, "SUCCESSFUL")
 
 
 class Settings(SimpleTestCase):
