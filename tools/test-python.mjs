@@ -15,6 +15,7 @@ const STATIC_CHECKS = [
   ['ruff', 'format', '--check', ...RUFF_FOLDERS],
   ['ruff', 'check', ...RUFF_FOLDERS],
   ['lint.check_internals'],
+  ['lint.check_portability'],
   ['mypy'],
 ];
 

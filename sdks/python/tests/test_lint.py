@@ -1,4 +1,4 @@
-"""Lint keeps Python's internals and patches inside the worker's safeguards, and the safeguards out of its core."""
+"""Lint keeps internals and patches inside the safeguards, the safeguards out of the core, and Linux in its module."""
 
 import subprocess
 import sys
@@ -56,3 +56,22 @@ def test_patches_and_private_attributes_are_refused_outside_the_safeguards(
     [line] = run_module("lint.check_internals", str(tmp_path)).splitlines()
     assert CORE in line
     assert problem in line
+
+
+@pytest.mark.parametrize(
+    ("source", "name"),
+    [
+        ("import os\nos.pidfd_open(1)", "os.pidfd_open"),
+        ("from signal import sigtimedwait", "signal.sigtimedwait"),
+        ("def status(pid): return open(f'/proc/{pid}/status')", "/proc/"),
+    ],
+)
+def test_calls_that_macos_lacks_are_refused_outside_the_module_for_linux(
+    source: str, name: str, tmp_path: Path
+) -> None:
+    for path in (SAFEGUARD, "worker/core/system/linux.py"):
+        (tmp_path / path).parent.mkdir(parents=True)
+        (tmp_path / path).write_text(source)
+    [line] = run_module("lint.check_portability", str(tmp_path)).splitlines()
+    assert SAFEGUARD in line
+    assert f"only Linux has {name}" in line

@@ -19,6 +19,9 @@ from synod.testing.cluster import LocalCluster, is_setting
 
 HANG_LIMIT = timedelta(minutes=2)
 
+#: A worker with these variables runs as on macOS. With SYNOD_TEST_SYSTEM=posix for pytest, all workers get them.
+WITHOUT_LINUX = {"SYNOD_TEST_SYSTEM": "posix", "PYTHONPATH": str(Path(__file__).with_name("without_linux"))}
+
 
 def until(condition: Callable[[], object]) -> None:
     deadline = time.monotonic() + HANG_LIMIT.total_seconds()
@@ -34,10 +37,16 @@ class Harness:
         self.directory = directory
         self.client = synod.Client(cluster.http_urls)
         self._environment = {name: value for name, value in os.environ.items() if not is_setting(name)} | cluster.env
+        if os.environ.get("SYNOD_TEST_SYSTEM") == "posix":
+            self.remove_linux()
         self._workers: dict[str, subprocess.Popen[bytes]] = {}
         self._job_ids: list[str] = []
         for module in ["tasks.py", "untidy.py"]:
             shutil.copy(Path(__file__).with_name(module), directory)
+
+    def remove_linux(self) -> None:
+        """Makes later workers run as on macOS."""
+        self._environment |= WITHOUT_LINUX
 
     def spawn(self, *arguments: str, output: int | None = None) -> subprocess.Popen[bytes]:
         worker_id = f"python-{os.urandom(4).hex()}"

@@ -71,6 +71,12 @@ def hold_gil(seconds: int) -> int:
     return int(ctypes.PyDLL(None).sleep(seconds))
 
 
+def start_daemon(lock: int) -> None:
+    """Starts an orphan that is as far from this process as the worker promises to follow it."""
+    detach = os.setpgrp if os.environ.get("SYNOD_TEST_SYSTEM") == "posix" else os.setsid
+    subprocess.run("sleep 600 &", shell=True, check=True, pass_fds=[lock], preexec_fn=detach)
+
+
 def lock_and_start_daemon() -> bool:
     """Takes a lock that lasts while this process or its daemon lives. Returns False if the lock is taken."""
     lock = os.open("lock", os.O_CREAT | os.O_RDWR)
@@ -78,7 +84,7 @@ def lock_and_start_daemon() -> bool:
         fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
     except BlockingIOError:
         return False
-    subprocess.run("sleep 600 &", shell=True, check=True, pass_fds=[lock], start_new_session=True)
+    start_daemon(lock)
     Path("started").touch()
     return True
 

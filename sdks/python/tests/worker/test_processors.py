@@ -4,7 +4,7 @@ from pathlib import Path
 
 import pytest
 
-from synod.worker import processors
+from synod.worker.core.system import cgroups
 from synod.worker.options import parse_options
 
 V1 = {"cpu.cfs_period_us": "100000\n"}
@@ -30,7 +30,7 @@ def test_the_lowest_quota_of_a_control_group_and_its_ancestors_counts(
     for name, text in files.items():
         (tmp_path / "mount" / name).parent.mkdir(parents=True, exist_ok=True)
         (tmp_path / "mount" / name).write_text(text)
-    assert processors.cpu_quota(tmp_path) == quota
+    assert cgroups.cpu_quota(tmp_path) == quota
 
 
 @pytest.mark.parametrize(("quota", "processes"), [(0.1, 1), (2.5, 3), (16, 4), (math.inf, 4)])
@@ -38,5 +38,5 @@ def test_the_default_number_of_processes_follows_quota_and_affinity(
     monkeypatch: pytest.MonkeyPatch, quota: float, processes: int
 ) -> None:
     monkeypatch.setattr(os, "sched_getaffinity", lambda _: {0, 1, 6, 7})
-    monkeypatch.setattr(processors, "cpu_quota", lambda _: quota)
+    monkeypatch.setattr(cgroups, "cpu_quota", lambda: quota)
     assert parse_options(["worker", "tasks"], {}).processes == processes

@@ -6,7 +6,7 @@ from datetime import timedelta
 import pytest
 
 from synod.worker.core.attempt import Attempt
-from synod.worker.core.process_tree import descendants
+from synod.worker.core.system.process_tree import descendants
 from synod.worker.generated import wire
 from synod.worker.safeguards.interruptions.in_supervisor import Interruptions
 

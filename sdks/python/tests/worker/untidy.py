@@ -63,7 +63,9 @@ def leave(what: str, context: synod.Context) -> None:
             time.sleep(0.01)
     elif what == "daemon":
         with lock:
-            subprocess.run("sleep 600 &", shell=True, check=True, pass_fds=[lock.fileno()], start_new_session=True)
+            # Only on Linux does the worker follow an orphan into another session.
+            detach = os.setpgrp if os.environ.get("SYNOD_TEST_SYSTEM") == "posix" else os.setsid
+            subprocess.run("sleep 600 &", shell=True, check=True, pass_fds=[lock.fileno()], preexec_fn=detach)
     elif what == "fork":
         with lock:
             if os.fork() == 0:

@@ -11,5 +11,5 @@ A handler can block every thread of its process by holding the GIL, so the super
 supervisor can be suspended or killed, so a third process enforces the lease.
 
 Begin with `Runner._run` in core/runner.py, which takes a job from its assignment to its report. The core knows the
-safeguards only through core/safeguard.py.
+safeguards only through core/safeguard.py. What differs between Linux and macOS is in core/system.
 """

@@ -4,7 +4,6 @@ import asyncio
 import logging
 import os
 import signal
-import sys
 import traceback
 from collections.abc import Sequence
 from contextlib import suppress
@@ -12,8 +11,11 @@ from contextlib import suppress
 from synod.worker.core.errors import WorkerError
 from synod.worker.core.options import WorkerOptions
 from synod.worker.core.output.own_output import OwnOutput
-from synod.worker.core.process_tree import STOP_SIGNALS
+from synod.worker.core.system import host
+from synod.worker.core.system.process_tree import STOP_SIGNALS
 from synod.worker.options import parse_options
+
+_logger = logging.getLogger("synod.worker")
 
 
 def main(arguments: Sequence[str]) -> int:
@@ -23,13 +25,12 @@ def main(arguments: Sequence[str]) -> int:
 
 def run(options: WorkerOptions) -> int:
     """Runs a worker until it stops, and returns the exit status. Its children get this process's environment."""
-    if os.name != "posix":
-        print("The worker needs Linux. On Windows, run it in WSL or in a container.", file=sys.stderr)
-        return 1
     # A request to stop waits until the supervisor can handle it.
     signal.pthread_sigmask(signal.SIG_BLOCK, STOP_SIGNALS)
     output = OwnOutput()
     _log_to(output, options.log_level)
+    if host.weaker_guarantees:
+        _logger.warning("Some guarantees are weaker here than on Linux. %s", " ".join(host.weaker_guarantees))
     _raise_open_file_limit()
 
     # grpc reads these variables when it is imported. The supervisor only spawns, so it needs no fork handlers.
@@ -55,17 +56,19 @@ def run(options: WorkerOptions) -> int:
 def _log_to(output: OwnOutput, level: str) -> None:
     """Under `manage.py`, the root logger has the application's handlers, which could block the supervisor."""
     logging.basicConfig(handlers=[output])
-    logger = logging.getLogger("synod.worker")
-    logger.handlers = [output]
-    logger.propagate = False
-    logger.disabled = False
-    logger.setLevel(level)
+    _logger.handlers = [output]
+    _logger.propagate = False
+    _logger.disabled = False
+    _logger.setLevel(level)
 
 
 def _raise_open_file_limit() -> None:
-    """Each child costs the supervisor six descriptors, and the usual soft limit is 1,024."""
+    """Each child costs the supervisor six descriptors, and the usual soft limit is 1,024, or 256 on macOS."""
     import resource
 
     soft, hard = resource.getrlimit(resource.RLIMIT_NOFILE)
-    with suppress(ValueError, OSError):
-        resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, min(hard, 65_536)), hard))
+    # macOS may refuse more than 10,240, even if the hard limit is infinite.
+    for wanted in (65_536, 10_240):
+        with suppress(ValueError, OSError):
+            resource.setrlimit(resource.RLIMIT_NOFILE, (max(soft, min(hard, wanted)), hard))
+            return

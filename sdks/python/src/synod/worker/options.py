@@ -13,7 +13,7 @@ from dataclasses import fields
 from typing import Any
 
 from synod.worker.core.options import WorkerOptions
-from synod.worker.processors import usable_processors
+from synod.worker.core.system import host
 from synod.worker.safeguards import safeguard_names  # noqa: TID251 (imports no safeguard)
 
 _DEFAULT_ADDRESSES = "127.0.0.1:7401,127.0.0.1:7402,127.0.0.1:7403"
@@ -47,14 +47,16 @@ def add_flags(parser: argparse.ArgumentParser, environment: Mapping[str, str]) -
 
 def options_of(parsed: Mapping[str, Any], parser: argparse.ArgumentParser) -> WorkerOptions:
     """Takes `modules` and the values of the worker's flags from `parsed`. Reports a problem with `parser.error`."""
+    if problem := host.problem():
+        parser.exit(1, f"{problem}\n")
     values = {option.name: parsed[option.name] for option in fields(WorkerOptions)}
     values["labels"] = dict(values["labels"])
     values["resources"] = dict(values["resources"])
     options = WorkerOptions(**values)
     if options.capacity > _MAX_CAPACITY:
         parser.error(f"--processes times --concurrency is {options.capacity}, and may be at most {_MAX_CAPACITY}")
-    if options.max_memory_bytes is not None and not os.path.exists("/proc/self/statm"):
-        parser.error("--max-memory needs Linux's /proc: use --max-jobs-per-process here")
+    if options.max_memory_bytes is not None and not host.resident_bytes(os.getpid()):
+        parser.error("--max-memory can't measure processes on this system: use --max-jobs-per-process")
     if problem := _security_problem(options):
         parser.error(problem)
     return options
@@ -65,7 +67,7 @@ def _add_worker_options(parser: argparse.ArgumentParser) -> None:
     add(
         "--processes",
         type=_count,
-        default=usable_processors(),
+        default=host.usable_processors(),
         metavar="N",
         help="child processes (default: one a processor, within the CPU quota: %(default)s here)",
     )
@@ -201,9 +203,9 @@ def _tls_problem(options: WorkerOptions) -> str | None:
 
 
 def _is_loopback(address: str) -> bool:
-    host = address.rpartition(":")[0].strip("[]")
+    name = address.rpartition(":")[0].strip("[]")
     try:
-        return host == "localhost" or ipaddress.ip_address(host).is_loopback
+        return name == "localhost" or ipaddress.ip_address(name).is_loopback
     except ValueError:
         return False
 

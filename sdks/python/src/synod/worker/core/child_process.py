@@ -4,19 +4,17 @@ import asyncio
 import logging
 import math
 import os
-import select
 import signal
 import socket
 import subprocess
 import sys
-import tempfile
 import time
 from collections.abc import Callable, Collection, Mapping
 from contextlib import suppress
 from functools import partial
 from pathlib import Path
 
-from synod.worker.core import messages, outcome, process_tree, shared_state
+from synod.worker.core import messages, outcome, shared_state
 from synod.worker.core.attempt import Attempt, StopCause
 from synod.worker.core.events import Events, Recipient
 from synod.worker.core.outcome import ProcessExit
@@ -25,6 +23,8 @@ from synod.worker.core.pipe import Pipe
 from synod.worker.core.process_limits import ProcessLimits
 from synod.worker.core.session.journal_outbox import OnAnswer
 from synod.worker.core.session.lease import Lease
+from synod.worker.core.system import host, process_tree
+from synod.worker.core.system.poller import poller
 from synod.worker.generated import wire
 
 _logger = logging.getLogger("synod.worker")
@@ -246,7 +246,7 @@ class ChildProcess:
         return process_exit
 
     def _spawn(self, environment: Mapping[str, str]) -> None:
-        shared_fd = _anonymous_file()
+        shared_fd = host.anonymous_file()
         os.ftruncate(shared_fd, shared_state.SIZE_BYTES)
         self._shared = shared_state.SharedState(shared_fd)
         self._shared.deadline = math.inf
@@ -282,9 +282,7 @@ class ChildProcess:
         self._stops = Pipe(stops)
         self._stdout = Pipe(stdout, partial(self._process_output, is_stderr=False))
         self._stderr = Pipe(stderr, partial(self._process_output, is_stderr=True))
-        self._output_poll = select.poll()
-        for fd in (stdout, stderr):
-            self._output_poll.register(fd, select.POLLIN)
+        self._poll_output = poller(stdout, stderr)
 
     def _receive(self, data: bytes) -> None:
         self._received += data
@@ -433,7 +431,7 @@ class ChildProcess:
 
     def _read_output(self) -> None:
         # Most attempts print nothing, and asking is cheaper than two reads that fail.
-        if self._output_poll.poll(0):
+        if self._poll_output(0):
             self._stdout.read_available()
             self._stderr.read_available()
 
@@ -478,11 +476,3 @@ class ChildProcess:
 def _socket_pair() -> tuple[int, int]:
     ours, theirs = socket.socketpair()
     return ours.detach(), theirs.detach()
-
-
-def _anonymous_file() -> int:
-    # A container may have no writable directory.
-    if hasattr(os, "memfd_create"):
-        return os.memfd_create("synod")
-    with tempfile.TemporaryFile() as file:
-        return os.dup(file.fileno())

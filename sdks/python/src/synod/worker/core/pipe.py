@@ -1,6 +1,7 @@
 """The supervisor's end of a pipe or socket to a child."""
 
 import asyncio
+import errno
 import os
 from collections.abc import Callable
 
@@ -59,6 +60,9 @@ class Pipe:
             del self._unsent[: os.write(self._fd, self._unsent)]
         except BlockingIOError:
             pass
-        except ConnectionError:
+        except OSError as error:
+            # macOS has a third error for a socket whose other end is being closed.
+            if error.errno not in (errno.EPIPE, errno.ECONNRESET, errno.ENOTCONN):
+                raise
             # The child has died, and its watchdog reports that.
             self._unsent.clear()

@@ -1,8 +1,8 @@
 """Decides when a child has run enough jobs or grown too large."""
 
 import logging
-import mmap
-from pathlib import Path
+
+from synod.worker.core.system import host
 
 _logger = logging.getLogger("synod.worker")
 
@@ -35,15 +35,7 @@ class ProcessLimits:
 
     def memory_excess(self, pid: int) -> str | None:
         """Returns why the child must take no more jobs, or None if it may."""
-        if self._max_memory_bytes is None or (used_bytes := _resident_bytes(pid)) <= self._max_memory_bytes:
+        if self._max_memory_bytes is None or (used_bytes := host.resident_bytes(pid)) <= self._max_memory_bytes:
             return None
         limit_mib = self._max_memory_bytes / _MIB
         return f"the process uses {used_bytes / _MIB:.1f} MiB, more than --max-memory ({limit_mib:.1f} MiB)"
-
-
-def _resident_bytes(pid: int) -> int:
-    try:
-        return int(Path(f"/proc/{pid}/statm").read_bytes().split()[1]) * mmap.PAGESIZE
-    except (OSError, IndexError):
-        # The process has just ended.
-        return 0

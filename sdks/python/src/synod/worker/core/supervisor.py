@@ -21,7 +21,6 @@ from synod.worker.core.output.output_relay import OutputRelay
 from synod.worker.core.output.own_output import OwnOutput
 from synod.worker.core.pool import Pool
 from synod.worker.core.process_limits import ProcessLimits
-from synod.worker.core.process_tree import STOP_SIGNALS
 from synod.worker.core.runner import Runner
 from synod.worker.core.safeguard import ExtraSlots, SupervisorSafeguard, Worker
 from synod.worker.core.session.connector import Connector
@@ -31,6 +30,7 @@ from synod.worker.core.session.log_pusher import LogPusher
 from synod.worker.core.session.outbox import Outbox
 from synod.worker.core.session.session import Session
 from synod.worker.core.source_watcher import SourceWatcher
+from synod.worker.core.system.process_tree import STOP_SIGNALS
 from synod.worker.core.tasks import race
 from synod.worker.generated import wire
 

@@ -6,7 +6,6 @@ write `EXIT_CODE WAS_KILLED` to the control socket.
 """
 
 import os
-import select
 import signal
 import sys
 import time
@@ -15,18 +14,21 @@ from contextlib import suppress
 # This file runs as a script and doesn't import the package, which keeps the process small and quick to start.
 TYPE_CHECKING = False
 if TYPE_CHECKING:
-    from synod.worker.core import process_tree, shared_state
+    from synod.worker.core import shared_state
+    from synod.worker.core.system import host, process_tree
+    from synod.worker.core.system.poller import poller
 else:
     sys.path.append(os.path.dirname(__file__))
-    import process_tree
     import shared_state
+    from system import host, process_tree
+    from system.poller import poller
 
 # How soon the watchdog notices that a new attempt has moved the deadline forward. The lease's margin covers this time.
 _POLL_INTERVAL_SECONDS = 0.1
 
 
 def main(control_fd: int, shared_fd: int, command: list[str]) -> None:
-    process_tree.adopt_orphans()
+    host.adopt_orphans()
     os.set_inheritable(control_fd, False)
     shared = shared_state.SharedState(shared_fd)
     signal_fd = _redirect_signals(shared)
@@ -37,6 +39,8 @@ def main(control_fd: int, shared_fd: int, command: list[str]) -> None:
     status = _watch(child, shared, control_fd, signal_fd)
     was_killed = status is None or time.monotonic() >= shared.deadline
     if status is None:
+        # Listing the descendants takes time. A dead child would lose those that the watchdog can't adopt.
+        os.kill(child, signal.SIGSTOP)
         # A child with much memory takes long to exit, and its own children must not run on meanwhile.
         for pid in [child, *process_tree.descendants(os.getpid())]:
             process_tree.kill(pid)
@@ -44,8 +48,6 @@ def main(control_fd: int, shared_fd: int, command: list[str]) -> None:
     process_tree.kill_descendants()
     with suppress(OSError):
         os.write(control_fd, b"%d %d" % (os.waitstatus_to_exitcode(status), was_killed))
-    # The watchdog leads the process group. Outside Linux, this is what kills the processes that handlers started.
-    os.killpg(os.getpid(), signal.SIGKILL)
 
 
 def _redirect_signals(shared: shared_state.SharedState) -> int:
@@ -65,16 +67,14 @@ def _redirect_signals(shared: shared_state.SharedState) -> int:
 
 def _watch(child: int, shared: shared_state.SharedState, control_fd: int, signal_fd: int) -> int | None:
     """Returns the child's wait status when it has ended, or None when it must be killed."""
-    poll = select.poll()
-    poll.register(control_fd, select.POLLIN)
-    poll.register(signal_fd, select.POLLIN)
+    poll = poller(control_fd, signal_fd)
     while (remaining_seconds := shared.deadline - time.monotonic()) > 0:
         pid, status = os.waitpid(-1, os.WNOHANG)
         if pid == child:
             return status
         if pid != 0:
             continue
-        for fd, _ in poll.poll(1000 * min(remaining_seconds, _POLL_INTERVAL_SECONDS)):
+        for fd, _ in poll(1000 * min(remaining_seconds, _POLL_INTERVAL_SECONDS)):
             if fd == control_fd:
                 return None
             os.read(signal_fd, 1024)
@@ -82,4 +82,9 @@ def _watch(child: int, shared: shared_state.SharedState, control_fd: int, signal
 
 
 if __name__ == "__main__":
-    main(int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:])
+    try:
+        main(int(sys.argv[1]), int(sys.argv[2]), sys.argv[3:])
+    except Exception:
+        sys.excepthook(*sys.exc_info())
+    # The watchdog leads the process group. This ends the child and most programs even if they could not be listed.
+    os.killpg(os.getpid(), signal.SIGKILL)

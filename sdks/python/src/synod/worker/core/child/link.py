@@ -1,11 +1,12 @@
 """The child's end of a socket to the supervisor."""
 
 import os
-import select
 import socket
 import threading
+from contextlib import suppress
 
 from synod.worker.core import messages
+from synod.worker.core.system.poller import poller
 
 
 class Link:
@@ -17,8 +18,7 @@ class Link:
         self._pid = os.getpid()
         self._received = bytearray()
         self._lock = threading.RLock()
-        self._poll = select.poll()
-        self._poll.register(fd, select.POLLIN)
+        self._poll = poller(fd)
 
     @property
     def is_inherited(self) -> bool:
@@ -34,7 +34,7 @@ class Link:
 
     def wait_for_data(self, seconds: float) -> bool:
         """Returns False if nothing has arrived within that time."""
-        return bool(self._poll.poll(1000 * seconds))
+        return bool(self._poll(1000 * seconds))
 
     def receive(self) -> messages.Message:
         while (message := messages.take_message(self._received)) is None:
@@ -46,7 +46,9 @@ class Link:
 
     def stop_receiving(self) -> None:
         """Makes `receive` return `Exit`, also in a thread that is waiting in it."""
-        self._socket.shutdown(socket.SHUT_RD)
+        # On macOS, this fails if the supervisor has closed its end, which has the same effect.
+        with suppress(OSError):
+            self._socket.shutdown(socket.SHUT_RD)
 
     def send(self, message: messages.Message) -> None:
         data = messages.encode(message)

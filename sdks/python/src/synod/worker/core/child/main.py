@@ -11,7 +11,7 @@ from synod._default_client import connect_as_worker
 from synod.handlers import Handler
 from synod.hooks.events import observed_outcomes
 from synod.tasks import import_handlers
-from synod.worker.core import messages, process_tree
+from synod.worker.core import messages
 from synod.worker.core.child import errors, sources
 from synod.worker.core.child.executor import Executor
 from synod.worker.core.child.lifecycle import run_start_hooks, run_stop_hooks
@@ -21,13 +21,14 @@ from synod.worker.core.child.process import Process
 from synod.worker.core.child.signals import StopSignals
 from synod.worker.core.safeguard import ChildSafeguard
 from synod.worker.core.shared_state import SharedState
+from synod.worker.core.system import host
 
 CreateSafeguards = Callable[[Process, Collection[str]], list[ChildSafeguard]]
 """Also gets the names of the disabled safeguards."""
 
 
 def main(work_fd: int, stop_fd: int, shared_fd: int, create_safeguards: CreateSafeguards) -> None:
-    process_tree.die_with_parent()
+    host.die_with_parent()
     # A crash in native code then leaves a Python traceback in the attempt's log.
     if sys.version_info >= (3, 14):
         # The C stack would push that traceback out of the end of the log, which the attempt's record keeps.

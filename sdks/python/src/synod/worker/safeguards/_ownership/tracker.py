@@ -33,7 +33,7 @@ class Work:
     """Whether other code has run programs meanwhile, so that a process of unknown origin may be theirs."""
 
 
-INFRASTRUCTURE = Work(0, Moment(0, 0), "infrastructure")
+INFRASTRUCTURE = Work(0, Moment(0, ()), "infrastructure")
 """Owns the workers of pools, multiprocessing's helpers, and whatever an import starts. These serve all attempts."""
 
 _current: ContextVar[Work | None] = ContextVar("synod_work", default=None)

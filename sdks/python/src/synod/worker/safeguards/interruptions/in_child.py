@@ -7,8 +7,8 @@ import subprocess
 from typing import Any
 
 from synod.worker.core.child.process import Call, Process
-from synod.worker.core.process_tree import STOP_SIGNALS
 from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.core.system.process_tree import STOP_SIGNALS
 from synod.worker.safeguards._ownership.tracker import Tracker
 from synod.worker.safeguards._wrap import Function, wrap
 from synod.worker.safeguards.interruptions import NAME

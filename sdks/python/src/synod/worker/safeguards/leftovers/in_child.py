@@ -13,10 +13,10 @@ from multiprocessing.pool import Pool, ThreadPool
 from typing import Any
 from weakref import WeakKeyDictionary, WeakSet
 
-from synod.worker.core import process_tree
 from synod.worker.core.child.process import Call, Process
 from synod.worker.core.messages import Retire
 from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.core.system import process_tree
 from synod.worker.safeguards._ownership.tracker import Tracker, Work
 from synod.worker.safeguards._wrap import Function, wrap
 

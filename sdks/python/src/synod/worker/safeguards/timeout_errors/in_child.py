@@ -19,9 +19,8 @@ from synod.context import Cancelled, Context
 from synod.handlers import Handler
 from synod.worker.core.child.process import Call, Process
 from synod.worker.core.safeguard import ChildSafeguard
+from synod.worker.core.system import host
 
-# A real-time signal leaves SIGALRM and SIGUSR1 to the user's code.
-_SIGNAL = signal.SIGRTMIN + 7 if hasattr(signal, "SIGRTMIN") else signal.SIGUSR2
 # A signal that arrives just before a blocking call starts doesn't end that call, so it is repeated after these waits.
 _RESEND_SECONDS = (0.05, 0.5, 2)
 
@@ -55,7 +54,7 @@ class IgnoredSoftTimeouts(ChildSafeguard):
 
 def install() -> None:
     """Call it in the main thread."""
-    signal.signal(_SIGNAL, _raise_if_due)
+    signal.signal(host.spare_signal, _raise_if_due)
 
 
 def _raise_if_due(*_: object) -> None:
@@ -146,13 +145,13 @@ class Interrupts:
                 _raise_in_thread(thread.ident, error)
                 return
             _due_in_main_thread[:] = [error]
-            signal.pthread_kill(thread.ident, _SIGNAL)
+            signal.pthread_kill(thread.ident, host.spare_signal)
         for seconds in _RESEND_SECONDS:
             time.sleep(seconds)
             with self._lock:
                 if self._thread is None or not _due_in_main_thread:
                     return
-                signal.pthread_kill(thread.ident, _SIGNAL)
+                signal.pthread_kill(thread.ident, host.spare_signal)
 
 
 def _raise_in_thread(thread_id: int, error: type[BaseException]) -> None:

@@ -1,4 +1,4 @@
-"""Counts the processors that the worker may use."""
+"""Reads the CPU quota from Linux's control groups."""
 
 import math
 import os
@@ -6,14 +6,10 @@ from collections.abc import Iterator
 from contextlib import suppress
 from pathlib import Path, PurePosixPath
 
-
-def usable_processors() -> int:
-    """A container usually sees all processors of its host, and is limited by a quota."""
-    visible = len(os.sched_getaffinity(0)) if hasattr(os, "sched_getaffinity") else os.cpu_count() or 1
-    return math.ceil(min(visible, cpu_quota(Path("/proc/self"))))
+_OWN_FOLDER = Path("/proc/self")
 
 
-def cpu_quota(process_folder: Path) -> float:
+def cpu_quota(process_folder: Path = _OWN_FOLDER) -> float:
     """The lowest quota of a process's control groups and their ancestors, in processors. Infinite if there is none."""
     try:
         return min(map(_quota_of, _control_groups(process_folder)), default=math.inf)
