@@ -20,7 +20,8 @@ def report_errors():
     def report_to_sentry(context, next):
         with sentry_sdk.isolation_scope() as scope:
             scope.clear_breadcrumbs()
-            scope.set_tags({"job_id": context.job_id, "handler": context.handler})
+            scope.set_tag("job_id", context.job_id)
+            scope.set_tag("handler", context.handler)
             try:
                 return next()
             except Exception:
