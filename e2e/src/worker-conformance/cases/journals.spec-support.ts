@@ -219,9 +219,10 @@ export const JOURNAL_CASES = {
   parallelSteps: {
     claim: 'steps run in parallel, and one that fails lets the other store its result',
     async check(fixture) {
+      // Each step waits for the other. An error that is thrown before another step starts would count as caught.
       const all = [
         { step: 'patient', meets: 'flaky' },
-        { step: 'flaky', failsIn: 1 },
+        { step: 'flaky', meets: 'patient', failsIn: 1 },
       ];
       const job = await ScriptedJob.submit(fixture, [{ all }], RETRIED);
       expect(await job.result()).toEqual([[{ attempt: 1 }, { attempt: 2 }]]);

@@ -58,10 +58,10 @@ async function perform(context: Context, operation: Operation): Promise<unknown>
 async function runStep(context: Context, { step, failsIn, meets, inside }: StepOperation, key: string) {
   const { file } = context.payload;
   appendFileSync(file, `${step} ${key}\n`);
-  if (context.attempt === failsIn) throw new ConformanceError(`${step} failed`);
   while (meets !== undefined && !hasRun(file, meets)) {
     await setTimeout(POLL_INTERVAL_MS, undefined, { signal: context.signal });
   }
+  if (context.attempt === failsIn) throw new ConformanceError(`${step} failed`);
   if (inside !== undefined) await perform(context, inside);
   return { attempt: context.attempt };
 }

@@ -8,6 +8,7 @@ import synod
 from durable_common import (
     POLL_SECONDS,
     describe_error,
+    fail_if_due,
     has_started,
     is_resumed,
     perform_wait,
@@ -19,9 +20,10 @@ from durable_common import (
 @synod.handler("durable")
 async def durable(payload: dict[str, Any], context: synod.AsyncContext) -> list[Any]:
     async def run_step(operation: dict[str, Any], key: str) -> dict[str, int]:
-        record_start(payload["file"], operation, key, context)
+        record_start(payload["file"], operation, key)
         while "meets" in operation and not has_started(payload["file"], operation["meets"]):
             await asyncio.sleep(POLL_SECONDS)
+        fail_if_due(operation, context)
         if "inside" in operation:
             await perform(operation["inside"])
         return {"attempt": context.attempt}

@@ -11,9 +11,12 @@ from handlers import ConformanceError
 POLL_SECONDS = 0.02
 
 
-def record_start(file: str, operation: dict[str, Any], key: str, context: synod.Context) -> None:
+def record_start(file: str, operation: dict[str, Any], key: str) -> None:
     with open(file, "a") as lines:
         lines.write(f"{operation['step']} {key}\n")
+
+
+def fail_if_due(operation: dict[str, Any], context: synod.Context) -> None:
     if operation.get("failsIn") == context.attempt:
         raise ConformanceError(f"{operation['step']} failed")
 
