@@ -1,3 +1,5 @@
+import { isIP } from 'node:net';
+import type { ConnectionOptions } from 'node:tls';
 import { ChannelCredentials, ServerCredentials } from '@grpc/grpc-js';
 import type { TlsFiles, TlsMaterial } from './tls-files.js';
 
@@ -30,10 +32,7 @@ export class RenewedChannelCredentials extends ChannelCredentials {
   _createSecureConnector(...given: ConnectorArguments): Connector {
     const first = this.#latest()._createSecureConnector(...given);
     return {
-      connect: (socket) =>
-        this.#latest()
-          ._createSecureConnector(...given)
-          .connect(socket),
+      connect: (socket) => withoutIpAsServerName(this.#latest()._createSecureConnector(...given)).connect(socket),
       waitForReady: () => first.waitForReady(),
       getCallCredentials: () => first.getCallCredentials(),
       destroy: () => first.destroy(),
@@ -48,6 +47,17 @@ export class RenewedChannelCredentials extends ChannelCredentials {
     }
     return this.#cached.credentials;
   }
+}
+
+/**
+ * grpc-js sends the target's host as the TLS server name, even if it is an IP address, and has no option to send none.
+ * RFC 6066 forbids an address there: earlier versions of Node warn, and Node 26 refuses to connect. Without a server
+ * name, Node still checks the certificate against the host.
+ */
+function withoutIpAsServerName(connector: Connector): Connector {
+  const { connectionOptions } = connector as Connector & { readonly connectionOptions: ConnectionOptions };
+  if (isIP(connectionOptions.servername ?? '') !== 0) delete connectionOptions.servername;
+  return connector;
 }
 
 /** Server credentials that apply renewed TLS files to new connections. `create` builds credentials from the files. */

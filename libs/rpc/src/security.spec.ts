@@ -1,5 +1,8 @@
+import { once } from 'node:events';
 import { copyFileSync, writeFileSync } from 'node:fs';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
+import { createServer } from 'node:tls';
 import { STEPPED_TIME } from '@synod/testkit';
 import { callUnary, isLoopback, parseAddress, unary } from './index.js';
 import type { RpcSecurity } from './index.js';
@@ -80,6 +83,32 @@ describe('TLS', () => {
       { insecure: true },
     ])
       expect((await failure(call(address, security))).code).toBe('UNAVAILABLE');
+  });
+
+  it.each([
+    ['localhost', ['localhost']],
+    ['127.0.0.1', []],
+  ])('a client of %s sends the server names %j, because an IP address is not allowed as one', async (host, names) => {
+    const received = new Set<string>();
+    const server = createServer({
+      SNICallback: (name, done) => {
+        received.add(name);
+        done(null);
+      },
+    });
+    await once(server.listen(0, '127.0.0.1'), 'listening');
+    // The server has no certificate, so the handshake fails once it has read the client's first message.
+    await Promise.all([
+      once(server, 'tlsClientError'),
+      failure(call(`${host}:${(server.address() as AddressInfo).port}`, mutual)),
+    ]);
+    server.close();
+    expect([...received]).toEqual(names);
+  });
+
+  it('refuses a certificate that lacks the IP address which the client has called', async () => {
+    const address = await bench.serve(handlers, { security: mutual }, '127.0.0.2:0');
+    expect((await failure(call(address, mutual))).message).toMatch(/127\.0\.0\.2 is not in the cert/);
   });
 
   it('nobody but a coordinator or registry can serve', async () => {
