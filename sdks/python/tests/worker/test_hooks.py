@@ -225,5 +225,7 @@ def test_the_manuals_recipe_gives_sentry_one_event_for_each_failure(
     assert len(sentry_events) == len(by_job)
     assert by_job.keys() == {first, second, raised, crashed, timed_out}
     assert by_job[second]["tags"] == {"job_id": second, "handler": "tag", "second": "yes"}
-    assert [crumb["message"] for crumb in by_job[second]["breadcrumbs"]["values"]] == ["second"]
+    # Old versions of Sentry also leave breadcrumbs for their own requests.
+    breadcrumbs = [crumb for crumb in by_job[second]["breadcrumbs"]["values"] if crumb["type"] != "http"]
+    assert [crumb["message"] for crumb in breadcrumbs] == ["second"]
     assert by_job[raised]["exception"]["values"][0]["type"] == "KeyError"
