@@ -1,8 +1,9 @@
 import { readFileSync } from 'node:fs';
 import { Agent, request } from 'node:https';
+import { checkServerIdentity, type PeerCertificate } from 'node:tls';
 import { Client, credentials, Metadata } from '@grpc/grpc-js';
 import type { ServiceDefinition } from '@grpc/grpc-js';
-import { toRpcError } from '@synod/rpc';
+import { parseAddress, toRpcError } from '@synod/rpc';
 import { services } from '@synod/wire';
 import type { TlsFiles } from './authority.js';
 
@@ -33,7 +34,12 @@ export class RawCaller {
     files: TlsFiles,
   ) {
     const [ca, key, cert] = [files.tlsCaFile, files.tlsKeyFile, files.tlsCertFile].map((file) => readFileSync(file));
-    this.client = new Client(address, credentials.createSsl(ca, key, cert), {
+    const { host } = parseAddress(address);
+    const verify = { checkServerIdentity: (_: string, peer: PeerCertificate) => checkServerIdentity(host, peer) };
+    this.client = new Client(address, credentials.createSsl(ca, key, cert, verify), {
+      // grpc-js would send an IP address as the TLS server name, which Node 26 refuses.
+      'grpc.ssl_target_name_override': 'localhost',
+      'grpc.default_authority': address,
       'grpc.enable_http_proxy': 0,
       'grpc.enable_retries': 0,
     });
