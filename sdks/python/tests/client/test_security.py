@@ -39,6 +39,11 @@ def is_listening(port: int) -> bool:
         return probe.connect_ex(("127.0.0.1", port)) == 0
 
 
+def has_raised_its_feature_level(client: Client) -> bool:
+    """Until a new cluster has done so, it doesn't record who submits a job."""
+    return any(0 < member.feature_level == member.max_feature_level for member in client.cluster_status().members)
+
+
 @pytest.fixture(scope="module")
 def tls_env(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]]:
     """Run a coordinator that requires client certificates, and give the variables with which `ann` reaches it."""
@@ -66,6 +71,9 @@ def tls_env(tmp_path_factory: pytest.TempPathFactory) -> Iterator[dict[str, str]
         folder / "log",
     )
     coordinator.wait_until_ready("the coordinator", lambda: is_listening(port + 100))
+    ca, cert, key = files_of("ann").values()
+    with Client(address, tls_ca=ca, tls_cert=cert, tls_key=key) as client:
+        coordinator.wait_until_ready("the feature level", lambda: has_raised_its_feature_level(client))
     yield {"SYNOD_ADDRESS": address, **files_of("ann")}
     coordinator.stop()
 
