@@ -136,13 +136,7 @@ export const LEASE_MUTANTS = [
     id: 'p8-gap-forgotten',
     title: 'an agent starts an attempt that was assigned before a heartbeat gap as long as the lease',
     quietBecause: 'heartbeats have no such gap',
-    edits: [
-      edit(
-        LEASE,
-        'this.#longestMs = Math.max(this.#longestMs, nowMs - this.lastMs);',
-        'this.#longestMs = nowMs - this.lastMs;',
-      ),
-    ],
+    edits: [edit(LEASE, 'return Math.max(this.#longestMs, nowMs - this.lastMs);', 'return nowMs - this.lastMs;')],
     dies: IN_AGENT,
     quiet: QUIET_AGENT,
   }),

@@ -68,6 +68,14 @@ describe('a worker lease', () => {
     expect(lease.isSure(2_300, 3_300)).toBe(false);
   });
 
+  test('asking records no gap, so acknowledgements that another thread has received can be added afterwards', () => {
+    const lease = leaseSince(1_000);
+    expect(lease.isSure(2_300, 5_000)).toBe(false);
+    lease.heard(2_500, 2_600);
+    lease.heard(4_000, 4_100);
+    expect(lease.isSure(2_300, 5_000)).toBe(true);
+  });
+
   test('an acknowledgement that arrives out of order does not shorten it', () => {
     const lease = leaseSince(1_000);
     lease.heard(3_000, 3_100);

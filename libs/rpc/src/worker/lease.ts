@@ -94,12 +94,11 @@ class Silence {
   constructor(private lastMs: number) {}
 
   heard(sentAtMs: number, nowMs: number): void {
-    this.longestMs(nowMs);
+    this.#longestMs = this.longestMs(nowMs);
     this.lastMs = Math.max(this.lastMs, sentAtMs);
   }
 
   longestMs(nowMs: number): number {
-    this.#longestMs = Math.max(this.#longestMs, nowMs - this.lastMs);
-    return this.#longestMs;
+    return Math.max(this.#longestMs, nowMs - this.lastMs);
   }
 }
