@@ -21,7 +21,15 @@ const TESTS = ['**/*.spec.ts', '**/*.spec-support.ts'];
 const CORE = CORE_PROJECTS.map((name) => `libs/${name}/src/**/*.ts`);
 
 const boundaries = ({ forTests = false, allow = [] } = {}) => ({
-  '@nx/enforce-module-boundaries': ['error', { allow, depConstraints: depConstraints({ forTests }) }],
+  '@nx/enforce-module-boundaries': [
+    'error',
+    {
+      allow,
+      depConstraints: depConstraints({ forTests }),
+      // Some test programs import the client late, after they have installed fake timers.
+      checkDynamicDependenciesExceptions: ['@synod/client'],
+    },
+  ],
 });
 
 const NODE_GLOBALS = Object.fromEntries(
@@ -47,7 +55,7 @@ export default tseslint.config(
   { linterOptions: { reportUnusedDisableDirectives: 'error', reportUnusedInlineConfigs: 'error' } },
   js.configs.recommended,
   {
-    files: ['**/*.mjs'],
+    files: ['**/*.{js,mjs}'],
     languageOptions: { globals: NODE_GLOBALS },
     rules: { 'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR] },
   },
@@ -100,9 +108,9 @@ export default tseslint.config(
     rules: { 'synod/jobs-order': 'error' },
   },
   {
-    // oxlint refuses the client's import cycles.
+    // oxlint refuses the client's import cycles. `real-time` has to reach past a test's fake timers (ADR 0088).
     files: ['libs/client/src/**/*.ts'],
-    ignores: [...TESTS, 'libs/client/src/worker/safeguards/**'],
+    ignores: [...TESTS, 'libs/client/src/worker/safeguards/**', 'libs/client/src/real-time/**'],
     rules: {
       'no-restricted-imports': ['error', { paths: RUNTIME_IMPORTS, patterns: [SAFEGUARD_IMPORTS] }],
       'no-restricted-syntax': ['error', ...NO_SQUEEZED_CODE, NO_EXPORT_STAR, ...NO_DEFAULT_EXPORT, ...RUNTIME_SYNTAX],
