@@ -110,6 +110,11 @@ def test_every_kind_of_call_reaches_a_coordinator_and_none_reaches_a_registry(
     assert registry.requests == []
 
 
+def test_gevent_does_not_warn_when_it_patches_after_a_client_was_created() -> None:
+    program = "import synod; synod.Client(); from gevent import monkey; monkey.patch_all()"
+    assert subprocess.check_output([sys.executable, "-c", program], stderr=subprocess.STDOUT) == b""
+
+
 def with_uris(*uris: str) -> dict[str, Any]:
     return {"subjectAltName": [("DNS", "host"), *(("URI", uri) for uri in uris)]}
 

@@ -54,12 +54,14 @@ def test_the_checks_name_the_mistakes_in_tasks_although_nothing_imports_the_task
 def test_the_checks_name_the_tasks_whose_names_or_queues_the_cluster_would_refuse(project: Path) -> None:
     append(project / "settings.py", 'TASKS["default"]["QUEUES"] = []', 'ROOT_URLCONF = "urls"')
     append(project / "urls.py", "import synod", "urlpatterns = []", '@synod.task(queue="a b")', "def export(): ...")
+    append(project / "urls.py", "@synod.task", "def größe(): ...")
     append(project / "notes/mail.py", '@task(queue_name="c d")', "def digest(): ...", "@task()", "def grüße(): ...")
     report = manage(project, "check", status=1)
     assert sorted(re.findall(r"\(synod\.(\w+)\) The task (\S+)", report)) == [
         ("E005", "notes.mail.digest"),
         ("E005", "urls.export"),
         ("E006", "notes.mail.grüße"),
+        ("E006", "urls.größe"),
     ]
 
 

@@ -90,6 +90,14 @@ def test_a_worker_refuses_threads_that_gevent_has_patched(harness: Harness, capf
     assert "patch_all(thread=False)" in capfd.readouterr().err
 
 
+def test_a_worker_refuses_threads_that_eventlet_has_patched(
+    harness: Harness, capfd: pytest.CaptureFixture[str]
+) -> None:
+    (harness.directory / "green.py").write_text("import eventlet\neventlet.monkey_patch()\n")
+    assert exit_status(harness.spawn("green", "tasks")) != 0
+    assert "monkey_patch(thread=False)" in capfd.readouterr().err
+
+
 def test_a_worker_whose_loop_is_blocked_keeps_its_job_and_takes_no_others(harness: Harness) -> None:
     (harness.directory / "blocking.py").write_text(
         "import synod, tasks\n"

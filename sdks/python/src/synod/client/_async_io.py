@@ -9,7 +9,6 @@ from contextlib import asynccontextmanager
 
 import anyio
 from anyio.abc import ByteStream, SocketAttribute
-from anyio.streams.tls import TLSAttribute
 from typing_extensions import Self
 
 from synod._clock import monotonic_seconds
@@ -156,6 +155,9 @@ class AsyncPool:
 async def _connect(endpoint: Endpoint) -> ByteStream:
     if endpoint.ssl_context is None:
         return await anyio.connect_tcp(endpoint.host, endpoint.port)
+    # At the top of this module, the import would make gevent warn when a blocking program patches `ssl` later.
+    from anyio.streams.tls import TLSAttribute
+
     # HTTP marks the end of a message itself, so TLS needs no closing handshake.
     stream = await anyio.connect_tcp(
         endpoint.host, endpoint.port, ssl_context=endpoint.ssl_context, tls_standard_compatible=False

@@ -9,14 +9,14 @@ from django.core import checks
 
 import synod
 from synod.django import _discovery, _settings
-from synod.django._names import QUEUE_NAME
+from synod.django._names import HANDLER_NAME, QUEUE_NAME
 
 _BACKEND = "synod.django.backend.SynodBackend"
 
 
 def register() -> None:
     checks.register(check_settings, "synod")
-    checks.register(check_queues, "synod")
+    checks.register(check_names, "synod")
     checks.register(check_deployment, "synod", deploy=True)
     entries = getattr(settings, "TASKS", None) if settings.is_overridden("TASKS") else None
     if isinstance(entries, dict) and any(isinstance(entry, dict) and "BACKEND" in entry for entry in entries.values()):
@@ -56,7 +56,7 @@ def check_settings(**_: Any) -> list[checks.CheckMessage]:
     return messages
 
 
-def check_queues(**_: Any) -> list[checks.CheckMessage]:
+def check_names(**_: Any) -> list[checks.CheckMessage]:
     """Checks the tasks that the apps and the URLconf import. Django's own check reports an error in the URLconf."""
     with suppress(Exception):
         _discovery.import_urls()
@@ -66,6 +66,9 @@ def check_queues(**_: Any) -> list[checks.CheckMessage]:
         if queue and not QUEUE_NAME.accepts(queue):
             message = f"The task {handler.name} has the queue {queue!r}, whose name Synod refuses."
             messages.append(checks.Error(message, QUEUE_NAME.hint, id="synod.E005"))
+        if not HANDLER_NAME.accepts(handler.name):
+            message = f"The task {handler.name} has a name that Synod refuses."
+            messages.append(checks.Error(message, HANDLER_NAME.hint, id="synod.E006"))
     return messages
 
 

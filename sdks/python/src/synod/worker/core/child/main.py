@@ -111,3 +111,6 @@ def _refuse_green_threads() -> None:
     monkey = sys.modules.get("gevent.monkey")
     if monkey is not None and monkey.is_module_patched("threading"):
         raise RuntimeError("gevent has patched threads, which the worker needs: use monkey.patch_all(thread=False)")
+    patcher = sys.modules.get("eventlet.patcher")
+    if patcher is not None and patcher.is_monkey_patched("thread"):
+        raise RuntimeError("eventlet has patched threads, which the worker needs: use monkey_patch(thread=False)")
