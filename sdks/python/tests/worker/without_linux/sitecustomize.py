@@ -20,6 +20,9 @@ def remove_attributes() -> None:
             delattr(module, name)
     # Some builds for macOS lack this too.
     del select.poll
+    if sys.version_info >= (3, 13):
+        # On Linux, this function calls `sched_getaffinity`.
+        os.process_cpu_count = os.cpu_count
 
 
 def refuse_linux(event: str, arguments: tuple[Any, ...]) -> None:
