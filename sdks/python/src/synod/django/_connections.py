@@ -3,9 +3,7 @@
 import logging
 import threading
 from collections.abc import Awaitable, Callable
-from functools import partial
 from typing import Any
-from weakref import WeakSet
 
 from asgiref.sync import ThreadSensitiveContext, sync_to_async
 from django.core.cache import caches
@@ -21,9 +19,8 @@ from synod.hooks.registry import Hook, around_returned_awaitables
 from synod.worker.durable.operations import step_checks
 
 _this_thread = threading.local()
-_other_connections: WeakSet[Any] = WeakSet()
-"""The connections of threads that run no attempts themselves, such as those of an application's thread pool."""
-_lock = threading.Lock()
+_latest_attempt = object()
+"""A token that is replaced whenever an attempt begins."""
 
 
 def install() -> None:
@@ -78,7 +75,7 @@ def _prepare_process() -> None:
             from synod.django import _pools
 
             _pools.reopen(connection)
-    connection_created.connect(_remember)
+    connection_created.connect(_check_in_other_threads)
 
 
 def _has_pool(connection: Any) -> bool:
@@ -87,15 +84,11 @@ def _has_pool(connection: Any) -> bool:
 
 def _begin_attempt() -> None:
     """Call it in the thread that makes the attempt's queries."""
+    global _latest_attempt
+    _latest_attempt = object()
     _this_thread.runs_attempts = True
     reset_queries()
     close_old_connections()
-    with _lock:
-        others = list(_other_connections)
-    for connection in others:
-        # Only its own thread may use or close such a connection. That thread now checks it before its next query.
-        if not connection.in_atomic_block:
-            connection.health_check_done = False
 
 
 def _end_attempt(*, keep_connections: bool) -> None:
@@ -128,11 +121,23 @@ def _has_open_transaction(connection: Any) -> bool:
     return bool(connection.in_atomic_block or status in (2, 3) or getattr(driver, "in_transaction", False))
 
 
-def _remember(connection: Any, **_: Any) -> None:
-    if not getattr(_this_thread, "runs_attempts", False):
-        with _lock:
-            _other_connections.add(connection)
-        if _has_pool(connection):
-            # Django leaves this check to the pool, but such a thread keeps its connection from one job to the next.
-            check = BaseDatabaseWrapper.close_if_health_check_failed  # type: ignore[attr-defined]
-            connection.close_if_health_check_failed = partial(check, connection)
+def _check_in_other_threads(connection: Any, **_: Any) -> None:
+    """A thread of the application's own pool keeps its connection, so it checks it again after an attempt has begun.
+
+    Only that thread decides so. A check that another thread asked for could hit a connection that is being opened.
+    """
+    if getattr(_this_thread, "runs_attempts", False):
+        return
+    # Django leaves the check of a pooled connection to the pool, to which such a thread doesn't return it.
+    checking_class: Any = BaseDatabaseWrapper if _has_pool(connection) else type(connection)
+    driver = connection.connection
+    checked_for = _latest_attempt
+
+    def check() -> None:
+        nonlocal checked_for
+        if checked_for is not _latest_attempt and connection.connection is driver and not connection.in_atomic_block:
+            checked_for = _latest_attempt
+            connection.health_check_done = False
+        checking_class.close_if_health_check_failed(connection)
+
+    connection.close_if_health_check_failed = check
