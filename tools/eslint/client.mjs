@@ -13,7 +13,7 @@ const INTERNAL_MODULES = [
   'vm',
 ];
 
-/** The modules of which the whole library may use these harmless exports. */
+/** For each restricted module, the exports that code outside the safeguards may still import. */
 const HARMLESS_EXPORTS = {
   async_hooks: ['AsyncLocalStorage', 'AsyncResource'],
   process: [],

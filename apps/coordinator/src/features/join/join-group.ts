@@ -77,9 +77,9 @@ export async function tryJoinGroup(modules: JoinModules): Promise<LogIdentity | 
 }
 
 /**
- * Whether a retry would be refused in the same way. A low feature level passes, because a new group raises its level
- * once all of its founders run. A coordinator with `--auto-join` may itself have become one of those founders while it
- * was trying to join their lost group, and finds that out after this round.
+ * Whether a retry would be refused in the same way. A refusal for a low feature level is temporary, because a new group
+ * raises its level once all of its founders run. A coordinator with `--auto-join` may itself have become a founder
+ * while it was trying to join the previous group, and finds that out after this round of attempts.
  */
 function isFinal({ status, reason }: RpcError): boolean {
   return FATAL_STATUSES.has(status) && reason !== 'FEATURE_LEVEL_TOO_LOW';

@@ -23,7 +23,7 @@ const REPEAT_AFTER_MS = 10_000;
 export class Availability {
   private advertisedCapacity = 0;
   private reportedReason: string | undefined;
-  /** Why the worker is closed after a block of its event loop. Undefined if it is not. */
+  /** Why the worker takes no jobs after a block of its event loop. Undefined if no block has had that effect. */
   private blockedReason: string | undefined;
   private repeatAtMs = Infinity;
   /** The fencing tokens of the attempts that were given back, and whose reports are not yet acknowledged. */

@@ -240,7 +240,7 @@ export class Session {
   }
 
   private report(fencingToken: string, report: WireAttemptReportInput): void {
-    // A job is not to blame if this worker doesn't start it, or stops in the middle of it.
+    // An attempt that this worker didn't start, or stopped while draining, must not count as a loss of its job.
     const isLost = report.end?.outcome === 'ATTEMPT_STATE_LOST';
     if (isLost && (report.end?.errorType === NOT_STARTED || this.phase === 'draining')) {
       this.availability.givingBack(fencingToken);
