@@ -7,8 +7,9 @@ const ORDERLY_TYPES: ReadonlySet<string> = new Set([
   'Immediate',
   'TickObject',
   'Microtask',
-  // The context of a handler.
+  // The asynchronous contexts of a worker and of its handlers.
   'SynodWorker',
+  'SynodAttempt',
   // Only the synchronous form is used, for secrets, whose values decide nothing.
   'RANDOMBYTESREQUEST',
 ]);
