@@ -82,9 +82,9 @@ describe('durable steps on a cluster of three coordinators', () => {
         .split('\n')
         .slice(0, -1)
         .map((line) => JSON.parse(line) as TraceLine);
-    const startTraced = async (workerId: string) => {
+    const startTraced = async (workerId: string, flag = '') => {
       const worker = new WorkerProcess({
-        command: `'${process.execPath}' '${bundle}' '${traceFile}'`,
+        command: `'${process.execPath}' '${bundle}' '${traceFile}' ${flag}`,
         workerId,
         addresses: cluster.addresses,
         logFile: join(cluster.directory, 'logs', `${workerId}.log`),
@@ -112,9 +112,10 @@ describe('durable steps on a cluster of three coordinators', () => {
       for (const jobId of batch) await finished(jobId);
       await heal();
     };
-    const [killed, frozen] = await Promise.all([startTraced('killed'), startTraced('frozen')]);
+    const [killed, frozen] = await Promise.all([startTraced('killed', '--hang'), startTraced('frozen')]);
 
     await withFault(async () => {
+      await until('a step to hang', () => readTrace().find((line) => line.event === 'started' && line.hangs));
       await killed.kill();
       await startTraced('spare');
       return () => undefined;

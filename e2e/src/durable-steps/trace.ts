@@ -8,7 +8,7 @@ interface StepOfAttempt {
 
 /** What `programs/traced-worker.ts` records. A step's value is the number of the attempt that ran its function. */
 export type TraceLine =
-  | (StepOfAttempt & { readonly event: 'started'; readonly key: string })
+  | (StepOfAttempt & { readonly event: 'started'; readonly key: string; readonly hangs: boolean })
   | (StepOfAttempt & { readonly event: 'returned'; readonly value: number });
 
 /**
