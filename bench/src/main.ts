@@ -2,6 +2,7 @@ import { writeFileSync } from 'node:fs';
 import { loadavg } from 'node:os';
 import { InformationRequested, UsageError, defineOptions, nearestName, option, suggestionText } from '@synod/config';
 import { cleanUpOnSignals } from '@synod/e2e';
+import { GROUPINGS } from './counts/summary.js';
 import { formatMarkdown } from './markdown.js';
 import { brokenBounds, formatRows } from './report.js';
 import { measure, SCENARIOS } from './scenarios.js';
@@ -38,7 +39,7 @@ const OPTIONS = defineOptions({
     }),
     beside: option.string({
       summary:
-        'life, workflow, peers, single, timeline, python, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
+        'life, workflow, peers, single, timeline, counts, python, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
     }),
     plainSeconds: option.integer({
@@ -63,7 +64,7 @@ const OPTIONS = defineOptions({
       unit: 'calls',
     }),
     coordinators: option.integer({
-      summary: 'single, timeline, durable, stalls: the size of the cluster',
+      summary: 'single, timeline, counts, durable, stalls: the size of the cluster',
       defaultText: '1 and 3; stalls 1',
       min: 1,
       max: 5,
@@ -130,6 +131,8 @@ const OPTIONS = defineOptions({
       max: 10,
       unit: 'times',
     }),
+    by: option.choice({ summary: 'counts: also lists where the calls are', choices: GROUPINGS }),
+    record: option.boolean({ summary: 'counts: records the counts that later runs must not exceed by much' }),
     markdown: option.boolean({ summary: 'Also prints the comparisons as Markdown tables' }),
     json: option.string({
       summary: 'Also writes the rows {scenario, metric, value, unit} to this file',

@@ -14,6 +14,8 @@ export interface Row {
   readonly note?: string;
   /** An upper bound for the value. Exceeding it fails the run. */
   readonly atMost?: number;
+  /** What to do if the value exceeds `atMost`. */
+  readonly advice?: string;
 }
 
 /** A time interval, in milliseconds on this process's monotonic clock. */
@@ -29,13 +31,16 @@ export async function timed(work: () => Promise<unknown>): Promise<Span> {
   return { from, to: performance.now() };
 }
 
-/** Returns an error message for each row that exceeds its `atMost` bound. */
+/** Returns an error message for each row that exceeds its `atMost` bound, and then each of their advices once. */
 export function brokenBounds(rows: readonly Row[]): string[] {
-  return rows.flatMap(({ scenario, metric, value, unit, atMost }) =>
-    atMost === undefined || value <= atMost
-      ? []
-      : [`${scenario}: ${metric} is ${formatValue(value)} ${unit}, more than the ${String(atMost)} that there may be`],
-  );
+  const broken = rows.filter(({ value, atMost }) => atMost !== undefined && !(value <= atMost));
+  return [
+    ...broken.map(
+      ({ scenario, metric, value, unit, atMost }) =>
+        `${scenario}: ${metric} is ${formatValue(value)} ${unit}, more than the ${String(atMost)} that there may be`,
+    ),
+    ...new Set(broken.flatMap(({ advice }) => advice ?? [])),
+  ];
 }
 
 /** The middle value, or the mean of the two middle values. Returns 0 for an empty list. */

@@ -2,6 +2,8 @@ import { measureArray } from './array.js';
 import { measureFlood } from './backlog/flood.js';
 import { measureRestart } from './backlog/restart.js';
 import { measureConsole } from './console/console.js';
+import { measureCounts } from './counts/counts.js';
+import type { Grouping } from './counts/summary.js';
 import { measureDisaster } from './disaster.js';
 import { measureDurable } from './durable/durable.js';
 import { measureSleepers } from './durable/sleepers.js';
@@ -42,6 +44,8 @@ export interface BenchOptions {
   readonly files: number;
   readonly case: StallCaseName | undefined;
   readonly scale: number | undefined;
+  readonly by: Grouping | undefined;
+  readonly record: boolean;
 }
 
 export interface Scenario {
@@ -87,6 +91,11 @@ export const SCENARIOS: Readonly<Record<string, Scenario>> = {
     summary: "one job's way through client, coordinators and worker: when each message and each flush happens",
     byDefault: false,
     measure: measureTimeline,
+  },
+  counts: {
+    summary: 'the function calls and allocated bytes of coordinators, client and worker for each job',
+    byDefault: false,
+    measure: measureCounts,
   },
   python: {
     summary: "Synod's Python library beside Celery and RQ on Redis, with the same number of processes",

@@ -6,6 +6,7 @@ import { bundleClient } from './bundle-client.js';
 /** A build of Synod in the comparison. */
 export interface SynodBuild {
   readonly name: string;
+  readonly checkout: string;
   /** The folder with the build's coordinator and agent. */
   readonly apps: string;
   /** The folder with the build's client library. */
@@ -18,6 +19,7 @@ export function synodBuilds(beside: string | undefined): SynodBuild[] {
     .toReversed()
     .map(({ name, checkout }, index) => ({
       name: index === 0 ? 'Synod' : `Synod (${name})`,
+      checkout,
       apps: appsOf(checkout),
       packages: bundleClient(checkout),
     }));
