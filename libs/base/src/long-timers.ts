@@ -6,6 +6,7 @@ export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** Wraps the platform's timers, so that they accept any delay or interval. A delay of Infinity never ends. */
 export function withLongDelays(timers: Timers): Timers {
   const after = (delayMs: number, callback: () => void): CancelTimer => {
+    if (delayMs <= LONGEST_TIMER_MS) return timers.after(Math.max(0, delayMs), callback);
     if (delayMs === Infinity) return () => undefined;
     let cancel: CancelTimer;
     const arm = (leftMs: number): void => {

@@ -1,4 +1,4 @@
-import { ABSENT, areEqual, damaged } from './shape.js';
+import { ABSENT, areEqual, damaged, NONE_GIVEN } from './shape.js';
 import type { OptionalShape, Shape } from './shape.js';
 import type { HashLanes } from './hash-lanes.js';
 import { NO_LEVELS } from './levels.js';
@@ -28,6 +28,7 @@ function cells<Value>({ name, is, mix, equal = isSame }: Kind<Value>): Shape<Val
     mix,
     equal,
     levels: NO_LEVELS,
+    isCell: is,
   };
 }
 
@@ -148,7 +149,8 @@ export function orUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined
       if (column === ABSENT) return NONE_GIVEN;
       if (!Array.isArray(column) || column.length < 1 || column.length > 2)
         throw damaged('has a field that is neither there nor absent');
-      const [given, places] = column as readonly unknown[];
+      const given: unknown = column[0];
+      const places: unknown = column[1];
       return places === undefined ? shape.read(given, count) : readPlaces(shape, given, places, count);
     },
     mix(lanes, value) {
@@ -160,8 +162,6 @@ export function orUndefined<Value>(shape: Shape<Value>): Shape<Value | undefined
     levels: shape.levels,
   };
 }
-
-const NONE_GIVEN: readonly undefined[] = [undefined];
 
 /**
  * Decodes an optional field of several records. `places` has one number per record: 1 if the record has the field, and
@@ -185,7 +185,7 @@ function readPlaces<Value>(
 
 /** A field that is left out of the record when it has no value. */
 export function optional<Value>(shape: Shape<Value>): OptionalShape<Value> {
-  return { ...orUndefined(shape), isOptional: true };
+  return { ...orUndefined(shape), isOptional: true, hashesAbsence: true };
 }
 
 /**
@@ -198,6 +198,7 @@ export function optional<Value>(shape: Shape<Value>): OptionalShape<Value> {
 export function added<Value>(shape: Shape<Value>, tag?: string): OptionalShape<Value> {
   return {
     ...optional(shape),
+    hashesAbsence: false,
     mix(lanes, value) {
       if (value === undefined) return;
       if (tag !== undefined) text.mix(lanes, tag);

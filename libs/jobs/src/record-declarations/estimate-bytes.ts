@@ -17,22 +17,22 @@ export function estimateBytes(value: unknown): number {
   if (typeof value !== 'object' || value === null) return VALUE_BYTES;
   const known = remembered.get(value);
   if (known !== undefined) return known;
-  const bytes = Array.isArray(value) ? estimateItems(value) : estimateFields(value as Record<string, unknown>);
-  if (bytes >= REMEMBERED_BYTES) remembered.set(value, bytes);
-  return bytes;
-}
-
-function estimateItems(items: readonly unknown[]): number {
+  // Most items and fields are simple values, so the loops measure those without a recursive call.
   let bytes = VALUE_BYTES;
-  for (const item of items) bytes += estimateBytes(item);
-  return bytes;
-}
-
-function estimateFields(fields: Readonly<Record<string, unknown>>): number {
-  let bytes = VALUE_BYTES;
-  for (const name in fields) {
-    const value = fields[name];
-    if (value !== undefined) bytes += VALUE_BYTES + name.length + estimateBytes(value);
+  if (Array.isArray(value)) {
+    for (const item of value as readonly unknown[]) {
+      if (typeof item === 'object') bytes += estimateBytes(item);
+      else bytes += typeof item === 'string' ? VALUE_BYTES + item.length : VALUE_BYTES;
+    }
+  } else {
+    for (const name in value) {
+      const field: unknown = value[name as keyof typeof value];
+      if (field === undefined) continue;
+      bytes += VALUE_BYTES + name.length;
+      if (typeof field === 'object') bytes += estimateBytes(field);
+      else bytes += typeof field === 'string' ? VALUE_BYTES + field.length : VALUE_BYTES;
+    }
   }
+  if (bytes >= REMEMBERED_BYTES) remembered.set(value, bytes);
   return bytes;
 }

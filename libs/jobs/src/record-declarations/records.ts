@@ -1,5 +1,5 @@
 import { assert } from '@synod/base';
-import { ABSENT, areEqual, damaged, spread } from './shape.js';
+import { ABSENT, areEqual, damaged, NONE_GIVEN, spread } from './shape.js';
 import type { OptionalShape, Shape, ValueOf } from './shape.js';
 import { HashLanes } from './hash-lanes.js';
 import { choiceLevels, listLevels, recordLevels } from './levels.js';
@@ -78,7 +78,8 @@ type ColumnsReader = (columns: readonly unknown[], count: number) => readonly An
 
 // The functions below are generated from source text so that they access fields by literal name. V8 then knows each
 // field's offset, which makes encoding, decoding and hashing several times faster. The names come only from
-// declarations in this library.
+// declarations in this library. Most fields are absent or hold one simple value, and the generated code handles those
+// two cases without calling the field's shape.
 /* eslint-disable no-restricted-globals */
 /* oxlint-disable typescript/no-implied-eval */
 
@@ -87,22 +88,30 @@ type ColumnsReader = (columns: readonly unknown[], count: number) => readonly An
  * in all records, as most fields do, that value is written only once.
  */
 function writer(fields: Fields): Shape<AnyRecord>['write'] {
-  const steps = Object.keys(fields).map((name, at) => {
+  const steps = Object.entries(fields).map(([name, shape], at) => {
     const field = `[${JSON.stringify(name)}]`;
-    return `cell = values[0]${field};
-      for (same = 1; same < values.length && values[same]${field} === cell; ) same += 1;
-      if (same < values.length) columns.push(shape${at}.write(values.map((value) => value${field})));
-      else columns.push(cell === undefined ? ${ABSENT} : shape${at}.write([cell]));`;
+    const columnOfOne = shape.isCell === undefined ? `shape${at}.write([cell])` : '[cell]';
+    return `cell = first${field};
+      for (same = 1; same < count && values[same]${field} === cell; ) same += 1;
+      const column${at} = same < count
+        ? shape${at}.write(values.map((value) => value${field}))
+        : cell === undefined ? ${ABSENT} : ${columnOfOne};`;
   });
-  const body = `const columns = []; let cell, same; ${steps.join(' ')}
+  const body = `const first = values[0], count = values.length; let cell, same; ${steps.join(' ')}
+    const columns = [${steps.map((_, at) => `column${at}`).join(', ')}];
     while (columns.length > 0 && columns[columns.length - 1] === ${ABSENT}) columns.pop();
     return columns;`;
   return withShapes(fields, `(values) => { ${body} }`) as Shape<AnyRecord>['write'];
 }
 
 function mixer(fields: Fields): Shape<AnyRecord>['mix'] {
-  const calls = Object.keys(fields).map((name, at) => `shape${at}.mix(lanes, value[${JSON.stringify(name)}]);`);
-  return withShapes(fields, `(lanes, value) => { ${calls.join(' ')} }`) as Shape<AnyRecord>['mix'];
+  const steps = Object.entries(fields).map(([name, shape], at) => {
+    const field = `value[${JSON.stringify(name)}]`;
+    if (!isOptional(shape)) return `shape${at}.mix(lanes, ${field});`;
+    const whenAbsent = shape.hashesAbsence ? 'else lanes.flag(false);' : '';
+    return `cell = ${field}; if (cell !== undefined) shape${at}.mix(lanes, cell); ${whenAbsent}`;
+  });
+  return withShapes(fields, `(lanes, value) => { let cell; ${steps.join(' ')} }`) as Shape<AnyRecord>['mix'];
 }
 
 function comparer(fields: Fields): Shape<AnyRecord>['equal'] {
@@ -120,8 +129,8 @@ function comparer(fields: Fields): Shape<AnyRecord>['equal'] {
  */
 function withShapes(fields: Fields, text: string): unknown {
   const shapes = Object.values(fields);
-  const make = new Function(...shapes.map((_, at) => `shape${at}`), `return ${text}`);
-  return (make as (...shapes: unknown[]) => unknown)(...shapes);
+  const make = new Function('NONE_GIVEN', ...shapes.map((_, at) => `shape${at}`), `return ${text}`);
+  return (make as (...values: unknown[]) => unknown)(NONE_GIVEN, ...shapes);
 }
 
 /**
@@ -134,14 +143,15 @@ function reader(fields: Fields): ColumnsReader {
   const always: string[] = [];
   const sometimes: string[] = [];
   for (const [at, [name, shape]] of Object.entries(fields).entries()) {
-    reads.push(`const values${at} = shape${at}.read(columns[${at}] ?? ${ABSENT}, count);
+    reads.push(`column = columns[${at}] ?? ${ABSENT};
+      const values${at} = ${readExpression(shape, `shape${at}`)};
       if (values${at}.length !== 1) size = count;`);
     const cell = `values${at}[values${at}.length === 1 ? 0 : row]`;
-    if ('isOptional' in shape) {
+    if (isOptional(shape)) {
       sometimes.push(`cell = ${cell}; if (cell !== undefined) made[${JSON.stringify(name)}] = cell;`);
     } else always.push(`${JSON.stringify(name)}: ${cell}`);
   }
-  const body = `let size = 1, cell; ${reads.join(' ')}
+  const body = `let size = 1, column, cell; ${reads.join(' ')}
     const rows = new Array(size);
     for (let row = 0; row < size; row += 1) {
       const made = { ${always.join(', ')} }; ${sometimes.join(' ')}
@@ -153,6 +163,18 @@ function reader(fields: Fields): ColumnsReader {
 /* oxlint-enable typescript/no-implied-eval */
 /* eslint-enable no-restricted-globals */
 
+/** Returns the source code that decodes the variable `column`. In that code, `shape` has the name `variable`. */
+function readExpression(shape: Shape<unknown>, variable: string): string {
+  const call = `${variable}.read(column, count)`;
+  if (isOptional(shape)) return `column === ${ABSENT} ? NONE_GIVEN : ${call}`;
+  if (shape.isCell === undefined) return call;
+  return `Array.isArray(column) && column.length === 1 && ${variable}.isCell(column[0]) ? column : ${call}`;
+}
+
+function isOptional(shape: Shape<unknown>): shape is OptionalShape<unknown> {
+  return 'isOptional' in shape;
+}
+
 /**
  * Declares a union of record types that are told apart by the field named `tag`. Each record type must declare that
  * field as `only(NAME)`, where NAME is the key under which the type is listed in the union.
@@ -161,16 +183,18 @@ export function choice<Tag extends string, const Kinds extends Readonly<Record<s
   tag: Tag,
   kinds: Kinds,
 ): Shape<ValueOf<Kinds[keyof Kinds]>> {
-  const shapes = kinds as unknown as Readonly<Record<string, Shape<AnyRecord>>>;
+  const shapes = new Map<unknown, Shape<AnyRecord>>(Object.entries(kinds) as [string, Shape<AnyRecord>][]);
   const shapeOf = (kind: unknown): Shape<AnyRecord> => {
-    if (typeof kind !== 'string' || !Object.hasOwn(shapes, kind)) throw damaged(`has an unknown ${tag}`);
-    return shapes[kind] as Shape<AnyRecord>;
+    const shape = shapes.get(kind);
+    if (shape === undefined) throw damaged(`has an unknown ${tag}`);
+    return shape;
   };
+  const noTag = `has no ${tag}`;
   const declared: Shape<AnyRecord> = {
     write(values) {
-      const [first] = values as readonly [AnyRecord];
-      if (values.every((value) => value[tag] === first[tag])) {
-        return [first[tag], shapeOf(first[tag]).write(values)];
+      const firstKind = (values[0] as AnyRecord)[tag];
+      if (values.length === 1 || values.every((value) => value[tag] === firstKind)) {
+        return [firstKind, shapeOf(firstKind).write(values)];
       }
       const tags = values.map((value) => value[tag] as string);
       const found = [...new Set(tags)];
@@ -178,14 +202,16 @@ export function choice<Tag extends string, const Kinds extends Readonly<Record<s
       return [tags, ...columns];
     },
     read(column, count) {
-      const [tags, ...columns] = listOf(column, `has no ${tag}`);
-      if (typeof tags === 'string') return shapeOf(tags).read(columns[0], count);
-      const kinds = listOf(tags, `has no ${tag}`) as readonly string[];
+      // The tags come first, and then a column for each kind.
+      const columns = listOf(column, noTag);
+      const tags = columns[0];
+      if (typeof tags === 'string') return shapeOf(tags).read(columns[1], count);
+      const kinds = listOf(tags, noTag) as readonly string[];
       if (kinds.length !== count) throw damaged(`does not say the ${tag} of all`);
       const found = [...new Set(kinds)];
       const rows = found.map((kind, at) => {
         const size = kinds.filter((it) => it === kind).length;
-        return spread(shapeOf(kind).read(columns[at], size), size).values();
+        return spread(shapeOf(kind).read(columns[at + 1], size), size).values();
       });
       return kinds.map((kind) => rows[found.indexOf(kind)]?.next().value as AnyRecord);
     },
@@ -216,20 +242,25 @@ export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
   return {
     write(values) {
       const different = areEqual(values, equal) ? values.slice(0, 1) : values;
+      const lengths: number[] = [];
       const items: Item[] = [];
       for (const value of different) {
         assert(value.length <= MAX_LIST_ITEMS, 'a list can be read back');
+        lengths.push(value.length);
         for (const it of value) items.push(it);
       }
-      return [different.map(({ length }) => length), items.length === 0 ? ABSENT : item.write(items)];
+      return [lengths, items.length === 0 ? ABSENT : item.write(items)];
     },
     read(column, count) {
-      const [given, itemColumn] = listOf(column, 'has no list');
-      const lengths = listOf(given, 'has a list without its length') as readonly number[];
+      const columns = listOf(column, 'has no list');
+      const lengths = listOf(columns[0], 'has a list without its length') as readonly number[];
       if (lengths.length !== count && lengths.length !== 1) throw damaged('does not say the lengths of all lists');
-      if (!lengths.every(isListLength)) throw damaged('has a list without its length');
-      const size = lengths.reduce((sum, length) => sum + length, 0);
-      const items = size === 0 ? EMPTY : item.read(itemColumn, size);
+      let size = 0;
+      for (const length of lengths) {
+        if (!isListLength(length)) throw damaged('has a list without its length');
+        size += length;
+      }
+      const items = size === 0 ? EMPTY : item.read(columns[1], size);
       if (items.length !== size) return listsOfOneItem(items[0] as Item, lengths);
       if (lengths.length === 1) return [items];
       let next = 0;

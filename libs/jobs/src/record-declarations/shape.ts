@@ -24,11 +24,15 @@ export interface Shape<Value> {
   mix(lanes: HashLanes, value: Value): void;
   equal(left: Value, right: Value): boolean;
   readonly levels: Levels<Value>;
+  /** Present if a column is simply the array of its values. Tells whether a decoded value is valid. */
+  readonly isCell?: (value: unknown) => boolean;
 }
 
 /** Describes how to encode, decode and hash a record field that may be absent. */
 export interface OptionalShape<Value> extends Shape<Value | undefined> {
   readonly isOptional: true;
+  /** Whether an absent value adds the flag `false` to the hash. Otherwise it adds nothing. */
+  readonly hashesAbsence: boolean;
 }
 
 export type ValueOf<Declared> = Declared extends Shape<infer Value> ? Value : never;
@@ -38,6 +42,9 @@ export type ValueOf<Declared> = Declared extends Shape<infer Value> ? Value : ne
  * decoder also uses this value for a field that didn't exist in the Synod version that wrote the data.
  */
 export const ABSENT = 0;
+
+/** What the column {@link ABSENT} of an optional field decodes to. */
+export const NONE_GIVEN: readonly undefined[] = [undefined];
 
 /** Encodes a single value, as a list of one. */
 export function writeOne<Value>(shape: Shape<Value>, value: Value): unknown {

@@ -262,9 +262,7 @@ class StateMachine implements CheckedJobsStateMachine {
     assignOnSubmission(state, entry);
     this.currentEntry = undefined;
     if (entry.hasDeleted) redactAlerts(state);
-    const retired = state.jobs.retire(
-      finishedBounds(state),
-      this.options,
+    const retired = state.jobs.retire(finishedBounds(state), this.options, () =>
       budgetFromLevel14(state, entry, 'retention'),
     );
     state.jobRows.repackLoaded();

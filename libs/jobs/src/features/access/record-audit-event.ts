@@ -20,7 +20,7 @@ export function recordAuditEvent(
   const former = formerOf(state, body);
   const isFair = state.featureLevel >= FAIR_POOLS_LEVEL;
   const place = isFair ? queueOf(state, auditEvent.subject, body) : {};
-  const detail = [childOf(state, body), auditEvent.detail, applyOf(body)].filter((text) => text !== '').join(': ');
+  const detail = joinDetails(joinDetails(childOf(state, body), auditEvent.detail), applyOf(body));
   const wasReleasing = state.hold?.progress !== undefined;
   const reply = apply();
   if (changedNothing(reply)) return reply;
@@ -32,9 +32,15 @@ export function recordAuditEvent(
   // a cluster is paused after a restore from backup, so alone it would give the audit record an outdated time.
   const atMs = Math.max(state.timeMs, stampMs);
   const alone = former.formerSchedule !== undefined && isStoredAlone(former.formerSchedule.job, state.featureLevel);
-  const record = { atMs, principal, address: caller.address, ...auditEvent, detail, count, ...former, ...place };
+  const { subject, target, action } = auditEvent;
+  const record = { atMs, principal, address: caller.address, subject, target, action, detail, count };
+  Object.assign(record, former, place);
   state.audit.add(record, { alone, isFair, canTimeFall: state.featureLevel >= TIME_RESET_LEVEL });
   return reply;
+}
+
+function joinDetails(first: string, second: string): string {
+  return first === '' || second === '' ? first + second : `${first}: ${second}`;
 }
 
 function changedNothing(reply: StoredReply): boolean {

@@ -16,8 +16,6 @@ const RESERVE_SHARE = 1 / 4;
 const BYTES_PER_FINISHED_UNIT = 16;
 const BYTES_PER_FINISHED_JOB = 16 * 1024;
 
-const KINDS: readonly MemoryKind[] = ['memory', 'heap'];
-
 /** The lowest limit of one kind, and how much of it is used. */
 interface Pool {
   readonly kind: MemoryKind;
@@ -85,12 +83,13 @@ export function memoryBudget(
  */
 export function attemptReserve(state: JobsState, limits: readonly MemoryLimit[]): AttemptReserve | undefined {
   const { reportBytes, runningBytes } = state.backlog.memory;
-  const reserves = poolsOf(state, limits).map(({ kind, memberId, limitBytes, jobBytes, definitionBytes }) => {
+  let smallest: AttemptReserve | undefined;
+  for (const { kind, memberId, limitBytes, jobBytes, definitionBytes } of poolsOf(state, limits)) {
     const sizeBytes = Math.floor(limitBytes * RESERVE_SHARE);
-    const leftBytes = sizeBytes - Math.min(reportBytes, jobBytes + definitionBytes - limitBytes);
-    return { kind, memberId, sizeBytes, roomBytes: leftBytes - runningBytes };
-  });
-  return reserves.sort((left, right) => left.roomBytes - right.roomBytes)[0];
+    const roomBytes = sizeBytes - Math.min(reportBytes, jobBytes + definitionBytes - limitBytes) - runningBytes;
+    if (smallest === undefined || roomBytes < smallest.roomBytes) smallest = { kind, memberId, sizeBytes, roomBytes };
+  }
+  return smallest;
 }
 
 /** Returns the bounds on the finished jobs in the state. Coordinators with little memory keep fewer of them. */
@@ -108,21 +107,28 @@ export function finishedBounds({ options, backlog, featureLevel }: JobsState) {
 }
 
 function poolsOf(state: JobsState, limits: readonly MemoryLimit[]): Pool[] {
-  if (limits.length === 0) return [];
+  const first = limits[0];
+  if (first === undefined) return [];
+  let lowestTotal = first;
+  let lowestHeap = first;
+  for (const limit of limits) {
+    if (limit.totalBytes < lowestTotal.totalBytes) lowestTotal = limit;
+    if (limit.heapBytes < lowestHeap.heapBytes) lowestHeap = limit;
+  }
   const { memory, shared } = state.backlog;
-  return KINDS.map((kind) => {
-    const field = kind === 'heap' ? 'heapBytes' : 'totalBytes';
-    const lowest = limits.reduce((left, right) => (right[field] < left[field] ? right : left));
-    const limitBytes = lowest[field];
-    const packedBytes = kind === 'heap' ? Math.ceil(memory.packedBytes * PACKED_HEAP_SHARE) : memory.packedBytes;
-    return {
-      kind,
-      memberId: lowest.memberId,
-      limitBytes,
-      jobBytes: packedBytes + memory.objectBytes + shared.bytes,
-      definitionBytes: Math.min(definitionsCharge(state), Math.floor(limitBytes * DEFINITIONS_SHARE)),
-    };
+  const sharedBytes = shared.bytes;
+  const definitionBytes = definitionsCharge(state);
+  const poolOf = (kind: MemoryKind, memberId: string, limitBytes: number, packedBytes: number): Pool => ({
+    kind,
+    memberId,
+    limitBytes,
+    jobBytes: packedBytes + memory.objectBytes + sharedBytes,
+    definitionBytes: Math.min(definitionBytes, Math.floor(limitBytes * DEFINITIONS_SHARE)),
   });
+  return [
+    poolOf('memory', lowestTotal.memberId, lowestTotal.totalBytes, memory.packedBytes),
+    poolOf('heap', lowestHeap.memberId, lowestHeap.heapBytes, Math.ceil(memory.packedBytes * PACKED_HEAP_SHARE)),
+  ];
 }
 
 function definitionsCharge({ backlog, bundles }: JobsState): number {

@@ -23,7 +23,8 @@ export function noteProposedWorker(state: JobsState, entry: EntryContext, index:
  * a more urgent job ready. A job that is not assigned here is left to the planner.
  */
 export function assignOnSubmission(state: JobsState, entry: EntryContext): void {
-  for (const [jobId, proposed] of entry.proposedWorkers ?? []) {
+  if (entry.proposedWorkers === undefined) return;
+  for (const [jobId, proposed] of entry.proposedWorkers) {
     const job = state.jobs.find(jobId);
     const worker = state.workers.get(proposed.workerId)?.description;
     if (job?.state !== 'ready' || worker === undefined) continue;
@@ -31,7 +32,7 @@ export function assignOnSubmission(state: JobsState, entry: EntryContext): void 
     if (policy !== 'leastLoaded' || hasRival(state, entry, job, worker)) continue;
     // No job may fail here, because nothing would start the child jobs of its `onFailure` job after the last command.
     if (refusalOfTask(state, job.spec.task, job.spec.queue) !== undefined) continue;
-    assign(state, entry, { jobId, jobRevision: job.revision, ...proposed });
+    assign(state, entry, Object.assign({ jobId, jobRevision: job.revision }, proposed));
   }
 }
 

@@ -55,13 +55,12 @@ export function submitJobs(
   }
 
   const { slot, timeMs: atMs } = entry;
-  const range = { slot, firstIndex: entry.nextJobIndex, count };
+  const firstIndex = entry.nextJobIndex;
   const origin = state.jobs.origins.of(principal, source);
   const handlerConflict = newSpecs.length < own.length ? findHandlerConflict(state, command.specs) : undefined;
   const duplicates = createJobs(state, entry, command, own, origin);
-  if (duplicates !== undefined) Object.assign(range, { duplicates });
   if (proposedWorker !== undefined && count === 1 && duplicates === undefined) {
-    noteProposedWorker(state, entry, range.firstIndex, proposedWorker);
+    noteProposedWorker(state, entry, firstIndex, proposedWorker);
   }
   for (const slice of slices) {
     const accepted = { slot, firstIndex: entry.nextJobIndex, principal, ...(source && { source }) };
@@ -70,15 +69,19 @@ export function submitJobs(
   }
   if (idempotencyKey !== '') {
     const { specsHashA, specsHashB } = hashes.stored;
+    const submission = { specsHashA, specsHashB, slot, firstIndex, count };
     rememberKey(state, {
       key: idempotencyKey,
       kind: poolKindOf(idempotencyKey, lifetimeMs),
       queue: command.specs[0]?.queue ?? '',
       lifetimeMs,
-      submission: { specsHashA, specsHashB, ...range },
+      submission: duplicates === undefined ? submission : Object.assign(submission, { duplicates }),
     });
   }
-  return { type: 'submittedRange', ...range, replayed: false, ...(handlerConflict && { handlerConflict }) };
+  const reply = { type: 'submittedRange', slot, firstIndex, count, replayed: false } as const;
+  if (duplicates !== undefined) Object.assign(reply, { duplicates });
+  if (handlerConflict !== undefined) Object.assign(reply, { handlerConflict });
+  return reply;
 }
 
 /** Creates the jobs that the command itself holds, and returns those that were duplicates. */

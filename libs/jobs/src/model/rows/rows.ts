@@ -75,11 +75,15 @@ export type CheckpointedRows = Pick<
  * is added and removed between two checkpoints is never written.
  */
 export class RowTable<Entry extends Row = Row, Value = unknown> {
+  /**
+   * An upper bound on how much of this table the next checkpoint must write. It is the number of changed pages
+   * (checkpoint records) plus the weight of the rows on those pages.
+   */
+  changedCount = 0;
   private readonly pages = new Map<number, Page>();
   private open: Page | undefined = undefined;
   private lastNumber = 0;
   private changed: Page[] = [];
-  private changedRows = 0;
   private unsettled: Page[] = [];
   /**
    * The index in `changed` of the next page that `prepare` will encode. The index only moves forward until the next
@@ -98,19 +102,15 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     return this.kind.letter;
   }
 
-  /**
-   * An upper bound on how much of this table the next checkpoint must write. It is the number of changed pages
-   * (checkpoint records) plus the number of rows on those pages.
-   */
-  get changedCount(): number {
-    return this.changedRows * (this.kind.changeWeight ?? 1) + this.changed.length;
+  private get rowWeight(): number {
+    return this.kind.changeWeight ?? 1;
   }
 
   add(row: Entry): void {
     assert(row.page === undefined, 'a row comes once');
     const page = this.pageWithRoom();
     this.put(page, row);
-    if (page.isChanged) this.changedRows += 1;
+    if (page.isChanged) this.changedCount += this.rowWeight;
     this.change(row);
   }
 
@@ -148,7 +148,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
       last.place = row.place;
     }
     row.page = undefined;
-    if (page.isChanged) this.changedRows -= 1;
+    if (page.isChanged) this.changedCount -= this.rowWeight;
     this.changePage(page);
     if (page.rows.length === 0 && page !== this.open) this.pages.delete(page.number);
   }
@@ -243,7 +243,7 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
       page.prepared = undefined;
     }
     this.changed = [];
-    this.changedRows = 0;
+    this.changedCount = 0;
     this.preparedPages = 0;
   }
 
@@ -291,6 +291,6 @@ export class RowTable<Entry extends Row = Row, Value = unknown> {
     if (page.isChanged) return;
     page.isChanged = true;
     this.changed.push(page);
-    this.changedRows += page.rows.length;
+    this.changedCount += 1 + page.rows.length * this.rowWeight;
   }
 }

@@ -85,7 +85,7 @@ export function attemptsCharge({
   readonly attempts: readonly { readonly end: AttemptEnd | undefined }[];
   readonly journal?: Journal | undefined;
 }): number {
-  let bytes = journalCharge(journal);
+  let bytes = journal === undefined ? 0 : journalCharge(journal);
   for (const { end } of attempts) if (end !== undefined) bytes += attemptCharge(end);
   return bytes;
 }
@@ -168,18 +168,14 @@ function heapCharge(objectBytes: number, bytesOfTexts: number): number {
 
 /** Returns the size of the parts of a spec that a user can make long, except for steps and the `onFailure` job. */
 function textBytes(spec: JobSpec): number {
-  return (
-    taskBytes(spec.task) +
-    mapBytes(spec.labels) +
-    mapBytes(spec.workerLabels) +
-    mapBytes(spec.resources) +
-    spec.placementKey.length +
-    valueBytes(spec.limitKey) +
-    valueBytes(spec.uniqueKey) +
-    valueBytes(spec.constraints) +
-    valueBytes(spec.retry?.notRetriedErrors) +
-    valueBytes(spec.inputs)
-  );
+  const { resources, limitKey = '', uniqueKey = '', constraints, retry, inputs } = spec;
+  let bytes = taskBytes(spec.task) + mapBytes(spec.labels) + mapBytes(spec.workerLabels);
+  bytes += spec.placementKey.length + limitKey.length + uniqueKey.length;
+  if (resources !== undefined) bytes += mapBytes(resources);
+  if (constraints !== undefined) bytes += valueBytes(constraints);
+  if (retry !== undefined) bytes += valueBytes(retry.notRetriedErrors);
+  if (inputs !== undefined) bytes += valueBytes(inputs);
+  return bytes;
 }
 
 function taskBytes(task: Task): number {

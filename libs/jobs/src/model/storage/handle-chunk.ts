@@ -16,11 +16,16 @@ export class HandleChunk {
   }
 
   get last(): JobHandle {
-    return this.at(this.size - 1);
+    return this.handles[this.size - 1] as JobHandle;
   }
 
   at(offset: number): JobHandle {
     return this.handles[offset] as JobHandle;
+  }
+
+  /** Like `at`, but returns undefined for an offset behind the last handle. */
+  peek(offset: number): JobHandle | undefined {
+    return offset < this.size ? this.handles[offset] : undefined;
   }
 
   insert(offset: number, handle: JobHandle): void {
@@ -35,7 +40,7 @@ export class HandleChunk {
   }
 
   remove(offset: number): void {
-    this.handles.copyWithin(offset, offset + 1, this.size);
+    if (offset + 1 < this.size) this.handles.copyWithin(offset, offset + 1, this.size);
     this.size -= 1;
   }
 

@@ -93,10 +93,22 @@ export class JobEntry implements Summed {
   isChanged = false;
   /** True if this object was made from a packed job, and has not changed since. */
   isPacked = false;
+  /** The job's spec without its task. Unlike `spec`, this never has to decode a payload. Change it with `redefine`. */
+  terms: JobTerms;
+  /** For a job that a schedule submitted: that schedule, and the time for which the run was scheduled. */
+  firing: Firing | undefined;
+  part: ChildPlace | undefined;
+  calledBy: CalledBy | undefined;
+  /**
+   * Who submitted this job, and from which job file. Jobs that this job creates, such as its children, inherit these
+   * values.
+   */
+  submittedBy: Pick<JobOrigin, 'principal' | 'source'>;
   /** The job's spec. It lacks its payload while `packedPayload` is set. */
   private decodedSpec: JobSpec;
   private specClassKey: string;
   private packedPayload: ByteRange | undefined = undefined;
+  private mintedId: JobId | undefined = undefined;
 
   constructor(
     private readonly groupId: number,
@@ -104,8 +116,13 @@ export class JobEntry implements Summed {
     readonly index: number,
     { spec, classKey }: ClassifiedSpec,
     readonly submittedAtMs: number,
-    private origin: JobOrigin,
+    origin: JobOrigin,
   ) {
+    this.terms = spec;
+    this.firing = origin.firing;
+    this.part = origin.part;
+    this.calledBy = origin.calledBy;
+    this.submittedBy = origin;
     this.decodedSpec = spec;
     this.specClassKey = classKey;
   }
@@ -122,15 +139,9 @@ export class JobEntry implements Summed {
     shared: ClassifiedSpec,
     origin: JobOrigin,
   ): JobEntry {
-    const job = new JobEntry(
-      groupId,
-      slot,
-      index,
-      shared,
-      row.submittedAtMs,
-      row.part === undefined ? origin : { ...origin, part: row.part },
-    );
-    if (row.calledBy !== undefined) job.origin = { ...job.origin, calledBy: row.calledBy };
+    const job = new JobEntry(groupId, slot, index, shared, row.submittedAtMs, origin);
+    job.part = row.part;
+    job.calledBy = row.calledBy;
     if (row.parts !== undefined) job.parts = new ChildrenEntry(shared.spec, row.parts);
     job.state = row.state;
     job.revision = row.revision;
@@ -153,11 +164,6 @@ export class JobEntry implements Summed {
     return job;
   }
 
-  /** The job's spec without its task. Unlike `spec`, this never has to decode a payload. */
-  get terms(): JobTerms {
-    return this.decodedSpec;
-  }
-
   /** The job's spec, except for a payload that is still in its pack. Unlike `spec`, this never decodes a payload. */
   get specWithoutPackedPayload(): JobSpec {
     return this.decodedSpec;
@@ -174,6 +180,7 @@ export class JobEntry implements Summed {
   }
 
   set spec(spec: JobSpec) {
+    this.terms = spec;
     this.decodedSpec = spec;
     this.packedPayload = undefined;
   }
@@ -184,28 +191,29 @@ export class JobEntry implements Summed {
   }
 
   /** Replaces the job's spec, and optionally the record of who submitted it. Call it through `redefineJob`. */
-  redefine({ spec, classKey }: ClassifiedSpec, origin = this.origin): void {
+  redefine({ spec, classKey }: ClassifiedSpec, origin?: JobOrigin): void {
     this.spec = spec;
     this.specClassKey = classKey;
-    this.origin = origin;
+    if (origin === undefined) return;
+    this.firing = origin.firing;
+    this.part = origin.part;
+    this.calledBy = origin.calledBy;
+    this.submittedBy = origin;
   }
 
   /** Sets `deadlineFromMs` in the firing of a run. The caller then records the change in the job table. */
   countDeadlineFrom(deadlineFromMs: number): void {
-    const { firing } = this;
-    this.origin = { ...this.origin, firing: firing && { ...firing, deadlineFromMs } };
+    this.firing &&= { ...this.firing, deadlineFromMs };
   }
 
   /** Sets `awaited` in the place of a step. The caller then records the change in the job table. */
   setAwaited(awaited: AwaitedRun): void {
-    const { part } = this;
-    if (part !== undefined) this.origin = { ...this.origin, part: { ...part, awaited } };
+    this.part &&= { ...this.part, awaited };
   }
 
   /** Makes a called job report to another job of its caller. Record the change in the job table afterwards. */
   setCaller(jobId: JobId): void {
-    const { calledBy } = this;
-    if (calledBy !== undefined) this.origin = { ...this.origin, calledBy: { ...calledBy, jobId } };
+    this.calledBy &&= { ...this.calledBy, jobId };
   }
 
   /** Records that this object was made from a packed job, whose spec lacks `payload`. */
@@ -220,28 +228,8 @@ export class JobEntry implements Summed {
   }
 
   get jobId(): JobId {
-    return mintJobId(this.groupId, this.slot, this.index);
-  }
-
-  /** For a job that a schedule submitted: that schedule, and the time for which the run was scheduled. */
-  get firing(): Firing | undefined {
-    return this.origin.firing;
-  }
-
-  /**
-   * Who submitted this job, and from which job file. Jobs that this job creates, such as its children, inherit these
-   * values.
-   */
-  get submittedBy(): Pick<JobOrigin, 'principal' | 'source'> {
-    return this.origin;
-  }
-
-  get part(): ChildPlace | undefined {
-    return this.origin.part;
-  }
-
-  get calledBy(): CalledBy | undefined {
-    return this.origin.calledBy;
+    this.mintedId ??= mintJobId(this.groupId, this.slot, this.index);
+    return this.mintedId;
   }
 
   /**
@@ -250,8 +238,8 @@ export class JobEntry implements Summed {
    * that the task succeeded.
    */
   get leavesNoRecord(): boolean {
-    if (hasEntries(this.journal)) return false;
-    const end = this.part?.quiet && this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
+    if (this.part?.quiet === undefined || hasEntries(this.journal)) return false;
+    const end = this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
     return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
   }
 
@@ -265,7 +253,7 @@ export class JobEntry implements Summed {
   /** The job's current attempt, or undefined if the job has no attempt in progress. */
   get activeAttempt(): AttemptEntry | undefined {
     const last = this.attempts.at(-1);
-    return last !== undefined && last.isActive ? last : undefined;
+    return last !== undefined && last.end === undefined ? last : undefined;
   }
 
   get lastAttemptNumber(): number {
@@ -308,7 +296,7 @@ export class JobEntry implements Summed {
   /** Appends an attempt. If the job already has `maxKept` attempts, removes the oldest one and returns it. */
   addAttempt(attempt: AttemptEntry, maxKept: number): AttemptEntry | undefined {
     const forgotten = this.attempts.length < maxKept ? undefined : this.attempts[0];
-    this.attempts = [...this.attempts.slice(-(maxKept - 1)), attempt];
+    this.attempts = this.attempts.length === 0 ? [attempt] : [...this.attempts.slice(-(maxKept - 1)), attempt];
     return forgotten;
   }
 
@@ -324,7 +312,7 @@ export class JobEntry implements Summed {
       cancelReason: this.cancelReason,
       lostAttempts: this.lostAttempts,
       drainedAttempts: this.drainedAttempts,
-      principal: this.origin.principal,
+      principal: this.submittedBy.principal,
       attempts: this.attempts.map((attempt) => attempt.toRecord()),
     };
     if (this.failedAttempts > 0) record.failedAttempts = this.failedAttempts;
@@ -335,7 +323,7 @@ export class JobEntry implements Summed {
     if (this.retriedAtMs > 0) record.retriedAtMs = this.retriedAtMs;
     if (this.firing !== undefined) record.firing = this.firing;
     if (this.terminated) record.terminated = true;
-    if (this.origin.source !== undefined) record.source = this.origin.source;
+    if (this.submittedBy.source !== undefined) record.source = this.submittedBy.source;
     if (this.part !== undefined) record.part = this.part;
     if (this.parts !== undefined) record.parts = this.parts.toRecord();
     if (this.signal !== undefined) record.signal = this.signal;

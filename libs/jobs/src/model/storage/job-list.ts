@@ -34,6 +34,11 @@ export class JobList {
   /** No chunk is empty. */
   private chunks: HandleChunk[] = [];
   private count = 0;
+  /**
+   * Where the last `find` or `remove` ended. Jobs are mostly handled in order, so the next job is usually at this
+   * position or right behind it. The position is only a guess, and may be outdated.
+   */
+  private recent = START;
 
   constructor(
     private readonly handles: JobHandles,
@@ -57,8 +62,10 @@ export class JobList {
   }
 
   find(key: SortKey): JobHandle | undefined {
-    const { chunkAt, offset } = this.seek(key);
-    const handle = this.chunks[chunkAt]?.at(offset);
+    const recent = this.handleAt(this.recent);
+    if (recent !== undefined && this.compare(recent, key) === 0) return recent;
+    this.recent = this.seekNearRecent(key);
+    const handle = this.handleAt(this.recent);
     return handle !== undefined && this.compare(handle, key) === 0 ? handle : undefined;
   }
 
@@ -83,9 +90,12 @@ export class JobList {
 
   /** Returns false if the job was not in the list. */
   remove(handle: JobHandle): boolean {
-    const { chunkAt, offset } = this.seek(this.keyOf(handle));
-    const chunk = this.chunks[chunkAt];
-    if (chunk?.at(offset) !== handle) return false;
+    if (this.handleAt(this.recent) !== handle) {
+      this.recent = this.seekNearRecent(this.keyOf(handle));
+      if (this.handleAt(this.recent) !== handle) return false;
+    }
+    const { chunkAt, offset } = this.recent;
+    const chunk = this.chunk(chunkAt);
     chunk.remove(offset);
     this.count -= 1;
     if (chunk.size === 0) this.chunks.splice(chunkAt, 1);
@@ -95,8 +105,8 @@ export class JobList {
 
   /** Finds the first job that matches, by binary search. Every later job must match too. */
   firstThat(matches: (handle: JobHandle) => boolean): JobHandle | undefined {
-    const { chunkAt, offset } = this.search(matches);
-    return this.chunks[chunkAt]?.at(offset);
+    const chunk = this.chunks[firstIndex(this.chunks.length, (at) => matches(this.chunk(at).last))];
+    return chunk?.at(firstIndex(chunk.size, (at) => matches(chunk.at(at))));
   }
 
   /** Counts the jobs that sort before `key`. Takes time linear in the number of chunks. */
@@ -133,6 +143,10 @@ export class JobList {
     return this.chunks[chunkAt] as HandleChunk;
   }
 
+  private handleAt({ chunkAt, offset }: Position): JobHandle | undefined {
+    return this.chunks[chunkAt]?.peek(offset);
+  }
+
   private keyOf(handle: JobHandle): SortKey {
     const { slots, indexes } = this.handles;
     return { rank: this.ranks?.get(handle) ?? 0, slot: slots.get(handle), index: indexes.get(handle) };
@@ -146,8 +160,8 @@ export class JobList {
 
   /** Most jobs join at the end. Unlike `seek`, this test allocates nothing. */
   private sortsAfterAll(handle: JobHandle): boolean {
-    const last = this.last();
-    if (last === undefined) return true;
+    if (this.count === 0) return true;
+    const { last } = this.chunks.at(-1) as HandleChunk;
     const { slots, indexes } = this.handles;
     const byRank = this.ranks === undefined ? 0 : this.ranks.get(handle) - this.ranks.get(last);
     return (byRank || slots.get(handle) - slots.get(last) || indexes.get(handle) - indexes.get(last)) > 0;
@@ -158,13 +172,16 @@ export class JobList {
     const last = this.last();
     if (last === undefined || this.compare(last, key) < 0) return this.end;
     if (this.compare(this.chunk(0).at(0), key) >= 0) return START;
-    return this.search((handle) => this.compare(handle, key) >= 0);
+    const chunkAt = firstIndex(this.chunks.length, (at) => this.compare(this.chunk(at).last, key) >= 0);
+    const chunk = this.chunk(chunkAt);
+    return { chunkAt, offset: firstIndex(chunk.size, (at) => this.compare(chunk.at(at), key) >= 0) };
   }
 
-  private search(matches: (handle: JobHandle) => boolean): Position {
-    const chunkAt = firstIndex(this.chunks.length, (at) => matches(this.chunk(at).last));
-    const chunk = this.chunks[chunkAt];
-    return chunk === undefined ? this.end : { chunkAt, offset: firstIndex(chunk.size, (at) => matches(chunk.at(at))) };
+  /** Like `seek`, but first tries the position behind the recent one. */
+  private seekNearRecent(key: SortKey): Position {
+    const next = { chunkAt: this.recent.chunkAt, offset: this.recent.offset + 1 };
+    const handle = this.handleAt(next);
+    return handle !== undefined && this.compare(handle, key) === 0 ? next : this.seek(key);
   }
 
   private append(handle: JobHandle): void {

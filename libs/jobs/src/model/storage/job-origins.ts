@@ -25,10 +25,14 @@ const MAX_KNOWN = 4_096;
  */
 export class JobOrigins {
   private readonly known = new Map<string, JobOrigin>();
+  private last = UNKNOWN;
 
   of(principal: string, source?: JobSource, firing?: Firing): JobOrigin {
     if (firing !== undefined) return { principal, source, firing };
     if (principal === '' && source === undefined) return UNKNOWN;
+    const { last } = this;
+    const hasLastSource = last.source?.submitter === source?.submitter && last.source?.file === source?.file;
+    if (last.principal === principal && hasLastSource) return last;
     const key = JSON.stringify([principal, source?.submitter, source?.file]);
     let origin = this.known.get(key);
     if (origin === undefined) {
@@ -36,6 +40,7 @@ export class JobOrigins {
       origin = { principal, source, firing };
       this.known.set(key, origin);
     }
+    this.last = origin;
     return origin;
   }
 }

@@ -1,4 +1,3 @@
-import { assert } from '@synod/base';
 import { checkpointKey } from '../rows/checkpoint-keys.js';
 import { BYTES_PER_ROW, MAX_PAGE_BYTES, pageRecord } from '../rows/page-records.js';
 import type { CheckpointedRows } from '../rows/rows.js';
@@ -87,11 +86,10 @@ export class JobRows implements CheckpointedRows {
 
   /** Records that the job's replicated data has changed. */
   change(job: JobEntry): void {
-    assert(this.store.holds(job), 'J16 a job is loaded before it is changed', () => job.jobId);
+    const page = this.store.pageOfLoaded(job);
     this.store.meter.used(job);
     if (!job.isChanged) this.changedBySize += Math.floor(estimateBytes(job.terms) / BYTES_PER_CHANGE);
     job.markChanged();
-    const page = this.store.pageOf(job.handle);
     this.changePage(page);
     this.unsettle(page);
   }

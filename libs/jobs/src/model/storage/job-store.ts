@@ -96,6 +96,14 @@ export class JobStore {
     return this.pages.get(this.pageNumbers.get(job.handle))?.jobs[this.places.get(job.handle)] === job;
   }
 
+  /** Returns the page of a job that may be changed. */
+  pageOfLoaded(job: JobEntry): JobPage {
+    const page = this.pages.get(this.pageNumbers.get(job.handle));
+    const isLoaded = page !== undefined && page.jobs[this.places.get(job.handle)] === job;
+    assert(isLoaded, 'J16 a job is loaded before it is changed', () => job.jobId);
+    return page;
+  }
+
   /** Drops the objects of the loaded jobs that have not changed. Returns the pages of those that changed and still wait. */
   unload(): JobPage[] {
     const toRepack: JobPage[] = [];

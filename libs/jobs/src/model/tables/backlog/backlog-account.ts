@@ -70,6 +70,7 @@ export class BacklogAccount {
    * Takes back the charges of a job's attempts and journal before they change (-1), and adds them again afterwards (1).
    */
   countAttempts(job: JobEntry, sign: 1 | -1): void {
+    if (job.attempts.length === 0 && job.journal === undefined) return;
     this.chargedBytes += sign * attemptsCharge(job);
     this.memory.countAttempts(job, sign);
   }

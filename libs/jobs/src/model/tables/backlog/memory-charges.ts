@@ -43,18 +43,16 @@ export function staysOnHeap({ part, parts }: JobEntry): boolean {
 /** Returns what a job's texts take beyond the one byte per character that the budget charges for them. */
 export function textSurcharge(spec: JobSpec): number {
   const { task, labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs, onFailure } = spec;
-  const payload = payloadOf(spec);
-  const ofTask = task.kind === 'workflow' ? stepsSurcharge(task.steps) : extraBytes(task, payload);
-  let own = ofTask;
+  let own = task.kind === 'workflow' ? stepsSurcharge(task.steps) : extraBytes(task, payloadOf(spec));
   for (const value of [labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs]) {
-    own += extraBytes(value, '');
+    if (value !== undefined && value !== '') own += extraBytes(value, '');
   }
   return (isParent(spec) ? HEAP_WEIGHT * own : own) + (onFailure === undefined ? 0 : textSurcharge(onFailure));
 }
 
 /** Returns the charge of a job's finished attempts and journal. A character of a message may take three bytes. */
 export function reportsCharge(job: JobEntry): number {
-  let bytes = journalCharge(job.journal);
+  let bytes = job.journal === undefined ? 0 : journalCharge(job.journal);
   for (const { end } of job.attempts) if (end !== undefined) bytes += attemptCharge(end) + 2 * end.message.length;
   return (staysOnHeap(job) ? HEAP_WEIGHT : REWRITE_WEIGHT) * bytes;
 }
@@ -90,11 +88,14 @@ function stepsSurcharge(steps: readonly Step[]): number {
 
 /** Adds up the extra bytes of the texts in a value. The text `base64` has none, and is not searched. */
 function extraBytes(value: unknown, base64: string): number {
-  if (typeof value === 'string') return value === base64 || !WIDE_CHARACTER.test(value) ? 0 : extraTextBytes(value);
+  if (typeof value === 'string') return WIDE_CHARACTER.test(value) ? extraTextBytes(value) : 0;
   if (typeof value !== 'object' || value === null) return 0;
   let bytes = 0;
   // This runs for every submitted job, and `Object.values` would take several times as long.
-  for (const name in value) bytes += extraBytes(value[name as keyof typeof value], base64);
+  for (const name in value) {
+    const field: unknown = value[name as keyof typeof value];
+    if (field !== base64) bytes += extraBytes(field, base64);
+  }
   return bytes;
 }
 

@@ -121,8 +121,9 @@ export class JobIndex {
   moved(job: JobEntry, from: JobState): void {
     if (job.waitReason === 'signal') this.signalWaits.insert(job.handle);
     if (job.part?.quiet) return this.add(job);
-    if (hasBegun(from) === hasBegun(job.state)) return;
-    if (hasBegun(job.state)) this.begun.insert(job.handle);
+    const isBegun = hasBegun(job.state);
+    if (isBegun === hasBegun(from)) return;
+    if (isBegun) this.begun.insert(job.handle);
     else this.begun.remove(job.handle);
   }
 

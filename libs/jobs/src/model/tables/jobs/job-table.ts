@@ -449,32 +449,51 @@ export class JobTable {
    * Removes finished jobs from this table at the end of a log entry, and returns their records in finishing order. It
    * removes the jobs that have just finished and are no longer needed. It also evicts finished jobs while there
    * are more than `bounds` allows. A voter with little memory lowers those bounds at a stroke. So once the budget is
-   * spent, only the jobs that exceed `hardBounds` are evicted, and later entries evict the others.
+   * spent, only the jobs that exceed `hardBounds` are evicted, and later entries evict the others. Few entries
+   * evict any job, so `budget` is called only then.
    */
   retire(
     bounds: FinishedBounds,
     hardBounds: Pick<FinishedBounds, 'maxFinishedJobs' | 'maxFinishedTextUnits'>,
-    budget: WorkBudget,
+    budget: () => WorkBudget,
   ): JobRecord[] {
     const { finished, deadLetters } = this;
     const retired = this.leaving.splice(0);
     for (const job of retired) this.drop(job);
     const settled = retired.length;
-    const take = (jobs: FinishedJobs, maxJobs: number, maxTextUnits: number, within = UNLIMITED): void => {
-      for (;;) {
-        const job = jobs.nextToEvict(maxJobs, maxTextUnits, bounds.isFair);
-        if (job === undefined || within.isSpent) return;
-        within.spendOn(job);
-        this.stopKeeping(job);
-        this.drop(job);
-        retired.push(job);
-      }
-    };
-    take(finished, bounds.maxFinishedJobs, bounds.maxFinishedTextUnits, budget);
-    take(finished, hardBounds.maxFinishedJobs, hardBounds.maxFinishedTextUnits);
-    take(deadLetters, bounds.maxDeadLetters, bounds.maxDeadLetterTextUnits);
+    if (finished.size > 0) {
+      this.evict(finished, bounds.maxFinishedJobs, bounds.maxFinishedTextUnits, bounds.isFair, retired, budget);
+      this.evict(finished, hardBounds.maxFinishedJobs, hardBounds.maxFinishedTextUnits, bounds.isFair, retired);
+    }
+    if (deadLetters.size > 0) {
+      this.evict(deadLetters, bounds.maxDeadLetters, bounds.maxDeadLetterTextUnits, bounds.isFair, retired);
+    }
     if (retired.length > settled) retired.sort((left, right) => left.finishedOrder - right.finishedOrder);
-    return retired.filter((job) => !job.leavesNoRecord).map((job) => job.toRecord());
+    const records: JobRecord[] = [];
+    for (const job of retired) if (!job.leavesNoRecord) records.push(job.toRecord());
+    return records;
+  }
+
+  /** Drops jobs from a list of finished jobs while it exceeds a limit, and appends them to `evicted`. */
+  private evict(
+    jobs: FinishedJobs,
+    maxJobs: number,
+    maxTextUnits: number,
+    isFair: boolean,
+    evicted: JobEntry[],
+    budget = () => UNLIMITED,
+  ): void {
+    let within: WorkBudget | undefined;
+    for (;;) {
+      const job = jobs.nextToEvict(maxJobs, maxTextUnits, isFair);
+      if (job === undefined) return;
+      within ??= budget();
+      if (within.isSpent) return;
+      within.spendOn(job);
+      this.stopKeeping(job);
+      this.drop(job);
+      evicted.push(job);
+    }
   }
 
   private drop(job: JobEntry): void {

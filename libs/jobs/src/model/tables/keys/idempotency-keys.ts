@@ -1,6 +1,12 @@
 import { assert } from '@synod/base';
 import { fingerprintOf } from '../../records/idempotency-key.js';
-import type { DroppedKey, KeyPoolKind, StoredDuplicate, StoredKey } from '../../records/idempotency-key.js';
+import type {
+  DroppedKey,
+  Fingerprint,
+  KeyPoolKind,
+  StoredDuplicate,
+  StoredKey,
+} from '../../records/idempotency-key.js';
 import { mintJobId, parseJobId } from '../../records/job-id.js';
 import type { JobsOptions } from '../../records/options.js';
 import type { DuplicateJobs } from '../../records/unique-job.js';
@@ -36,6 +42,8 @@ const EXPIRED_PER_KEY = 4;
 export class IdempotencyKeys {
   readonly earlier: EarlierKeys;
   readonly pools: Readonly<Record<KeyPoolKind, KeyPool>>;
+  /** The key that was hashed last. A submission looks its key up several times before it stores the key. */
+  private last: { readonly key: string; readonly fingerprint: Fingerprint } | undefined = undefined;
 
   constructor(
     private readonly options: JobsOptions,
@@ -71,7 +79,7 @@ export class IdempotencyKeys {
   add({ key, kind, queue, lifetimeMs, submission }: NewKey, nowMs: number, capacity: number): readonly DroppedKey[] {
     const { specsHashA, specsHashB, slot, firstIndex, count, duplicates } = submission;
     const stored = {
-      fingerprint: fingerprintOf(key),
+      fingerprint: this.fingerprintOf(key),
       queue,
       specsHashA,
       specsHashB,
@@ -102,8 +110,13 @@ export class IdempotencyKeys {
   }
 
   private findInPools(key: string, nowMs: number): StoredKey | undefined {
-    const fingerprint = fingerprintOf(key);
+    const fingerprint = this.fingerprintOf(key);
     return this.pools.user.find(fingerprint, nowMs) ?? this.pools.generated.find(fingerprint, nowMs);
+  }
+
+  private fingerprintOf(key: string): Fingerprint {
+    if (this.last?.key !== key) this.last = { key, fingerprint: fingerprintOf(key) };
+    return this.last.fingerprint;
   }
 
   private duplicateJobsOf(duplicates: readonly StoredDuplicate[]): DuplicateJobs {

@@ -38,6 +38,7 @@ export class KeyPool {
 
   /** Returns the key, unless it is unknown or has expired. Changes nothing. */
   find(fingerprint: Fingerprint, nowMs: number): StoredKey | undefined {
+    if (this.totalWeight === 0) return undefined;
     const handle = this.store.find(fingerprint);
     return handle === undefined || this.store.expiresAtMs(handle) <= nowMs ? undefined : this.read(handle);
   }
@@ -65,6 +66,7 @@ export class KeyPool {
   }
 
   forget(fingerprint: Fingerprint): void {
+    if (this.totalWeight === 0) return;
     const handle = this.store.find(fingerprint);
     if (handle !== undefined) this.remove(handle);
   }

@@ -1,9 +1,11 @@
 import { assert } from '@synod/base';
-import type { JobSpec } from '../../records/job.js';
+import type { AttemptRecord, JobSpec } from '../../records/job.js';
 import { specToPlace } from '../../records/journal-needs.js';
 import type { ReadyClass, ReadyJob } from './ready-view.js';
 import { compareText } from '../../../collections/compare.js';
 import type { JobEntry } from '../../storage/job-entry.js';
+import type { JobHandle } from '../../storage/job-handles.js';
+import type { JobStore } from '../../storage/job-store.js';
 import { isAssignedFirst } from '../../storage/ordered-jobs.js';
 import type { ReadyOrder } from '../../storage/ordered-jobs.js';
 import { OrderedSequence } from '../../../collections/ordered-sequence.js';
@@ -46,18 +48,28 @@ export class ReadyClassEntry implements ReadyClass, ReadyOrder {
   first(): ReadyJob {
     const first = this.ready.first();
     assert(first !== undefined, 'a class has jobs');
-    return readyJob(this.lists.store.peek(first.handle));
+    return readyJobOf(this.lists.store, first.handle);
   }
 
   *jobs(): IterableIterator<ReadyJob> {
-    for (const job of this.ready.ascending()) {
-      yield readyJob(job);
-    }
+    for (const handle of this.ready.handles()) yield readyJobOf(this.lists.store, handle);
   }
 }
 
+/** Returns what the planner needs to know of a job, without making an object for a job that is packed. */
+function readyJobOf(store: JobStore, handle: JobHandle): ReadyJob {
+  const fields = store.fieldsOf(handle);
+  if ('terms' in fields) return readyJob(fields);
+  const { revision, spec, attempts } = fields;
+  return readyJob({ jobId: store.idOf(handle), revision, terms: spec, attempts });
+}
+
+interface ReadyFields extends Pick<JobEntry, 'jobId' | 'revision' | 'terms'> {
+  readonly attempts: readonly Pick<AttemptRecord, 'state' | 'workerId'>[];
+}
+
 /** Returns what the planner needs to know of a job. */
-export function readyJob({ jobId, revision, terms, attempts }: JobEntry): ReadyJob {
+export function readyJob({ jobId, revision, terms, attempts }: ReadyFields): ReadyJob {
   const { priority = 0, placement, placementKey, placementOptions } = terms;
   const job = { jobId, revision, priority, placement, placementKey };
   // Most jobs need none of the optional fields added below. Return early, since this may run for a million jobs.
@@ -110,7 +122,7 @@ export class ReadyIndex {
   remove(job: JobEntry): void {
     const { classKey } = job;
     const readyClass = this.byKey.get(classKey);
-    const led = readyClass !== undefined && readyClass.ready.first()?.handle === job.handle;
+    const led = readyClass !== undefined && readyClass.slot === job.slot && readyClass.index === job.index;
     if (led) this.inOrder.remove(readyClass);
     assert(readyClass?.ready.remove(job) === true, 'ready job is in its class', () => job.jobId);
     const first = readyClass.ready.first();

@@ -55,6 +55,11 @@ export class ReadyList {
     return this.jobs.countBefore({ rank: -priority, slot, index });
   }
 
+  /** The iterator is valid until the next insert or removal. */
+  handles(): IterableIterator<JobHandle> {
+    return this.jobs.ascending();
+  }
+
   /** Yields the jobs for reading. The iterator is valid until the next insert or removal. */
   *ascending(): IterableIterator<JobEntry> {
     for (const handle of this.jobs.ascending()) yield this.lists.store.peek(handle);
