@@ -66,6 +66,7 @@ describe('a history that fails', () => {
     const jobs = [record(1), unencodable(2), record(3)];
     const history = await openHistory(directory, 0, modules());
     history.retired(10, jobs);
+    await history.written();
     expect(history.component.degradation?.reason).toContain(record(2).jobId);
     await history.stop();
     const again = await openHistory(directory, 0, modules());

@@ -1,5 +1,6 @@
 import type { CancelTimer, Clock, Timers } from '@synod/base';
-import type { JobRecord } from '@synod/jobs';
+import { estimateBytes } from '@synod/jobs';
+import type { JobId, JobRecord } from '@synod/jobs';
 import type { HistoryBlock, HistoryLosses, HistoryStore, MissingBlocks } from '@synod/storage';
 import type { Component } from '../components/component.js';
 import { encodeRetired } from './encode-retired.js';
@@ -39,6 +40,12 @@ const MAX_WAITING_BYTES = 64 * 2 ** 20;
  * limit keeps the log from filling the disk.
  */
 export const MAX_HOLD_BACK_MS = 5 * 60_000;
+/**
+ * A few small jobs wait before they are encoded. Their callers then get their results sooner, and encoding many jobs in
+ * a row takes less time than encoding each by itself.
+ */
+export const MAX_UNENCODED_JOBS = 64;
+const MAX_SMALL_JOB_BYTES = 16 * 1024;
 const WRITING = 'could not write finished jobs';
 
 /**
@@ -46,8 +53,10 @@ const WRITING = 'could not write finished jobs';
  * missing blocks that is fetched from other members, or in the count of losses.
  */
 export class HistoryWriter {
-  /** Blocks of finished jobs' records that have not been written to disk yet, oldest first. */
-  readonly waiting: HistoryBlock[] = [];
+  /** The latest finished jobs, by slot and oldest first. They come after all of `blocks`. */
+  private readonly unencoded: { readonly slot: number; readonly records: readonly JobRecord[] }[] = [];
+  private unencodedJobs = 0;
+  private readonly blocks: HistoryBlock[] = [];
   private waitingBytes = 0;
   /** The missing blocks and the losses that the store doesn't know of yet. */
   private newlyMissing: MissingBlocks | undefined;
@@ -74,12 +83,19 @@ export class HistoryWriter {
     return this.lastSlot;
   }
 
+  /** Blocks of finished jobs' records that have not been written to disk yet, oldest first. */
+  get waiting(): readonly HistoryBlock[] {
+    this.encodeAll();
+    return this.blocks;
+  }
+
   get missing(): MissingBlocks | undefined {
     const { missing } = this.modules.store.extent;
     return this.newlyMissing === undefined ? missing : joinMissing(missing, this.newlyMissing);
   }
 
   get losses(): HistoryLosses | undefined {
+    this.encodeAll();
     return this.withLosses(this.modules.store.extent.losses, this.newLosses);
   }
 
@@ -92,26 +108,29 @@ export class HistoryWriter {
   add(slot: number, records: readonly JobRecord[]): void {
     if (records.length === 0 || slot <= this.lastSlot) return;
     const { component } = this.modules;
-    const range = { fromSlot: slot, throughSlot: slot };
     this.lastSlot = slot;
     if (this.waitingBytes > MAX_WAITING_BYTES) {
       component.fail(
         new Error('finished jobs pile up faster than they are written: they will be fetched from other members'),
       );
-      this.markMissing(droppedBlocks(range, records.length));
+      this.markMissing(droppedBlocks({ fromSlot: slot, throughSlot: slot }, records.length));
       return;
     }
-    const { blocks, failures } = encodeRetired(slot, records);
-    for (const { jobId, error } of failures) component.fail(error, `could not record the job ${jobId}`);
-    if (failures.length > 0)
-      this.newLosses.push({ ...range, jobs: failures.length, jobIds: failures.map(({ jobId }) => jobId) });
-    for (const block of blocks) {
-      this.waiting.push(block);
-      this.waitingBytes += block.records.length;
-    }
+    if (this.unencodedJobs + records.length > MAX_UNENCODED_JOBS) this.encodeAll();
+    this.unencoded.push({ slot, records });
+    this.unencodedJobs += records.length;
+    if (records.length > MAX_UNENCODED_JOBS || !records.every(isSmall)) this.encodeAll();
     const isDue = this.waitingBytes >= MAX_GATHERED_BYTES && this.writesInProgress === 0 && !this.isFailing;
     if (isDue) void this.write();
     else this.gather();
+  }
+
+  /** Returns the latest record of a job, if that record has not been encoded yet. */
+  findUnencoded(jobId: JobId): JobRecord | undefined {
+    for (let at = this.unencoded.length - 1; at >= 0; at -= 1) {
+      for (const record of this.unencoded[at]?.records ?? []) if (record.jobId === jobId) return record;
+    }
+    return undefined;
   }
 
   /** Marks blocks as missing. `missing` includes them at once, and the store after the next write. */
@@ -148,6 +167,25 @@ export class HistoryWriter {
   stop(): void {
     this.cancelGathering?.();
     this.cancelGathering = undefined;
+  }
+
+  private encodeAll(): void {
+    if (this.unencoded.length === 0) return;
+    this.unencodedJobs = 0;
+    for (const { slot, records } of this.unencoded.splice(0)) this.encode(slot, records);
+  }
+
+  private encode(slot: number, records: readonly JobRecord[]): void {
+    const { blocks, failures } = encodeRetired(slot, records);
+    for (const { jobId, error } of failures) this.modules.component.fail(error, `could not record the job ${jobId}`);
+    if (failures.length > 0) {
+      const jobIds = failures.map(({ jobId }) => jobId);
+      this.newLosses.push({ fromSlot: slot, throughSlot: slot, jobs: jobIds.length, jobIds });
+    }
+    for (const block of blocks) {
+      this.blocks.push(block);
+      this.waitingBytes += block.records.length;
+    }
   }
 
   private enqueue<Result>(step: () => Promise<Result>): Promise<Result> {
@@ -193,7 +231,7 @@ export class HistoryWriter {
       missing: missing === undefined ? extent.missing : joinMissing(extent.missing, missing),
       losses: this.withLosses(extent.losses, losses),
     }));
-    this.waiting.splice(0, blocks.length);
+    this.blocks.splice(0, blocks.length);
     for (const { records } of blocks) this.waitingBytes -= records.length;
     this.newLosses = this.newLosses.slice(losses.length);
     if (missing !== undefined) this.newlyMissing = remainder(this.newlyMissing, missing);
@@ -220,6 +258,11 @@ export class HistoryWriter {
       ...this.newLosses.map((loss) => droppedBlocks(loss, loss.jobs)),
     ].reduce<MissingBlocks | undefined>(joinMissing, this.newlyMissing);
   }
+}
+
+/** A workflow or an array doesn't count as small, because it can take much more space once it is encoded. */
+function isSmall(record: JobRecord): boolean {
+  return record.parts === undefined && estimateBytes(record) <= MAX_SMALL_JOB_BYTES;
 }
 
 /** Returns what is left to write of `current`, which may have grown while `written` was being written. */

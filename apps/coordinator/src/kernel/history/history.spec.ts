@@ -16,6 +16,7 @@ import {
   settled,
   TestState,
 } from '../../testing/basics.spec-support.js';
+import { MAX_UNENCODED_JOBS } from './history-writer.js';
 import { History } from './history.js';
 
 const records = (count: number, from = 0): JobRecord[] =>
@@ -56,6 +57,19 @@ describe('history', () => {
     expect([store.jobCount, store.extent.throughSlot]).toEqual([2, 7]);
     expect(history.find(record(2).jobId)).toStrictEqual(record(2));
     expect(history.find('no id')).toBeUndefined();
+  });
+
+  it('small jobs are found without decoding, and are stored in one block for each entry', async () => {
+    const { store, history } = setUp();
+    const jobs = records(2 * MAX_UNENCODED_JOBS + 1);
+    for (const [index, job] of jobs.entries()) {
+      history.retired(index + 1, [job]);
+      expect(history.find(job.jobId)).toBe(job);
+    }
+    expect(jobs.map(({ jobId }) => history.find(jobId))).toEqual(jobs);
+    await history.written();
+    const blocks = store.blocksFrom({ slot: 0, part: 0 }, jobs.length, 1e9);
+    expect(blocks.map(({ slot }) => slot)).toEqual(jobs.map((_job, index) => index + 1));
   });
 
   it('a write that fails stops nothing: the jobs are still found, and written with the next', async () => {

@@ -178,6 +178,8 @@ export class History {
   }
 
   private findStored(jobId: JobId): JobRecord | undefined {
+    const latest = this.writer.findUnencoded(jobId);
+    if (latest !== undefined) return latest;
     const place = parseJobId(jobId);
     if (place === undefined) return undefined;
     const { damagedReads } = this;
