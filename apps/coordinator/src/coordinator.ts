@@ -81,7 +81,7 @@ export class Coordinator {
   constructor(private readonly options: CoordinatorOptions) {
     const { durable, address, httpAddress, directory, security, version, featureLevel, trim, die } = options;
     const { clock, timers, logger } = options;
-    const transport = buildTransport(durable.roster, address, { security, timers, logger });
+    const transport = buildTransport(durable.roster, address, { security, clock, timers, logger });
     const disk = new DiskWatch(directory, { timers, logger, diskHealth, createBallast: createBallastIfRoom });
     const kernel = new CoordinatorKernel({
       storage: durable,

@@ -50,7 +50,7 @@ describe('a stream of requests and answers', () => {
       {
         maxInFlight,
         draining: draining.signal,
-        requestsOf: (request) => [request],
+        open: (request) => ({ requests: () => [request] }),
         answer,
         repliesOf: (answers) => answers,
       },
@@ -114,7 +114,7 @@ describe('a stream of requests and answers', () => {
       { signal: abort.signal, fail: () => undefined },
       {
         maxInFlight: 2,
-        requestsOf: (message) => [`${String(message)}a`, `${String(message)}b`],
+        open: (message) => ({ requests: () => [`${String(message)}a`, `${String(message)}b`] }),
         answer: (request) => Promise.resolve(request),
         repliesOf: (answers) => [answers.join(' ')],
       },
@@ -129,7 +129,7 @@ describe('a stream of requests and answers', () => {
     const done = answerEach<number, number, number, number>(
       new TestStream(1) as never,
       { signal: abort.signal, fail: () => undefined },
-      { maxInFlight: 2, requestsOf: () => [1, 2, 3, 4], answer, repliesOf: (answers) => answers },
+      { maxInFlight: 2, open: () => ({ requests: () => [1, 2, 3, 4] }), answer, repliesOf: (answers) => answers },
     );
     await turn();
     abort.abort();

@@ -3,6 +3,14 @@ import { RequestRefusedError } from '@synod/contracts';
 import { messagesOf } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
 
+/** A message that has arrived, and has not been decoded yet. */
+export interface OpenedMessage<Request> {
+  /** Set if the message must wait for the room that it takes once it is decoded. Resolves like `admit`. */
+  readonly room?: Promise<() => void> | undefined;
+  /** Returns the message's requests. The next message is read only when a returned promise has resolved. */
+  readonly requests: () => readonly Request[] | Promise<readonly Request[]>;
+}
+
 /** How to answer the requests on a stream. One message may carry several requests or several answers. */
 export interface AnswerOptions<Message, Request, Answer, Reply> {
   /** The number of unanswered requests at which reading pauses, even within a message, to bound memory use. */
@@ -17,10 +25,8 @@ export interface AnswerOptions<Message, Request, Answer, Reply> {
    * requests are answered.
    */
   readonly admit?: (message: Message) => Promise<() => void> | undefined;
-  /** Like `admit`, and after it. Waits for the room that the message takes once it is decoded. */
-  readonly makeRoom?: (message: Message) => Promise<() => void> | undefined;
-  /** Returns the requests in a message. The next message is read only when a returned promise has resolved. */
-  readonly requestsOf: (message: Message) => readonly Request[] | Promise<readonly Request[]>;
+  /** Called with each message, once it is admitted. */
+  readonly open: (message: Message) => OpenedMessage<Request>;
   /**
    * Computes the answer to one request. It is called as soon as each request is read, in order. If the promise rejects,
    * the stream ends with that error.
@@ -39,7 +45,7 @@ export async function answerEach<Message, Request, Answer, Reply>(
   call: Pick<CallContext, 'signal' | 'fail'>,
   options: AnswerOptions<Message, Request, Answer, Reply>,
 ): Promise<void> {
-  const { maxInFlight, draining, admit, makeRoom, requestsOf, answer, repliesOf } = options;
+  const { maxInFlight, draining, admit, open, answer, repliesOf } = options;
   let inFlight = 0;
   let blocked = false;
   let ready: Answer[] = [];
@@ -83,9 +89,9 @@ export async function answerEach<Message, Request, Answer, Reply>(
     const answers: Promise<void>[] = [];
     let freeRoom: (() => void) | undefined;
     try {
-      const room = makeRoom?.(message);
+      const { room, requests } = open(message);
       freeRoom = room && (await room);
-      for (const request of await requestsOf(message)) {
+      for (const request of await requests()) {
         while (inFlight >= maxInFlight && !call.signal.aborted) await changed();
         if (inFlight >= maxInFlight || draining?.aborted === true) break;
         inFlight += 1;

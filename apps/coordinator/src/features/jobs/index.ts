@@ -72,6 +72,7 @@ export function jobsFeature(
       ownHistory: kernel.history,
       wallMs: () => clock.wallMs(),
       stampClock: kernel.stampClock,
+      clock,
       timers,
       submissions: new Submissions({ view, propose, memoryCheck, jobChanges, clock, timers, pacing }),
       livenessReader: workers.livenessReader,

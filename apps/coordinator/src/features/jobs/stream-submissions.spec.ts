@@ -1,5 +1,5 @@
 import { loadWire } from '@synod/wire';
-import { submissionsIn } from './stream-submissions.js';
+import { scanMessage } from './stream-submissions.js';
 
 const specs = Array.from({ length: 3_000 }, () => ({ exec: { command: 'true' } }));
 const encode = (...requestIds: string[]) =>
@@ -8,6 +8,12 @@ const encode = (...requestIds: string[]) =>
     timeoutMs: 1_000,
   });
 const limits = { maxDecodedBytes: 2 ** 20, maxListItems: 100_000 };
+
+const submissionsIn = async (message: Uint8Array, scanLimits?: typeof limits) => {
+  const { room, requests } = scanMessage(message, new AbortController().signal, scanLimits);
+  (await room)?.();
+  return requests();
+};
 
 afterEach(() => jest.restoreAllMocks());
 

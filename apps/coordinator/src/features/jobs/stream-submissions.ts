@@ -1,9 +1,10 @@
 import { messageFields, messageIn } from '@synod/wire';
 import type { WireSubmission, WireSubmitStreamRequest } from '@synod/wire';
+import type { OpenedMessage } from '../../api/grpc/answer-each.js';
 import { decodeMessage } from '../../api/large-messages/decode-message.js';
 import { decodingRoom, MIN_COUNTED_BYTES } from '../../api/large-messages/decoding-room.js';
 import { codecOf } from '../../api/large-messages/message-parts.js';
-import { decodedBytesOf, REQUEST_LIMITS, scanRequest } from '../../api/large-messages/scan-request.js';
+import { REQUEST_LIMITS, scanRequest } from '../../api/large-messages/scan-request.js';
 import { runInSlices } from '../../kernel/slices.js';
 import type { SlicedWork } from '../../kernel/slices.js';
 
@@ -27,26 +28,30 @@ const MAX_REFUSED_SUBMISSIONS = 10_000;
 /** About how many fields can be skipped in the time that it takes to decode a job. */
 const FIELDS_PER_UNIT = 32;
 
-/** Waits for the room to decode a message of a SubmitStream call. Returns undefined if the message needs none. */
-export function roomFor(message: Uint8Array, signal: AbortSignal): Promise<() => void> | undefined {
-  const bytes = decodedBytesOf('SubmitStreamRequest', message);
-  return bytes < MIN_COUNTED_BYTES ? undefined : decodingRoom.enter(bytes, signal);
+/**
+ * Scans a message of a SubmitStream call, and asks for the room to decode it. If it is too large, each of its submissions
+ * is refused, and the stream stays open: a client combines the jobs of several callers, and sends them apart after a
+ * refusal.
+ */
+export function scanMessage(
+  message: Uint8Array,
+  signal: AbortSignal,
+  limits = REQUEST_LIMITS,
+): OpenedMessage<StreamedSubmission> {
+  let bytes: number;
+  try {
+    bytes = scanRequest('SubmitStreamRequest', message, limits);
+  } catch (refusal) {
+    return { requests: () => runInSlices(refuseEach(message, refusal as Error)) };
+  }
+  return {
+    room: bytes < MIN_COUNTED_BYTES ? undefined : decodingRoom.enter(bytes, signal),
+    requests: () => runInSlices(decodeSubmissions(message)),
+  };
 }
 
-/**
- * Decodes a message of a SubmitStream call. If it is too large, each of its submissions is refused, and the stream stays
- * open: a client combines the jobs of several callers, and sends them apart after a refusal.
- */
-export async function submissionsIn(
-  message: Uint8Array,
-  limits = REQUEST_LIMITS,
-): Promise<readonly StreamedSubmission[]> {
-  try {
-    scanRequest('SubmitStreamRequest', message, limits);
-  } catch (refusal) {
-    return runInSlices(refuseEach(message, refusal as Error));
-  }
-  const request = await runInSlices(decodeMessage('SubmitStreamRequest', message));
+function* decodeSubmissions(message: Uint8Array): SlicedWork<readonly StreamedSubmission[]> {
+  const request = yield* decodeMessage('SubmitStreamRequest', message);
   const { submissions, timeoutMs } = request as unknown as WireSubmitStreamRequest;
   if (timeoutMs === 0) return submissions;
   const deadline = { deadlineMs: Date.now() + timeoutMs };

@@ -9,7 +9,7 @@ import type { FindJob } from '../../kernel/state/job-lookup.js';
 export interface StreamedEndsModules {
   readonly view: Pick<JobsView, 'job'>;
   readonly jobChanges: Pick<JobChanges, 'watch'>;
-  readonly timers: Timers;
+  readonly timers: Pick<Timers, 'after'>;
   /** Looks a job up with the permissions of the stream's caller. */
   readonly findJob: FindJob;
   /** Whether the client has fallen behind with reading the stream. */

@@ -1,4 +1,4 @@
-import type { Timers } from '@synod/base';
+import type { Clock, Timers } from '@synod/base';
 import type { SubmitJobs } from '@synod/jobs';
 import { acceptStream, encodedBidi, encodeStatus, refuseUnknownFields, toRpcError } from '@synod/rpc';
 import type { CallContext } from '@synod/rpc';
@@ -12,9 +12,10 @@ import { LARGE_REQUEST_BYTES } from '../../kernel/memory/working-memory.js';
 import type { WorkingMemory } from '../../kernel/memory/working-memory.js';
 import type { Pacing } from '../../kernel/pacing.js';
 import type { JobChanges } from '../../kernel/state/job-changes.js';
+import { LazyTimeouts } from '../../kernel/time/lazy-timeouts.js';
 import { queueDefaults } from '../../api/queue-defaults.js';
 import { readSubmission } from './read-submission.js';
-import { roomFor, submissionsIn } from './stream-submissions.js';
+import { scanMessage } from './stream-submissions.js';
 import type { StreamedSubmission } from './stream-submissions.js';
 import { StreamedEnds } from './streamed-ends.js';
 
@@ -22,6 +23,7 @@ export interface SubmitStreamModules extends Pick<RpcContext, 'view' | 'findJob'
   readonly workingMemory: Pick<WorkingMemory, 'enter'>;
   readonly pacing: Pick<Pacing, 'begin'>;
   readonly jobChanges: Pick<JobChanges, 'watch'>;
+  readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Timers;
   readonly leaderHints?: Pick<LeaderHints, 'adviser'> | undefined;
   /** Aborts when the coordinator begins to shut down. */
@@ -47,8 +49,9 @@ const MAX_STREAM_IN_FLIGHT = 256;
 const MAX_BUNDLED_JOB_IDS = 50_000;
 
 export function submitStreamHandler(modules: SubmitStreamModules, submit: Submit): RpcHandlers['submitStream'] {
+  const timers = new LazyTimeouts(modules.clock, modules.timers);
   return encodedBidi(async (stream, call) => {
-    const { view, jobChanges, timers, workingMemory, draining } = modules;
+    const { view, jobChanges, workingMemory, draining } = modules;
     const read = streamReader(modules);
     const advise = modules.leaderHints?.adviser();
     const ends = new StreamedEnds({
@@ -85,8 +88,7 @@ export function submitStreamHandler(modules: SubmitStreamModules, submit: Submit
       draining,
       admit: ({ length }) =>
         length < LARGE_REQUEST_BYTES ? undefined : workingMemory.enter(length, { signal: call.signal }),
-      makeRoom: (message) => roomFor(message, call.signal),
-      requestsOf: submissionsIn,
+      open: (message) => scanMessage(message, call.signal),
       answer,
       repliesOf: (answers) => bundles(answers, advise),
     });

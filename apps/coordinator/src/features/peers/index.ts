@@ -15,7 +15,7 @@ import type { PeerRpcModules } from './peer-rpcs.js';
 export interface PeersOptions {
   readonly workers: Workers;
   readonly nodesRenewed: ForwardingModules['nodesRenewed'];
-  readonly transport: Pick<Transport, 'registerStream'>;
+  readonly transport: Pick<Transport, 'registerStream' | 'callerAtFollower'>;
   readonly needsTokens: () => boolean;
 }
 
@@ -46,6 +46,7 @@ export function peersFeature(
     needsTokens,
     logger,
     forwarding: forwardingOf(replication, workers, nodesRenewed),
+    callerAtFollower: () => transport.callerAtFollower(),
     receive: (message) => host.receive(message),
     peerDisconnected: (peer) => host.peerDisconnected(peer),
     snapshots: catchUp.server,

@@ -31,6 +31,8 @@ import type { ForwardingModules } from './forwarding.js';
 
 export interface PeerRpcModules {
   readonly forwarding: ForwardingModules;
+  /** Called for each request that a follower forwards for a client or a worker. */
+  readonly callerAtFollower: () => void;
   readonly receive: (message: Message) => void;
   readonly peerDisconnected: (peer: NodeId) => void;
   readonly logger: Logger;
@@ -106,10 +108,11 @@ export function peerRpcs(modules: PeerRpcModules) {
       handler: bidi((stream, call) =>
         answerEach(stream, call, {
           maxInFlight: MAX_FORWARDED_IN_FLIGHT,
-          requestsOf: (request) => [request],
+          open: (request) => ({ requests: () => [request] }),
           answer: (request) => {
             const member = request.promise?.nodeId ?? request.stateHashes?.nodeId;
             if (member !== undefined) checkCallerName(member, call);
+            if (!request.stateHashes) modules.callerAtFollower();
             return answerForwarded(modules.forwarding, request);
           },
           repliesOf: (answers) => answers,

@@ -5,7 +5,7 @@ import { failedPrecondition, unavailable } from '@synod/rpc';
 import { VirtualClock } from '@synod/testkit';
 import type { WirePaxosMessageInput } from '@synod/wire';
 import { ballot, quiet, settled } from '../../testing/basics.spec-support.js';
-import { GROUP_SUPERSEDED, MAX_QUEUED_BYTES, PeerSender } from './peer-exchange.js';
+import { CHOSEN_WAIT_MS, GROUP_SUPERSEDED, MAX_QUEUED_BYTES, PeerSender } from './peer-exchange.js';
 
 class TestCall extends EventEmitter {
   readonly requests: WirePaxosMessageInput[][] = [];
@@ -37,7 +37,7 @@ function message(body: Message['body']): Message {
   return { header: { formatVersion: 1, clusterId: 'k', groupId: 0, from: 'c1', to: 'c2', storageId: 's' }, body };
 }
 
-function setUp() {
+function setUp({ followersHaveCallers = true } = {}) {
   const clock = new VirtualClock();
   const calls: TestCall[] = [];
   const disconnected: string[] = [];
@@ -51,6 +51,7 @@ function setUp() {
     },
     timers: clock,
     logger: quiet,
+    followersHaveCallers: () => followersHaveCallers,
     disconnected: (peer) => disconnected.push(peer),
     received: () => undefined,
     superseded: (reason) => superseded.push(reason),
@@ -87,6 +88,41 @@ describe('peer sender', () => {
     expect(sizes()).toEqual([1, 2]);
     await nextTurn();
     expect(sizes()).toEqual([1, 2]);
+  });
+
+  describe('while no follower has callers', () => {
+    const chosen = (chosenThroughSlot: number) => message({ type: 'chosen', ballot: ballot(1), chosenThroughSlot });
+    const acceptAfter = (chosenThroughSlot: number, round = 1) =>
+      message({ type: 'accept', ballot: ballot(round), entries: [], chosenThroughSlot });
+
+    it('the news that an entry is chosen is sent after a short wait', async () => {
+      const { sender, calls, clock } = setUp({ followersHaveCallers: false });
+      sender.send(chosen(1));
+      sender.send(chosen(2));
+      await settled();
+      expect(calls[0]?.requests).toEqual([]);
+      clock.advance(CHOSEN_WAIT_MS);
+      expect(calls[0]?.requests).toMatchObject([[{ chosen: { chosenThroughSlot: 2 } }]]);
+    });
+
+    it('an accept replaces the waiting news only if it has the same ballot and says as much', async () => {
+      const { sender, calls, clock } = setUp({ followersHaveCallers: false });
+      for (const next of [acceptAfter(2), acceptAfter(1), acceptAfter(2, 2)]) {
+        sender.send(chosen(2));
+        sender.send(next);
+        await settled();
+      }
+      clock.advance(CHOSEN_WAIT_MS);
+      expect(calls[0]?.requests.map(({ length }) => length)).toEqual([1, 2, 2]);
+    });
+
+    it('a caller that arrives at a follower does not wait for the news', async () => {
+      const { sender, calls } = setUp({ followersHaveCallers: false });
+      sender.send(chosen(1));
+      sender.sendWaiting();
+      await settled();
+      expect(calls[0]?.requests).toHaveLength(1);
+    });
   });
 
   it('large messages are split into requests that the transport carries, in order', async () => {

@@ -1,5 +1,5 @@
 import type { CancelTimer, Logger, Timers } from '@synod/base';
-import { commandsOf } from '@synod/consensus';
+import { commandsOf, equalBallots } from '@synod/consensus';
 import type { Message, NodeId } from '@synod/consensus';
 import { decodePaxosMessage, encodePaxosMessage } from '@synod/contracts';
 import { toRpcError } from '@synod/rpc';
@@ -22,6 +22,8 @@ export interface PeerSenderModules {
   readonly open: () => ExchangeCall;
   readonly timers: Timers;
   readonly logger: Logger;
+  /** Whether clients or workers may be waiting at a follower for the entries that it applies. */
+  readonly followersHaveCallers: () => boolean;
   /**
    * Called when an established stream to the peer breaks, or when the first attempt to connect fails. Each call of this
    * callback starts a round of leader election, so failed reconnects don't call it again.
@@ -54,6 +56,8 @@ const MESSAGE_BYTES = 100;
 const MAX_REQUEST_BYTES = 2 * 1024 * 1024;
 const REFUSALS: readonly string[] = ['UNAUTHENTICATED', 'PERMISSION_DENIED'];
 const RECONNECT_DELAY_MS = 100;
+/** How long a `chosen` message that no caller needs waits for the next `accept`, which carries the same news. */
+export const CHOSEN_WAIT_MS = 5;
 
 /**
  * The outgoing stream of consensus messages to one peer. Messages are dropped if the queue is full or the stream is
@@ -67,6 +71,8 @@ export class PeerSender {
   private readonly flusher = new TurnFlusher(() => {
     this.flush();
   });
+  /** Cancels the timer that sends a waiting `chosen` message. Undefined while none waits. */
+  private cancelChosenWait: CancelTimer | undefined;
   private stopped = false;
   private refusal = '';
   private reportedDisconnect = false;
@@ -81,6 +87,7 @@ export class PeerSender {
   stop(): void {
     this.stopped = true;
     this.cancelReconnect();
+    this.endChosenWait();
     this.call?.cancel();
     this.call = undefined;
   }
@@ -90,12 +97,38 @@ export class PeerSender {
     const bytes = approximateBytes(message);
     // A message without entries, such as a heartbeat, is still sent.
     if (bytes > MESSAGE_BYTES && this.queuedBytes >= MAX_QUEUED_BYTES) return;
+    this.dropChosenRepeatedBy(message);
     this.queue.push(message);
     this.queuedBytes += bytes;
     if (this.blocked) return;
-    // `chosen` waits for the end of this turn, so that the leader's answers to its own callers go out first.
-    if (message.body.type === 'chosen') setImmediate(() => this.flush());
+    if (message.body.type === 'chosen') this.flushLater();
     else this.flusher.request();
+  }
+
+  /** Sends a `chosen` message that is waiting for the next `accept`. */
+  sendWaiting(): void {
+    if (this.cancelChosenWait !== undefined) this.flusher.request();
+  }
+
+  /** `chosen` waits at least for the end of this turn, so that the leader's answers to its own callers go out first. */
+  private flushLater(): void {
+    const { followersHaveCallers, timers } = this.modules;
+    if (followersHaveCallers()) setImmediate(() => this.flush());
+    else this.cancelChosenWait ??= timers.after(CHOSEN_WAIT_MS, () => this.flush());
+  }
+
+  private endChosenWait(): void {
+    this.cancelChosenWait?.();
+    this.cancelChosenWait = undefined;
+  }
+
+  /** Drops a `chosen` message at the end of the queue, if the next message says as much. */
+  private dropChosenRepeatedBy({ body }: Message): void {
+    const last = this.queue.at(-1)?.body;
+    if (last?.type !== 'chosen' || (body.type !== 'accept' && body.type !== 'chosen')) return;
+    if (!equalBallots(body.ballot, last.ballot) || body.chosenThroughSlot < last.chosenThroughSlot) return;
+    this.queue.pop();
+    this.queuedBytes -= MESSAGE_BYTES;
   }
 
   private connect(): void {
@@ -161,6 +194,7 @@ export class PeerSender {
   }
 
   private flush(): void {
+    this.endChosenWait();
     while (this.call !== undefined && !this.blocked && this.queue.length > 0) {
       let bytes = 0;
       let count = 0;

@@ -1,6 +1,6 @@
 import { Metadata } from '@grpc/grpc-js';
 import type { ClientReadableStream } from '@grpc/grpc-js';
-import type { Logger, Timers } from '@synod/base';
+import type { Clock, Logger, Timers } from '@synod/base';
 import type { Message, NodeId } from '@synod/consensus';
 import { callOnOwnConnection, ClientPool, messagesOf, unavailable } from '@synod/rpc';
 import type { RpcSecurity } from '@synod/rpc';
@@ -25,6 +25,11 @@ export type SendReply = (message: Message) => void;
 
 export interface Transport {
   send(message: Message): void;
+  /**
+   * Called when a follower has forwarded a request of a client or a worker. For a while, the followers then learn of
+   * each chosen entry at once.
+   */
+  callerAtFollower(): void;
   /**
    * Registers a stream that node `from` opened, so that messages to that node can be sent back on it. Returns a
    * function that unregisters the stream.
@@ -68,6 +73,9 @@ export interface TransportListener {
 /** The header in which a coordinator sends its current address, in case its peers know an outdated one. */
 export const ADDRESS_HEADER = 'synod-address';
 
+/** How long after a forwarded request the followers count as having callers. It exceeds the longest interval of heartbeats. */
+const CALLERS_STAY_MS = 3_000;
+
 /**
  * Keeps connections open to the other coordinators, and updates them as members join and leave. Paxos messages use a
  * separate connection, so that large transfers such as snapshots don't delay them.
@@ -75,7 +83,7 @@ export const ADDRESS_HEADER = 'synod-address';
 export function buildTransport(
   roster: Roster,
   address: string,
-  modules: { readonly security: RpcSecurity; readonly timers: Timers; readonly logger: Logger },
+  modules: { readonly security: RpcSecurity; readonly clock: Clock; readonly timers: Timers; readonly logger: Logger },
 ): Transport {
   const pools = clientPools(modules.security);
   const { paxos, forward, transfers, jobs, cluster, access } = pools;
@@ -83,6 +91,8 @@ export function buildTransport(
   const senders = new Map<NodeId, { readonly address: string; readonly sender: PeerSender }>();
   const replyStreams = new Map<NodeId, SendReply>();
   let stopped = false;
+  let callersStayUntilMs = -Infinity;
+  const followersHaveCallers = () => modules.clock.monotonicMs() < callersStayUntilMs;
   const connect = (listener: TransportListener): void => {
     const { others } = roster;
     for (const [id, { address: formerly, sender }] of senders) {
@@ -98,6 +108,7 @@ export function buildTransport(
         open,
         timers: modules.timers,
         logger: modules.logger,
+        followersHaveCallers,
         disconnected: (id) => listener.disconnected(id),
         superseded: (reason) => listener.superseded(reason),
         received: (message) => listener.received(message),
@@ -113,6 +124,10 @@ export function buildTransport(
       const known = senders.get(to);
       if (known === undefined) replyStreams.get(to)?.(message);
       else known.sender.send(message);
+    },
+    callerAtFollower: () => {
+      callersStayUntilMs = modules.clock.monotonicMs() + CALLERS_STAY_MS;
+      for (const { sender } of senders.values()) sender.sendWaiting();
     },
     registerStream: (from, answer) => {
       replyStreams.set(from, answer);
