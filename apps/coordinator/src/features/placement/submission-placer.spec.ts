@@ -25,7 +25,7 @@ class TestLeader {
   allowedAttempts = Infinity;
   private sequence = 0;
   private readonly view = this.state.machine;
-  private readonly log: Proposal[] = [];
+  readonly log: Proposal[] = [];
   private readonly liveness = new WorkerLiveness(this.clock);
   /** How many jobs each worker should prefetch. */
   readonly depths = new Map<string, number>();
@@ -106,6 +106,15 @@ describe('placing a job on its submission', () => {
   let leader: TestLeader;
   beforeEach(() => (leader = new TestLeader()));
   afterEach(() => stopLeaderTask(leader.loop));
+
+  it('puts the same bytes into the log for a submission of its own as for a forwarded one', () => {
+    const other = new TestLeader();
+    const forwarded = leader.encode(LONE);
+    leader.proposals.submit([decodeCommand(forwarded)], () => undefined);
+    expect(other.receive(forwarded)).toHaveLength(1);
+    expect(leader.log).toEqual(other.log);
+    stopLeaderTask(other.loop);
+  });
 
   it('assigns a forwarded job in its own entry, among other commands, and keeps its submitter', () => {
     expect(leader.receive(REPORTS, LONE, REPORTS)).toEqual(['w1']);

@@ -3,6 +3,8 @@ import { ASSIGN_ON_SUBMISSION_LEVEL, parseJobId } from '@synod/jobs';
 import type { AppliedEntry, CommandEnvelope, JobSpec, JobsView, SubmitJobs } from '@synod/jobs';
 import type { Planner } from '@synod/scheduling';
 import type { AmendedBatch } from '../../kernel/commands/leader-proposals.js';
+import { isEncoded } from '../../kernel/commands/outgoing-command.js';
+import type { OutgoingCommand } from '../../kernel/commands/outgoing-command.js';
 import type { Component } from '../../kernel/components/component.js';
 import type { PlannerLoop } from './planner-loop.js';
 
@@ -14,7 +16,7 @@ export interface SubmissionPlacerModules {
 }
 
 /**
- * The largest command in a batch whose submission gets a worker. Placing a job means decoding its submission again,
+ * The largest command in a batch whose submission gets a worker. Placing a job may mean decoding its submission again,
  * and a larger submission usually has many jobs.
  */
 export const MAX_COMMAND_BYTES = 16 * 1024;
@@ -37,7 +39,7 @@ export class SubmissionPlacer {
   constructor(private readonly modules: SubmissionPlacerModules) {}
 
   /** Returns the batch with a worker for its job, or undefined if the planner has to assign the batch's jobs later. */
-  amend(commands: readonly Uint8Array[]): AmendedBatch | undefined {
+  amend(commands: readonly OutgoingCommand[]): AmendedBatch | undefined {
     if (this.modules.view.featureLevel < ASSIGN_ON_SUBMISSION_LEVEL) return undefined;
     try {
       const submission = findLoneSubmission(commands);
@@ -58,7 +60,7 @@ export class SubmissionPlacer {
   }
 
   private place(
-    commands: readonly Uint8Array[],
+    commands: readonly OutgoingCommand[],
     { index, envelope, body, spec }: LoneSubmission,
   ): AmendedBatch | undefined {
     const planned = this.modules.plannerLoop.planSubmission(spec);
@@ -78,12 +80,19 @@ export class SubmissionPlacer {
 }
 
 /** Returns the batch's submission if the batch submits exactly one job. */
-function findLoneSubmission(commands: readonly Uint8Array[]): LoneSubmission | undefined {
-  if (commands.some(({ length }) => length > MAX_COMMAND_BYTES) || commands.some(isJoined)) return undefined;
-  const index = commands.findIndex(mayBeSubmission);
-  const command = commands[index];
-  if (command === undefined || commands.findLastIndex(mayBeSubmission) !== index) return undefined;
-  const envelope = decodeCommand(command);
+function findLoneSubmission(commands: readonly OutgoingCommand[]): LoneSubmission | undefined {
+  let index: number | undefined;
+  for (const [at, command] of commands.entries()) {
+    if (isEncoded(command)) {
+      if (command.length > MAX_COMMAND_BYTES || isJoined(command)) return undefined;
+      if (!mayBeSubmission(command)) continue;
+    }
+    if (index !== undefined) return undefined;
+    index = at;
+  }
+  if (index === undefined) return undefined;
+  const command = commands[index] as OutgoingCommand;
+  const envelope = isEncoded(command) ? decodeCommand(command) : command;
   const { body } = envelope;
   if (body.type !== 'submitJobs' || body.specs.length !== 1 || body.staged !== undefined) return undefined;
   return { index, envelope, body, spec: body.specs[0] as JobSpec };

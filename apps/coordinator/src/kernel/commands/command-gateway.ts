@@ -7,12 +7,14 @@ import type { CommandRoute } from './command-route.js';
 import type { GatewayOptions, ProposeOptions } from './gateway-options.js';
 import { joinableBytes, joinCommands } from './join-commands.js';
 import type { LogItem } from './join-commands.js';
+import type { OutgoingCommand } from './outgoing-command.js';
+import { LazyTimeouts } from '../time/lazy-timeouts.js';
 import { TurnFlusher } from '../turn-flusher.js';
 
 interface Pending {
   readonly sequence: number;
   /** The encoded command. A command that may be joined with its neighbours is encoded only when it is sent. */
-  readonly command: Uint8Array | CommandEnvelope;
+  readonly command: OutgoingCommand;
   /** The size of the encoded command, or an estimate of it. */
   readonly sizeBytes: number;
   /** How many jobs the command submits. */
@@ -94,11 +96,13 @@ export class CommandGateway {
   private refusalsInARow = 0;
   private stopped = false;
   private readonly cancelResend: CancelTimer;
+  private readonly timeouts: LazyTimeouts;
 
   constructor(
     private readonly options: GatewayOptions,
     private readonly modules: GatewayModules,
   ) {
+    this.timeouts = new LazyTimeouts(modules.clock, modules.timers);
     this.cancelResend = modules.timers.every(options.resendAfterMs / 2, () => {
       this.resendLost();
     });
@@ -239,7 +243,7 @@ export class CommandGateway {
   private add(pending: Pending): void {
     const { timeoutMs } = pending.options;
     if (timeoutMs !== undefined) {
-      pending.cancelTimeout = this.modules.timers.after(timeoutMs, () => {
+      pending.cancelTimeout = this.timeouts.after(timeoutMs, () => {
         this.timedOut(pending);
       });
     }
@@ -294,7 +298,7 @@ export class CommandGateway {
       let bytes = 0;
       let end = from;
       while (end < toSend.length && (end === from || bytes < this.options.maxBatchBytes)) {
-        bytes += toSend[end++]?.bytes.length ?? 0;
+        bytes += toSend[end++]?.sizeBytes ?? 0;
       }
       this.send(route, toSend.slice(from, end));
       from = end;
@@ -306,8 +310,7 @@ export class CommandGateway {
    * as far as the limits on commands in flight allow.
    */
   private takeSendable(): Pending[] {
-    const sendable = [...this.toResend].sort((a, b) => a.sequence - b.sequence);
-    this.toResend.clear();
+    const sendable = this.takeResends();
     const end = Math.min(this.nextSequence, this.lowestPending() + this.options.maxInFlight);
     for (; this.nextToSend < end; this.nextToSend += 1) {
       const pending = this.pending.get(this.nextToSend);
@@ -321,25 +324,34 @@ export class CommandGateway {
     return sendable;
   }
 
+  private takeResends(): Pending[] {
+    if (this.toResend.size === 0) return [];
+    const resends = [...this.toResend].sort((a, b) => a.sequence - b.sequence);
+    this.toResend.clear();
+    return resends;
+  }
+
   private decodesTooMuchWith({ decodedBytes }: Pending): boolean {
     if (decodedBytes === 0 || this.decodedBytesInFlight === 0) return false;
     return this.decodedBytesInFlight + decodedBytes > this.options.maxDecodedBytesInFlight;
   }
 
   private send(route: CommandRoute, items: readonly LogItem<Pending>[]): void {
-    const commands = items.flatMap((item) => item.commands);
+    const commands: Pending[] = [];
+    for (const item of items) commands.push(...item.commands);
     const batch = ++this.batches;
     const now = this.modules.clock.monotonicMs();
+    let size = 0;
     for (const pending of commands) {
+      size += pending.sizeBytes;
       pending.sentAtMs = now;
       pending.batch = batch;
       pending.sends += 1;
     }
-    const bytes = items.map((item) => item.bytes);
-    const size = commands.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
+    const contents = items.map((item) => item.content);
     const { unanswered } = this;
     unanswered.bytes += size;
-    route.send(bytes, (outcome) => {
+    route.send(contents, (outcome) => {
       unanswered.bytes -= size;
       if (outcome !== 'applied' && !this.stopped) this.refusedBatch(batch, commands, outcome);
     });

@@ -1,3 +1,5 @@
+import type { OutgoingCommand } from './outgoing-command.js';
+
 /** The outcome of a batch of commands. */
 export type SendOutcome =
   /** The leader has applied the whole batch, so this replica will apply it too. */
@@ -10,8 +12,8 @@ export type SendOutcome =
 /** Where commands currently go: into the local log on the leader, or over the link to the leader on a follower. */
 export interface CommandRoute {
   /**
-   * Sends encoded commands to the leader's log, in order. `onOutcome` is called at most once. It may never be called if
+   * Sends commands to the leader's log, in order. `onOutcome` is called at most once. It may never be called if
    * this route is replaced, for example after a leader change.
    */
-  send(commands: readonly Uint8Array[], onOutcome: (outcome: SendOutcome) => void): void;
+  send(commands: readonly OutgoingCommand[], onOutcome: (outcome: SendOutcome) => void): void;
 }

@@ -8,6 +8,7 @@ import { CommandGateway } from './command-gateway.js';
 import type { SendOutcome } from './command-route.js';
 import { DEFAULT_GATEWAY_LIMITS } from './gateway-options.js';
 import { MAX_JOINABLE_BYTES } from './join-commands.js';
+import { encoded } from './outgoing-command.js';
 
 const CANCELLATION: Command = { type: 'cancelJob', jobId: 'j', reason: '' };
 
@@ -41,7 +42,9 @@ class TestSender {
   }
 
   reconnect(): void {
-    this.gateway.routeChanged({ send: (items, onOutcome) => void this.batches.push({ items, onOutcome }) });
+    this.gateway.routeChanged({
+      send: (items, onOutcome) => void this.batches.push({ items: items.map(encoded), onOutcome }),
+    });
   }
 
   propose(command: Command, sheddable = true): Promise<CommandReply> {

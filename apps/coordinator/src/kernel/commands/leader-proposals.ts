@@ -2,6 +2,8 @@ import { SlidingWindow } from '@synod/base';
 import type { Clock } from '@synod/base';
 import type { Proposal, RefusalReason } from '@synod/consensus';
 import type { SendOutcome } from './command-route.js';
+import { encoded } from './outgoing-command.js';
+import type { OutgoingCommand } from './outgoing-command.js';
 
 interface Batch {
   readonly size: number;
@@ -11,16 +13,16 @@ interface Batch {
   refused: boolean;
 }
 
-/** A batch of encoded commands that the leader proposes in place of the one that it received. */
+/** A batch of commands that the leader proposes in place of the one that it received. */
 export interface AmendedBatch {
   /** The same commands in the same order, some with added fields. */
-  readonly commands: readonly Uint8Array[];
+  readonly commands: readonly OutgoingCommand[];
   /** Called once, when all commands have been applied or refused. Must not throw. */
   readonly settled: () => void;
 }
 
 /** Adds to a batch what only the leader knows. Returns undefined to leave the batch as it is. Must not throw. */
-export type BatchAmender = (commands: readonly Uint8Array[]) => AmendedBatch | undefined;
+export type BatchAmender = (commands: readonly OutgoingCommand[]) => AmendedBatch | undefined;
 
 export interface LeaderProposalsModules {
   readonly clock: Clock;
@@ -58,7 +60,7 @@ export class LeaderProposals {
    * all were applied, `shed` if all were refused because of overload, and `unknown` otherwise. A partly refused batch
    * must not be reported as `shed`, because the sender would assume that none of it took effect.
    */
-  submit(commands: readonly Uint8Array[], settled: (outcome: SendOutcome) => void): void {
+  submit(commands: readonly OutgoingCommand[], settled: (outcome: SendOutcome) => void): void {
     if (commands.length === 0) return settled('applied');
     const amended = this.amend?.(commands);
     if (amended === undefined) return this.propose(commands, settled);
@@ -78,13 +80,13 @@ export class LeaderProposals {
     for (const proposalId of proposalIds) this.settle(proposalId, reason);
   }
 
-  private propose(commands: readonly Uint8Array[], settled: (outcome: SendOutcome) => void): void {
+  private propose(commands: readonly OutgoingCommand[], settled: (outcome: SendOutcome) => void): void {
     const stampMs = this.modules.clock.wallMs();
     const batch: Batch = { size: commands.length, remaining: commands.length, shed: 0, refused: false, settled };
     const proposals = commands.map((command) => {
       const proposalId = this.nextProposalId++;
       this.outstanding.set(proposalId, batch);
-      return { proposalId, command: this.modules.stamp(command, stampMs) };
+      return { proposalId, command: this.modules.stamp(encoded(command), stampMs) };
     });
     this.modules.propose(proposals);
   }

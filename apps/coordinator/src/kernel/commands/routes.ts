@@ -1,6 +1,7 @@
 import type { LeaderLink } from '../leadership/leader-link.js';
 import type { CommandRoute } from './command-route.js';
 import type { LeaderProposals } from './leader-proposals.js';
+import { encoded } from './outgoing-command.js';
 
 /** Returns the way to propose commands while this node is the leader: directly to its own log. */
 export function ownLogRoute(proposals: LeaderProposals): CommandRoute {
@@ -18,7 +19,7 @@ export const RESOURCE_EXHAUSTED = 8;
 export function leaderLinkRoute(link: LeaderLink): CommandRoute {
   return {
     send: (commands, onOutcome) => {
-      link.sendCommands(commands).then(
+      link.sendCommands(commands.map(encoded)).then(
         ({ error }) => {
           if (!error) onOutcome('applied');
           else onOutcome(error.code === RESOURCE_EXHAUSTED ? 'shed' : 'unknown');
