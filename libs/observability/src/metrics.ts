@@ -150,7 +150,8 @@ function boundLabels(labelNames: readonly string[], maxSeries: number): (labels:
   const seen = new Set<string>();
   const other = Object.fromEntries(labelNames.map((name) => [name, 'other']));
   return (labels) => {
-    const key = labelNames.map((name) => labels[name]).join('\u0000');
+    let key = '';
+    for (const name of labelNames) key += `${labels[name] ?? ''}\u0000`;
     if (seen.has(key)) return labels;
     if (seen.size >= maxSeries) return other;
     seen.add(key);

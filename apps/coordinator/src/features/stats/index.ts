@@ -26,6 +26,7 @@ export function statsFeature(kernel: Kernel) {
   kernel.onApplied((applied) => {
     if (resetsTime(applied)) stats.replaced();
     const ended = endedJobs(applied, view);
+    if (ended.length === 0) return;
     stats.ended(ended);
     for (const listener of listeners) listener(ended);
   });

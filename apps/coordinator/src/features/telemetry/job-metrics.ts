@@ -6,6 +6,9 @@ import { kindOf, OUTCOMES, waitMs } from '../stats/index.js';
 /** Histogram bucket bounds, in seconds. */
 const JOB_BUCKETS = [0.01, 0.1, 0.5, 1, 5, 15, 60, 300, 900, 3_600, 14_400, 86_400];
 
+/** The most queues that are remembered as having their counters. */
+const MAX_KNOWN_QUEUES = 1_000;
+
 type Recorder = (jobs: readonly JobRecord[]) => void;
 
 interface Instruments {
@@ -20,13 +23,12 @@ interface Instruments {
  * jobs have metrics of their own.
  */
 export function endedJobMetrics(metrics: ExposedMetrics): Recorder {
-  const ofJobs = jobInstruments(metrics);
-  const ofChildJobs = childJobInstruments(metrics);
+  const recordJobs = recorder(jobInstruments(metrics));
+  const recordChildJobs = recorder(childJobInstruments(metrics));
   return (jobs) => {
     const listed = jobs.filter(({ part }) => part === undefined);
-    const children = jobs.filter((job) => kindOf(job) === 'child');
-    record(ofJobs, listed);
-    record(ofChildJobs, children);
+    if (listed.length > 0) recordJobs(listed);
+    if (listed.length < jobs.length) recordChildJobs(jobs.filter((job) => kindOf(job) === 'child'));
   };
 }
 
@@ -73,20 +75,29 @@ function childJobInstruments(metrics: ExposedMetrics): Instruments {
   };
 }
 
-function record({ finished, durations, waits }: Instruments, jobs: readonly JobRecord[]): void {
-  const counts = new Map<string, Partial<Record<string, number>>>();
-  for (const job of jobs) {
-    const { queue } = job.spec;
-    const countsByState = counts.get(queue) ?? {};
-    counts.set(queue, countsByState);
-    countsByState[job.state] = (countsByState[job.state] ?? 0) + 1;
-    const tookMs = durationMs(job);
-    const waitedMs = waitMs(job);
-    if (tookMs !== undefined) durations.observe(tookMs / 1_000, { queue });
-    if (waitedMs !== undefined) waits.observe(waitedMs / 1_000, { queue });
-  }
-  // Add 0 for outcomes that didn't occur, so that their counters exist from the start. If a counter first appeared
-  // with the value 1, Prometheus would miss that first increase.
-  for (const [queue, countsByState] of counts)
-    for (const outcome of OUTCOMES) finished.add(countsByState[outcome] ?? 0, { queue, outcome });
+function recorder({ finished, durations, waits }: Instruments): Recorder {
+  const knownQueues = new Set<string>();
+  return (jobs) => {
+    const counts = new Map<string, Partial<Record<string, number>>>();
+    for (const job of jobs) {
+      const { queue } = job.spec;
+      const countsByState = counts.get(queue) ?? {};
+      counts.set(queue, countsByState);
+      countsByState[job.state] = (countsByState[job.state] ?? 0) + 1;
+      const tookMs = durationMs(job);
+      const waitedMs = waitMs(job);
+      if (tookMs !== undefined) durations.observe(tookMs / 1_000, { queue });
+      if (waitedMs !== undefined) waits.observe(waitedMs / 1_000, { queue });
+    }
+    for (const [queue, countsByState] of counts) {
+      // For a new queue, add 0 for outcomes that didn't occur, so that their counters exist from the start. If a counter
+      // first appeared with the value 1, Prometheus would miss that first increase.
+      const isNew = !knownQueues.has(queue);
+      if (knownQueues.size < MAX_KNOWN_QUEUES) knownQueues.add(queue);
+      for (const outcome of OUTCOMES) {
+        const count = countsByState[outcome] ?? 0;
+        if (count > 0 || isNew) finished.add(count, { queue, outcome });
+      }
+    }
+  };
 }

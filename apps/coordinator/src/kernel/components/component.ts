@@ -63,10 +63,10 @@ export class Component {
     if (this.failedWork === what && this.latest?.needsRestart === false) this.latest = undefined;
   }
 
-  /** Runs `work`, and reports a throw or a rejection as a failure. Returns false if `work` has thrown. */
-  run(work: () => unknown): boolean {
+  /** Calls `work` with `args`, and reports a throw or a rejection as a failure. Returns false if `work` has thrown. */
+  run<Args extends readonly unknown[]>(work: (...args: Args) => unknown, ...args: Args): boolean {
     try {
-      const result = work();
+      const result = work(...args);
       if (result instanceof Promise) result.catch((error: unknown) => this.fail(error));
       return true;
     } catch (error) {
@@ -77,7 +77,7 @@ export class Component {
 
   /** Wraps a callback, so that each call goes through {@link run}. */
   guard<Args extends readonly unknown[]>(callback: (...args: Args) => unknown): (...args: Args) => void {
-    return (...args) => void this.run(() => callback(...args));
+    return (...args) => void this.run(callback, ...args);
   }
 
   private record(error: unknown, what: string | undefined, needsRestart: boolean): void {

@@ -26,7 +26,7 @@ export function guardedCallbacks(
     component,
     onApplied: (listener) => {
       state.onApplied((applied, envelopes) => {
-        if (component.run(() => listener(applied, envelopes))) return;
+        if (component.run(listener, applied, envelopes)) return;
         for (const replaced of replacedListeners) replaced(applied.slot);
       });
     },

@@ -9,7 +9,7 @@ const member = (nodeId: string) => ({ nodeId, address: '127.0.0.1:1', storageId:
 
 describe('a coordinator that follows a leader that is not in its roster', () => {
   const clock = new VirtualClock();
-  const modules = { timers: clock, logger: quiet, security: { insecure: false } };
+  const modules = { clock, timers: clock, logger: quiet, security: { insecure: false } };
   const roster = new Roster('c1', { version: 1, members: [member('c1')] });
   const transport = buildTransport(roster, '127.0.0.1:1', modules);
   afterAll(() => transport.stop());
