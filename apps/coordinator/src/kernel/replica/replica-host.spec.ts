@@ -80,6 +80,36 @@ describe('replica host', () => {
     expect(types(inputs)).toEqual(['timerTick', 'message']);
   });
 
+  describe('an input that both applies an entry and writes the next one', () => {
+    function receiveAs(role: 'follower' | 'leader') {
+      const test = setUp(() => [{ type: 'roleChanged', role, ballot: ballot(1), leader: 'c2', serving: false }]);
+      test.start();
+      test.core.script = () => [reply, { type: 'persist', token: 1, writes: [] }];
+      test.host.receive({} as never);
+      test.core.script = () => [{ type: 'installSnapshot', slot: 9 }];
+      return test;
+    }
+
+    it('a follower starts the write first, and applies the entry without any further input', async () => {
+      const { calls, writes } = receiveAs('follower');
+      expect([writes.length, calls]).toEqual([1, []]);
+      await settled();
+      expect(calls).toEqual(['applied 1']);
+    });
+
+    it('a follower applies the entry once, before the effects of its next input', async () => {
+      const { host, calls } = receiveAs('follower');
+      host.receive({} as never);
+      await settled();
+      expect(calls).toEqual(['applied 1', 'install 9']);
+    });
+
+    it('a leader applies the entry at once, because its callers are waiting', () => {
+      const { calls, writes } = receiveAs('leader');
+      expect([writes.length, calls]).toEqual([1, ['applied 1']]);
+    });
+  });
+
   it('ticks come when the core wants them, and before an input that would find its time too old', () => {
     const { host, start, core, inputs, clock } = setUp();
     const ticks = () => inputs.flatMap((input) => (input.type === 'timerTick' ? [input.nowMs] : []));

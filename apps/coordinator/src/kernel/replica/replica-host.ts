@@ -100,15 +100,20 @@ export interface ReplicaHostModules {
  */
 const MAX_TIME_LAG_MS = 10;
 
+const NO_EFFECTS: readonly Effect[] = [];
+
 /**
  * Runs the consensus core, which does no I/O itself. This class feeds the core its inputs, and executes the resulting
  * effects (such as sends and writes) immediately and in order. That is safe because the core emits a message only after
- * the writes that it depends on are flushed (invariant I6).
+ * the writes that it depends on are flushed (invariant I6). There is one exception: a follower starts to write new
+ * entries before it applies earlier ones, because the leader is waiting for that write.
  */
 export class ReplicaHost {
   private readonly inputs: Input[] = [];
   private readonly reads = new Map<number, { resolve: (slot: Slot) => void; reject: (error: Error) => void }>();
   private stepping = false;
+  /** The entries that a follower applies once its latest write has started, or before the core's next input. */
+  private postponed: readonly Effect[] = NO_EFFECTS;
   private stopped = false;
   private readonly transfers = new Map<number, (outcome: TransferOutcome) => void>();
   private readonly memberChanges = new Map<MemberSet, (outcome: MembersOutcome) => void>();
@@ -307,20 +312,41 @@ export class ReplicaHost {
    * input is queued, so that the core is never called recursively.
    */
   private step(input: Input): void {
-    const { replica } = this;
-    if (replica === undefined || this.stopped) return;
+    if (this.replica === undefined || this.stopped) return;
     this.inputs.push(input);
-    if (this.stepping) return;
+    this.drain();
+  }
+
+  private drain(): void {
+    const { replica, postponed } = this;
+    if (replica === undefined || this.stopped || this.stepping) return;
     this.stepping = true;
+    this.postponed = NO_EFFECTS;
     try {
+      for (const effect of postponed) this.execute(effect);
       for (let next = this.inputs.shift(); next !== undefined; next = this.inputs.shift()) {
-        for (const effect of replica.step(next)) this.execute(effect);
+        const effects = replica.step(next);
+        if (this.mayWriteFirst(effects)) this.writeFirst(effects);
+        else for (const effect of effects) this.execute(effect);
       }
     } catch (error) {
       this.fail(error);
     } finally {
       this.stepping = false;
     }
+  }
+
+  /** Whether a follower's effects only apply entries and then write, with no further input waiting. */
+  private mayWriteFirst(effects: readonly Effect[]): boolean {
+    if (effects.length < 2 || this.current?.role !== 'follower' || this.inputs.length > 0) return false;
+    return effects.every(({ type }, index) => type === (index === effects.length - 1 ? 'persist' : 'apply'));
+  }
+
+  /** The log starts its write at the end of this turn of the event loop, and the entries are applied right after that. */
+  private writeFirst(effects: readonly Effect[]): void {
+    this.execute(effects.at(-1) as Effect);
+    this.postponed = effects.slice(0, -1);
+    setImmediate(() => this.drain());
   }
 
   private execute(effect: Effect): void {
