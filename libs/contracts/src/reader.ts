@@ -1,11 +1,11 @@
-import { messageShape, ENUM_NAMES } from '@synod/wire';
+import { EMPTY_MESSAGES, messageShape, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { base64FromBytes } from './base64.js';
 import { enumCodec } from './enums.js';
 import type { EnumCodec } from './enums.js';
 import { MESSAGE_MAX_CHARACTERS, PAYLOAD_MAX_BYTES } from '@synod/wire';
-import { pathOf, shown } from './violations.js';
-import type { IntegerRule, TextRule, Violations } from './violations.js';
+import { pathOf, shown, Violations } from './violations.js';
+import type { IntegerRule, TextRule } from './violations.js';
 
 // Validates wire messages and converts them to domain objects. Each message type has a table of rules, with one rule
 // for every field that has its own limit or default.
@@ -13,7 +13,7 @@ import type { IntegerRule, TextRule, Violations } from './violations.js';
 /**
  * Validates and converts one field of a protobuf message. Errors are added to `violations`, under the path made of
  * `prefix` (the enclosing message) and `field` (the name in the proto file). If the rule returns undefined, the
- * property is omitted from the result.
+ * property is omitted from the result. A rule's outcome depends only on `value`.
  */
 export type Rule<Value> = (value: unknown, violations: Violations, prefix: string, field: string) => Value;
 
@@ -47,14 +47,39 @@ export function messageReader<Read extends object>(
     field: name.replaceAll(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`),
     rule: given[name] ?? ruleOf(message, shapes.find((shape) => shape.name === name) as FieldShape),
   }));
+  let prepared: readonly PreparedField[] | undefined;
   return (wire, prefix, violations) => {
+    // The rules first run here, because a rule may use a reader that is declared after it.
+    prepared ??= fields.map((field) => prepare(message, field));
     const read: Record<string, unknown> = {};
-    for (const { name, field, rule } of fields) {
-      const value = rule((wire as Readonly<Record<string, unknown>>)[name], violations, prefix, field);
+    for (const { name, field, rule, unset } of prepared) {
+      const given = (wire as Readonly<Record<string, unknown>>)[name];
+      const value = unset !== undefined && given === unset.given ? unset.value : rule(given, violations, prefix, field);
       if (value !== undefined) read[name] = value;
     }
     return read as Read;
   };
+}
+
+interface RuledField {
+  readonly name: string;
+  /** The name in the proto file. */
+  readonly field: string;
+  readonly rule: Rule<unknown>;
+}
+
+interface PreparedField extends RuledField {
+  /** How the field arrives while it is unset, and what the rule makes of that. Undefined if the rule must always run. */
+  readonly unset: { readonly given: unknown; readonly value: unknown } | undefined;
+}
+
+/** Most fields of most messages are unset, so the rule's outcome for an unset field is computed only once. */
+function prepare(message: string, { name, field, rule }: RuledField): PreparedField {
+  const given = EMPTY_MESSAGES[message]?.()[name];
+  const violations = new Violations();
+  const value = rule(given, violations, '', field);
+  const isReusable = !violations.any && typeof value !== 'object';
+  return { name, field, rule, unset: isReusable ? { given, value } : undefined };
 }
 
 export const text =

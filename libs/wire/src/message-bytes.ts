@@ -6,7 +6,11 @@ const NUMBER_BYTES = 10;
 /** The tag of a map entry's key or value. */
 const ENTRY_TAG_BYTES = 1;
 
-const fieldsByMessage = new Map<string, ReadonlyMap<string, FieldShape>>();
+interface MeasuredField extends FieldShape {
+  readonly tagBytes: number;
+}
+
+const fieldsByMessage = new Map<string, ReadonlyMap<string, MeasuredField>>();
 
 /**
  * Returns a close upper bound for the size of a message as protobuf, without encoding it. `value` is a message of the
@@ -17,15 +21,16 @@ export function messageBytes(message: string, value: object): number {
   let bytes = 0;
   for (const name in value) {
     const content = (value as Readonly<Record<string, unknown>>)[name];
+    if (content === undefined || content === null) continue;
     const field = fields.get(name);
-    if (field !== undefined && content !== undefined && content !== null) bytes += fieldBytes(field, content);
+    if (field === undefined) continue;
+    bytes += field.isMap || field.repeated ? itemsBytes(field, content) : field.tagBytes + valueBytes(field, content);
   }
   return bytes;
 }
 
-function fieldBytes(field: FieldShape, content: unknown): number {
-  const tagBytes = varintBytes(field.number * 8);
-  if (!field.isMap && !field.repeated) return tagBytes + valueBytes(field, content);
+function itemsBytes(field: MeasuredField, content: unknown): number {
+  const { tagBytes } = field;
   let bytes = 0;
   if (field.isMap) {
     for (const [key, value] of Object.entries(content as object)) {
@@ -52,7 +57,7 @@ function textBytes(text: string): number {
 }
 
 function withLength(bytes: number): number {
-  return varintBytes(bytes) + bytes;
+  return (bytes < 128 ? 1 : varintBytes(bytes)) + bytes;
 }
 
 function varintBytes(number: number): number {
@@ -61,10 +66,14 @@ function varintBytes(number: number): number {
   return bytes;
 }
 
-function fieldsOf(message: string): ReadonlyMap<string, FieldShape> {
+function fieldsOf(message: string): ReadonlyMap<string, MeasuredField> {
   let fields = fieldsByMessage.get(message);
   if (fields === undefined) {
-    fields = new Map(messageShape(message).fields.map((field) => [field.name, field]));
+    const measured = messageShape(message).fields.map((field) => ({
+      ...field,
+      tagBytes: varintBytes(8 * field.number),
+    }));
+    fields = new Map(measured.map((field) => [field.name, field]));
     fieldsByMessage.set(message, fields);
   }
   return fields;
