@@ -7,6 +7,7 @@ import { join, relative } from 'node:path';
 import { build } from 'esbuild';
 import { builtinsWithoutRequire } from './lib/builtins-without-require.mjs';
 import { bundlerHazardsIn } from './lib/bundler-hazards.mjs';
+import { keepOnlyClassNames } from './lib/class-names.mjs';
 import { licencesOf } from './lib/licences.mjs';
 import { longWithoutUmd } from './lib/long-without-umd.mjs';
 import { ROOT, readJson } from './lib/workspace.mjs';
@@ -97,6 +98,7 @@ async function bundleCode() {
     metafile: true,
     logLevel: 'warning',
   });
+  keepOnlyClassNames(join(target, 'client.cjs'));
   for (const name of ENTRIES) {
     // Generate the `require` and the export as two statements. Given `module.exports = require(…)`, Node would scan the
     // whole bundle for export names, which takes longer than running the bundle.
