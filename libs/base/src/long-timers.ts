@@ -8,12 +8,11 @@ export function withLongDelays(timers: Timers): Timers {
   const after = (delayMs: number, callback: () => void): CancelTimer => {
     if (delayMs <= LONGEST_TIMER_MS) return timers.after(Math.max(0, delayMs), callback);
     if (delayMs === Infinity) return () => undefined;
-    let cancel: CancelTimer;
-    const arm = (leftMs: number): void => {
-      if (leftMs > LONGEST_TIMER_MS) cancel = timers.after(LONGEST_TIMER_MS, () => arm(leftMs - LONGEST_TIMER_MS));
-      else cancel = timers.after(Math.max(0, leftMs), callback);
-    };
-    arm(delayMs);
+    const isTooLong = delayMs > LONGEST_TIMER_MS;
+    if (!isTooLong) return timers.after(Math.max(0, delayMs), callback);
+    let cancel = timers.after(LONGEST_TIMER_MS, () => {
+      cancel = after(delayMs - LONGEST_TIMER_MS, callback);
+    });
     return () => cancel();
   };
   const every = (intervalMs: number, callback: () => void): CancelTimer => {

@@ -62,10 +62,6 @@ export interface CallsSettings {
 /** Performs a single try of a call against one coordinator. */
 type Once<Answer> = (coordinator: Coordinator, options: { deadlineMs: number }) => Promise<Answer>;
 
-type Tried<Answer> =
-  | { readonly answer: Answer }
-  | { readonly fault: SynodClientError; readonly coordinator: Coordinator };
-
 /** Runs calls against the coordinators, with retries and failover. */
 export class Calls {
   /** Whether any coordinator has ever responded. Until one has, calls give up after `connectDeadlineMs`. */
@@ -89,14 +85,37 @@ export class Calls {
     { deadlineMs = this.settings.deadlineMs, signal, enoughMs = 0, firstTries, isRepeatable = true }: TryOptions = {},
   ): Promise<Answer> {
     const outage = this.outage(deadlineMs);
-    let releasePermit = firstTries && (await this.awaitFirstTry(firstTries, deadlineMs, signal));
+    let releasePermit: (() => void) | undefined;
+    if (firstTries !== undefined) {
+      // A try that began just before the deadline would time out, and leave its outcome unknown.
+      const atMostMs = deadlineMs - usefulTryMs(deadlineMs);
+      if (!signal?.aborted) releasePermit = await firstTries.enter({ timers: this.time, atMostMs, signal });
+      if (releasePermit === undefined) throw signal?.aborted ? abortedError(signal) : this.busyError();
+    }
     while (true) {
-      const tried = await this.tryOnce(once, outage, { signal, enoughMs }).finally(releasePermit);
-      if ('answer' in tried) return tried.answer;
-      if (!isRepeatable && mayHaveTakenEffect(tried.fault)) throw unknownOutcomeError(tried.fault);
-      await outage.handleFailure(tried.fault, tried.coordinator, signal);
+      let coordinator: Coordinator | undefined;
+      let fault: SynodClientError;
+      const triedAtMs = this.time.monotonicMs();
+      try {
+        if (signal?.aborted) throw abortedError(signal);
+        coordinator = this.channels.current();
+        const tryMs = outage.startTry(triedAtMs, this.answerTimes.enoughMs, enoughMs);
+        const answer = await unlessAborted(once(coordinator, { deadlineMs: tryMs }), signal);
+        this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
+        this.answered();
+        return answer;
+      } catch (error) {
+        // The call was aborted or the client was closed, before anything was sent.
+        if (coordinator === undefined) throw error;
+        fault = toClientError(error);
+        if (fault.code === 'deadlineExceeded') this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
+      } finally {
+        releasePermit?.();
+      }
+      if (!isRepeatable && mayHaveTakenEffect(fault)) throw unknownOutcomeError(fault);
+      await outage.handleFailure(fault, coordinator, signal);
       releasePermit = await this.retries.enter({ timers: this.time, atMostMs: outage.leftMs(), signal });
-      if (releasePermit === undefined) await outage.handleFailure(tried.fault, tried.coordinator, signal);
+      if (releasePermit === undefined) await outage.handleFailure(fault, coordinator, signal);
     }
   }
 
@@ -151,42 +170,12 @@ export class Calls {
     }, options);
   }
 
-  private async awaitFirstTry(
-    firstTries: ConcurrencyLimiter,
-    deadlineMs: number,
-    signal: AbortSignal | undefined,
-  ): Promise<() => void> {
-    // A try that began just before the deadline would time out, and leave its outcome unknown.
-    const atMostMs = deadlineMs - usefulTryMs(deadlineMs);
-    const release = signal?.aborted ? undefined : await firstTries.enter({ timers: this.time, atMostMs, signal });
-    if (release !== undefined) return release;
-    if (signal?.aborted) throw abortedError(signal);
+  private busyError(): SynodClientError {
     const message = "the call was not sent, because this client's earlier calls took until its deadline";
-    throw clientError('unavailable', `${message}: check the cluster, or raise deadlineMs`, {
+    return clientError('unavailable', `${message}: check the cluster, or raise deadlineMs`, {
       reason: 'CLIENT_BUSY',
       addresses: this.channels.addresses,
     });
-  }
-
-  private async tryOnce<Answer>(
-    once: Once<Answer>,
-    outage: Outage,
-    { signal, enoughMs }: { readonly signal: AbortSignal | undefined; readonly enoughMs: number },
-  ): Promise<Tried<Answer>> {
-    if (signal?.aborted) throw abortedError(signal);
-    const coordinator = this.channels.current();
-    const triedAtMs = this.time.monotonicMs();
-    try {
-      const deadlineMs = outage.startTry(this.answerTimes.enoughMs, enoughMs);
-      const answer = await unlessAborted(once(coordinator, { deadlineMs }), signal);
-      this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
-      this.answered();
-      return { answer };
-    } catch (error) {
-      const fault = toClientError(error);
-      if (fault.code === 'deadlineExceeded') this.answerTimes.add(this.time.monotonicMs() - triedAtMs);
-      return { fault, coordinator };
-    }
   }
 
   get deadlineMs(): number {
@@ -263,8 +252,8 @@ export class Outage {
     this.backoff = new Backoff(time);
   }
 
-  leftMs(): number {
-    return this.startedAtMs + this.deadlineMs - this.time.monotonicMs();
+  leftMs(nowMs = this.time.monotonicMs()): number {
+    return this.startedAtMs + this.deadlineMs - nowMs;
   }
 
   /**
@@ -272,10 +261,10 @@ export class Outage {
    * out. It is raised to `recentMs`, the time that recent calls took, and then capped at `LONGEST_TRY_MS`. The caller
    * can demand a longer timeout with `neededMs`. The timeout never extends past the call's deadline.
    */
-  startTry(recentMs: number, neededMs = 0): number {
+  startTry(nowMs: number, recentMs: number, neededMs: number): number {
     const usualMs = Math.min(Math.max(FIRST_TRY_MS * 2 ** this.timedOutTries, recentMs), LONGEST_TRY_MS);
-    const tryMs = Math.max(1, Math.min(Math.max(usualMs, neededMs, this.settings.minTryMs ?? 0), this.leftMs()));
-    this.tryEndsAtMs = this.time.monotonicMs() + tryMs;
+    const tryMs = Math.max(1, Math.min(Math.max(usualMs, neededMs, this.settings.minTryMs ?? 0), this.leftMs(nowMs)));
+    this.tryEndsAtMs = nowMs + tryMs;
     return tryMs;
   }
 

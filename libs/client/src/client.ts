@@ -267,8 +267,8 @@ export class SynodClient {
     { idempotencyKey, idempotencyKeyLifetimeMs, file = '', ...options }: SubmitOptions = {},
   ): Promise<SubmitResult> {
     warnOfJobSettings(options);
-    const source = { submitter: this.submittedBy, file };
-    const request = { spec: specToWire(spec), ...keyOf(idempotencyKey, idempotencyKeyLifetimeMs), ...source };
+    const key = keyOf(idempotencyKey, idempotencyKeyLifetimeMs);
+    const request = { spec: specToWire(spec), submitter: this.submittedBy, file, ...key };
     if (spec.workflow !== undefined) {
       // Send even a single job through the `SubmitJobs` RPC, not `SubmitJob`. A coordinator decodes `SubmitJobs`
       // requests in small pieces, so a workflow with thousands of steps doesn't block the coordinator's other calls.

@@ -27,26 +27,22 @@ export function keyOf(
  * Sends a job submission, retrying on other coordinators if necessary. After a failure with an unknown outcome, the
  * error includes the idempotency key, so that the caller can resubmit safely.
  */
-export async function submitUnderKey<Answer>(
+export function submitUnderKey<Answer>(
   calls: Calls,
   idempotencyKey: string,
   options: TryOptions,
   submit: Parameters<typeof calls.withFailover<Answer>>[0],
 ): Promise<Answer> {
   let mayBeAccepted = false;
-  try {
-    return await calls.withFailover(async (coordinator, once) => {
-      try {
-        return await submit(coordinator, once);
-      } catch (error) {
-        mayBeAccepted ||= mayHaveTakenEffect(toClientError(error));
-        throw error;
-      }
-    }, options);
-  } catch (error) {
+  const noteFailure = (error: unknown): never => {
+    mayBeAccepted ||= mayHaveTakenEffect(toClientError(error));
+    throw error;
+  };
+  const answer = calls.withFailover((coordinator, once) => submit(coordinator, once).catch(noteFailure), options);
+  return answer.catch((error: unknown) => {
     if (!mayBeAccepted) throw error;
     const { code, facts, message } = toClientError(error);
     const advice = `it may have been taken all the same: repeat it with the idempotency key ${idempotencyKey}`;
     throw clientError(code, `${message}; ${advice}`, { ...facts, idempotencyKey, cause: error });
-  }
+  });
 }

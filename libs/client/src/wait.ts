@@ -35,8 +35,21 @@ export interface WaitOptions {
   readonly timeoutMs?: number;
 }
 
-/** Runs `wait` with a signal that aborts when the caller's signal aborts or `timeoutMs` elapses. */
-export async function withWaitLimits(
+/**
+ * Runs `wait` with a signal that aborts when the caller's signal aborts or `timeoutMs` elapses. A wait without either
+ * limit gets no signal.
+ */
+export function withWaitLimits(
+  timers: Timers,
+  jobId: string,
+  options: WaitOptions,
+  wait: (signal: AbortSignal | undefined) => Promise<Job>,
+): Promise<Job> {
+  const isLimited = options.signal !== undefined || options.timeoutMs !== undefined;
+  return isLimited ? waitWithinLimits(timers, jobId, options, wait) : wait(undefined);
+}
+
+async function waitWithinLimits(
   timers: Timers,
   jobId: string,
   { signal, timeoutMs = Infinity }: WaitOptions,
@@ -93,14 +106,14 @@ export class JobWaits {
    * Waits for a child job, such as a workflow step, by polling. The event stream can't be used, for two reasons. Events
    * don't carry a child's name (`PARENT_ID.STEP`), and some child jobs finish without an event.
    */
-  private async pollChildJob(name: string, signal: AbortSignal): Promise<Job> {
+  private async pollChildJob(name: string, signal: AbortSignal | undefined): Promise<Job> {
     for (;;) {
       const job = await getJob(this.calls, name, { deadlineMs: Infinity, signal, waitMs: SHORT_WAIT_MS });
       if (isFinal(job.state)) return job;
     }
   }
 
-  private async shortWait(jobId: string, signal: AbortSignal): Promise<Job | undefined> {
+  private async shortWait(jobId: string, signal: AbortSignal | undefined): Promise<Job | undefined> {
     if (this.shortWaits >= MAX_CONCURRENT_SHORT_WAITS) return undefined;
     this.shortWaits += 1;
     try {
@@ -111,7 +124,7 @@ export class JobWaits {
     }
   }
 
-  private async fetchJob(jobId: string, signal: AbortSignal): Promise<Job> {
+  private async fetchJob(jobId: string, signal: AbortSignal | undefined): Promise<Job> {
     const leave = await this.fetches.enter({ timers: this.calls.time, atMostMs: Infinity, signal });
     if (leave === undefined) throw abortedError(signal);
     return getJob(this.calls, jobId, { deadlineMs: Infinity, signal }).finally(leave);
@@ -122,7 +135,7 @@ export class JobWaits {
    * such as a workflow step. A child job is therefore returned at once, even if unfinished, and the caller must poll
    * it.
    */
-  private async end(jobId: string, signal: AbortSignal): Promise<Job> {
+  private async end(jobId: string, signal: AbortSignal | undefined): Promise<Job> {
     let leave: (() => void) | undefined;
     try {
       return await new Promise<Job>((resolve, reject) => {
@@ -133,7 +146,7 @@ export class JobWaits {
           );
         };
         leave = this.ends.add(jobId, { check, fail: reject });
-        signal.addEventListener('abort', () => reject(abortedError(signal)));
+        signal?.addEventListener('abort', () => reject(abortedError(signal)));
       });
     } finally {
       leave?.();

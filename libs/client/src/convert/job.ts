@@ -1,12 +1,13 @@
 import { readJob } from '@synod/wire';
-import type { WireJob } from '@synod/wire';
+import type { ReadJob, WireJob } from '@synod/wire';
 import { clientError } from '../errors.js';
 import type { Job } from '../generated/api-types.js';
 import { withTask } from './spec.js';
 
 export function jobFromWire(wire: WireJob | null): Job {
-  const { spec, ...job } = wire === null ? { spec: undefined } : readJob(wire);
-  if (spec === undefined || !('jobId' in job))
+  const job = wire === null ? undefined : readJob(wire);
+  if (job?.spec === undefined)
     throw clientError('internal', 'the coordinator answered without a job: is it of a newer version?');
-  return { ...job, spec: withTask(spec) };
+  // The object is new, and a copy of its many fields would take longer than the conversion.
+  return Object.assign(job as Omit<ReadJob, 'spec'>, { spec: withTask(job.spec) });
 }

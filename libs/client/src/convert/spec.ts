@@ -93,11 +93,9 @@ type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
 
 function withPayload(task: HandlerTaskSpec): GivenHandlerTask {
   if (task.json === undefined) return task;
-  const { json, ...given } = task;
-  if (given.payload !== undefined) throw invalid('handler.json', 'excludes `payload`: give one of them');
-  const text = jsonText(json, placeInHandler('payload', task.handler), 'handler.json');
-  // `given` is already a copy, and copying it again would double the cost of this hot path.
-  return Object.assign(given, { payload: Buffer.from(text) });
+  if (task.payload !== undefined) throw invalid('handler.json', 'excludes `payload`: give one of them');
+  const text = jsonText(task.json, placeInHandler('payload', task.handler), 'handler.json');
+  return Object.assign({}, task, { json: undefined, payload: Buffer.from(text) });
 }
 
 /** Converts a spec from a coordinator. Fields at their default are omitted, except for the queue. */

@@ -11,7 +11,8 @@ const { setTimeout, setInterval, clearTimeout, setImmediate, nextTick } = realTi
 const Date: unknown = Object.defineProperty(runInNewContext('Date'), Symbol.hasInstance, { value: types.isDate });
 
 /** `process.uptime` is the one monotonic clock that fake timers leave alone. */
-const performance = { now: () => process.uptime() * 1_000 };
+const uptime = process.uptime.bind(process);
+const performance = { now: () => uptime() * 1_000 };
 
 function queueMicrotask(callback: () => void): void {
   void Promise.resolve().then(callback);

@@ -117,23 +117,21 @@ export class SharedStream {
   }
 
   /**
-   * Sends the first submissions of this turn of the event loop in the next tick, so that a lone job doesn't wait for
-   * the process's other I/O. The later submissions share a message at the end of the turn.
+   * If no other caller waits, the submission is sent in the next tick, so that a lone job doesn't wait for the
+   * process's other I/O. Otherwise the submissions of this turn of the event loop share a message at its end.
    */
   private planFlush(): void {
     if (this.isFlushPlanned || !this.isAccepted) return;
     this.isFlushPlanned = true;
-    process.nextTick(() => this.flush());
-    setImmediate(() => {
-      this.isFlushPlanned = false;
-      this.flush();
-    });
+    if (this.callers.size === 0) process.nextTick(this.flush);
+    else setImmediate(this.flush);
   }
 
-  private flush(): void {
+  private readonly flush = (): void => {
+    this.isFlushPlanned = false;
     for (const message of packSubmissions(this.unsent, this.time.monotonicMs())) this.stream.write(message);
     this.unsent = new Set();
-  }
+  };
 
   private received({ answers, ends, leaderHint }: WireSubmitStreamResponse): void {
     for (const answer of answers) this.answered(answer);

@@ -7,6 +7,8 @@ import type { WireAttemptReportInput } from '@synod/wire';
  */
 const MAX_BATCH_REPORTS = 2_000;
 const MAX_BATCH_BYTES = 2 * 1024 * 1024;
+/** About how many bytes the ids and times of a report take. */
+const REPORT_FRAME_BYTES = 100;
 
 /**
  * The most batches of reports that may await acknowledgement. At this limit, new reports accumulate and are sent later
@@ -105,6 +107,6 @@ export class ReportOutbox {
 }
 
 function sizeOf({ end }: WireAttemptReportInput): number {
-  const parts = [end?.result, end?.message, end?.stdoutTail, end?.stderrTail];
-  return parts.reduce((bytes, part) => bytes + (part?.length ?? 0), 100);
+  const tailBytes = (end?.stdoutTail?.length ?? 0) + (end?.stderrTail?.length ?? 0);
+  return REPORT_FRAME_BYTES + (end?.result?.length ?? 0) + (end?.message?.length ?? 0) + tailBytes;
 }

@@ -369,7 +369,7 @@ export class WorkerSession {
     }
     this.#endSilence();
     this.#awaitAcknowledgement();
-    this.flush();
+    if (!this.modules.outbox.isEmpty) this.flush();
   }
 
   async #followHint(hint: WireLeaderHint, address: string): Promise<void> {

@@ -58,6 +58,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
   readonly jobId: string;
   readonly attempt: number;
   readonly fencingToken: string;
+  readonly handlerName: string;
   readonly payload: Uint8Array;
   /**
    * How long the attempt may keep running without contact with a coordinator. The time counts from the sending of the
@@ -116,6 +117,7 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
     this.jobId = jobId;
     this.attempt = attempt;
     this.fencingToken = fencingToken;
+    this.handlerName = spec?.handler?.handler ?? '';
     this.payload = spec?.handler?.payload ?? NO_PAYLOAD;
     const leftAlone = spec?.mode === 'EXECUTION_MODE_AT_LEAST_ONCE';
     this.nominalLeaseMs = workerLeaseMs(spec?.lostAfterMs || LOST_AFTER_DEFAULT_MS);
@@ -155,10 +157,6 @@ export class HeldAttempt implements HandlerContext, GuardedAttempt {
 
   get parentId(): string | undefined {
     return this.assignment.part?.parent || undefined;
-  }
-
-  get handlerName(): string {
-    return this.assignment.spec?.handler?.handler ?? '';
   }
 
   get spec(): JobSpec {

@@ -57,7 +57,7 @@ export function typedHandler<Payload>(
  * again, so each field is checked only once.
  */
 function warnIfDropped(context: HandlerContext, validated: Validated, checkedFields: Set<string>): void {
-  if (checkedFields.size >= MAX_CHECKED_FIELDS) return;
+  if (validated.output === validated.input || checkedFields.size >= MAX_CHECKED_FIELDS) return;
   const fields = missingFields(validated).filter((field) => !checkedFields.has(field));
   if (fields.length === 0) return;
   const { handler = '', secretPayload = false } = taskOf(context);
