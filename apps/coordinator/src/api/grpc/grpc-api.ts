@@ -40,7 +40,7 @@ export function createGrpcApi(kernel: Kernel, { rpcs, accessCheck, describe, sec
   const handlers = Object.fromEntries(
     Object.entries(rpcs).map(([name, { handler }]) => {
       const rpc = name as RpcName;
-      return [rpc, admittedHandler(rpc, handlerWithRoom(rpc, slicedHandler(rpc, handler)), kernel.workingMemory)];
+      return [rpc, admittedHandler(rpc, handlerWithRoom(slicedHandler(rpc, handler)), kernel.workingMemory)];
     }),
   );
   for (const service of Object.values<ServiceConstructor>(services)) server.addService(service, handlers);

@@ -40,15 +40,6 @@ export function scanRequest(message: string, bytes: Uint8Array, limits: ScanLimi
   return scan.decodedBytes;
 }
 
-/** The memory that a request will take. It is 0 for a request that is refused, because that is never decoded. */
-export function decodedBytesOf(message: string, bytes: Uint8Array): number {
-  try {
-    return scanRequest(message, bytes, REQUEST_LIMITS);
-  } catch {
-    return 0;
-  }
-}
-
 class Scan {
   decodedBytes = 0;
   private at = 0;
