@@ -39,14 +39,21 @@ function startProbe(directory: string): void {
   // V8 doesn't optimize code while it counts calls, so no count depends on what it would have inlined by then.
   session.post('Profiler.startPreciseCoverage', { callCount: true, detailed: false });
   let stopCounting = countAllocations();
+  let readAtMs = performance.now();
 
   const server = createServer((socket) => {
     const allocatedBytes = stopCounting();
+    const elapsedMs = performance.now() - readAtMs;
+    readAtMs += elapsedMs;
     session.post('Profiler.takePreciseCoverage', (error, coverage) => {
       if (error) throw error;
       const scripts = coverage.result.filter(({ url }) => !url.endsWith('count-probe.cjs'));
       socket.end(
-        JSON.stringify({ functions: scripts.flatMap(calledFunctions), allocatedBytes } satisfies ProbeReading),
+        JSON.stringify({
+          functions: scripts.flatMap(calledFunctions),
+          allocatedBytes,
+          elapsedMs,
+        } satisfies ProbeReading),
       );
     });
     stopCounting = countAllocations();

@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import { LocalCluster } from '@synod/e2e';
 import type { Setup } from '../one-at-a-time/setups.js';
 import type { Keep } from '../peers/resources.js';
@@ -13,10 +14,11 @@ import type { Reading, Summary } from './summary.js';
 
 /** Returns what a process has done since the last call. */
 type Counter = () => Promise<Reading>;
+type Readings = ReadonlyMap<Counter, Reading>;
 
 interface Workload {
   readonly name: string;
-  /** The jobs in a round. Rounds are short, so that even on a slow machine some meet no heartbeat or checkpoint. */
+  /** The jobs in a round. Rounds are short, so that even on a slow machine some meet no checkpoint. */
   readonly jobs: number;
   readonly run: (jobs: number) => Promise<unknown>;
   /** The processes that take part, by their role. */
@@ -24,13 +26,19 @@ interface Workload {
 }
 
 const ROUNDS = 8;
+/** How long the processes are watched without any job. It is a multiple of the interval of heartbeats. */
+const IDLE_MS = 2_000;
 
 /** Runs each workload on a new cluster of this setup. The keys of the result are like `lone job, worker`. */
 export async function countWorkloads(setup: Setup, keep: Keep): Promise<Map<string, Summary>> {
+  const workloads = await startWorkloads(setup, keep);
+  const idle = await readIdle(new Set(workloads.flatMap(({ counters }) => Object.values(counters))));
   const summaries = new Map<string, Summary>();
-  for (const workload of await startWorkloads(setup, keep)) {
-    for (const [role, rounds] of await runRounds(workload)) {
-      summaries.set(`${workload.name}, ${role}`, summarize(rounds, workload.jobs));
+  for (const workload of workloads) {
+    const rounds = await runRounds(workload);
+    for (const [role, counter] of Object.entries(workload.counters)) {
+      const readings = rounds.map((round) => round.get(counter) as Reading);
+      summaries.set(`${workload.name}, ${role}`, summarize(readings, idle.get(counter) as Reading, workload.jobs));
     }
   }
   return summaries;
@@ -47,6 +55,7 @@ async function startWorkloads({ coordinators, checkout, apps, packages }: Setup,
   const worker = keep(new WorkloadProcess<CountedWorker>('counted', 'worker', place, variables));
   const submitter = keep(new PythonProcess(python, ['count_calls.py'], { SERVER_URL: cluster.httpOf(leader) }));
   await worker.call('start');
+  await client.call('runAlone', 1);
 
   const counterOf = (process: { readonly pid: number }) => () => readNode(cluster.directory, process.pid);
   const ofCoordinators =
@@ -67,15 +76,24 @@ async function startWorkloads({ coordinators, checkout, apps, packages }: Setup,
   ];
 }
 
-/** Returns the readings of each role. */
-async function runRounds({ jobs, run, counters }: Workload): Promise<Map<string, Reading[]>> {
-  const roles = Object.entries(counters).map(([role, read]) => ({ role, read, rounds: [] as Reading[] }));
-  for (let round = 0; round <= ROUNDS; round++) {
+async function readIdle(counters: Iterable<Counter>): Promise<Readings> {
+  await readAll(counters);
+  await pause(IDLE_MS);
+  return readAll(counters);
+}
+
+async function runRounds({ jobs, run, counters }: Workload): Promise<Readings[]> {
+  const rounds: Readings[] = [];
+  while (rounds.length <= ROUNDS) {
     await run(jobs);
-    await Promise.all(roles.map(async ({ read, rounds }) => rounds.push(await read())));
+    rounds.push(await readAll(Object.values(counters)));
   }
   // The first round opens connections and fills caches.
-  return new Map(roles.map(({ role, rounds }) => [role, rounds.slice(1)]));
+  return rounds.slice(1);
+}
+
+async function readAll(counters: Iterable<Counter>): Promise<Readings> {
+  return new Map(await Promise.all([...counters].map(async (read) => [read, await read()] as const)));
 }
 
 function withProbe(_id: string, directory: string): string[] {
@@ -83,10 +101,11 @@ function withProbe(_id: string, directory: string): string[] {
 }
 
 async function readNode(directory: string, pid: number): Promise<Reading> {
-  const { functions, allocatedBytes } = await readProbe(directory, pid);
-  return { sites: functions.map(callSiteOf), allocatedBytes };
+  const { functions, allocatedBytes, elapsedMs } = await readProbe(directory, pid);
+  return { sites: functions.map(callSiteOf), allocatedBytes, elapsedMs };
 }
 
+/** The Python client has no timers. */
 async function readPython(submitter: PythonProcess): Promise<Reading> {
-  return { sites: JSON.parse(await submitter.ask('read')) as CallSite[], allocatedBytes: undefined };
+  return { sites: JSON.parse(await submitter.ask('read')) as CallSite[], allocatedBytes: undefined, elapsedMs: 0 };
 }

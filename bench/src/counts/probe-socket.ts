@@ -14,6 +14,7 @@ export interface FunctionCalls {
 export interface ProbeReading {
   readonly functions: readonly FunctionCalls[];
   readonly allocatedBytes: number;
+  readonly elapsedMs: number;
 }
 
 /** The variable that names the directory for the probes' sockets. */

@@ -12,17 +12,26 @@ describe('counts', () => {
   const emit = site('node:events', 'emit', 50);
   const checkpoint = site('libs/jobs/src/pages.ts', 'write', 600);
   const rounds = [
-    { sites: [apply, emit], allocatedBytes: 1_000 },
-    { sites: [apply, emit, checkpoint], allocatedBytes: 9_000 },
-    { sites: [apply, emit], allocatedBytes: 1_200 },
+    { sites: [apply, emit], allocatedBytes: 1_000, elapsedMs: 100 },
+    { sites: [apply, emit, checkpoint], allocatedBytes: 9_000, elapsedMs: 100 },
+    { sites: [apply, emit], allocatedBytes: 1_200, elapsedMs: 100 },
   ];
 
   it("own calls leave out the runtime's calls and a checkpoint in one round, and all calls include both", () => {
-    const { ownCalls, allCalls, allocatedBytes } = summarize(rounds, 10);
+    const idle = { sites: [emit], allocatedBytes: 0, elapsedMs: 2_000 };
+    const { ownCalls, allCalls, allocatedBytes } = summarize(rounds, idle, 10);
 
     expect(ownCalls).toBe(10);
     expect(allCalls).toBeCloseTo(35);
     expect(allocatedBytes).toBe(120);
+  });
+
+  it.each([1, 30])('own calls leave out the heartbeats of a round that takes %d s', (seconds) => {
+    const heartbeats = (count: number) => site('libs/rpc/src/heartbeats.ts', 'send', 40 * count);
+    const idle = { sites: [heartbeats(2)], allocatedBytes: 0, elapsedMs: 2_000 };
+    const round = { sites: [apply, heartbeats(seconds)], allocatedBytes: 0, elapsedMs: 1_000 * seconds };
+
+    expect(summarize([round], idle, 10).ownCalls).toBeCloseTo(10);
   });
 
   it('a listing by folder adds up the files of a folder, and the folders of an npm package', () => {

@@ -7,11 +7,13 @@ export interface Reading {
   readonly sites: readonly CallSite[];
   /** Undefined for a Python process. */
   readonly allocatedBytes: number | undefined;
+  /** How long the process's timers could run. */
+  readonly elapsedMs: number;
 }
 
 /** The work of one process for one job. */
 export interface Summary {
-  /** The calls outside the runtime, in the round that had the fewest. */
+  /** The calls outside the runtime, less those that an idle process makes, in the round that had the fewest. */
   readonly ownCalls: number;
   /** The mean of all calls, which includes the runtime's, and those of timers, heartbeats and checkpoints. */
   readonly allCalls: number;
@@ -25,11 +27,12 @@ export const GROUPINGS = ['folder', 'file', 'function'] as const;
 export type Grouping = (typeof GROUPINGS)[number];
 
 /**
- * Summarizes rounds of `jobs` jobs each. Work that is driven by the clock only ever adds to a round, and more so on a
- * slow machine. So the round with the fewest calls shows best what the jobs themselves take.
+ * Summarizes rounds of `jobs` jobs each. A slow machine adds work that is driven by the clock. Its steady part, such as
+ * heartbeats, is subtracted at the rate of the `idle` reading. The rest, such as a checkpoint, misses some rounds.
  */
-export function summarize(rounds: readonly Reading[], jobs: number): Summary {
-  const ownCalls = rounds.map(({ sites }) => totalCalls(sites.filter(({ isRuntime }) => !isRuntime)));
+export function summarize(rounds: readonly Reading[], idle: Reading, jobs: number): Summary {
+  const idleCallsPerMs = idle.elapsedMs === 0 ? 0 : ownCallsOf(idle) / idle.elapsedMs;
+  const ownCalls = rounds.map((round) => ownCallsOf(round) - idleCallsPerMs * round.elapsedMs);
   const bytes = rounds.flatMap(({ allocatedBytes }) => allocatedBytes ?? []);
   const sites = rounds
     .flatMap((round) => round.sites)
@@ -56,6 +59,10 @@ function placeOf({ file, name }: CallSite, grouping: Grouping): string {
   if (grouping === 'function') return `${file} ${name}`;
   if (grouping === 'file' || !file.includes('/')) return file;
   return /^node_modules\/(@[^/]+\/)?[^/]+/.exec(file)?.[0] ?? dirname(file);
+}
+
+function ownCallsOf({ sites }: Reading): number {
+  return totalCalls(sites.filter(({ isRuntime }) => !isRuntime));
 }
 
 function totalCalls(sites: readonly CallSite[]): number {
