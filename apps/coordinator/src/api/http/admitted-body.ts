@@ -15,6 +15,17 @@ export interface AdmissionModules {
 /** How long a body may keep other requests waiting while it arrives. */
 export const TURN_MS = 250;
 
+/** Whether a request's body may be so large that it has to wait for working memory. */
+export function needsAdmission(headers: IncomingHttpHeaders): boolean {
+  const expectedBytes = expectedBytesOf(headers);
+  return expectedBytes >= LARGE_REQUEST_BYTES && expectedBytes <= JOBS_BODY_MAX_BYTES;
+}
+
+function expectedBytesOf(headers: IncomingHttpHeaders): number {
+  // A chunked body doesn't announce its size.
+  return Number(headers['content-length'] ?? (headers['transfer-encoding'] ? BODY_MAX_BYTES : 0));
+}
+
 /**
  * Reads a body that may be large, and resolves with its bytes once there is working memory to decode them. The request
  * keeps its room until the signal of `patience` aborts.
@@ -25,10 +36,8 @@ export async function admittedBody(
   body: Readable,
   patience: () => Patience,
 ): Promise<Readable> {
-  // A chunked body doesn't announce its size.
-  const expectedBytes = Number(headers['content-length'] ?? (headers['transfer-encoding'] ? BODY_MAX_BYTES : 0));
-  if (expectedBytes < LARGE_REQUEST_BYTES || expectedBytes > JOBS_BODY_MAX_BYTES) return body;
-  const upload = new Upload(modules, expectedBytes, patience);
+  if (!needsAdmission(headers)) return body;
+  const upload = new Upload(modules, expectedBytesOf(headers), patience);
   const chunks: Buffer[] = [];
   try {
     for await (const chunk of body.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {

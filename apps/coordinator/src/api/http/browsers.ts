@@ -27,22 +27,23 @@ export function allowConsoleOrigins(
 ): void {
   app.addHook('onListen', async () => origins.start());
   app.addHook('onClose', async () => origins.stop());
-  app.addHook('onRequest', async (request, reply) => {
+  app.addHook('onRequest', (request, reply, next) => {
     const { host, origin } = request.headers;
     const { method } = request;
     // Forbid content sniffing. Otherwise another site could load a job's output in a script tag and execute it.
     reply.header('x-content-type-options', 'nosniff');
     // A webhook checks its own key, which a page can't borrow from the browser. Senders may use any host name.
-    if (isWebhookRequest(request)) return;
+    if (isWebhookRequest(request)) return next();
     const isConsole = origin !== undefined && origins.known().includes(origin);
     checkOrigin({ method, host, origin: isConsole ? undefined : origin }, loopbackOnly, publicUrl);
-    if (!isConsole) return;
+    if (!isConsole) return next();
     reply.headers({
       'access-control-allow-origin': origin,
       'access-control-allow-credentials': 'true',
       vary: 'origin',
     });
-    if (method === 'OPTIONS') await reply.status(204).headers(PREFLIGHT).send();
+    if (method === 'OPTIONS') void reply.status(204).headers(PREFLIGHT).send();
+    else next();
   });
 }
 

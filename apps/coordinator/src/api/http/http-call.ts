@@ -1,7 +1,10 @@
+import { EventEmitter } from 'node:events';
+import type { Socket } from 'node:net';
 import type { TLSSocket } from 'node:tls';
 import { Metadata } from '@grpc/grpc-js';
 import type { FastifyRequest } from 'fastify';
-import { CallContext, KNOWN_FIELDS_HEADER, peerIdentity } from '@synod/rpc';
+import type { Identity } from '@synod/base';
+import { KNOWN_FIELDS_HEADER, peerIdentity } from '@synod/rpc';
 import { fieldsKnownTo } from './known-fields.js';
 
 /**
@@ -14,42 +17,47 @@ export const DEFAULT_TIMEOUT_MS = 30_000;
  * least 1 s and at most `DEFAULT_TIMEOUT_MS`.
  */
 export function timeoutMsOf(prefer: string | string[] | undefined): number {
-  const [, seconds] = /(?:^|[,;\s])wait\s*=\s*"?(\d{1,9})"?(?:$|[,;\s])/i.exec([prefer ?? ''].flat().join()) ?? [];
+  const [, seconds] = /(?:^|[,;\s])wait\s*=\s*"?(\d{1,9})"?(?:$|[,;\s])/i.exec(String(prefer ?? '')) ?? [];
   if (seconds === undefined) return DEFAULT_TIMEOUT_MS;
   return Math.min(DEFAULT_TIMEOUT_MS, Math.max(1, Number(seconds)) * 1_000);
 }
 
 /**
- * Presents an HTTP request as a `CallContext`, so that authorization and the RPC handlers treat HTTP and gRPC alike.
- * `gone` aborts when the request ends.
+ * Presents an HTTP request like a gRPC call, so that authorization and the RPC handlers treat both alike. As with gRPC,
+ * the event `cancelled` marks the end of the request, whether or not it was answered.
  */
-export function httpCall(
-  { headers, socket }: FastifyRequest,
-  cookieName: string,
-  gone: AbortSignal,
-  fail: (error: unknown) => void,
-): CallContext {
-  const deadline = new Date(Date.now() + timeoutMsOf(headers['prefer']));
-  const metadata = new Metadata();
-  metadata.set(KNOWN_FIELDS_HEADER, fieldsKnownTo(headers['user-agent']));
-  const authorization = authorizationOf(headers, cookieName);
-  // Replace characters that HTTP allows but gRPC metadata doesn't. No valid token contains them.
-  if (authorization) metadata.set('authorization', authorization.replace(/[^ -~]/g, '?'));
-  return new CallContext(
-    {
-      get cancelled() {
-        return gone.aborted;
-      },
-      metadata,
-      identity: peerIdentity(socket, socket as Partial<TLSSocket>),
-      getPeer: () => `${socket.remoteAddress ?? ''}:${socket.remotePort ?? 0}`,
-      getDeadline: () => deadline,
-      once: (_event, listener) => {
-        gone.addEventListener('abort', listener, { once: true });
-      },
-    },
-    fail,
-  );
+export class HttpCall extends EventEmitter {
+  cancelled = false;
+  readonly metadata = new Metadata();
+  readonly identity: Identity | undefined;
+  private readonly socket: Socket;
+  private readonly deadlineMs: number;
+
+  constructor({ headers, socket }: FastifyRequest, cookieName: string) {
+    super();
+    this.socket = socket;
+    this.identity = peerIdentity(socket, socket as Partial<TLSSocket>);
+    this.deadlineMs = Date.now() + timeoutMsOf(headers['prefer']);
+    this.metadata.set(KNOWN_FIELDS_HEADER, fieldsKnownTo(headers['user-agent']));
+    const authorization = authorizationOf(headers, cookieName);
+    // Replace characters that HTTP allows but gRPC metadata doesn't. No valid token contains them.
+    if (authorization) this.metadata.set('authorization', authorization.replace(/[^ -~]/g, '?'));
+  }
+
+  getPeer(): string {
+    return `${this.socket.remoteAddress ?? ''}:${this.socket.remotePort ?? 0}`;
+  }
+
+  getDeadline(): number {
+    return this.deadlineMs;
+  }
+
+  /** Marks the request as ended. Safe to call twice. */
+  end(): void {
+    if (this.cancelled) return;
+    this.cancelled = true;
+    this.emit('cancelled');
+  }
 }
 
 /**

@@ -2,6 +2,7 @@ import type { FastifyInstance } from 'fastify';
 import { formatAddress } from '@synod/base';
 import type { Timers } from '@synod/base';
 import { bindHostFor, parseAddress, RpcSetupError } from '@synod/rpc';
+import type { HttpCall } from './http-call.js';
 
 export interface HttpServer {
   /** The Fastify instance. It is exposed so that tests can inject requests without opening a connection. */
@@ -29,8 +30,8 @@ export class FastifyHttpServer implements HttpServer {
   constructor(
     readonly app: FastifyInstance,
     private readonly endpoint: Endpoint,
-    /** One abort controller for each request in progress. */
-    private readonly calls: ReadonlySet<AbortController>,
+    /** The requests in progress. */
+    private readonly calls: ReadonlySet<Pick<HttpCall, 'end'>>,
     private readonly timers: Timers,
   ) {}
 
@@ -56,7 +57,7 @@ export class FastifyHttpServer implements HttpServer {
   }
 
   private async stopOnce(graceMs: number): Promise<void> {
-    for (const call of this.calls) call.abort();
+    for (const call of this.calls) call.end();
     const cancel = this.timers.after(graceMs, () => {
       this.app.server.closeAllConnections();
     });

@@ -5,7 +5,7 @@ import { runInSlices } from '../../kernel/slices.js';
 import { convertMessage } from '../large-messages/convert-message.js';
 import { decodedBytesOfJson, MAX_DECODED_BYTES, tooLargeToDecode } from '../large-messages/decoded-size.js';
 import { encodeMessage } from '../large-messages/encode-message.js';
-import { codecOf } from '../large-messages/message-parts.js';
+import { codecOf, isLarge } from '../large-messages/message-parts.js';
 import type { Values } from '../large-messages/message-parts.js';
 import { JSON_NAME_OF, enumValuesOf } from './enum-names.js';
 import { aliasesOf } from './field-aliases.js';
@@ -27,7 +27,7 @@ export function wireFromJson(message: string, json: Values): Values {
 /** Like {@link wireFromJson}, but yields to the event loop while it converts a large message. */
 export async function wireFromJsonInSlices(message: string, json: Values): Promise<Values> {
   checkDecodedSize(message, json);
-  return runInSlices(convertMessage(message, json, wireFromJson));
+  return isLarge(json) ? runInSlices(convertMessage(message, json, wireFromJson)) : wireFromJson(message, json);
 }
 
 /**

@@ -3,22 +3,23 @@ import type { Server as TlsServer } from 'node:tls';
 import type { FastifyInstance, FastifyReply, FastifyRequest } from 'fastify';
 import type { Histogram, Logger } from '@synod/base';
 import type { ExposedMetrics } from '@synod/observability';
-import { httpsCredentials, onHandshakeRefused, onHttpsRenewed } from '@synod/rpc';
-import type { CallContext, RpcSecurity } from '@synod/rpc';
+import { CallContext, httpsCredentials, onHandshakeRefused, onHttpsRenewed } from '@synod/rpc';
+import type { RpcSecurity } from '@synod/rpc';
 import { LARGE_READ_BYTES } from '../../kernel/memory/read-memory.js';
 import { runInSlices } from '../../kernel/slices.js';
 import type { Gate } from '../access/gate.js';
 import type { Permissions } from '../access/permissions.js';
 import { jsonLine } from '../large-messages/json-line.js';
+import { isLarge } from '../large-messages/message-parts.js';
 import { patienceOf } from '../rpc-context.js';
-import { admittedBody } from './admitted-body.js';
+import { admittedBody, needsAdmission } from './admitted-body.js';
 import type { AdmissionModules } from './admitted-body.js';
 import { allowConsoleOrigins, askForCertificates, isBrowserWithProxyLogin } from './browsers.js';
 import { addConsole } from './console.js';
 import { addDocs } from './docs.js';
 import type { OpenApiDocument } from './document.js';
 import { isLoopbackAddress } from './guards.js';
-import { httpCall } from './http-call.js';
+import { HttpCall } from './http-call.js';
 import { readBody } from './json-body.js';
 import { FastifyHttpServer } from './listener.js';
 import type { HttpServer } from './listener.js';
@@ -102,7 +103,7 @@ export function createHttpServer(modules: HttpServerModules): HttpServer {
     },
   }) as unknown as FastifyInstance;
   basePath.watchRoutes(app);
-  const calls = new Set<AbortController>();
+  const calls = new Set<HttpCall>();
   // Reject text/plain bodies. Any web page can make a browser send those to this server, because they need no CORS
   // preflight.
   app.removeContentTypeParser('text/plain');
@@ -180,7 +181,7 @@ function addRoute(
   route: Route,
   checks: RequestChecks,
   modules: HttpServerModules,
-  calls: Set<AbortController>,
+  calls: Set<HttpCall>,
 ): void {
   const check = checks.of(route);
   const permission = modules.permissions.get(route.operationId);
@@ -199,13 +200,13 @@ function addRoute(
     config: { path: route.path },
     // Authorize before the body is read, so that an unauthorized caller's body is never parsed.
     onRequest: async (request, reply) => {
-      const gone = new AbortController();
-      calls.add(gone);
-      reply.raw.once('close', () => {
-        calls.delete(gone);
-        gone.abort();
+      const httpCall = new HttpCall(request, cookie);
+      calls.add(httpCall);
+      reply.raw.on('close', () => {
+        calls.delete(httpCall);
+        httpCall.end();
       });
-      const call = httpCall(request, cookie, gone.signal, (error) => {
+      const call: CallContext = new CallContext(httpCall, (error) => {
         if (!reply.sent) fail(reply, call, toProblem(error, modules, route.fieldNames), modules.gate);
       });
       try {
@@ -217,22 +218,20 @@ function addRoute(
         await reply;
       }
     },
-    preParsing: async (request, reply, body) => {
+    preParsing: (request, _reply, body, next) => {
       const call = admitted.get(request);
-      if (!carriesJobs || call === undefined) return body;
-      try {
-        return await admittedBody(modules, request.headers, body, () => patienceOf(call));
-      } catch (error) {
-        admitted.delete(request);
-        // A client that has disconnected is no failure to report.
-        if (!request.socket.destroyed) call.fail(error);
-        await reply;
-        return body;
-      }
+      if (!carriesJobs || call === undefined || !needsAdmission(request.headers)) return next(null, body);
+      admittedBody(modules, request.headers, body, () => patienceOf(call)).then(
+        (received) => next(null, received),
+        (error: unknown) => {
+          // A client that has disconnected is no failure to report.
+          if (!request.socket.destroyed) call.fail(error);
+        },
+      );
     },
     handler: async (request, reply) => {
       const call = admitted.get(request);
-      // `call` is undefined if a hook refused this request. Fastify normally skips the handler then, but
+      // `call` is undefined if the access check refused this request. Fastify normally skips the handler then, but
       // still runs it if the client has disconnected.
       if (call === undefined) return reply;
       try {
@@ -246,7 +245,7 @@ function addRoute(
           const { accept = '', origin = '' } = request.headers;
           const isSecure = request.protocol === 'https' || origin.startsWith('https:');
           const rawBody = Buffer.isBuffer(request.body) ? request.body : NO_BYTES;
-          return route.handle({ ...given, rawBody, accept, isSecure, call });
+          return route.handle({ rawBody, accept, isSecure, call, ...given });
         });
         const serialized = await serialize(answer);
         if (!reply.sent) void sendAnswer(reply, serialized, modules.publicUrl?.basePath ?? '');
@@ -303,7 +302,10 @@ type SerializedAnswer =
   | { readonly status: number; readonly line: Buffer; readonly headers?: Readonly<Record<string, string>> };
 
 async function serialize(answer: RouteAnswer): Promise<SerializedAnswer> {
-  return 'json' in answer ? { ...answer, line: await runInSlices(jsonLine(answer.json)) } : answer;
+  if (!('json' in answer)) return answer;
+  const { json } = answer;
+  const line = isLarge(json) ? await runInSlices(jsonLine(json)) : Buffer.from(lineOf(json ?? null));
+  return { line, ...answer };
 }
 
 function sendAnswer(reply: FastifyReply, answer: SerializedAnswer, basePath: string): FastifyReply {

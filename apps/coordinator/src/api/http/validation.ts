@@ -63,8 +63,7 @@ export class RequestChecks {
     if (body === undefined) return () => Promise.resolve({});
     const pointer = ['paths', path, method.toLowerCase(), 'requestBody', 'content', 'application/json', 'schema'];
     const { formOf } = body;
-    const validatorAt = (...form: readonly string[]) =>
-      this.bodies().getSchema(`${DOCUMENT_ID}#/${[...pointer, ...form].map(escaped).join('/')}`) as ValidateFunction;
+    const reference = `${DOCUMENT_ID}#/${pointer.map(escaped).join('/')}`;
     return async (value) => {
       if (value === undefined && body.required) {
         throw invalid([{ field: '', description: 'the body is missing: send JSON' }]);
@@ -77,7 +76,9 @@ export class RequestChecks {
           { field: '', description: `the body is nested too deeply: at most ${MAX_LEVELS} levels are allowed` },
         ]);
       }
-      const validate = formOf === undefined ? validatorAt() : validatorAt('anyOf', String(formOf(given)));
+      const validate = this.bodies().getSchema(
+        formOf === undefined ? reference : `${reference}/anyOf/${formOf(given)}`,
+      ) as ValidateFunction;
       await runInSlices(this.checkWithItems(validate, given, ''));
       return given as Values;
     };
