@@ -14,6 +14,8 @@ from synod.models import EPOCH
 from synod.serialization import Difference, JsonCodec, warn_of
 
 _MILLISECOND = timedelta(milliseconds=1)
+_MAPPINGS = (dict, Mapping)
+"""A dict is a Mapping too, but checking for the abstract class takes much longer."""
 _FILTER_MODELS = ("JobFilter", "ListOptions")
 _UNTYPED_CODEC: JsonCodec[object] = JsonCodec(Any)
 _invalid = InvalidArgumentError.for_field
@@ -26,7 +28,7 @@ def encode(model: str, value: object, path: str = "") -> dict[str, Any]:
     `path` names the value in the `InvalidArgumentError` for an unknown field or a wrong type.
     """
     value = _expand_shorthand(model, value)
-    if not isinstance(value, Mapping):
+    if not isinstance(value, _MAPPINGS):
         expected = "a job, such as `my_handler.job(payload)` or a dict" if model == "JobSpec" else "a dict"
         raise _wrong_type(path or "job", expected, value)
 

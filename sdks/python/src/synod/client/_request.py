@@ -33,6 +33,10 @@ _OWN_KEY_PREFIX = "synod-auto-"
 """Marks the keys that this library generates, so that they can't displace the keys of users."""
 
 _OWN_KEY_LIFETIME = timedelta(hours=1)
+_OWN_KEY_LIFETIME_MS = to_milliseconds(_OWN_KEY_LIFETIME, "lifetime")
+
+_JSON_ENCODER = json.JSONEncoder(separators=(",", ":"))
+"""With such an option, `json.dumps` would create an encoder for each request."""
 
 
 @dataclass(frozen=True)
@@ -67,8 +71,9 @@ class Request:
         content = self.content or b""
         if self.body is not None:
             headers["Content-Type"] = "application/json"
-            content = json.dumps(_without_none(self.body), separators=(",", ":")).encode()
-        data = encode_request(endpoint, self.method, self.path + _query_string(self.query), headers, content)
+            content = _JSON_ENCODER.encode(_without_none(self.body)).encode()
+        target = self.path + _query_string(self.query) if self.query else self.path
+        data = encode_request(endpoint, self.method, target, headers, content)
         receive_seconds = try_seconds + self.hold_seconds + _ANSWER_MARGIN_SECONDS
         if receive_seconds > _LONGEST_SOCKET_TIMEOUT_SECONDS:
             return HttpRequest(data, send_seconds=None, receive_seconds=None)
@@ -110,15 +115,16 @@ def key_or_random(key: str | None) -> str:
 
 def submission(body: Mapping[str, Any], submitter: str, key: str | None, lifetime: timedelta | None) -> Request:
     """Create the request that submits a job, or a list of `jobs`. All its tries share one idempotency key."""
-    if not key and lifetime is None:
-        lifetime = _OWN_KEY_LIFETIME
-    elif key and lifetime == _OWN_KEY_LIFETIME:
+    if key and lifetime == _OWN_KEY_LIFETIME:
         # With exactly one hour, the cluster would take the caller's key for one that an older library has generated.
         lifetime = _OWN_KEY_LIFETIME + timedelta(milliseconds=1)
+    is_own_key = not key
     key = key_or_random(key)
     headers = {"Idempotency-Key": key}
     if lifetime is not None:
         headers["Idempotency-Key-Lifetime-Ms"] = str(to_milliseconds(lifetime, "idempotency_key_lifetime"))
+    elif is_own_key:
+        headers["Idempotency-Key-Lifetime-Ms"] = str(_OWN_KEY_LIFETIME_MS)
     if submitter:
         headers["Synod-Submitter"] = submitter
     min_try_seconds = PATIENT_TRY_SECONDS if "jobs" in body else 0

@@ -24,6 +24,8 @@ Result = TypeVar("Result")
 _MAX_IDLE_CONNECTIONS = 64
 """The limit for each coordinator."""
 
+_NO_WAIT = nullcontext()
+
 
 def run_blocking(function: Callable[[], Result]) -> Result:
     """Call a function that the asyncio client would run in a thread."""
@@ -107,7 +109,7 @@ class Pool:
 
     def turn(self, timeout_seconds: float, *, is_long_poll: bool) -> AbstractContextManager[None]:
         """Admit a call at once. The number of threads already limits the concurrent calls."""
-        return nullcontext()
+        return _NO_WAIT
 
     def acquire(self, endpoint: Endpoint, timeout_seconds: float | None) -> Connection:
         while connection := _pop(self._idle_by_url[endpoint.url]):

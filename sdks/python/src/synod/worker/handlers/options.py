@@ -14,7 +14,7 @@ def with_defaults(options: Mapping[str, Any], defaults: Mapping[str, Any]) -> di
 
     None counts as not given, also for an entry of an option such as `retry`.
     """
-    combined = {**defaults, **_replace_none(options, defaults)}
+    combined = {**defaults, **_replace_none(options, defaults)} if options else defaults
     return {name: snapshot(value) for name, value in combined.items()}
 
 
