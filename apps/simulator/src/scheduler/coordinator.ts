@@ -418,6 +418,7 @@ export class SimulatedCoordinator {
         view: replication.state.view,
         logger: this.modules.logger,
         component: kernel.component,
+        time: kernel,
         propose: (command, timeoutMs) => replication.propose(command, { sheddable: false, timeoutMs }),
         readPoint: () => replication.reads.pass(PATIENCE_MS),
         foundOutdated: (workerId, found) => {

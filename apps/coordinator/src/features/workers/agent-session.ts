@@ -31,6 +31,8 @@ import type { Component } from '../../kernel/components/component.js';
 import type { OutdatedCluster } from '../../kernel/member-status.js';
 import { HEARTBEAT_INTERVAL_MS } from './heartbeat-pace.js';
 import { JournalWriter } from './journal-writer.js';
+import { ReportAcknowledger } from './report-acknowledger.js';
+import type { AcknowledgerTime } from './report-acknowledger.js';
 import { assignmentMessages, MAX_DECODED_BYTES, reportChunks } from './session-messages.js';
 import type { WithSecretValues } from './session-messages.js';
 import { supportedReports } from './supported-reports.js';
@@ -92,6 +94,8 @@ export interface AgentSessionModules {
   /** Whether a command may wait for the next log entry. By default, none may. */
   readonly mayWait?: (command: Command) => boolean;
   readonly leaderHints?: Pick<LeaderHints, 'adviser'> | undefined;
+  /** Without this, each batch of reports is acknowledged in a message of its own. */
+  readonly time?: AcknowledgerTime;
   readonly withSecretValues?: WithSecretValues | undefined;
   /** Without this, a worker stays even if this coordinator can't decrypt the secrets of its jobs. */
   readonly moves?: Pick<WorkerMoves, 'tryMove'>;
@@ -152,12 +156,16 @@ export class AgentSession {
   private isStreamFull = false;
   private readonly advise: Adviser | undefined;
   private readonly journals: JournalWriter;
+  private readonly acknowledger: ReportAcknowledger;
 
   constructor(
     private readonly stream: SessionStream,
     private readonly modules: AgentSessionModules,
   ) {
     this.advise = modules.leaderHints?.adviser(() => modules.view.onlineWorkers <= MAX_WORKERS_AT_LEADER);
+    this.acknowledger = new ReportAcknowledger(modules.time, (reportsAcknowledged) =>
+      this.write({ reportsAcknowledged }),
+    );
     this.journals = new JournalWriter({
       view: modules.view,
       propose: (command) => modules.propose(command, REPORT_TIMEOUT_MS),
@@ -241,6 +249,7 @@ export class AgentSession {
 
   /** Ends the session and its stream, with an error status if `error` is given. Later calls do nothing. */
   end(error?: unknown): void {
+    this.acknowledger.flush();
     if (this.state === 'ended') return;
     this.state = 'ended';
     this.waiting.length = 0;
@@ -361,7 +370,9 @@ export class AgentSession {
         (replies) => {
           const refused = replies.find((reply) => reply.type === 'refused');
           if (refused !== undefined) return this.end(new CommandRefusedError(refused.refusal));
-          this.write({ reportsAcknowledged: { sequences: [message.sequence], leaderHint: this.advise?.() } });
+          this.acknowledger.acknowledge(message.sequence, this.advise?.());
+          // A worker sends an empty batch only when it waits for the answer.
+          if (message.reports.length === 0) this.acknowledger.flush();
         },
         // The reports could not be applied, because this coordinator is stopping or has no leader. End the session: the
         // worker then resends the reports in a new one.

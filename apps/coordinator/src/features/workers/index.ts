@@ -117,7 +117,12 @@ export function workersFeature(kernel: Kernel, options: WorkersOptions) {
     onAvailable: (listener) => availableListeners.push(listener),
   };
   const { leaderHints, withSecretValues } = options;
-  const session = { ...sessionModules(kernel, sessions, urgency), leaderHints, withSecretValues };
+  const session = {
+    ...sessionModules(kernel, sessions, urgency),
+    leaderHints,
+    withSecretValues,
+    time: { clock, timers },
+  };
   const endSessions = (): void => sessions.stop(new RequestRefusedError({ code: 'shuttingDown' }));
   return {
     rpcs: defineRpcs({
