@@ -28,6 +28,7 @@ import type { Die } from './kernel/replica/replica-host.js';
 import { StartupProgress } from './kernel/replica/startup-progress.js';
 import type { TrimOptions } from './kernel/replica/trim-policy.js';
 import type { Durable } from './kernel/storage/data-directory.js';
+import { convertLogAfterUpgrade } from './kernel/storage/released/log-conversion.js';
 import { runDirectly } from './kernel/thread-pool.js';
 import { buildTransport } from './kernel/transport/transport.js';
 import type { Transport } from './kernel/transport/transport.js';
@@ -115,6 +116,7 @@ export class Coordinator {
     const { features, rpcs, webhooks } = createFeatures(kernel, featureHost, options);
     kernel.install(features);
     kernel.registerMetrics(metrics);
+    convertLogAfterUpgrade(kernel, directory, logger);
 
     const describe = errorDescriber(kernel);
     this.grpc = createGrpcApi(kernel, { rpcs, accessCheck, describe, security });

@@ -72,8 +72,8 @@ async function openOrCreate(options: OpenMemberOptions): Promise<Durable> {
 }
 
 /** Picks the options that concern the data directory. */
-function storageOf({ directory, id, address, clusterName, history }: OpenMemberOptions): DurableOptions {
-  return { directory, id, address, clusterName, history, initialMembers: undefined };
+function storageOf({ directory, id, address, clusterName, history, featureLevel }: OpenMemberOptions): DurableOptions {
+  return { directory, id, address, clusterName, history, featureLevel, initialMembers: undefined };
 }
 
 async function foundOrJoinGroup(options: OpenMemberOptions): Promise<LogIdentity> {

@@ -45,7 +45,7 @@ const hasStrace = (() => {
         '-o',
         join(directory, `trace-${id}`),
         '-e',
-        'trace=fdatasync,pwrite64,pwritev,write,writev',
+        'trace=openat,pwrite64,write,writev',
       ],
     });
   });
@@ -88,23 +88,18 @@ function firstSent(calls: readonly SystemCall[], jobId: string): number {
 }
 
 /**
- * Returns the time at which the log record that contains `marker` became durable on this coordinator. The record is
- * durable after three system calls: the write of the record, an fdatasync, and the synchronous write of LMDB's meta
- * page.
+ * Returns the time at which the log record that contains `marker` became durable on this coordinator. That is when its
+ * write returned, provided that every segment was opened with O_DSYNC.
  */
 function durableAt(calls: readonly SystemCall[], marker: string): number {
-  const ofLog = calls.filter(({ text }) => isLogFile(text));
-  const written = ofLog.find(({ name, text }) => name !== 'fdatasync' && text.includes(marker));
-  if (written === undefined) return Infinity;
-  const flushed = ofLog.find(({ name, startedAt }) => name === 'fdatasync' && startedAt >= written.endedAt);
-  if (flushed === undefined) return Infinity;
-  const meta = ofLog.find(({ name, startedAt }) => name !== 'fdatasync' && startedAt >= flushed.endedAt);
-  return meta?.endedAt ?? Infinity;
-}
-
-/** Whether a traced call is on a file of the log. `strace -y` prints each descriptor's path after its number. */
-function isLogFile(text: string): boolean {
-  return /^\d+<[^>]*\/log\//.test(text);
+  const ofSegments = calls.filter(({ text }) => /\.segment[">]/.test(text));
+  const opened = ofSegments.filter(({ name }) => name === 'openat');
+  if (opened.length === 0 || !opened.every(({ text }) => text.includes('O_DSYNC'))) return Infinity;
+  // The stamp that starts each sector may interrupt the marker.
+  const written = ofSegments.find(
+    ({ name, text }) => name === 'pwrite64' && text.replaceAll('body', '').includes(marker),
+  );
+  return written?.endedAt ?? Infinity;
 }
 
 function isSocket(text: string): boolean {

@@ -65,9 +65,10 @@ export function mountMissing(): string | undefined {
 /** The fault to inject into a process's flushes: an I/O error or a delay. */
 export type FlushFaultKind = { readonly fails: 'EIO' } | { readonly delayMs: number };
 
-const FLUSHES = 'fdatasync,fsync';
+/** A commit of the log is a `pwrite64` on a descriptor with O_DSYNC. */
+const FLUSHES = 'fdatasync,fsync,pwrite64';
 
-/** Uses strace to fail or delay every flush (fsync, fdatasync) of a running process. */
+/** Uses strace to fail or delay every flush of a running process. */
 export class FlushFault {
   private constructor(private readonly tracer: ChildProcess) {}
 

@@ -25,13 +25,17 @@ async function subjectOf(
   };
 }
 
-logStoreConformance('LMDB', () => {
+function onDisk(prefersLmdb: boolean): Promise<LogStoreSubject> {
   const directory = mkdtempSync(join(tmpdir(), 'synod-conformance-'));
   return subjectOf(
-    (identityIfNew) => openLogStore({ directory, identityIfNew, onFatal: () => undefined }),
+    (identityIfNew) => openLogStore({ directory, identityIfNew, prefersLmdb, onFatal: () => undefined }),
     () => rmSync(directory, { recursive: true }),
   );
-});
+}
+
+logStoreConformance('segments', () => onDisk(false));
+
+logStoreConformance('LMDB', () => onDisk(true));
 
 logStoreConformance('memory', () => {
   const disk = newMemoryDisk();

@@ -3,7 +3,7 @@ import { existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { createBallastIfRoom, releaseBallastIfFull } from './ballast.js';
 import { diskHealth } from './disk-health.js';
-import { openLogStore } from './lmdb-log-store.js';
+import { openLogStore } from './log/open-log-store.js';
 import { accept, identityOf, newDirectory, removeDirectories } from './storage.spec-support.js';
 
 afterAll(removeDirectories);

@@ -1,7 +1,7 @@
 import { startChild } from './child-process.spec-support.js';
-import { generator } from './crash-model.spec-support.js';
-import { FLIP_SEED } from './bit-flip.spec-support.js';
+import { generator } from './log/crash-model.spec-support.js';
 
+const FLIP_SEED = 7;
 export const FLIPS = Number(process.env['SYNOD_BIT_FLIPS'] ?? 150);
 const PAGE_BITS = 4096 * 8;
 const HEADER_BITS = 160 * 8;
@@ -48,7 +48,7 @@ export async function outcomesOf(
         current = Number(line.slice(6));
         outcomes.set(current, `refused crash ${String(end)}`);
         next += 1;
-      } else if (/^(right|unknown|refused|wrong|older|damaged|absent)/.test(line)) outcomes.set(current, line);
+      } else if (/^(right|refused|wrong|older|damaged|absent)/.test(line)) outcomes.set(current, line);
     }
     if (current === -1) throw new Error('the child did nothing');
   }

@@ -1,4 +1,4 @@
-import { generator } from './crash-model.spec-support.js';
+import { generator } from './log/crash-model.spec-support.js';
 import type { CheckpointBatch, CheckpointChange } from './checkpoint-store.js';
 import { batchAt } from './checkpoint.spec-support.js';
 

@@ -7,6 +7,8 @@ import { buildSync } from 'esbuild';
 /** node_modules of the repository, where the child finds lmdb. */
 const MODULES = join(require.resolve('lmdb').split('/node_modules/')[0] ?? '', 'node_modules');
 
+export const CHILD_ENV = { ...process.env, NODE_PATH: MODULES };
+
 /** Bundles the child program into `directory`; returns the file to run. */
 export function buildChild(directory: string): string {
   const outfile = join(directory, 'child.cjs');
@@ -32,7 +34,7 @@ export interface Child {
 }
 
 export function startChild(program: string, args: readonly string[]): Child {
-  return follow(spawn(process.execPath, [program, ...args], { env: { ...process.env, NODE_PATH: MODULES } }));
+  return follow(spawn(process.execPath, [program, ...args], { env: CHILD_ENV }));
 }
 
 /** Reads a process's output line by line. */
@@ -64,4 +66,9 @@ export function follow(process: ChildProcessWithoutNullStreams, output: 'stdout'
 /** Whether a program of this name can be run here. */
 export function hasProgram(name: string): boolean {
   return spawnSync(name, ['--version'], { stdio: 'ignore' }).error === undefined;
+}
+
+/** Whether a process may be traced here; containers often forbid it. */
+export function canTrace(): boolean {
+  return hasProgram('strace') && spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0;
 }

@@ -3,10 +3,9 @@
  * first argument selects the mode, and it reports through lines on stdout.
  */
 import { lockDirectory } from './directory-lock.js';
-import { openLogStore } from './lmdb-log-store.js';
+import { openLogStore } from './log/open-log-store.js';
 import { accept, identityOf } from './storage.spec-support.js';
-import { batchOf } from './crash-model.spec-support.js';
-import { flipAndCheck } from './bit-flip.spec-support.js';
+import { batchOf } from './log/crash-model.spec-support.js';
 import { flipImageAndCheck } from './checkpoint-flip.spec-support.js';
 import { checkpointBatchOf } from './checkpoint-model.spec-support.js';
 import { inChunks, openCheckpoint, OWNER, recordsOf } from './checkpoint.spec-support.js';
@@ -33,18 +32,9 @@ async function appendForever(directory: string, seed: number, from: number): Pro
   }
 }
 
-/**
- * Appends log entries until the process is killed, and keeps deleting those that are more than a thousand slots old.
- */
-async function trimForever(directory: string): Promise<void> {
+async function openAndClose(directory: string): Promise<void> {
   const log = await openLogStore({ directory, identityIfNew: () => identityOf('c1') });
-  for (let slot = 1; ; slot++) {
-    const appended = log.append([accept(slot, `text ${String(slot)}`)]);
-    if (slot % 5_000 !== 0) continue;
-    await appended;
-    await log.append([{ kind: 'trimmed', throughSlot: slot - 1_000 }]);
-    say(`trimmed ${String(slot)}`);
-  }
+  await log.close();
 }
 
 /** Writes checkpoint batches, a few at a time, until the process is killed. */
@@ -120,12 +110,11 @@ async function main([mode = '', directory = '', first = '', second = '']: readon
   else if (mode === 'writeCheckpointOnce') await writeCheckpointOnce(directory);
   else if (mode === 'replaceImage') await replaceImage(directory);
   else if (mode === 'flipImage') await flipImageAndCheck(directory, first.split(',').map(Number), say);
-  else if (mode === 'trimForever') await trimForever(directory);
+  else if (mode === 'openAndClose') await openAndClose(directory);
   else if (mode === 'appendOnce') await appendOnce(directory, first === 'report' ? 'report' : 'default');
   else if (mode === 'fillDisk')
     await fillDisk(directory).catch((error: unknown) => say((error as { code: string }).code));
   else if (mode === 'hold') hold(directory, first);
-  else if (mode === 'flip') await flipAndCheck(directory, first.split(',').map(Number), say);
   else throw new Error(`no mode ${mode}`);
 }
 

@@ -1,10 +1,10 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildChild, follow, hasProgram, startChild } from './child-process.spec-support.js';
+import { buildChild, canTrace, follow, startChild } from './child-process.spec-support.js';
 import type { Child } from './child-process.spec-support.js';
 import { openCheckpoint } from './checkpoint.spec-support.js';
-import { openLogStore } from './lmdb-log-store.js';
+import { openLogStore } from './log/open-log-store.js';
 import { accept, identityOf, newDirectory, removeDirectories, textOf } from './storage.spec-support.js';
 
 let program: string;
@@ -14,11 +14,6 @@ beforeAll(() => {
 });
 
 afterAll(removeDirectories);
-
-/** Whether a process may be traced here; containers often forbid it. */
-function canTrace(): boolean {
-  return hasProgram('strace') && spawnSync('strace', ['-o', '/dev/null', 'true']).status === 0;
-}
 
 const traced = canTrace() ? test : test.skip;
 if (!canTrace()) process.stderr.write('skipped: strace is missing or not allowed, so no system calls are checked\n');
@@ -37,40 +32,37 @@ async function startAppendOnce(onFatal: 'report' | 'default', directory = newDir
   return child;
 }
 
-traced(
-  'append resolves after fdatasync and then the write of the meta page through the O_DSYNC descriptor',
-  async () => {
-    const child = await startAppendOnce('report');
-    const trace = join(newDirectory(), 'trace');
-    const descriptors = spawnSync('sh', [
-      '-c',
-      'for f in /proc/$0/fdinfo/*; do echo "$f $(readlink "/proc/$0/fd/${f##*/}") $(grep flags "$f")"; done',
-      String(child.process.pid),
-    ]);
-    const synchronous = descriptors.stdout
-      .toString()
-      .split('\n')
-      .filter((line) => line.includes('data.mdb') && (parseInt(line.split(/\s+/).at(-1) ?? '0', 8) & 0o10000) !== 0)
-      .map((line) => /fdinfo\/(\d+)/.exec(line)?.[1]);
-    expect(synchronous).toHaveLength(1);
-    const strace = await attach(child, ['-e', 'trace=fdatasync,pwrite64,writev,write', '-s', '64', '-o', trace]);
-    child.process.stdin.write('go\n');
-    await child.untilLine((line) => line === 'end');
-    await strace.ended;
-    const calls = readFileSync(trace, 'utf8').split('\n');
-    const flushed = calls.findIndex((line) => /fdatasync(\(\d+\)| resumed).* = 0/.test(line));
-    const metaWritten = calls.findIndex((line) => line.includes(`pwrite64(${String(synchronous[0])},`));
-    const acknowledged = calls.findIndex((line) => line.includes('"acknowledged'));
-    expect(flushed).toBeGreaterThanOrEqual(0);
-    expect(metaWritten).toBeGreaterThan(flushed);
-    expect(acknowledged).toBeGreaterThan(metaWritten);
-  },
-);
+traced('an append is one write through an O_DSYNC descriptor, and resolves after it', async () => {
+  const child = await startAppendOnce('report');
+  const trace = join(newDirectory(), 'trace');
+  const descriptors = spawnSync('sh', [
+    '-c',
+    'for f in /proc/$0/fdinfo/*; do echo "$f $(readlink "/proc/$0/fd/${f##*/}") $(grep flags "$f")"; done',
+    String(child.process.pid),
+  ]);
+  const synchronous = descriptors.stdout
+    .toString()
+    .split('\n')
+    .filter((line) => line.includes('.segment') && (parseInt(line.split(/\s+/).at(-1) ?? '0', 8) & 0o10000) !== 0)
+    .map((line) => /fdinfo\/(\d+)/.exec(line)?.[1]);
+  expect(synchronous).toHaveLength(1);
+  const strace = await attach(child, ['-e', 'trace=fsync,fdatasync,pwrite64,writev,write', '-s', '64', '-o', trace]);
+  child.process.stdin.write('go\n');
+  await child.untilLine((line) => line === 'end');
+  await strace.ended;
+  const calls = readFileSync(trace, 'utf8').split('\n');
+  const written = calls.findIndex((line) => /pwrite64(\(| resumed).* = 4096/.test(line));
+  const acknowledged = calls.findIndex((line) => line.includes('"acknowledged'));
+  const diskCalls = calls.slice(0, acknowledged).filter((line) => /(pwrite64|sync)\(/.test(line));
+  expect(diskCalls).toEqual([expect.stringContaining(`pwrite64(${String(synchronous[0])},`)]);
+  expect(written).toBeGreaterThanOrEqual(0);
+  expect(acknowledged).toBeGreaterThan(written);
+});
 
 traced('a flush that fails: append rejects, nothing later is acknowledged, and the record is not there', async () => {
   const directory = newDirectory();
   const child = await startAppendOnce('report', directory);
-  const strace = await attach(child, ['-e', 'trace=fdatasync', '-e', 'inject=fdatasync:error=EIO', '-o', '/dev/null']);
+  const strace = await attach(child, ['-e', 'trace=pwrite64', '-e', 'inject=pwrite64:error=EIO', '-o', '/dev/null']);
   child.process.stdin.write('go\n');
   await child.untilLine((line) => line === 'end');
   await Promise.all([strace.ended, child.ended]);
@@ -82,7 +74,7 @@ traced('a flush that fails: append rejects, nothing later is acknowledged, and t
 
 traced('a flush that fails: by default the process kills itself before it says anything', async () => {
   const child = await startAppendOnce('default');
-  const strace = await attach(child, ['-e', 'trace=fdatasync', '-e', 'inject=fdatasync:error=EIO', '-o', '/dev/null']);
+  const strace = await attach(child, ['-e', 'trace=pwrite64', '-e', 'inject=pwrite64:error=EIO', '-o', '/dev/null']);
   child.process.stdin.write('go\n');
   expect(await child.ended).toBe('SIGKILL');
   await strace.ended;

@@ -30,6 +30,19 @@ export async function renameDurably(from: string, to: string): Promise<void> {
   await flushDirectory(dirname(to));
 }
 
+/** Creates or replaces a small file atomically. Its content and name are durable when the promise resolves. */
+export async function replaceDurably(path: string, bytes: Uint8Array): Promise<void> {
+  const temporary = `${path}.new`;
+  const file = await open(temporary, 'w', 0o644);
+  try {
+    await writeAll(file, bytes, 0);
+    await file.sync();
+  } finally {
+    await file.close();
+  }
+  await renameDurably(temporary, path);
+}
+
 export async function flushDirectory(path: string): Promise<void> {
   const directory = await open(path, 'r');
   try {

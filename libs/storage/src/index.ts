@@ -43,9 +43,9 @@ export { openHistoryStore } from './lmdb-history-store.js';
 export { checkLmdbFile } from './lmdb-file-check.js';
 export { openCheckpointStore } from './lmdb-checkpoint-store.js';
 export type { OpenCheckpointStoreOptions } from './lmdb-checkpoint-store.js';
-export { openLogStore } from './lmdb-log-store.js';
-export type { OpenLogStoreOptions } from './lmdb-log-store.js';
-export type { LogIdentity, LogStore, LogStoreStats, RecoveredLog } from './log-store.js';
+export { openLogStore } from './log/open-log-store.js';
+export type { OpenLogStoreOptions } from './log/open-log-store.js';
+export type { LogIdentity, LogStore, LogStoreStats, RecoveredLog } from './log/log-store.js';
 export { MemoryHistoryStore } from './memory-history-store.js';
 export {
   MemoryCheckpointStore,
@@ -53,8 +53,8 @@ export {
   openMemoryCheckpointStore,
 } from './memory-checkpoint-store.js';
 export type { MemoryCheckpointDisk, MemoryCheckpointStoreOptions } from './memory-checkpoint-store.js';
-export { damageSlot, MemoryLogStore, newMemoryDisk, openMemoryLogStore } from './memory-log-store.js';
-export type { MemoryDisk, MemoryLogStoreOptions } from './memory-log-store.js';
+export { damageSlot, MemoryLogStore, newMemoryDisk, openMemoryLogStore } from './log/memory-log-store.js';
+export type { MemoryDisk, MemoryLogStoreOptions } from './log/memory-log-store.js';
 export { deleteFinishedRecords, readFinishedRecords } from './released/finished-records.js';
 export { SnapshotDirectory } from './snapshot-directory.js';
 export type { SnapshotDirectoryOptions, WantedSnapshot } from './snapshot-directory.js';
@@ -69,4 +69,6 @@ export type { Spool, SpoolEntry, SpoolOptions } from './spool.js';
 export { StorageError } from './storage-error.js';
 export type { StorageFacts } from './storage-error.js';
 export { flushDirectory, renameDurably } from './durable-file.js';
-export { isFormatted } from './lmdb-log-open.js';
+export { isFormatted } from './log/identity-file.js';
+export { hasLogSegments } from './log/segment-directory.js';
+export { allowLogConversion } from './log/lmdb/conversion.js';

@@ -3,6 +3,7 @@ import { join } from 'node:path';
 import { open } from 'lmdb';
 import type { Database, RootDatabase } from 'lmdb';
 import { fillUp } from './lmdb-pages.js';
+import { StorageError, storeDamaged } from './storage-error.js';
 
 export type Tree = Database<Buffer, Buffer>;
 
@@ -14,6 +15,17 @@ export function getBytes(tree: Tree, key: Buffer): Buffer | undefined {
   const found: unknown = tree.getBinary(key);
   if (found === undefined || Buffer.isBuffer(found)) return found;
   throw new Error('LMDB gave something other than bytes');
+}
+
+/** Runs `read`, and converts LMDB's errors into `storeDamaged`. */
+export function guarded<T>(directory: string, read: () => T): T {
+  try {
+    return read();
+  } catch (error) {
+    if (error instanceof StorageError) throw error;
+    const damage = storeDamaged(directory, error instanceof Error ? error.message : String(error));
+    throw Object.assign(damage, { cause: error });
+  }
 }
 
 /** The first 4 bytes of the value of `key` as a number; undefined when there is no such key. */

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { generator } from './crash-model.spec-support.js';
+import { generator } from './log/crash-model.spec-support.js';
 import { openEnvironment } from './lmdb-environment.js';
 import { isWellFormed } from './lmdb-structure-check.js';
 import { newDirectory, removeDirectories } from './storage.spec-support.js';

@@ -5,9 +5,8 @@ import { lockDirectory } from './directory-lock.js';
 import type { DirectoryLock } from './directory-lock.js';
 import { GroupCommit, killOwnProcess } from './group-commit.js';
 import { decodeKeyedRecord, encodeKeyedRecord, KEYED_HEAD_BYTES } from './keyed-record.js';
-import { openEnvironment } from './lmdb-environment.js';
+import { guarded, openEnvironment } from './lmdb-environment.js';
 import type { Environment } from './lmdb-environment.js';
-import { guarded } from './lmdb-log-open.js';
 import { StorageError, storeClosed } from './storage-error.js';
 
 export interface SpoolOptions {

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { commandsOf } from '@synod/consensus';
 import type { AcceptedEntry, Ballot, LogWrite } from '@synod/consensus';
-import type { LogIdentity } from './log-store.js';
+import type { LogIdentity } from './log/log-store.js';
 
 const directories: string[] = [];
 

@@ -1,5 +1,5 @@
 // Deliberate bugs (mutants) in the handling of corrupt records, and of disks that fill up, fail or hang. Their ids
-// start with P14 to P17, the bug categories listed in docs/internals/mutants.md.
+// start with P12 and P14 to P17, the bug categories listed in docs/internals/mutants.md.
 import { consensus, edit, mutant } from '../mutant.mjs';
 import { tests, testsNamed } from '../places.mjs';
 
@@ -10,30 +10,165 @@ const QUIET_STORAGE = [
   testsNamed(
     'libs/storage',
     'a log opened again has what was appended|appends of one tick share',
-    'lmdb-log-store.spec',
+    'open-log-store.spec',
   ),
 ];
 const QUIET_GROUP = [
   testsNamed('apps/coordinator', 'a job submitted anywhere reaches a worker anywhere', 'group.spec'),
 ];
 const IN_STORAGE = [
-  tests('libs/storage', 'group-commit.spec', 'lmdb-log-store.spec', 'recovery.spec', '(?<!checkpoint-)damage.spec'),
+  tests('libs/storage', 'group-commit.spec', 'open-log-store.spec', 'recovery.spec', '(?<!checkpoint-)damage.spec'),
 ];
+const IN_SEGMENTS = [tests('libs/storage', 'segment-log.spec', 'lmdb/conversion.spec')];
 const IN_HEALTH = [tests('apps/coordinator', 'replica/')];
 
 export const STORAGE_MUTANTS = [
+  mutant({
+    id: 'p12-torn-commit-kept',
+    title: 'a torn commit counts as complete',
+    quietBecause: 'no write is torn',
+    edits: [
+      edit(storage('log/segments/segment-scan.ts'), 'torn === undefined && (await this.#isTorn(commit))', 'false'),
+    ],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p12-torn-commit-not-erased',
+    title: 'the sectors of a torn commit stay on the disk',
+    quietBecause: 'no write is torn',
+    edits: [edit(storage('log/segments/segment-log.ts'), 'await current.erase(end.offset, dirtyEndOffset);', '')],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-earlier-commit-taken-for-torn',
+    title: 'a commit with a blank sector is dropped although a later commit was begun',
+    quietBecause: 'no sector is lost',
+    edits: [
+      edit(
+        storage('log/segments/segment-scan.ts'),
+        'return !sectorOffsets(next.offset, following.length).some((offset) => isStamped(following, offset));',
+        'return true;',
+      ),
+    ],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-lost-commit-skipped',
+    title: 'the slots of a commit that is lost whole show their older values',
+    quietBecause: 'no commit is lost',
+    edits: [
+      edit(
+        storage('log/segments/segment-scan.ts'),
+        'for (const slot of previous.slots) this.#markUnknown(place.segment, slot);',
+        '',
+      ),
+    ],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-gap-in-commits-accepted',
+    title: 'several lost commits count as one',
+    quietBecause: 'no commit is lost',
+    edits: [
+      edit(
+        storage('log/segments/segment-scan.ts'),
+        'previous === undefined || !isSamePlace(previous.at, place)',
+        'previous === undefined',
+      ),
+    ],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-unreadable-tail-dropped',
+    title: 'a last commit that is unreadable is dropped, with its promise',
+    quietBecause: 'no commit is lost',
+    edits: [
+      edit(
+        storage('log/segments/segment-scan.ts'),
+        'if (firstBlankOffset - end.offset >= BLOCK_BYTES && !breaksOff) throw this.#lost(end);',
+        '',
+      ),
+    ],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-truncated-segment-accepted',
+    title: 'the size of a segment is not checked',
+    quietBecause: 'no segment is truncated',
+    edits: [
+      edit(
+        storage('log/segments/segment-scan.ts'),
+        'this.#file(segment).sizeBytes < leastBytes',
+        'this.#file(segment).sizeBytes < 0',
+      ),
+    ],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-foreign-segment-accepted',
+    title: 'a segment of another log is read as part of this one',
+    quietBecause: 'no segment is replaced',
+    edits: [edit(storage('log/segments/segment-scan.ts'), 'summary.logId !== logId', 'false')],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-roster-written-once',
+    title: 'only one commit carries a new peer',
+    quietBecause: 'no commit is lost',
+    edits: [edit(storage('log/segments/segment-log.ts'), 'const ROSTER_COPIES = 2;', 'const ROSTER_COPIES = 1;')],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p16-page-cache-believed',
+    title: 'a start trusts that the last commit, which it can read, is on the disk',
+    quietBecause: 'no flush fails',
+    edits: [edit(storage('log/segments/segment-log.ts'), 'await log.#repeatEntriesOf(scanned.last);', '')],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-conversion-forgets-unknown',
+    title: 'the conversion to segments turns an unknown slot into an empty one',
+    quietBecause: 'no record is damaged',
+    edits: [
+      edit(
+        storage('log/lmdb/conversion.ts'),
+        'if (accepted === undefined) continue;',
+        "if (accepted === undefined || accepted === 'unknown') continue;",
+      ),
+    ],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
+  mutant({
+    id: 'p14-stray-bit-taken-for-data',
+    title: 'one flipped bit makes a blank sector count as written',
+    quietBecause: 'no bit flips',
+    edits: [edit(storage('log/segments/sectors.ts'), 'const MAX_STRAY_BITS = 4;', 'const MAX_STRAY_BITS = 0;')],
+    dies: IN_SEGMENTS,
+    quiet: QUIET_STORAGE,
+  }),
   mutant({
     id: 'p14-checksum-not-computed',
     title: 'a record counts as valid if its stored checksum matches the digest, without recomputing the checksum',
     quietBecause: 'no bit flips',
     edits: [
       edit(
-        storage('entry-record.ts'),
+        storage('log/entry-record.ts'),
         'if (bytes === undefined || body === undefined || bytes.readUInt32BE(0) !== expected) return undefined;',
         'if (bytes === undefined || bytes.readUInt32BE(0) !== expected) return undefined;',
       ),
       edit(
-        storage('entry-record.ts'),
+        storage('log/entry-record.ts'),
         'bytes.readUInt32BE(0) === expected && checksum(bytes.subarray(4)) === expected && readUint64(bytes, 6) === slot',
         'bytes.readUInt32BE(0) === expected && readUint64(bytes, 6) === slot',
       ),
@@ -46,9 +181,9 @@ export const STORAGE_MUTANTS = [
     title: 'a missing record counts as never accepted',
     quietBecause: 'no record vanishes',
     edits: [
-      edit(storage('log-scan.ts'), 'if (fits) continue;', 'if (fits || bytes === undefined) continue;'),
+      edit(storage('log/lmdb/log-scan.ts'), 'if (fits) continue;', 'if (fits || bytes === undefined) continue;'),
       edit(
-        storage('log-reader.ts'),
+        storage('log/lmdb/log-reader.ts'),
         "return decodeEntry(bytes, slot, digest.checksumOf(slot)) ?? 'unknown';",
         "return bytes === undefined ? undefined : (decodeEntry(bytes, slot, digest.checksumOf(slot)) ?? 'unknown');",
       ),
@@ -62,7 +197,7 @@ export const STORAGE_MUTANTS = [
     quietBecause: 'no digest vanishes',
     edits: [
       edit(
-        storage('log-scan.ts'),
+        storage('log/lmdb/log-scan.ts'),
         'else repaired.set(block, allUnknown(block, manifest));',
         'else repaired.set(block, new SlotDigest(block));',
       ),
@@ -76,7 +211,7 @@ export const STORAGE_MUTANTS = [
     quietBecause: 'no page reverts to an old version',
     edits: [
       edit(
-        storage('log-scan.ts'),
+        storage('log/lmdb/log-scan.ts'),
         'const sumIsWrong = repaired.size === 0 && sum !== manifest.digestSum;',
         'const sumIsWrong = false;',
       ),
@@ -90,7 +225,7 @@ export const STORAGE_MUTANTS = [
     quietBecause: 'no page reverts to an old version',
     edits: [
       edit(
-        storage('lmdb-log-open.ts'),
+        storage('log/lmdb/lmdb-log-open.ts'),
         "if (promiseChecksum !== manifest.promiseChecksum) throw promiseDamaged(directory, 'it is an older one');",
         '',
       ),

@@ -22,7 +22,8 @@ export async function openLogCopy(directory: string, copy: string, { withCheckpo
   const identityIfNew = (): LogIdentity => {
     throw new Error('it has no identity');
   };
-  return openLogStore({ directory: logOf(copy), identityIfNew });
+  // Converting a copy to segments would only cost time and space.
+  return openLogStore({ directory: logOf(copy), identityIfNew, prefersLmdb: true });
 }
 
 /**

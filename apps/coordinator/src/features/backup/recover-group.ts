@@ -126,10 +126,10 @@ function withAdvice(error: unknown, { id: nodeId, directory }: RecoverOptions): 
 }
 
 function durableOptions(
-  { directory, id, address, clusterName, history }: RecoverOptions,
+  { directory, id, address, clusterName, history, featureLevel }: RecoverOptions,
   identityIfNew?: LogIdentity,
 ): DurableOptions {
-  return { directory, id, address, clusterName, history, initialMembers: undefined, identityIfNew };
+  return { directory, id, address, clusterName, history, featureLevel, initialMembers: undefined, identityIfNew };
 }
 
 /**

@@ -101,9 +101,9 @@ describe('recovery of a group of five with several survivors', () => {
       .reverse();
   };
 
-  /** Flips a bit in every occurrence of `text` in the log's database file. */
+  /** Flips a bit in every occurrence of `text` in the log's first segment. */
   const damage = (directory: string, text: string): void => {
-    const file = join(directory, 'log', 'log', 'data.mdb');
+    const file = join(directory, 'log', 'segments', '000000000001.segment');
     const bytes = readFileSync(file);
     for (let at = bytes.indexOf(text); at >= 0; at = bytes.indexOf(text, at + 1))
       bytes.writeUInt8(bytes.readUInt8(at) ^ 1, at);
@@ -157,7 +157,7 @@ describe('recovery of a group of five with several survivors', () => {
     const good = await member('c2', [first]);
     const foreign = await member('c3', [first], 0, 'synod-b');
     const blank = await member('c4', [first]);
-    writeFileSync(join(blank, 'log', 'log', 'data.mdb'), '');
+    writeFileSync(join(blank, 'log', 'segments', '000000000001.segment'), '');
     const copy = join(root, 'copy');
     cpSync(good, copy, { recursive: true });
     for (const [survivors, reason] of [
@@ -165,7 +165,7 @@ describe('recovery of a group of five with several survivors', () => {
       [[good, copy], /belongs to member c2, which was already given/],
       [[own], /belongs to member c1, which was already given/],
       [[join(root, 'none')], /belongs to no member/],
-      [[blank], /can't be read \(the log is gone/],
+      [[blank], /can't be read \(no segment has a commit/],
     ] as const) {
       await expect(recover('c1', survivors)).rejects.toThrow(reason);
     }

@@ -25,6 +25,9 @@ export interface LogTrimmerModules {
  */
 const WEIGHT = 1 / 4_096;
 
+/** About what a commit adds to its entries on disk, in summaries and padding. Most commits have one entry. */
+const COMMIT_OVERHEAD_BYTES = 4_096;
+
 /** Deletes old entries from the replicated log once a checkpoint on disk covers them. */
 export class LogTrimmer {
   private averageBytes = 0;
@@ -53,7 +56,7 @@ export class LogTrimmer {
     const now = nowMs();
     const connected = replica.peers.filter((peer) => isReachable(peer, now)).map((peer) => peer.chosenThroughSlot);
     const { trimmedThroughSlot } = replica;
-    const facts = { imageSlot, trimmedThroughSlot, bytesPerSlot: this.averageBytes, connected };
+    const facts = { imageSlot, trimmedThroughSlot, bytesPerSlot: this.averageBytes + COMMIT_OVERHEAD_BYTES, connected };
     const through = trimTarget({ ...facts, served: servedSlots(), diskIsLow: diskLevel() !== 'ok' }, options);
     if (through !== undefined) trim(through);
   }

@@ -33,6 +33,8 @@ export interface DurableOptions {
   readonly identityIfNew?: LogIdentity | undefined;
   /** Retention limits for finished jobs; default: {@link DEFAULT_HISTORY_LIMITS}. */
   readonly history?: HistoryLimits | undefined;
+  /** The highest feature level that this member supports. Below {@link SEGMENTS_LEVEL}, a new log is kept in LMDB. */
+  readonly featureLevel?: number | undefined;
 }
 
 export interface Durable {
@@ -52,6 +54,8 @@ export interface Durable {
 
 /** The id of the consensus group. A process runs only one group. */
 export const GROUP_ID = 0;
+/** The first feature level at which every version of Synod can read a log in segments. */
+export const SEGMENTS_LEVEL = 14;
 const LOG_FORMAT_VERSION = 1;
 /**
  * How long a snapshot that was made for one member may be reused for other members. A member that receives a snapshot
@@ -96,6 +100,8 @@ export async function openDurable(
       directory: logOf(options.directory),
       identityIfNew: () => options.identityIfNew ?? newIdentity(options, options.initialMembers ?? alone),
       leastIncarnation: clock.wallMs(),
+      prefersLmdb: (options.featureLevel ?? SEGMENTS_LEVEL) < SEGMENTS_LEVEL,
+      logger,
     });
     opened.push(log);
     checkIdentity(log.identity, options);

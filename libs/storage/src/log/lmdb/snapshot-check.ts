@@ -29,8 +29,8 @@ import {
   PageFile,
   TREE_DESCRIPTION_BYTES,
   treeDescriptionAt,
-} from './lmdb-pages.js';
-import type { Meta } from './lmdb-pages.js';
+} from '../../lmdb-pages.js';
+import type { Meta } from '../../lmdb-pages.js';
 
 export type SnapshotCheck =
   | { readonly kind: 'unformatted' }

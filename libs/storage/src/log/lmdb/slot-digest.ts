@@ -1,5 +1,5 @@
 import type { Slot } from '@synod/consensus';
-import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
+import { readUint64, seal, unseal, writeUint64 } from '../../bytes.js';
 
 /**
  * How many log slots have their checksums stored together in one record. Each append rewrites that record, so a higher

@@ -1,5 +1,5 @@
 import type { LogWrite, Slot } from '@synod/consensus';
-import { accept, ballotOf } from './storage.spec-support.js';
+import { accept, ballotOf } from '../storage.spec-support.js';
 
 /**
  * A small seeded random generator. The test and its child process use the same seed, so the test knows what the child

@@ -1,8 +1,8 @@
 import fc from 'fast-check';
 import { batchOf, modelAfter } from './crash-model.spec-support.js';
-import { buildChild, startChild } from './child-process.spec-support.js';
-import { openLogStore } from './lmdb-log-store.js';
-import { ballotOf, identityOf, newDirectory, removeDirectories, textOf } from './storage.spec-support.js';
+import { buildChild, startChild } from '../child-process.spec-support.js';
+import { openLogStore } from './open-log-store.js';
+import { ballotOf, identityOf, newDirectory, removeDirectories, textOf } from '../storage.spec-support.js';
 
 let program: string;
 

@@ -1,14 +1,14 @@
 import { copyFileSync, readFileSync, rmSync, truncateSync, unlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { seal, uint64Key } from './bytes.js';
-import { encodeEntry } from './entry-record.js';
+import { seal, uint64Key } from '../../bytes.js';
+import { encodeEntry } from '../entry-record.js';
 import { encodePeers, encodePromise, MANIFEST_KEY, PEERS_KEY, PROMISE_KEY } from './head-records.js';
-import { getBytes, openEnvironment } from './lmdb-environment.js';
-import type { WriteSink } from './lmdb-environment.js';
+import { getBytes, openEnvironment } from '../../lmdb-environment.js';
+import type { WriteSink } from '../../lmdb-environment.js';
 import { LOG_TREE_NAMES } from './lmdb-log-open.js';
 import type { LogEnvironment, LogTreeName } from './lmdb-log-open.js';
-import { openLogStore } from './lmdb-log-store.js';
-import type { LogStore } from './log-store.js';
+import { openLogStore } from '../open-log-store.js';
+import type { LogStore } from '../log-store.js';
 import { checkSnapshots } from './snapshot-check.js';
 import {
   accept,
@@ -19,13 +19,18 @@ import {
   newDirectory,
   removeDirectories,
   textOf,
-} from './storage.spec-support.js';
+} from '../../storage.spec-support.js';
 
 const open: LogStore[] = [];
 let directory: string;
 
 async function openLog(): Promise<LogStore> {
-  const log = await openLogStore({ directory, identityIfNew: () => identityOf('c1'), onFatal: () => undefined });
+  const log = await openLogStore({
+    directory,
+    identityIfNew: () => identityOf('c1'),
+    prefersLmdb: true,
+    onFatal: () => undefined,
+  });
   open.push(log);
   return log;
 }
@@ -267,7 +272,12 @@ test('the head tree stays one leaf, which the check of snapshots relies on, what
   for (const members of [initialMembers.slice(0, 13), initialMembers]) {
     directory = `${fresh}/${String(members.length)}`;
     const identity = { ...identityOf('c1'), initialMembers: members };
-    const log = await openLogStore({ directory, identityIfNew: () => identity, onFatal: () => undefined });
+    const log = await openLogStore({
+      directory,
+      identityIfNew: () => identity,
+      prefersLmdb: true,
+      onFatal: () => undefined,
+    });
     open.push(log);
     await log.append([{ kind: 'promised', ballot: ballotOf(7, 'n'.repeat(255)) }]);
     for (const { id } of members) await log.append([{ kind: 'peer', nodeId: id, storageId: 's'.repeat(255) }]);
@@ -332,3 +342,12 @@ test.each([0, 1])(
     }
   },
 );
+
+test('a flipped bit in the header of a page of entries is refused with a message, before LMDB can crash on it', async () => {
+  const bytes = readFileSync(dataFile());
+  const at = bytes.indexOf('text 150');
+  const pageFlags = at - (at % 4096) + 18;
+  bytes.writeUInt8(bytes.readUInt8(pageFlags) ^ 1, pageFlags);
+  writeFileSync(dataFile(), bytes);
+  await expect(openLog()).rejects.toMatchObject({ code: 'storeDamaged' });
+});

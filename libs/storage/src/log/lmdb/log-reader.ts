@@ -1,13 +1,10 @@
-import { commandsOf } from '@synod/consensus';
 import type { AcceptedEntry, Slot } from '@synod/consensus';
-import { uint64Key } from './bytes.js';
-import { decodeEntry } from './entry-record.js';
-import { getBytes } from './lmdb-environment.js';
-import { guarded } from './lmdb-log-open.js';
+import { uint64Key } from '../../bytes.js';
+import { decodeEntry } from '../entry-record.js';
+import { getBytes, guarded } from '../../lmdb-environment.js';
 import type { LogEnvironment } from './lmdb-log-open.js';
-import type { SlotState } from './recovery.js';
+import type { SlotState } from '../recovery.js';
 import { blockOf, SLOT_HELD, SLOT_HOLE, SlotDigest } from './slot-digest.js';
-import { slotUnknown } from './storage-error.js';
 
 /**
  * Reads log entries from disk and verifies their checksums. The checksums of a block of consecutive slots are stored
@@ -21,22 +18,6 @@ export class LogReader {
     private readonly directory: string,
     private readonly environment: LogEnvironment,
   ) {}
-
-  /** Returns the stored entries in [fromSlot, throughSlot]; see `LogStore.read`. */
-  read(fromSlot: Slot, throughSlot: Slot, maxBytes: number, commitSequence: number): readonly AcceptedEntry[] {
-    const found: AcceptedEntry[] = [];
-    let bytes = 0;
-    for (let slot = fromSlot; slot <= throughSlot; slot++) {
-      const read = this.slot(slot, commitSequence);
-      if (read === 'unknown' && found.length > 0) break;
-      if (read === 'unknown') throw slotUnknown(slot);
-      if (read === undefined) continue;
-      bytes += commandBytes(read);
-      if (found.length > 0 && bytes > maxBytes) break;
-      found.push(read);
-    }
-    return found;
-  }
 
   /**
    * Returns the slot's entry, or undefined if the slot is empty. Returns 'unknown' if the entry or its checksum is
@@ -82,8 +63,4 @@ export class LogReader {
     }
     return this.#last.digest;
   }
-}
-
-function commandBytes(accepted: AcceptedEntry): number {
-  return commandsOf(accepted.entry).reduce((total, command) => total + command.length, 0);
 }

@@ -1,6 +1,6 @@
-import { openLogStore } from './lmdb-log-store.js';
+import { openLogStore } from './open-log-store.js';
 import type { LogStore } from './log-store.js';
-import { accept, ballotOf, identityOf, newDirectory, removeDirectories, textOf } from './storage.spec-support.js';
+import { accept, ballotOf, identityOf, newDirectory, removeDirectories, textOf } from '../storage.spec-support.js';
 
 const open: LogStore[] = [];
 

@@ -2,7 +2,7 @@ import fc from 'fast-check';
 import { damageSlot, newMemoryDisk, openMemoryLogStore } from './memory-log-store.js';
 import type { MemoryDisk } from './memory-log-store.js';
 import { notePeer } from './recovery.js';
-import { accept, factsOf, identityOf } from './storage.spec-support.js';
+import { accept, factsOf, identityOf } from '../storage.spec-support.js';
 
 async function diskOf(slots: readonly number[], chosenThrough: number): Promise<MemoryDisk> {
   const disk = newMemoryDisk();

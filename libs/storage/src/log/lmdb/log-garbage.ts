@@ -1,6 +1,6 @@
 import type { Slot } from '@synod/consensus';
-import { uint64Key } from './bytes.js';
-import type { Tree } from './lmdb-environment.js';
+import { uint64Key } from '../../bytes.js';
+import type { Tree } from '../../lmdb-environment.js';
 import type { LogEnvironment } from './lmdb-log-open.js';
 import { firstBlockAbove, firstSlotOf } from './slot-digest.js';
 

@@ -12,7 +12,7 @@ import {
   StorageError,
   storeClosed,
   storeDamaged,
-} from './storage-error.js';
+} from '../storage-error.js';
 
 /** The state that survives a crash of {@link MemoryLogStore}. Pass it to `openMemoryLogStore` again to restart. */
 export interface MemoryDisk {

@@ -1,9 +1,9 @@
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Slot } from '@synod/consensus';
-import { uint64Key } from './bytes.js';
-import { entryMatches } from './entry-record.js';
+import { uint64Key } from '../../bytes.js';
+import { entryMatches } from '../entry-record.js';
 import type { Manifest } from './head-records.js';
-import { getBytes } from './lmdb-environment.js';
+import { getBytes } from '../../lmdb-environment.js';
 import type { LogEnvironment } from './lmdb-log-open.js';
 import {
   firstBlockAbove,

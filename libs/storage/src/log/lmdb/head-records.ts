@@ -1,10 +1,7 @@
 import type { Ballot, NodeId, Slot } from '@synod/consensus';
-import { ballotBytes, readBallot, writeBallot } from './entry-record.js';
-import { readUint64, seal, unseal, writeUint64 } from './bytes.js';
-import type { LogIdentity } from './log-store.js';
-
-/** The version of the on-disk format of the log's directory. FORMAT.md describes the format. */
-export const LOG_FORMAT_VERSION = 1;
+import { ballotBytes, readBallot, writeBallot } from '../entry-record.js';
+import { readUint64, seal, unseal, writeUint64 } from '../../bytes.js';
+import type { LogIdentity } from '../log-store.js';
 
 export const IDENTITY_KEY = Buffer.from('identity');
 export const MANIFEST_KEY = Buffer.from('manifest');

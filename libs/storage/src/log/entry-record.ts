@@ -1,7 +1,7 @@
 import { assert } from '@synod/base';
 import { commandsOf } from '@synod/consensus';
-import type { AcceptedEntry, Ballot, Entry, MemberSet } from '@synod/consensus';
-import { checksum, readUint64, seal, unseal, writeUint64 } from './bytes.js';
+import type { AcceptedEntry, Ballot, Entry, MemberSet, Slot } from '@synod/consensus';
+import { checksum, readUint64, seal, unseal, writeUint64 } from '../bytes.js';
 
 const VERSION = 1;
 const KIND_NOOP = 0;
@@ -39,6 +39,7 @@ export function readBallot(source: Buffer, start: number): { ballot: Ballot; end
  * Comparing the two detects a record that is intact but isn't the one last written.
  */
 export interface EncodedEntry {
+  readonly slot: Slot;
   readonly bytes: Buffer;
   readonly checksum: number;
 }
@@ -62,7 +63,7 @@ export function encodeEntry(accepted: AcceptedEntry): EncodedEntry {
   }
   assert(offset === size, 'an entry record fills its buffer');
   seal(bytes);
-  return { bytes, checksum: bytes.readUInt32BE(0) };
+  return { slot: accepted.slot, bytes, checksum: bytes.readUInt32BE(0) };
 }
 
 /**

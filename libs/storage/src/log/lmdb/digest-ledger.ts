@@ -1,10 +1,10 @@
 import { assert } from '@synod/base';
 import type { Slot } from '@synod/consensus';
-import { uint64Key } from './bytes.js';
-import type { EncodedEntry } from './entry-record.js';
+import { uint64Key } from '../../bytes.js';
+import type { EncodedEntry } from '../entry-record.js';
 import type { LogScan } from './log-scan.js';
-import { getBytes } from './lmdb-environment.js';
-import type { Tree } from './lmdb-environment.js';
+import { getBytes } from '../../lmdb-environment.js';
+import type { Tree } from '../../lmdb-environment.js';
 import { blockOf, firstBlockAbove, lastBlockThrough, SlotDigest } from './slot-digest.js';
 
 /**

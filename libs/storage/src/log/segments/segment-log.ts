@@ -1,0 +1,213 @@
+import { mkdir } from 'node:fs/promises';
+import { dirname } from 'node:path';
+import { assert } from '@synod/base';
+import type { Logger } from '@synod/base';
+import type { AcceptedEntry, Slot } from '@synod/consensus';
+import { checksum } from '../../bytes.js';
+import { flushDirectory } from '../../durable-file.js';
+import { encodeEntry } from '../entry-record.js';
+import type { EncodedEntry } from '../entry-record.js';
+import type { SlotState } from '../recovery.js';
+import type { LogState, StoredLog } from '../stored-log.js';
+import { encodeCommit, nextPlace, SEGMENT_FORMAT_VERSION } from './commit-format.js';
+import type { Commit, Roster, Summary } from './commit-format.js';
+import { listSegments, SegmentFile } from './segment-file.js';
+import { scanSegments } from './segment-scan.js';
+import type { ScannedLog } from './segment-scan.js';
+import { FIRST_SEGMENT_BYTES, SegmentSpace } from './segment-space.js';
+import { SlotIndex } from './slot-index.js';
+
+/** The log moves on to the next segment when a commit leaves less than this share of the current one. */
+const LEAST_SHARE_LEFT = 1 / 16;
+/** How many commits in a row carry the roster when it is due. One of them may be lost. */
+const ROSTER_COPIES = 2;
+/** The most damaged slots that a report lists. */
+const MAX_REPORTED_SLOTS = 20;
+
+/**
+ * The log in segment files. A commit is one synchronous write into preallocated space. segment-scan.ts explains the
+ * design.
+ */
+export class SegmentLog implements StoredLog {
+  readonly #space: SegmentSpace;
+  readonly #index: SlotIndex;
+  readonly #logId: number;
+  /** The last complete commit; undefined while a new log has none. */
+  #last: Commit | undefined;
+  #rosterCopiesDue = ROSTER_COPIES;
+
+  private constructor(
+    public state: LogState,
+    space: SegmentSpace,
+    index: SlotIndex,
+    last: Commit | undefined,
+  ) {
+    this.#space = space;
+    this.#index = index;
+    this.#logId = checksum(Buffer.from(state.identity.storageId));
+    this.#last = last;
+  }
+
+  /** Creates `directory` with one blank segment. The log can be opened again once it has a commit. */
+  static async create(directory: string, state: LogState): Promise<SegmentLog> {
+    await mkdir(directory);
+    const first = await SegmentFile.create(directory, 1, FIRST_SEGMENT_BYTES);
+    return new SegmentLog(state, new SegmentSpace(directory, [], first, undefined), new SlotIndex(), undefined);
+  }
+
+  /** Opens an existing log, and drops a torn commit. A log that is refused is left unchanged. */
+  static async open(directory: string, logger: Logger | undefined): Promise<SegmentLog> {
+    const files: SegmentFile[] = [];
+    try {
+      for (const number of await listSegments(directory)) files.push(await SegmentFile.open(directory, number));
+      const scanned = await scanSegments(directory, files);
+      const space = await prepareForWriting(directory, files, scanned, logger);
+      reportDamage(scanned, logger);
+      const log = new SegmentLog(scanned.state, space, scanned.index, scanned.last);
+      await log.#repeatEntriesOf(scanned.last);
+      return log;
+    } catch (error) {
+      for (const file of files) await file.close();
+      throw error;
+    }
+  }
+
+  /**
+   * Writes the entries of the last commit again. If that commit failed and killed the process, Linux may still show its
+   * bytes from the page cache, and yet never write them to the disk (pitfall P16).
+   */
+  async #repeatEntriesOf(last: Commit): Promise<void> {
+    const entries = new Map<Slot, EncodedEntry>();
+    for (const [slot] of last.summary.entries) {
+      const accepted = this.read(slot);
+      if (accepted !== undefined && accepted !== 'unknown') entries.set(slot, encodeEntry(accepted));
+    }
+    if (entries.size > 0) await this.commit(this.state, entries);
+  }
+
+  get hasGarbage(): boolean {
+    return this.#firstNeededSegment(this.state.trimmedThroughSlot) > this.#space.firstNumber;
+  }
+
+  get bytesOnDisk(): number {
+    return this.#space.sizeBytes;
+  }
+
+  stateOf(slot: Slot): SlotState {
+    return this.#index.stateOf(slot);
+  }
+
+  read(slot: Slot): AcceptedEntry | 'unknown' | undefined {
+    return this.#index.read(slot);
+  }
+
+  async commit(state: LogState, entries: ReadonlyMap<Slot, EncodedEntry>): Promise<void> {
+    const space = this.#space;
+    const { current, spare } = space;
+    const summary = this.#summarize(state, entries);
+    const { commit, bytes } = encodeCommit(summary, entries.values());
+    // A commit that doesn't fit is also written over zeros. If it extended the file itself, a torn write would look
+    // like a truncated segment.
+    if (commit.endOffset > current.sizeBytes) await current.growTo(commit.endOffset);
+    await current.write(bytes, summary.at.offset);
+
+    this.#index.add(current, commit);
+    if (state.trimmedThroughSlot > this.state.trimmedThroughSlot) this.#index.trim(state.trimmedThroughSlot);
+    this.state = state;
+    this.#last = commit;
+    if (summary.firstSegment > space.firstNumber) space.deleteBefore(summary.firstSegment);
+    if (spare !== undefined && summary.nextSegmentBytes !== undefined) space.advanceTo(spare);
+    else space.prepareIfDue(commit.endOffset);
+  }
+
+  #summarize(state: LogState, entries: ReadonlyMap<Slot, EncodedEntry>): Summary {
+    const { current, spare } = this.#space;
+    const last = this.#last;
+    const at = last === undefined ? { segment: current.number, offset: 0 } : nextPlace(last);
+    const listed: [Slot, number, number][] = [];
+    let leftBytes = current.sizeBytes - at.offset;
+    for (const entry of entries.values()) {
+      listed.push([entry.slot, entry.bytes.length, entry.checksum]);
+      leftBytes -= entry.bytes.length;
+    }
+    return {
+      version: SEGMENT_FORMAT_VERSION,
+      logId: this.#logId,
+      at,
+      segmentBytes: current.sizeBytes,
+      nextSegmentBytes: leftBytes < current.sizeBytes * LEAST_SHARE_LEFT ? spare?.sizeBytes : undefined,
+      firstSegment: this.#firstNeededSegment(state.trimmedThroughSlot),
+      previous: last && { at: last.summary.at, slots: last.summary.entries.map(([slot]) => slot) },
+      entries: listed,
+      flushes: state.flushes,
+      incarnation: state.incarnation,
+      promised: state.promised,
+      trimmed: state.trimmedThroughSlot,
+      last: state.lastSlot,
+      chosen: state.chosenThroughSlot,
+      roster: this.#takeRosterIfDue(state, at.offset === 0),
+    };
+  }
+
+  /** The roster is due after each start, when it changes, and in each new segment, since older ones will be deleted. */
+  #takeRosterIfDue({ identity, peers, heardFlushes }: LogState, startsSegment: boolean): Roster | undefined {
+    const hasChanged = peers !== this.state.peers || heardFlushes !== this.state.heardFlushes;
+    if (hasChanged || startsSegment) this.#rosterCopiesDue = ROSTER_COPIES;
+    if (this.#rosterCopiesDue === 0) return undefined;
+    this.#rosterCopiesDue -= 1;
+    return { identity, peers: [...peers], heardFlushes: [...heardFlushes] };
+  }
+
+  /** Returns the number of the oldest segment that has a slot above the trim point, or else that of the current one. */
+  #firstNeededSegment(trimmedThroughSlot: Slot): number {
+    const { firstNumber, current } = this.#space;
+    let segment = firstNumber;
+    while (segment < current.number && this.#index.highestSlotIn(segment) <= trimmedThroughSlot) segment += 1;
+    return segment;
+  }
+
+  /** Resolves when no segment is being prepared or deleted. A writer that waits for it never outruns the preparation. */
+  idle(): Promise<void> {
+    return this.#space.idle();
+  }
+
+  close(): Promise<void> {
+    return this.#space.close();
+  }
+}
+
+/** Makes what the scan has read durable, erases a torn commit, and deletes the segments that aren't part of the log. */
+async function prepareForWriting(
+  directory: string,
+  files: readonly SegmentFile[],
+  { last, isTorn, dirtyEndOffset }: ScannedLog,
+  logger: Logger | undefined,
+): Promise<SegmentSpace> {
+  const end = nextPlace(last);
+  const isNeeded = ({ number }: SegmentFile): boolean => number >= last.summary.firstSegment && number <= end.segment;
+  const filled = files.filter(isNeeded);
+  const current = filled.pop();
+  assert(current?.number === end.segment, 'the scan has found the segment in which the log ends');
+
+  // After a kill, the last commit and the name of the directory may be only in the page cache.
+  await filled.at(-1)?.flush();
+  await current.flush();
+  await flushDirectory(dirname(directory));
+  // The erasure is durable before the next commit starts, so the sectors of two commits can never mix.
+  await current.erase(end.offset, dirtyEndOffset);
+  if (isTorn) {
+    logger?.warn(
+      { file: current.path, offset: end.offset },
+      'the last commit of the log was torn by a crash, before it was acknowledged, and is dropped',
+    );
+  }
+  for (const file of files) if (!isNeeded(file)) await file.delete();
+  return new SegmentSpace(directory, filled, current, logger);
+}
+
+function reportDamage({ damage }: ScannedLog, logger: Logger | undefined): void {
+  if (damage.size === 0) return;
+  const slots = [...damage.keys()].slice(0, MAX_REPORTED_SLOTS);
+  const files = [...new Set(damage.values())];
+  logger?.error({ count: damage.size, slots, files }, 'records of the log are damaged: check the disk');
+}
