@@ -1,6 +1,8 @@
 // The benchmark preloads this program into the coordinators and the caller. It observes them from outside, by wrapping
-// Node's HTTP/2 streams and the package lmdb. The first SIGUSR2 starts the recording. The second writes it to a file.
+// Node's HTTP/2 streams, the log's files and the package lmdb. The first SIGUSR2 starts the recording. The second
+// writes it to a file.
 import { renameSync, writeFileSync } from 'node:fs';
+import fs from 'node:fs/promises';
 import http2 from 'node:http2';
 import { createRequire } from 'node:module';
 import { basename } from 'node:path';
@@ -20,7 +22,7 @@ export type Observation<Bytes = string> =
   | {
       readonly kind: 'begins a commit' | 'ends a commit';
       readonly atMs: number;
-      /** The folder of the LMDB environment, such as `log`. */
+      /** `log`, or the folder of an LMDB environment. */
       readonly store: string;
     };
 
@@ -63,18 +65,30 @@ function observeHttp2(): void {
   );
 }
 
+function observeCommit(store: string, commit: () => unknown): unknown {
+  observations?.push({ kind: 'begins a commit', atMs: machineMs(), store });
+  const ended = (): unknown => observations?.push({ kind: 'ends a commit', atMs: machineMs(), store });
+  const committed = commit() as Promise<unknown>;
+  committed.then(ended, ended);
+  return committed;
+}
+
 function observeLmdb(lmdb: object): void {
   wrap(lmdb, 'open', ([options], open) => {
     const root = open() as object;
     const store = basename((options as { path: string }).path);
-    wrap(root, 'batch', (_args, batch) => {
-      observations?.push({ kind: 'begins a commit', atMs: machineMs(), store });
-      const ended = (): unknown => observations?.push({ kind: 'ends a commit', atMs: machineMs(), store });
-      const committed = batch() as Promise<unknown>;
-      committed.then(ended, ended);
-      return committed;
-    });
+    wrap(root, 'batch', (_args, batch) => observeCommit(store, batch));
     return root;
+  });
+}
+
+function observeSegments(): void {
+  wrap(fs, 'open', async ([path], open) => {
+    const file = await (open() as Promise<object>);
+    if (!String(path).endsWith('.segment')) return file;
+    // A write that starts with a zero preallocates space, and is no commit.
+    wrap(file, 'write', ([bytes], write) => ((bytes as Buffer)[0] === 0 ? write() : observeCommit('log', write)));
+    return file;
   });
 }
 
@@ -89,6 +103,9 @@ function toggleRecording(file: string): void {
 if (isMainThread) {
   const program = process.argv[1] ?? '';
   observeHttp2();
-  if (program.includes('/coordinator/')) observeLmdb(createRequire(program)('lmdb') as object);
+  if (program.includes('/coordinator/')) {
+    observeLmdb(createRequire(program)('lmdb') as object);
+    observeSegments();
+  }
   process.on('SIGUSR2', () => toggleRecording(`${process.env['SYNOD_BENCH_TIMELINE'] ?? ''}/${process.pid}.json`));
 }

@@ -1,6 +1,8 @@
 import { rmSync } from 'node:fs';
+import { join } from 'node:path';
 import { LocalCluster, until, untilPasses } from '../index.js';
 import { LoadUnderTest, NO_VIOLATIONS } from '../harness/load-under-test.js';
+import { damageLog, tearNextCommit } from '../harness/log-faults.js';
 
 describe('cluster (3 coordinators) and a member that comes back', () => {
   let cluster: LocalCluster;
@@ -53,4 +55,75 @@ describe('cluster (3 coordinators) and a member that comes back', () => {
     expect(back.trimmedThroughSlot).toBeGreaterThan(before);
     expect(await load.finish()).toMatchObject(NO_VIOLATIONS);
   });
+});
+
+describe.each([1, 3])('cluster (N=%i) and faults in the log', (size) => {
+  let cluster: LocalCluster;
+
+  beforeAll(async () => {
+    cluster = await LocalCluster.start({ coordinators: size, agents: 0 });
+  });
+
+  afterAll(() => cluster.stop());
+
+  /** Submits a job that stays ready. The label is repeated, so that a sector's stamp can't interrupt every copy. */
+  async function submit(label: string): Promise<string> {
+    const { jobId } = await cluster.client.submit({
+      handler: { handler: 'nobody' },
+      labels: { label: label.repeat(2) },
+    });
+    return jobId;
+  }
+
+  const killAll = () => Promise.all(cluster.coordinatorIds().map((id) => cluster.process(id).end('SIGKILL')));
+
+  it('all members lose power during a write: they start by themselves, and keep what was acknowledged', async () => {
+    const jobId = await submit('before-the-cut');
+    await killAll();
+    for (const id of cluster.coordinatorIds()) await tearNextCommit(cluster.dataOf(id));
+    for (const member of await Promise.all(cluster.coordinatorIds().map((id) => cluster.startCoordinator(id)))) {
+      await member.line('the last commit of the log was torn');
+    }
+    await submit('after-the-cut');
+    expect((await cluster.client.get(jobId)).state).toBe('ready');
+    expect(new Set(await cluster.convergedHashes(size)).size).toBe(1);
+  });
+
+  if (size === 3) {
+    it('a member with a damaged entry names it, and repairs its log from the others', async () => {
+      const jobId = await submit('to-be-damaged');
+      await cluster.convergedHashes(size);
+      await cluster.process('c2').end('SIGKILL');
+      expect(damageLog(cluster.dataOf('c2'), 'to-be-damaged')).toBe(true);
+      await (await cluster.startCoordinator('c2')).line('records of the log are damaged');
+      await submit('after-the-damage');
+      await cluster.allHealthy();
+      expect(new Set(await cluster.convergedHashes(size)).size).toBe(1);
+
+      // Without its checkpoint and without the others, the member can have the job only from its own log.
+      await cluster.process('c2').end('SIGTERM');
+      await killAll();
+      rmSync(join(cluster.dataOf('c2'), 'image'), { recursive: true });
+      await cluster.startMember('c2', ['--recover']);
+      expect((await cluster.client.get(jobId)).state).toBe('ready');
+    });
+  } else {
+    it('a lone member with a damaged entry names it and the way out, and that way works', async () => {
+      const kept = await submit('to-be-kept');
+      const lost = await submit('to-be-damaged');
+      await killAll();
+      // The checkpoint may include the entry already, and then the damage would be harmless.
+      rmSync(join(cluster.dataOf('c1'), 'image'), { recursive: true });
+      expect(damageLog(cluster.dataOf('c1'), 'to-be-damaged')).toBe(true);
+      const damaged = await cluster.startCoordinator('c1');
+      await damaged.line('000000000001.segment');
+      await damaged.line('synod cluster recover --accept-loss');
+      await damaged.end('SIGTERM');
+
+      await expect(cluster.startMember('c1', ['--recover'])).rejects.toThrow('--accept-loss');
+      await cluster.startMember('c1', ['--recover', '--accept-loss']);
+      expect((await cluster.client.get(kept)).state).toBe('ready');
+      await expect(cluster.client.get(lost)).rejects.toMatchObject({ code: 'notFound' });
+    });
+  }
 });

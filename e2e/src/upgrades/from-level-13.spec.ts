@@ -1,3 +1,5 @@
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
 import { script } from '@synod/client';
 import type { JobSpec } from '@synod/client';
 import { HANG_LIMIT_MS } from '@synod/testkit';
@@ -24,6 +26,8 @@ const APPROVAL: JobSpec = { workflow: { steps: [{ name: 'approve', job: { wait: 
   });
 
   afterAll(() => cluster.stop());
+
+  const hasSegments = (id: string): boolean => existsSync(join(cluster.dataOf(id), 'log', 'segments'));
 
   async function trigger(): Promise<string> {
     const { jobId = '' } = await cluster.client.schedules.trigger('approvals');
@@ -62,6 +66,9 @@ const APPROVAL: JobSpec = { workflow: { steps: [{ name: 'approve', job: { wait: 
     const last = await cluster.leader();
     const [first = '', second = ''] = cluster.coordinatorIds().filter((id) => id !== last);
     await restartCoordinator(cluster, first, undefined);
+    // The upgrade can still be rolled back, because the log keeps its format.
+    await restartCoordinator(cluster, first, released);
+    await restartCoordinator(cluster, first, undefined);
     await expectEqualStatesAfterAWorkflow();
     await until('the new version to lead', async () => {
       await cluster.client.transferLeadership(first);
@@ -90,5 +97,21 @@ const APPROVAL: JobSpec = { workflow: { steps: [{ name: 'approve', job: { wait: 
 
     const retry = client.retry(activeRun, { spec: { ...APPROVAL, uniqueKey: 'key' } });
     await expect(retry).rejects.toMatchObject({ code: 'invalidArgument' });
+  });
+
+  it('the first start at the new level converts the log to segments, which the release refuses and leaves intact', async () => {
+    expect(cluster.coordinatorIds().filter(hasSegments)).toEqual([]);
+    await restartCoordinator(cluster, 'c1', undefined);
+    expect(cluster.coordinatorIds().filter(hasSegments)).toEqual(['c1']);
+
+    await cluster.process('c1').end('SIGTERM');
+    cluster.apps = released;
+    await expect(cluster.startCoordinator('c1')).rejects.toThrow(
+      /can't be read by this version.*Start the version that wrote it/,
+    );
+    cluster.apps = undefined;
+    await cluster.startCoordinator('c1');
+    await cluster.allHealthy();
+    expect(new Set(await cluster.convergedHashes(3)).size).toBe(1);
   });
 });
