@@ -27,6 +27,7 @@ import { DiskWatch } from './kernel/replica/disk-watch.js';
 import type { Die } from './kernel/replica/replica-host.js';
 import { StartupProgress } from './kernel/replica/startup-progress.js';
 import type { TrimOptions } from './kernel/replica/trim-policy.js';
+import { checkLogOfLoneMember } from './kernel/state/damaged-log.js';
 import type { Durable } from './kernel/storage/data-directory.js';
 import { convertLogAfterUpgrade } from './kernel/storage/released/log-conversion.js';
 import { runDirectly } from './kernel/thread-pool.js';
@@ -174,7 +175,7 @@ export class Coordinator {
    */
   async start(listen: string): Promise<string> {
     const { kernel, http } = this;
-    const { durable, address, die, logger } = this.options;
+    const { durable, address, directory, die, logger } = this.options;
     await this.disk.start();
     // Start the HTTP server first, so that it answers health checks while the replicated state loads. Loading may take
     // a while.
@@ -183,6 +184,7 @@ export class Coordinator {
     this.boundWebhooks = await this.webhookServer?.listen();
 
     const recovered = await kernel.load();
+    if (durable.roster.others.length === 0) checkLogOfLoneMember(recovered, directory, logger);
     await kernel.prepareFeatures();
     const bound = await this.grpc.listen(listen);
     const { host } = kernel.replication;

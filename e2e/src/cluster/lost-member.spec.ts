@@ -75,15 +75,18 @@ describe.each([1, 3])('cluster (N=%i) and faults in the log', (size) => {
     return jobId;
   }
 
+  async function untilLogged(id: string, text: string): Promise<void> {
+    await until(`${id} to log "${text}"`, () => cluster.process(id).stderr.includes(text) || undefined);
+  }
+
   const killAll = () => Promise.all(cluster.coordinatorIds().map((id) => cluster.process(id).end('SIGKILL')));
 
   it('all members lose power during a write: they start by themselves, and keep what was acknowledged', async () => {
     const jobId = await submit('before-the-cut');
     await killAll();
     for (const id of cluster.coordinatorIds()) await tearNextCommit(cluster.dataOf(id));
-    for (const member of await Promise.all(cluster.coordinatorIds().map((id) => cluster.startCoordinator(id)))) {
-      await member.line('the last commit of the log was torn');
-    }
+    await Promise.all(cluster.coordinatorIds().map((id) => cluster.startCoordinator(id)));
+    for (const id of cluster.coordinatorIds()) await untilLogged(id, 'the last commit of the log was torn');
     await submit('after-the-cut');
     expect((await cluster.client.get(jobId)).state).toBe('ready');
     expect(new Set(await cluster.convergedHashes(size)).size).toBe(1);
@@ -95,7 +98,8 @@ describe.each([1, 3])('cluster (N=%i) and faults in the log', (size) => {
       await cluster.convergedHashes(size);
       await cluster.process('c2').end('SIGKILL');
       expect(damageLog(cluster.dataOf('c2'), 'to-be-damaged')).toBe(true);
-      await (await cluster.startCoordinator('c2')).line('records of the log are damaged');
+      await cluster.startCoordinator('c2');
+      await untilLogged('c2', 'records of the log are damaged');
       await submit('after-the-damage');
       await cluster.allHealthy();
       expect(new Set(await cluster.convergedHashes(size)).size).toBe(1);
@@ -115,10 +119,9 @@ describe.each([1, 3])('cluster (N=%i) and faults in the log', (size) => {
       // The checkpoint may include the entry already, and then the damage would be harmless.
       rmSync(join(cluster.dataOf('c1'), 'image'), { recursive: true });
       expect(damageLog(cluster.dataOf('c1'), 'to-be-damaged')).toBe(true);
-      const damaged = await cluster.startCoordinator('c1');
-      await damaged.line('000000000001.segment');
-      await damaged.line('synod cluster recover --accept-loss');
-      await damaged.end('SIGTERM');
+      await expect(cluster.startCoordinator('c1')).rejects.toThrow(
+        /\(1\).*000000000001\.segment.*damaged entries.*synod cluster recover --accept-loss/s,
+      );
 
       await expect(cluster.startMember('c1', ['--recover'])).rejects.toThrow('--accept-loss');
       await cluster.startMember('c1', ['--recover', '--accept-loss']);

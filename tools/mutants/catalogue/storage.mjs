@@ -120,10 +120,12 @@ export const STORAGE_MUTANTS = [
     quiet: QUIET_STORAGE,
   }),
   mutant({
-    id: 'p14-roster-written-once',
+    id: 'p14-peers-written-once',
     title: 'only one commit carries a new peer',
     quietBecause: 'no commit is lost',
-    edits: [edit(storage('log/segments/segment-log.ts'), 'const ROSTER_COPIES = 2;', 'const ROSTER_COPIES = 1;')],
+    edits: [
+      edit(storage('log/segments/segment-log.ts'), 'const IDENTITIES_COPIES = 2;', 'const IDENTITIES_COPIES = 1;'),
+    ],
     dies: IN_SEGMENTS,
     quiet: QUIET_STORAGE,
   }),

@@ -30,7 +30,6 @@ import type { TrimOptions } from './replica/trim-policy.js';
 import { buildCatchUp, restoreModules } from './snapshots/catch-up.js';
 import type { CatchUp } from './snapshots/catch-up.js';
 import type { SnapshotInbox, SnapshotSource } from './snapshots/snapshot-source.js';
-import { reportDamageOfLoneMember } from './state/damaged-log.js';
 import { EntryFailure } from './state/entry-failure.js';
 import { JobChanges } from './state/job-changes.js';
 import type { FindJob } from './state/job-lookup.js';
@@ -366,7 +365,6 @@ export class CoordinatorKernel implements Kernel, KernelInternals {
     this.stopClockReviews = this.timers.every(CLOCK_REVIEW_INTERVAL_MS, () => this.clock.review());
     this.replication.start(recovered);
     this.deletions.start();
-    reportDamageOfLoneMember(recovered, this.replicaStatus(), this.logger);
     this.stopLostStateReports = reportLostState({
       status: () => this.replicaStatus(),
       checkpoint: this.options.storage.checkpoint,

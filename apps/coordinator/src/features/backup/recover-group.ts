@@ -194,7 +194,10 @@ async function readFormerState(
     }
     const own = { directory: options.directory, log, found };
     const ordered = orderSurvivors(own, others, { acceptLoss: options.acceptLoss, logger: modules.logger });
-    await checkMajorityLost(identity, state.view.members ?? membersOf(identity), modules.security);
+    const memberSet = state.view.members ?? membersOf(identity);
+    // A lone member is its own majority, but can't go on if it has lost entries.
+    const isStuckAlone = memberSet.members.length === 1 && found.unknownSlots.length > 0;
+    if (!isStuckAlone) await checkMajorityLost(identity, memberSet, modules.security);
     await applyAll(state, own, ordered, written);
     return { state, identity };
   } finally {

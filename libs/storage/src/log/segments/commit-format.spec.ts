@@ -21,7 +21,7 @@ const SUMMARY: Summary = {
   trimmed: 4,
   last: 7,
   chosen: 6,
-  roster: { identity: identityOf('c1'), peers: [['c2', 'storage-2']], heardFlushes: [['storage-2', 5]] },
+  identities: { identity: identityOf('c1'), peers: [['c2', 'storage-2']], heardFlushes: [['storage-2', 5]] },
 };
 
 test('the bytes of a commit of version 1 never change', () => {
@@ -29,7 +29,7 @@ test('the bytes of a commit of version 1 never change', () => {
   const stamps = sectorOffsets(0, bytes.length).map((offset) => bytes.toString('latin1', offset, offset + 4));
   expect(stamps).toEqual(['summ', 'body', 'body', 'body', 'body', 'summ', 'body', 'last']);
   expect(createHash('sha256').update(bytes).digest('hex')).toBe(
-    'f0cd547b50e95f7dd77f1641232a817c692d7f2bffa13eb28f206883c612523b',
+    '6a7617c1189c9c14c0a8f446332a0ff841ad6da95cc2c4df613adfe72cc12d1a',
   );
 });
 

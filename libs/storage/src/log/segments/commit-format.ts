@@ -27,8 +27,8 @@ export interface Place {
   readonly offset: number;
 }
 
-/** The large part of the log's state. It seldom changes, so most commits leave it out. */
-export interface Roster {
+/** What the log knows about its own disk and its peers' disks. It is large and seldom changes, so most commits omit it. */
+export interface Identities {
   readonly identity: LogIdentity;
   readonly peers: readonly (readonly [NodeId, string])[];
   readonly heardFlushes: readonly (readonly [string, number])[];
@@ -55,7 +55,7 @@ export interface Summary {
   readonly trimmed: Slot;
   readonly last: Slot;
   readonly chosen: Slot;
-  readonly roster: Roster | undefined;
+  readonly identities: Identities | undefined;
 }
 
 /** A commit, and where its parts lie in its segment. */

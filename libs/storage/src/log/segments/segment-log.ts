@@ -10,7 +10,7 @@ import type { EncodedEntry } from '../entry-record.js';
 import type { SlotState } from '../recovery.js';
 import type { LogState, StoredLog } from '../stored-log.js';
 import { encodeCommit, nextPlace, SEGMENT_FORMAT_VERSION } from './commit-format.js';
-import type { Commit, Roster, Summary } from './commit-format.js';
+import type { Commit, Identities, Summary } from './commit-format.js';
 import { listSegments, SegmentFile } from './segment-file.js';
 import { scanSegments } from './segment-scan.js';
 import type { ScannedLog } from './segment-scan.js';
@@ -19,8 +19,8 @@ import { SlotIndex } from './slot-index.js';
 
 /** The log moves on to the next segment when a commit leaves less than this share of the current one. */
 const LEAST_SHARE_LEFT = 1 / 16;
-/** How many commits in a row carry the roster when it is due. One of them may be lost. */
-const ROSTER_COPIES = 2;
+/** How many commits in a row carry the identities when they are due. One of those commits may be lost. */
+const IDENTITIES_COPIES = 2;
 /** The most damaged slots that a report lists. */
 const MAX_REPORTED_SLOTS = 20;
 
@@ -34,7 +34,7 @@ export class SegmentLog implements StoredLog {
   readonly #logId: number;
   /** The last complete commit; undefined while a new log has none. */
   #last: Commit | undefined;
-  #rosterCopiesDue = ROSTER_COPIES;
+  #identitiesCopiesDue = IDENTITIES_COPIES;
 
   private constructor(
     public state: LogState,
@@ -145,16 +145,16 @@ export class SegmentLog implements StoredLog {
       trimmed: state.trimmedThroughSlot,
       last: state.lastSlot,
       chosen: state.chosenThroughSlot,
-      roster: this.#takeRosterIfDue(state, at.offset === 0),
+      identities: this.#takeIdentitiesIfDue(state, at.offset === 0),
     };
   }
 
-  /** The roster is due after each start, when it changes, and in each new segment, since older ones will be deleted. */
-  #takeRosterIfDue({ identity, peers, heardFlushes }: LogState, startsSegment: boolean): Roster | undefined {
+  /** The identities are due after a start, after a change, and in a new segment, since older ones will be deleted. */
+  #takeIdentitiesIfDue({ identity, peers, heardFlushes }: LogState, startsSegment: boolean): Identities | undefined {
     const hasChanged = peers !== this.state.peers || heardFlushes !== this.state.heardFlushes;
-    if (hasChanged || startsSegment) this.#rosterCopiesDue = ROSTER_COPIES;
-    if (this.#rosterCopiesDue === 0) return undefined;
-    this.#rosterCopiesDue -= 1;
+    if (hasChanged || startsSegment) this.#identitiesCopiesDue = IDENTITIES_COPIES;
+    if (this.#identitiesCopiesDue === 0) return undefined;
+    this.#identitiesCopiesDue -= 1;
     return { identity, peers: [...peers], heardFlushes: [...heardFlushes] };
   }
 

@@ -36,7 +36,7 @@ import type { StorageError } from '../../storage-error.js';
 import { entryMatches } from '../entry-record.js';
 import type { LogState } from '../stored-log.js';
 import { decodeCommit, isSamePlace, nextPlace, summaryRecordAt } from './commit-format.js';
-import type { Commit, Place, Roster, Summary } from './commit-format.js';
+import type { Commit, Place, Identities, Summary } from './commit-format.js';
 import {
   BLOCK_BYTES,
   contentOf,
@@ -82,8 +82,8 @@ class SegmentScan {
   async run(): Promise<ScannedLog> {
     const last = await this.#findLastCompleteCommit();
     const tail = await this.#inspectTail(nextPlace(last));
-    const roster = await this.#replayThrough(last);
-    const state = stateOf(last.summary, roster);
+    const identities = await this.#replayThrough(last);
+    const state = stateOf(last.summary, identities);
     this.#index.trim(state.trimmedThroughSlot);
     const damage = [...this.#damage].filter(([slot]) => this.#index.stateOf(slot) === 'unknown');
     return { state, index: this.#index, last, damage: new Map(damage), ...tail };
@@ -132,11 +132,11 @@ class SegmentScan {
     };
   }
 
-  /** Follows the chain from the oldest segment that is needed, and fills the index. Returns the latest roster. */
-  async #replayThrough(last: Commit): Promise<Roster> {
+  /** Follows the chain from the oldest segment that is needed, and fills the index. Returns the latest identities. */
+  async #replayThrough(last: Commit): Promise<Identities> {
     const { firstSegment, at: lastPlace, logId } = last.summary;
     let expected: Place = { segment: firstSegment, offset: 0 };
-    let roster: Roster | undefined;
+    let identities: Identities | undefined;
     for (let segment = firstSegment; segment <= lastPlace.segment; segment++) {
       for (const commit of await this.#commitsIn(this.#file(segment))) {
         const { summary } = commit;
@@ -146,14 +146,14 @@ class SegmentScan {
         }
         if (!isSamePlace(summary.at, expected)) this.#noteLostCommit(expected, summary);
         this.#addEntries(commit, await this.#load(segment));
-        roster = summary.roster ?? roster;
+        identities = summary.identities ?? identities;
         if (summary.nextSegmentBytes !== undefined) this.#checkSize(segment + 1, summary.nextSegmentBytes);
         if (isSamePlace(summary.at, lastPlace)) break;
         expected = nextPlace(commit);
       }
     }
-    if (roster === undefined) throw storeDamaged(this.directory, 'no commit has the identity of the log');
-    return roster;
+    if (identities === undefined) throw storeDamaged(this.directory, 'no commit has the identity of the log');
+    return identities;
   }
 
   /** Marks the slots of the unreadable commit at `place` as unknown. `next` is the first readable summary after it. */
@@ -228,16 +228,16 @@ class SegmentScan {
   }
 }
 
-function stateOf(summary: Summary, roster: Roster): LogState {
+function stateOf(summary: Summary, identities: Identities): LogState {
   return {
-    identity: roster.identity,
+    identity: identities.identity,
     flushes: summary.flushes,
     incarnation: summary.incarnation,
     promised: summary.promised,
     trimmedThroughSlot: summary.trimmed,
     lastSlot: summary.last,
     chosenThroughSlot: summary.chosen,
-    peers: new Map(roster.peers),
-    heardFlushes: new Map(roster.heardFlushes),
+    peers: new Map(identities.peers),
+    heardFlushes: new Map(identities.heardFlushes),
   };
 }
