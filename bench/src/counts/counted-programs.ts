@@ -1,3 +1,4 @@
+import { setTimeout as pause } from 'node:timers/promises';
 import type { HandlerJob, SynodClient } from '@synod/client';
 import type { Place } from '../peers/job-library.js';
 import { loadClient } from '../peers/synod.js';
@@ -5,6 +6,11 @@ import { loadClient } from '../peers/synod.js';
 const HANDLER = 'noop';
 const BATCH_JOBS = 100;
 const PAYLOAD_TEXT_LENGTH = 190;
+/**
+ * The pause after a lone job. It outlasts every wait in which a coordinator gathers reports or acknowledgements, so
+ * that a fast machine shares no more work between jobs than a slow one.
+ */
+const LONE_PAUSE_MS = 30;
 
 /** Submits jobs. A job or batch has finished before the next is submitted, so no log entry is shared by chance. */
 export class CountedClient {
@@ -20,7 +26,10 @@ export class CountedClient {
   }
 
   async runAlone(jobs: number): Promise<void> {
-    for (let job = 0; job < jobs; job++) await this.client.run(this.nextJob());
+    for (let job = 0; job < jobs; job++) {
+      await this.client.run(this.nextJob());
+      await pause(LONE_PAUSE_MS);
+    }
   }
 
   async runInBatches(jobs: number): Promise<void> {
