@@ -6,7 +6,6 @@ export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 /** Wraps the platform's timers, so that they accept any delay or interval. A delay of Infinity never ends. */
 export function withLongDelays(timers: Timers): Timers {
   const after = (delayMs: number, callback: () => void): CancelTimer => {
-    if (delayMs <= LONGEST_TIMER_MS) return timers.after(Math.max(0, delayMs), callback);
     if (delayMs === Infinity) return () => undefined;
     const isTooLong = delayMs > LONGEST_TIMER_MS;
     if (!isTooLong) return timers.after(Math.max(0, delayMs), callback);
