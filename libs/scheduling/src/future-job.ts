@@ -14,14 +14,8 @@ export function futureJobClass(spec: JobSpec, jobId: string): ReadyClass {
   const { queue, workerLabels, resources, constraints, placement, placementKey, priority = 0 } = spec;
   const task: ReadyClass['task'] =
     spec.task.kind === 'handler' ? { kind: 'handler', handler: spec.task.handler } : { kind: spec.task.kind };
-  const job: ReadyJob = {
-    jobId,
-    revision: 0,
-    priority,
-    placement,
-    placementKey,
-    ...(spec.ownPlacement && { ownPlacement: true }),
-  };
+  const job: ReadyJob = { jobId, revision: 0, priority, placement, placementKey };
+  if (spec.ownPlacement) Object.assign(job, { ownPlacement: true });
   return {
     classKey: `future ${JSON.stringify([queue, task, workerLabels, resources, constraints])}`,
     queue,

@@ -192,13 +192,15 @@ export class Planner {
     this.plannedSubmissions += 1;
     const readyClass = futureJobClass(spec, `submission ${this.plannedSubmissions}`);
     const round = this.beginRound(view, eligible);
-    const holds = new HoldRound(round, view.workerHolds, this.options.holds.nowMs);
-    const workerIndex =
-      this.chooseWorker(round, readyClass, readyClass.first(), []) ??
-      new PrefetchRound(round, this.options.prefetch, holds).chooseForSubmission(readyClass, spec);
+    let workerIndex = this.chooseWorker(round, readyClass, readyClass.first(), []);
+    if (workerIndex === undefined) {
+      const holds = new HoldRound(round, view.workerHolds, this.options.holds.nowMs);
+      workerIndex = new PrefetchRound(round, this.options.prefetch, holds).chooseForSubmission(readyClass, spec);
+    }
     this.pools.dropUnused(round.roundNumber);
     if (workerIndex === undefined) return undefined;
-    if (rivals.some((rival) => workerFits(round.workers[workerIndex] as WorkerRecord, rival))) return undefined;
+    const worker = round.workers[workerIndex] as WorkerRecord;
+    if (rivals.some((rival) => workerFits(worker, rival))) return undefined;
     const proposed = this.reserve(round, readyClass, readyClass.first(), workerIndex, []);
     // The submission may be refused or turn out to be a repeat. Its worker must then keep its turn.
     this.tieBreakIndex = round.tieBreakIndex;
@@ -233,6 +235,7 @@ export class Planner {
    */
   private classesToPlan(view: PlannerView): ReadyClass[] | undefined {
     const classes: ReadyClass[] = [];
+    if (view.readyCount() === 0) return classes;
     let jobsRead = 0;
     for (const readyClass of view.readyClasses()) {
       for (const { jobId } of readyClass.jobs()) {
@@ -268,7 +271,7 @@ export class Planner {
     const accepts = memoize(workers.length, (workerIndex) => eligible((workers[workerIndex] as WorkerRecord).workerId));
     const ring = () => this.ring.current(workers, workersRevision);
     const { roundNumber, indexById, tieBreakIndex } = this;
-    const loads = loadsOf(workers, indexById, this.reservations, this.options.speeds);
+    const { loads, capacities, weights, trials } = loadsOf(workers, indexById, this.reservations, this.options.speeds);
     const queueLoads = new QueueLoads(view, indexById, this.reservations);
     this.queueLoads = queueLoads;
     return {
@@ -276,7 +279,10 @@ export class Planner {
       workers,
       workersRevision,
       indexById,
-      ...loads,
+      loads,
+      capacities,
+      weights,
+      trials,
       tieBreakIndex,
       accepts,
       ring,
@@ -305,9 +311,9 @@ export class Planner {
     const placed = { jobId, revision, queue: readyClass.queue, placementKey };
     // Avoid the workers on which an earlier attempt of this job was lost, because that may happen again. Use them only
     // if no other suitable worker has room.
-    const avoided = job.lostOn?.filter((workerId) => isOpen(round, workerId)) ?? [];
+    const avoided = job.lostOn?.filter((workerId) => isOpen(round, workerId));
     const elsewhere =
-      avoided.length === 0
+      avoided === undefined || avoided.length === 0
         ? undefined
         : this.pools.of(round, readyClass, [...avoided, ...closed]).choose(round, placement, placed);
     return elsewhere ?? this.pools.of(round, readyClass, closed).choose(round, placement, placed);

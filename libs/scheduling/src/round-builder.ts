@@ -41,7 +41,7 @@ export function loadsOf(
  * are computed only when the planner first asks for them.
  */
 export class QueueLoads {
-  private readonly byQueue = new Map<string, Int32Array>();
+  private byQueue: Map<string, Int32Array> | undefined = undefined;
 
   constructor(
     private readonly view: Pick<JobsView, 'activeInQueue'>,
@@ -50,6 +50,7 @@ export class QueueLoads {
   ) {}
 
   of(queue: string): Int32Array {
+    this.byQueue ??= new Map();
     const known = this.byQueue.get(queue);
     if (known !== undefined) return known;
     const loads = new Int32Array(this.indexById.size);
@@ -65,7 +66,7 @@ export class QueueLoads {
 
   /** Records that the plan assigned a job of this queue to the worker. */
   placed(queue: string, workerIndex: number): void {
-    const loads = this.byQueue.get(queue);
+    const loads = this.byQueue?.get(queue);
     if (loads !== undefined) loads[workerIndex] = (loads[workerIndex] as number) + 1;
   }
 }

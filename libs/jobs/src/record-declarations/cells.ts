@@ -22,7 +22,7 @@ function cells<Value>({ name, is, mix, equal = isSame }: Kind<Value>): Shape<Val
       if (!Array.isArray(column) || (column.length !== count && column.length !== 1)) {
         throw damaged(`has no column of ${name}`);
       }
-      for (const value of column) if (!is(value)) throw damaged(`has something else in place of ${name}`);
+      if (!column.every(is)) throw damaged(`has something else in place of ${name}`);
       return column as readonly Value[];
     },
     mix,

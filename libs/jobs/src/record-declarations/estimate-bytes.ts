@@ -20,7 +20,9 @@ export function estimateBytes(value: unknown): number {
   // Most items and fields are simple values, so the loops measure those without a recursive call.
   let bytes = VALUE_BYTES;
   if (Array.isArray(value)) {
-    for (const item of value as readonly unknown[]) {
+    // The arrays are of many kinds, and for those `for...of` allocates an object for each item.
+    for (let at = 0; at < value.length; at += 1) {
+      const item: unknown = value[at];
       if (typeof item === 'object') bytes += estimateBytes(item);
       else bytes += typeof item === 'string' ? VALUE_BYTES + item.length : VALUE_BYTES;
     }

@@ -244,22 +244,20 @@ export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
       const different = areEqual(values, equal) ? values.slice(0, 1) : values;
       const lengths: number[] = [];
       const items: Item[] = [];
-      for (const value of different) {
+      // Decoded lists are arrays of many kinds, and for those `for...of` allocates an object for each item.
+      different.forEach((value) => {
         assert(value.length <= MAX_LIST_ITEMS, 'a list can be read back');
         lengths.push(value.length);
-        for (const it of value) items.push(it);
-      }
+        for (let at = 0; at < value.length; at += 1) items.push(value[at] as Item);
+      });
       return [lengths, items.length === 0 ? ABSENT : item.write(items)];
     },
     read(column, count) {
       const columns = listOf(column, 'has no list');
       const lengths = listOf(columns[0], 'has a list without its length') as readonly number[];
       if (lengths.length !== count && lengths.length !== 1) throw damaged('does not say the lengths of all lists');
-      let size = 0;
-      for (const length of lengths) {
-        if (!isListLength(length)) throw damaged('has a list without its length');
-        size += length;
-      }
+      if (!lengths.every(isListLength)) throw damaged('has a list without its length');
+      const size = lengths.reduce((sum, length) => sum + length, 0);
       const items = size === 0 ? EMPTY : item.read(columns[1], size);
       if (items.length !== size) return listsOfOneItem(items[0] as Item, lengths);
       if (lengths.length === 1) return [items];
@@ -268,7 +266,7 @@ export function list<Item>(item: Shape<Item>): Shape<readonly Item[]> {
     },
     mix(lanes, value) {
       lanes.word(value.length);
-      for (const it of value) item.mix(lanes, it);
+      for (let at = 0; at < value.length; at += 1) item.mix(lanes, value[at] as Item);
     },
     equal,
     levels: listLevels(item.levels),

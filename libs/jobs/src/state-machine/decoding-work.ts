@@ -11,6 +11,7 @@ import type { JobPack } from '../model/storage/job-pack.js';
 /** Estimates the bytes of stored jobs that applying the command decodes. */
 export function decodedBytesOf(state: JobsState, command: Command): number {
   if (command.type === 'reportAttempts') {
+    if (state.backlog.called.isEmpty) return 0;
     const work = new DecodingWork(state);
     for (const report of command.reports) work.addReport(report);
     return work.bytes;
@@ -28,6 +29,8 @@ export function splitByDecodedBytes(
   reports: readonly AttemptReport[],
   maxBytes: number,
 ): (readonly AttemptReport[])[] {
+  // Only the report of a called job decodes anything.
+  if (state.backlog.called.isEmpty && reports.length > 0) return [reports];
   const chunks: (readonly AttemptReport[])[] = [];
   let work = new DecodingWork(state);
   let from = 0;

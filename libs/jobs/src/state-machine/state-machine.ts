@@ -240,10 +240,10 @@ class StateMachine implements CheckedJobsStateMachine {
     const { state } = this;
     assert(slot === state.appliedSlot + 1, 'I5 slots are applied once, in order', () => `${slot}`);
     // Check all commands before applying any: a replica that can't apply an entry must stop with its state unchanged.
-    for (const [index, envelope] of commands.entries()) {
+    commands.forEach((envelope, index) => {
       this.commandIndex = index;
       assertApplicable(envelope, this.options);
-    }
+    });
     const entry: EntryContext = {
       slot,
       timeMs: state.timeMs,

@@ -571,8 +571,10 @@ export type CommandType = Command['type'];
 
 export const COMMAND_TYPES = Object.keys(COMMANDS) as readonly CommandType[];
 
+const KNOWN_TYPES: ReadonlySet<unknown> = new Set(COMMAND_TYPES);
+
 export function isCommandType(type: unknown): type is CommandType {
-  return typeof type === 'string' && Object.hasOwn(COMMANDS, type);
+  return KNOWN_TYPES.has(type);
 }
 
 /**

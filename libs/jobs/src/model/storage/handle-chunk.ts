@@ -15,6 +15,11 @@ export class HandleChunk {
     this.handles = new Int32Array(capacity);
   }
 
+  /** True if the chunk has never had to grow beyond the capacity of a new list. */
+  get isSmall(): boolean {
+    return this.handles.length === FIRST_CAPACITY;
+  }
+
   get last(): JobHandle {
     return this.handles[this.size - 1] as JobHandle;
   }

@@ -43,7 +43,8 @@ const jobRow = record({
 /** A job as it is stored in a checkpoint. A finished job also stores its rank in the order in which jobs finished. */
 export type JobRow = ValueOf<typeof jobRow>;
 
-const NO_ATTEMPTS: readonly AttemptEntry[] = Object.freeze([]);
+/** The array is not frozen, because one frozen array makes every loop over attempts several times slower. */
+const NO_ATTEMPTS: readonly AttemptEntry[] = [];
 
 /** The fields of a spec other than its task. */
 export type JobTerms = Omit<JobSpec, 'task'>;

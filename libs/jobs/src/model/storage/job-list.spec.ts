@@ -40,6 +40,9 @@ describe('a job list', () => {
             if (removes) model.delete(job);
             else model.add(job);
           }
+          // A search starts where the last one ended, and the step has just moved the jobs at that position.
+          const neighbours = all.slice(from, from + 20);
+          expect(neighbours.map((job) => list.has(job.handle))).toEqual(neighbours.map((job) => model.has(job)));
         }
 
         const expected = [...model].sort(byKey).map(({ handle }) => handle);
@@ -56,6 +59,18 @@ describe('a job list', () => {
       }),
       { numRuns: 20 },
     );
+  });
+
+  it('has none of its earlier jobs after it was emptied and filled again', () => {
+    const handles = new JobHandles();
+    const list = new JobList(handles);
+    const earlier = [0, 1].map((index) => handles.issue({ slot: 1, index }));
+    for (const handle of earlier) list.insert(handle);
+    for (const handle of earlier) list.remove(handle);
+    const later = handles.issue({ slot: 2, index: 0 });
+    list.insert(later);
+    expect(earlier.map((handle) => list.has(handle))).toEqual([false, false]);
+    expect([...list.ascending()]).toEqual([later]);
   });
 
   it('does not confuse two handles with the same job id', () => {

@@ -35,10 +35,13 @@ export class JobList {
   private chunks: HandleChunk[] = [];
   private count = 0;
   /**
-   * Where the last `find` or `remove` ended. Jobs are mostly handled in order, so the next job is usually at this
-   * position or right behind it. The position is only a guess, and may be outdated.
+   * The position at which the last search ended. Jobs are mostly handled in order, so `find` and `remove` first try
+   * this position and the next one. Inserts and removals don't adjust it.
    */
-  private recent = START;
+  private chunkAt = 0;
+  private offset = 0;
+  /** The small chunk that was emptied last. In an idle cluster, each job would otherwise allocate one for each list. */
+  private spare: HandleChunk | undefined = undefined;
 
   constructor(
     private readonly handles: JobHandles,
@@ -61,11 +64,15 @@ export class JobList {
     return this.find(this.keyOf(handle)) === handle;
   }
 
-  find(key: SortKey): JobHandle | undefined {
-    const recent = this.handleAt(this.recent);
+  /** A key without a rank has the rank 0. */
+  find(key: SortKey | JobOrder): JobHandle | undefined {
+    const recent = this.currentHandle();
     if (recent !== undefined && this.compare(recent, key) === 0) return recent;
-    this.recent = this.seekNearRecent(key);
-    const handle = this.handleAt(this.recent);
+    this.offset += 1;
+    const next = this.currentHandle();
+    if (next !== undefined && this.compare(next, key) === 0) return next;
+    this.seek(key);
+    const handle = this.currentHandle();
     return handle !== undefined && this.compare(handle, key) === 0 ? handle : undefined;
   }
 
@@ -75,7 +82,8 @@ export class JobList {
       this.append(handle);
     } else {
       const key = this.keyOf(handle);
-      const { chunkAt, offset } = this.seek(key);
+      this.seek(key);
+      const { chunkAt, offset } = this;
       const chunk = this.chunk(chunkAt);
       if (this.compare(chunk.at(offset), key) === 0) return false;
       if (chunk.size === CHUNK_CAPACITY) {
@@ -90,15 +98,12 @@ export class JobList {
 
   /** Returns false if the job was not in the list. */
   remove(handle: JobHandle): boolean {
-    if (this.handleAt(this.recent) !== handle) {
-      this.recent = this.seekNearRecent(this.keyOf(handle));
-      if (this.handleAt(this.recent) !== handle) return false;
-    }
-    const { chunkAt, offset } = this.recent;
+    if (this.currentHandle() !== handle && this.find(this.keyOf(handle)) !== handle) return false;
+    const { chunkAt, offset } = this;
     const chunk = this.chunk(chunkAt);
     chunk.remove(offset);
     this.count -= 1;
-    if (chunk.size === 0) this.chunks.splice(chunkAt, 1);
+    if (chunk.size === 0) this.dropEmpty(chunkAt);
     else if (chunk.size <= SPARSE_SIZE && !this.mergeIntoPrevious(chunkAt)) this.mergeIntoPrevious(chunkAt + 1);
     return true;
   }
@@ -111,15 +116,15 @@ export class JobList {
 
   /** Counts the jobs that sort before `key`. Takes time linear in the number of chunks. */
   countBefore(key: SortKey): number {
-    const { chunkAt, offset } = this.seek(key);
-    let count = offset;
-    for (let at = 0; at < chunkAt; at += 1) count += this.chunk(at).size;
+    this.seek(key);
+    let count = this.offset;
+    for (let at = 0; at < this.chunkAt; at += 1) count += this.chunk(at).size;
     return count;
   }
 
   /** Yields the jobs in order, from the first that doesn't sort before `from`. */
   *ascending(from?: SortKey): IterableIterator<JobHandle> {
-    const start = from === undefined ? START : this.seek(from);
+    const start = from === undefined ? START : this.positionOf(from);
     for (let chunkAt = start.chunkAt; chunkAt < this.chunks.length; chunkAt += 1) {
       const chunk = this.chunk(chunkAt);
       for (let at = chunkAt === start.chunkAt ? start.offset : 0; at < chunk.size; at += 1) yield chunk.at(at);
@@ -128,23 +133,19 @@ export class JobList {
 
   /** Yields the jobs in reverse order, from the last that sorts before `below`. */
   *descending(below?: SortKey): IterableIterator<JobHandle> {
-    const end = below === undefined ? this.end : this.seek(below);
+    const end = below === undefined ? { chunkAt: this.chunks.length, offset: 0 } : this.positionOf(below);
     for (let chunkAt = end.chunkAt; chunkAt >= 0; chunkAt -= 1) {
       const size = chunkAt === end.chunkAt ? end.offset : this.chunk(chunkAt).size;
       for (let at = size - 1; at >= 0; at -= 1) yield this.chunk(chunkAt).at(at);
     }
   }
 
-  private get end(): Position {
-    return { chunkAt: this.chunks.length, offset: 0 };
-  }
-
   private chunk(chunkAt: number): HandleChunk {
     return this.chunks[chunkAt] as HandleChunk;
   }
 
-  private handleAt({ chunkAt, offset }: Position): JobHandle | undefined {
-    return this.chunks[chunkAt]?.peek(offset);
+  private currentHandle(): JobHandle | undefined {
+    return this.chunks[this.chunkAt]?.peek(this.offset);
   }
 
   private keyOf(handle: JobHandle): SortKey {
@@ -153,7 +154,7 @@ export class JobList {
   }
 
   /** Returns a negative number if the job sorts before `key`, and 0 if it has that key. */
-  private compare(handle: JobHandle, { rank, slot, index }: SortKey): number {
+  private compare(handle: JobHandle, { rank = 0, slot, index }: JobOrder & Partial<SortKey>): number {
     const { slots, indexes } = this.handles;
     return (this.ranks?.get(handle) ?? 0) - rank || slots.get(handle) - slot || indexes.get(handle) - index;
   }
@@ -167,27 +168,30 @@ export class JobList {
     return (byRank || slots.get(handle) - slots.get(last) || indexes.get(handle) - indexes.get(last)) > 0;
   }
 
-  /** Finds the first job that doesn't sort before `key`. Most jobs join at the end and leave at the start. */
-  private seek(key: SortKey): Position {
-    const last = this.last();
-    if (last === undefined || this.compare(last, key) < 0) return this.end;
-    if (this.compare(this.chunk(0).at(0), key) >= 0) return START;
-    const chunkAt = firstIndex(this.chunks.length, (at) => this.compare(this.chunk(at).last, key) >= 0);
-    const chunk = this.chunk(chunkAt);
-    return { chunkAt, offset: firstIndex(chunk.size, (at) => this.compare(chunk.at(at), key) >= 0) };
+  /** Moves the list's position to the first job that doesn't sort before `key`. */
+  private seek(key: SortKey | JobOrder): void {
+    this.chunkAt = firstIndex(this.chunks.length, (at) => this.compare(this.chunk(at).last, key) >= 0);
+    const chunk = this.chunks[this.chunkAt];
+    // Most jobs leave at the start.
+    const isAtStart = chunk === undefined || this.compare(chunk.at(0), key) >= 0;
+    this.offset = isAtStart ? 0 : firstIndex(chunk.size, (at) => this.compare(chunk.at(at), key) >= 0);
   }
 
-  /** Like `seek`, but first tries the position behind the recent one. */
-  private seekNearRecent(key: SortKey): Position {
-    const next = { chunkAt: this.recent.chunkAt, offset: this.recent.offset + 1 };
-    const handle = this.handleAt(next);
-    return handle !== undefined && this.compare(handle, key) === 0 ? next : this.seek(key);
+  private positionOf(key: SortKey): Position {
+    this.seek(key);
+    return { chunkAt: this.chunkAt, offset: this.offset };
+  }
+
+  private dropEmpty(chunkAt: number): void {
+    const [chunk] = this.chunks.splice(chunkAt, 1) as [HandleChunk];
+    if (chunk.isSmall) this.spare = chunk;
   }
 
   private append(handle: JobHandle): void {
     let chunk = this.chunks.at(-1);
     if (chunk === undefined) {
-      chunk = new HandleChunk();
+      chunk = this.spare ?? new HandleChunk();
+      this.spare = undefined;
       // A literal has no spare capacity, which `push` would add to each of many small lists.
       this.chunks = [chunk];
     } else if (chunk.size === CHUNK_CAPACITY) {

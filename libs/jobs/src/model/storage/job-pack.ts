@@ -46,7 +46,7 @@ export function splitJob(job: JobEntry): JobToPack {
   const { slot, index, spec } = job;
   const text = payloadOf(spec);
   const payload = text !== '' && isCanonicalBase64(text) ? text : undefined;
-  const fields = { ...job.toRow(), jobId: '', spec: payload === undefined ? spec : withPayload(spec, '') };
+  const fields = Object.assign(job.toRow(), { jobId: '', spec: payload === undefined ? spec : withPayload(spec, '') });
   return { slot, index, fields, payload };
 }
 

@@ -44,9 +44,12 @@ export function staysOnHeap({ part, parts }: JobEntry): boolean {
 export function textSurcharge(spec: JobSpec): number {
   const { task, labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs, onFailure } = spec;
   let own = task.kind === 'workflow' ? stepsSurcharge(task.steps) : extraBytes(task, payloadOf(spec));
-  for (const value of [labels, workerLabels, placementKey, limitKey, uniqueKey, constraints, inputs]) {
-    if (value !== undefined && value !== '') own += extraBytes(value, '');
-  }
+  own += extraBytes(labels, '') + extraBytes(workerLabels, '');
+  if (placementKey !== '') own += extraBytes(placementKey, '');
+  if (limitKey !== undefined) own += extraBytes(limitKey, '');
+  if (uniqueKey !== undefined) own += extraBytes(uniqueKey, '');
+  if (constraints !== undefined) own += extraBytes(constraints, '');
+  if (inputs !== undefined) own += extraBytes(inputs, '');
   return (isParent(spec) ? HEAP_WEIGHT * own : own) + (onFailure === undefined ? 0 : textSurcharge(onFailure));
 }
 

@@ -21,6 +21,8 @@ export interface FoundJobs {
 /** Lists of jobs, indexed by a string such as a queue name, schedule id or worker id. */
 export class JobsByWord {
   private readonly lists = new Map<string, JobList>();
+  /** The word whose list was emptied last. That list is kept, because the next job will probably join it. */
+  private lastEmptied: string | undefined = undefined;
 
   constructor(private readonly handles: JobHandles) {}
 
@@ -37,7 +39,11 @@ export class JobsByWord {
 
   remove(word: string, job: JobEntry): void {
     const list = this.lists.get(word);
-    if (list?.remove(job.handle) === true && list.size === 0) this.lists.delete(word);
+    if (list?.remove(job.handle) !== true || list.size > 0 || word === this.lastEmptied) return;
+    if (this.lastEmptied !== undefined && this.lists.get(this.lastEmptied)?.size === 0) {
+      this.lists.delete(this.lastEmptied);
+    }
+    this.lastEmptied = word;
   }
 
   /** The total number of entries in all lists, for invariant checks. */

@@ -167,7 +167,7 @@ export class JobTable {
 
   private handleOf(jobId: JobId): JobHandle | undefined {
     const id = parseJobId(jobId);
-    return id?.groupId === this.groupId ? this.jobs.find(keyOfId(id)) : undefined;
+    return id?.groupId === this.groupId ? this.jobs.find(id) : undefined;
   }
 
   add(job: JobEntry): void {

@@ -19,7 +19,7 @@ import type { ReadyLists } from './ready-list.js';
 export class ReadyClassEntry implements ReadyClass, ReadyOrder {
   /**
    * `priority`, `slot` and `index` are copied from the first job of this group of ready jobs. `ReadyIndex` sorts the
-   * groups by these fields, so remove the group from that sorted list before changing them.
+   * groups by these fields, so they must not change while the group is in that sorted list with others.
    */
   priority = 0;
   slot = 0;
@@ -43,6 +43,12 @@ export class ReadyClassEntry implements ReadyClass, ReadyOrder {
     this.workerLabels = spec.workerLabels;
     this.resources = spec.resources;
     this.constraints = spec.constraints;
+  }
+
+  sortBy({ priority, slot, index }: ReadyOrder): void {
+    this.priority = priority;
+    this.slot = slot;
+    this.index = index;
   }
 
   first(): ReadyJob {
@@ -122,20 +128,23 @@ export class ReadyIndex {
   remove(job: JobEntry): void {
     const { classKey } = job;
     const readyClass = this.byKey.get(classKey);
-    const led = readyClass !== undefined && readyClass.slot === job.slot && readyClass.index === job.index;
-    if (led) this.inOrder.remove(readyClass);
     assert(readyClass?.ready.remove(job) === true, 'ready job is in its class', () => job.jobId);
-    const first = readyClass.ready.first();
-    if (first === undefined) this.byKey.delete(classKey);
-    else if (led) this.file(readyClass, first);
+    if (readyClass.slot === job.slot && readyClass.index === job.index) this.refile(readyClass);
     this.count -= 1;
   }
 
+  /** Moves a group of ready jobs whose first job has left, or drops the group if it is empty. */
+  private refile(readyClass: ReadyClassEntry): void {
+    const first = readyClass.ready.first();
+    if (first !== undefined && this.inOrder.size === 1) return readyClass.sortBy(first);
+    this.inOrder.remove(readyClass);
+    if (first === undefined) this.byKey.delete(readyClass.classKey);
+    else this.file(readyClass, first);
+  }
+
   /** Inserts a group of ready jobs into the sorted list of groups, using the group's first job as the sort key. */
-  private file(readyClass: ReadyClassEntry, { priority, slot, index }: ReadyOrder): void {
-    readyClass.priority = priority;
-    readyClass.slot = slot;
-    readyClass.index = index;
+  private file(readyClass: ReadyClassEntry, first: ReadyOrder): void {
+    readyClass.sortBy(first);
     assert(this.inOrder.insert(readyClass), 'a job leads one class', () => readyClass.classKey);
   }
 

@@ -67,8 +67,8 @@ export class ReadyList {
 
   private refOf(handle: JobHandle | undefined): ReadyRef | undefined {
     if (handle === undefined) return undefined;
-    const { slot, index } = this.lists.store.handles.orderOf(handle);
+    const { slots, indexes } = this.lists.store.handles;
     // Subtracting from 0 avoids the negative zero that negating a rank of 0 would give.
-    return { handle, priority: 0 - this.lists.ranks.get(handle), slot, index };
+    return { handle, priority: 0 - this.lists.ranks.get(handle), slot: slots.get(handle), index: indexes.get(handle) };
   }
 }

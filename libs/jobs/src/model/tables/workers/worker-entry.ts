@@ -144,9 +144,10 @@ export class WorkerEntry extends Row {
   }
 
   toRecord(): WorkerRecord {
+    if (this.record !== undefined) return this.record;
     const described = this.description;
     const surplusAttempts = Math.min(this.prefetchedCount, Math.max(0, this.activeJobs.size - described.capacity));
-    this.record ??= {
+    const record: { -readonly [Field in keyof WorkerRecord]: WorkerRecord[Field] } = {
       workerId: described.workerId,
       incarnation: described.incarnation,
       labels: described.labels,
@@ -156,7 +157,6 @@ export class WorkerEntry extends Row {
       handlers: described.handlers,
       version: described.version,
       host: described.host,
-      ...(described.token === undefined ? {} : { token: described.token }),
       state: this.state,
       coordinatorId: this.coordinatorId,
       registeredAtMs: this.registeredAtMs,
@@ -167,10 +167,12 @@ export class WorkerEntry extends Row {
       activeAttempts: this.activeJobs.size - surplusAttempts,
       lostAtMs: this.state === 'lost' ? this.loss?.lostAtMs : undefined,
       movedJobs: this.state === 'lost' ? (this.loss?.movedJobs ?? 0) : 0,
-      ...(this.held === undefined ? {} : { heldResources: this.held }),
-      ...(surplusAttempts === 0 ? {} : { surplusAttempts }),
     };
-    return this.record;
+    if (described.token !== undefined) record.token = described.token;
+    if (this.held !== undefined) record.heldResources = this.held;
+    if (surplusAttempts > 0) record.surplusAttempts = surplusAttempts;
+    this.record = record;
+    return record;
   }
 
   /** Whether the job's active attempt belongs to an earlier process of this worker, and is about to be lost. */

@@ -84,6 +84,7 @@ export class WorkerTable {
 
   /** The holds on all workers, oldest first. */
   holds(): WorkerHold[] {
+    if (this.holdsById.size === 0) return [];
     return [...this.holdsById.values()].sort(
       (left, right) => left.sinceMs - right.sinceMs || compareText(left.workerId, right.workerId),
     );
