@@ -7,12 +7,13 @@ export const LONGEST_TIMER_MS = 2 ** 31 - 1;
 export function withLongDelays(timers: Timers): Timers {
   const after = (delayMs: number, callback: () => void): CancelTimer => {
     if (delayMs === Infinity) return () => undefined;
-    const isTooLong = delayMs > LONGEST_TIMER_MS;
-    if (!isTooLong) return timers.after(Math.max(0, delayMs), callback);
-    let cancel = timers.after(LONGEST_TIMER_MS, () => {
-      cancel = after(delayMs - LONGEST_TIMER_MS, callback);
-    });
-    return () => cancel();
+    if (delayMs > LONGEST_TIMER_MS) {
+      let cancel = timers.after(LONGEST_TIMER_MS, () => {
+        cancel = after(delayMs - LONGEST_TIMER_MS, callback);
+      });
+      return () => cancel();
+    }
+    return timers.after(Math.max(0, delayMs), callback);
   };
   const every = (intervalMs: number, callback: () => void): CancelTimer => {
     if (intervalMs <= LONGEST_TIMER_MS) return timers.every(Math.max(1, intervalMs), callback);

@@ -32,11 +32,7 @@ export class HashLanes {
   /** Adds a safe integer, or the value undefined, to the hash. */
   integer(value: number | undefined): this {
     if (value === undefined) return this.word(0x5f3759df);
-    const low = value | 0;
-    const high = Math.floor(value / 2 ** 32) ^ 0x10000000;
-    this.a = mixIntoA(mixIntoA(this.a, low), high);
-    this.b = mixIntoB(mixIntoB(this.b, low), high);
-    return this;
+    return this.word(value | 0).word(Math.floor(value / 2 ** 32) ^ 0x10000000);
   }
 
   flag(value: boolean): this {
@@ -46,10 +42,10 @@ export class HashLanes {
   text(value: string): this {
     const length = value.length;
     this.textUnits += length;
+    this.word(length);
     const even = length & ~1;
     // Payloads make this the hottest loop of a checkpoint, and local variables stay in registers.
-    let a = mixIntoA(this.a, length);
-    let b = mixIntoB(this.b, length);
+    let { a, b } = this;
     for (let at = 0; at < even; at += 2) {
       const pair = value.charCodeAt(at) | (value.charCodeAt(at + 1) << 16);
       a = mixIntoA(a, pair);

@@ -3,20 +3,18 @@ import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { WorkerDescription } from '../../model/records/worker.js';
 import { placementOf } from '../../model/records/placement.js';
-import { FEATURE_LABEL_PREFIX } from '../../model/records/journal-needs.js';
+import { supportsFeature } from './worker-features.js';
 
 // A prefetched attempt is assigned to a worker that is full, and waits there until another attempt ends. See ADR 0026.
 // The rules in this file decide what a log command does, so changing one needs a new feature level.
 
-/** The label is looked up for every assignment, and `supportsFeature` would build and hash its name each time. */
-const PREFETCH_LABEL = `${FEATURE_LABEL_PREFIX}prefetch`;
 const PREFETCHED_PER_CAPACITY = 4;
 /** The most attempts that any worker may have beyond its capacity. */
 export const MAX_PREFETCHED = 64;
 
 /** Returns how many attempts the worker may have beyond its capacity. */
 export function prefetchLimit(worker: Pick<WorkerDescription, 'capacity' | 'labels' | 'runsExec'>): number {
-  if (!Object.hasOwn(worker.labels, PREFETCH_LABEL)) return 0;
+  if (!supportsFeature(worker.labels, 'prefetch')) return 0;
   // A handler can finish dozens of jobs in the time that the log takes for one report and one assignment.
   if (!worker.runsExec) return MAX_PREFETCHED;
   return Math.min(MAX_PREFETCHED, PREFETCHED_PER_CAPACITY * worker.capacity);

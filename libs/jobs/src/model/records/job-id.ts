@@ -48,22 +48,22 @@ export function mintJobId(groupId: number, slot: number, index: number): JobId {
   // memory.
   return String.fromCharCode(
     PREFIX_CODE,
-    CODES[(groupId >> 5) & 31] as number,
-    CODES[groupId & 31] as number,
-    CODES[(high >> 20) & 31] as number,
-    CODES[(high >> 15) & 31] as number,
-    CODES[(high >> 10) & 31] as number,
-    CODES[(high >> 5) & 31] as number,
-    CODES[high & 31] as number,
-    CODES[(low >> 20) & 31] as number,
-    CODES[(low >> 15) & 31] as number,
-    CODES[(low >> 10) & 31] as number,
-    CODES[(low >> 5) & 31] as number,
-    CODES[low & 31] as number,
-    CODES[(index >> 15) & 31] as number,
-    CODES[(index >> 10) & 31] as number,
-    CODES[(index >> 5) & 31] as number,
-    CODES[index & 31] as number,
+    code(groupId >> 5),
+    code(groupId),
+    code(high >> 20),
+    code(high >> 15),
+    code(high >> 10),
+    code(high >> 5),
+    code(high),
+    code(low >> 20),
+    code(low >> 15),
+    code(low >> 10),
+    code(low >> 5),
+    code(low),
+    code(index >> 15),
+    code(index >> 10),
+    code(index >> 5),
+    code(index),
   );
 }
 
@@ -76,6 +76,10 @@ export function parseJobId(text: string): JobIdComponents | undefined {
   const index = digits(text, 13, 17);
   if (groupId < 0 || high < 0 || low < 0 || index < 0) return undefined;
   return { groupId, slot: high * HALF_SLOT + low, index };
+}
+
+function code(value: number): number {
+  return CODES[value & 31] as number;
 }
 
 /** Parses up to five base32 digits as a number. Returns -1 if a character is not a digit. */

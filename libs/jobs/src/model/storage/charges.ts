@@ -85,7 +85,7 @@ export function attemptsCharge({
   readonly attempts: readonly { readonly end: AttemptEnd | undefined }[];
   readonly journal?: Journal | undefined;
 }): number {
-  let bytes = journal === undefined ? 0 : journalCharge(journal);
+  let bytes = journalCharge(journal);
   for (const { end } of attempts) if (end !== undefined) bytes += attemptCharge(end);
   return bytes;
 }

@@ -47,10 +47,10 @@ export function decodeBase64Into(text: string, target: Uint8Array, offset: numbe
   const end = offset + decodedLength(text);
   for (let from = 0, to = offset; to < end; from += 4, to += 3) {
     const bits =
-      ((DIGIT_VALUES[digits[from] as number] as number) << 18) |
-      ((DIGIT_VALUES[digits[from + 1] as number] as number) << 12) |
-      ((DIGIT_VALUES[digits[from + 2] as number] as number) << 6) |
-      (DIGIT_VALUES[digits[from + 3] as number] as number);
+      (valueAt(digits, from) << 18) |
+      (valueAt(digits, from + 1) << 12) |
+      (valueAt(digits, from + 2) << 6) |
+      valueAt(digits, from + 3);
     target[to] = bits >> 16;
     if (to + 1 < end) target[to + 1] = bits >> 8;
     if (to + 2 < end) target[to + 2] = bits;
@@ -58,22 +58,31 @@ export function decodeBase64Into(text: string, target: Uint8Array, offset: numbe
 }
 
 export function encodeBase64({ buffer, start, end }: ByteRange): string {
-  const length = Math.ceil((end - start) / 3) * 4;
+  const bytes = buffer.subarray(start, end);
+  const length = Math.ceil(bytes.length / 3) * 4;
   const digits = bufferFor(length);
-  for (let from = start, to = 0; to < length; from += 3, to += 4) {
-    const hasSecond = from + 1 < end;
-    const hasThird = from + 2 < end;
-    let bits = (buffer[from] as number) << 16;
-    if (hasSecond) bits |= (buffer[from + 1] as number) << 8;
-    if (hasThird) bits |= buffer[from + 2] as number;
-    digits[to] = DIGIT_CODES[bits >> 18] as number;
-    digits[to + 1] = DIGIT_CODES[(bits >> 12) & 63] as number;
-    digits[to + 2] = hasSecond ? (DIGIT_CODES[(bits >> 6) & 63] as number) : PADDING_CODE;
-    digits[to + 3] = hasThird ? (DIGIT_CODES[bits & 63] as number) : PADDING_CODE;
+  for (let from = 0, to = 0; to < length; from += 3, to += 4) {
+    const bits = (byteAt(bytes, from) << 16) | (byteAt(bytes, from + 1) << 8) | byteAt(bytes, from + 2);
+    digits[to] = codeOf(bits >> 18);
+    digits[to + 1] = codeOf(bits >> 12);
+    digits[to + 2] = from + 1 < bytes.length ? codeOf(bits >> 6) : PADDING_CODE;
+    digits[to + 3] = from + 2 < bytes.length ? codeOf(bits) : PADDING_CODE;
   }
   return utf8Decoder.decode(digits.subarray(0, length));
 }
 
 function bufferFor(length: number): Uint8Array {
   return length <= SCRATCH.length ? SCRATCH : new Uint8Array(length);
+}
+
+function valueAt(digits: Uint8Array, at: number): number {
+  return DIGIT_VALUES[digits[at] as number] as number;
+}
+
+function byteAt(bytes: Uint8Array, at: number): number {
+  return at < bytes.length ? (bytes[at] as number) : 0;
+}
+
+function codeOf(bits: number): number {
+  return DIGIT_CODES[bits & 63] as number;
 }

@@ -254,7 +254,7 @@ export class JobEntry implements Summed {
   /** The job's current attempt, or undefined if the job has no attempt in progress. */
   get activeAttempt(): AttemptEntry | undefined {
     const last = this.attempts.at(-1);
-    return last !== undefined && last.end === undefined ? last : undefined;
+    return last !== undefined && last.isActive ? last : undefined;
   }
 
   get lastAttemptNumber(): number {

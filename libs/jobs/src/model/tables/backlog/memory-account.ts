@@ -21,11 +21,11 @@ export class MemoryAccount {
 
   /** Adds or takes back an unfinished job. `charge` is what the backlog's budget charges for the job. */
   countJob(job: JobEntry, charge: number, sign: 1 | -1, hasPlainTexts = false): void {
-    const results = job.parts === undefined ? 0 : resultsCharge(job.parts.keptUnits);
+    const results = resultsCharge(job.parts?.keptUnits ?? 0);
     // A child job shares the texts of its parent, and a payload has no surcharge.
     const surcharge = job.part === undefined && !hasPlainTexts ? textSurcharge(job.specWithoutPackedPayload) : 0;
     this.place(job, sign * (charge - attemptsCharge(job) - results + surcharge));
-    if (results !== 0) this.countResults(sign * results);
+    this.countResults(sign * results);
     this.countAttempts(job, sign);
   }
 

@@ -55,7 +55,7 @@ export function textSurcharge(spec: JobSpec): number {
 
 /** Returns the charge of a job's finished attempts and journal. A character of a message may take three bytes. */
 export function reportsCharge(job: JobEntry): number {
-  let bytes = job.journal === undefined ? 0 : journalCharge(job.journal);
+  let bytes = journalCharge(job.journal);
   for (const { end } of job.attempts) if (end !== undefined) bytes += attemptCharge(end) + 2 * end.message.length;
   return (staysOnHeap(job) ? HEAP_WEIGHT : REWRITE_WEIGHT) * bytes;
 }
@@ -91,14 +91,11 @@ function stepsSurcharge(steps: readonly Step[]): number {
 
 /** Adds up the extra bytes of the texts in a value. The text `base64` has none, and is not searched. */
 function extraBytes(value: unknown, base64: string): number {
-  if (typeof value === 'string') return WIDE_CHARACTER.test(value) ? extraTextBytes(value) : 0;
+  if (typeof value === 'string') return value === base64 || !WIDE_CHARACTER.test(value) ? 0 : extraTextBytes(value);
   if (typeof value !== 'object' || value === null) return 0;
   let bytes = 0;
   // This runs for every submitted job, and `Object.values` would take several times as long.
-  for (const name in value) {
-    const field: unknown = value[name as keyof typeof value];
-    if (field !== base64) bytes += extraBytes(field, base64);
-  }
+  for (const name in value) bytes += extraBytes(value[name as keyof typeof value], base64);
   return bytes;
 }
 

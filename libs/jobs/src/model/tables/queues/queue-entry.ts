@@ -102,9 +102,8 @@ export class QueueEntry implements QueueUsage, ReadyJobs {
     if (resources !== undefined && isActive(from) !== isActive(to)) {
       this.resources = withResources(this.resources, resources, isActive(to) ? 1 : -1);
     }
-    const isListed = isReadyOrActive(to);
-    if (isListed !== isReadyOrActive(from)) {
-      if (isListed) this.readyOrActive.insert(job.handle);
+    if (isReadyOrActive(from) !== isReadyOrActive(to)) {
+      if (isReadyOrActive(to)) this.readyOrActive.insert(job.handle);
       else this.readyOrActive.remove(job.handle);
     }
     if (this.isIndexed(job)) this.updateIndexes(job, from, to);
@@ -227,7 +226,7 @@ export function stateInQueue(job: JobEntry, state: JobState): JobState {
 const UNLIMITED = Object.freeze({ room: Infinity, block: undefined });
 
 export function isReadyOrActive(state: JobState | undefined): boolean {
-  return state === 'ready' || state === 'assigned' || state === 'running';
+  return state === 'ready' || isActive(state);
 }
 
 function isActive(state: JobState | undefined): boolean {
