@@ -1,7 +1,8 @@
 import { VirtualClock } from '@synod/testkit';
+import { loadWire } from '@synod/wire';
 import { LeaderProposals } from '../../kernel/commands/leader-proposals.js';
 import { ballot } from '../../testing/basics.spec-support.js';
-import { answerForwarded } from './forwarding.js';
+import { answerForwarded, isForCaller } from './forwarding.js';
 import type { ForwardingModules } from './forwarding.js';
 
 describe('forwarded requests at the leader', () => {
@@ -126,4 +127,15 @@ describe('forwarded requests at the leader', () => {
     void ask({ readIndex: {}, promise: { nodeId: 'c1', storageId: 's', ballot: ballot(3) } });
     expect(order).toEqual(['round', 'confirmed by c1']);
   });
+});
+
+it("commands, reads and workers' heartbeats count as callers at a follower, and its own routine requests do not", () => {
+  const codec = loadWire().messages.ForwardRequest;
+  const marks = [{ workerId: 'w1', incarnation: 1, sequence: 1 }];
+  const ofCallers = [{ commands: { commands: [] } }, { readIndex: {} }, { heartbeats: { heartbeats: marks } }];
+  const routine = [{ heartbeats: { nodes: marks } }, { stateHashes: { nodeId: 'c2' } }];
+  const counted = [...ofCallers, ...routine].filter((request) =>
+    isForCaller(codec.deserialize(codec.serialize(request))),
+  );
+  expect(counted).toEqual(ofCallers);
 });

@@ -42,6 +42,14 @@ export interface ForwardingModules {
   readonly nodesRenewed: (renewals: readonly { nodeId: string; incarnation: number }[]) => void;
 }
 
+/**
+ * Whether a forwarded request shows that the follower has a client or a worker. Every follower also compares its state
+ * and renews its entry in the registry, even if nobody uses that follower.
+ */
+export function isForCaller({ commands, readIndex, heartbeats }: WireForwardRequest): boolean {
+  return Boolean(commands ?? readIndex) || (heartbeats?.heartbeats.length ?? 0) > 0;
+}
+
 /** Answers one request that a follower forwarded. Commands are proposed immediately, in the order of the calls. */
 export async function answerForwarded(
   modules: ForwardingModules,

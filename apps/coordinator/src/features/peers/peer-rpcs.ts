@@ -26,7 +26,7 @@ import type { Roster } from '../../kernel/members/roster.js';
 import type { SnapshotServer } from '../../kernel/snapshots/snapshot-server.js';
 import { GROUP_SUPERSEDED } from '../../kernel/transport/peer-exchange.js';
 import { ADDRESS_HEADER } from '../../kernel/transport/transport.js';
-import { answerForwarded } from './forwarding.js';
+import { answerForwarded, isForCaller } from './forwarding.js';
 import type { ForwardingModules } from './forwarding.js';
 
 export interface PeerRpcModules {
@@ -112,7 +112,7 @@ export function peerRpcs(modules: PeerRpcModules) {
           answer: (request) => {
             const member = request.promise?.nodeId ?? request.stateHashes?.nodeId;
             if (member !== undefined) checkCallerName(member, call);
-            if (!request.stateHashes) modules.callerAtFollower();
+            if (isForCaller(request)) modules.callerAtFollower();
             return answerForwarded(modules.forwarding, request);
           },
           repliesOf: (answers) => answers,
