@@ -1,10 +1,11 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { mkdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { buildChild, canTrace, follow, startChild } from './child-process.spec-support.js';
+import { buildChild, canTrace, CHILD_ENV, follow, startChild } from './child-process.spec-support.js';
 import type { Child } from './child-process.spec-support.js';
 import { openCheckpoint } from './checkpoint.spec-support.js';
 import { openLogStore } from './log/open-log-store.js';
+import { contentsOf, crashedLog, segmentPath } from './log/segments/segments.spec-support.js';
 import { accept, identityOf, newDirectory, removeDirectories, textOf } from './storage.spec-support.js';
 
 let program: string;
@@ -93,6 +94,23 @@ traced('a flush of the image that fails: the process kills itself as well, and t
   const image = await openCheckpoint(directory);
   expect([image.state, image.absence]).toEqual([undefined, 'new']);
   await image.close();
+});
+
+traced('a block of the log that the disk fails to read is treated as damage, and the log opens', async () => {
+  const directory = await crashedLog([[accept(1, 'one')]]);
+  // The first read is of the whole segment. The second is of its first block, a commit without entries.
+  const fault = ['-P', segmentPath(directory, 1), '-e', 'trace=pread64', '-e', 'inject=pread64:error=EIO:when=1..2'];
+  const { status, stderr } = spawnSync(
+    'strace',
+    ['-f', ...fault, process.execPath, program, 'openAndClose', directory],
+    {
+      // strace counts the calls of each thread, so all file operations have to run on one.
+      env: { ...CHILD_ENV, UV_THREADPOOL_SIZE: '1' },
+      encoding: 'utf8',
+    },
+  );
+  expect([status, stderr]).toEqual([0, expect.stringMatching(/4096, 0\) += -1 EIO/)]);
+  expect((await contentsOf(directory)).held).toEqual(new Map([[1, 'one']]));
 });
 
 const full = newDirectory();

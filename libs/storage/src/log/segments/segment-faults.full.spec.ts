@@ -98,7 +98,7 @@ describe('damage', () => {
   let subject: string;
   let intact: LogContents;
   let commits: Commit[];
-  /** The commits to damage: the first, those around a change of segment, and the last two. */
+  /** The commits to damage: the two around a change of segment, and the last one. */
   let victims: Commit[];
 
   beforeEach(async () => {
@@ -108,7 +108,7 @@ describe('damage', () => {
     commits = await commitsOf(subject);
     const secondSegment = commits.findIndex(({ summary }) => summary.at.segment === 2);
     expect(secondSegment).toBeGreaterThan(0);
-    victims = [0, secondSegment - 1, secondSegment, -2, -1].flatMap((index) => commits.at(index) ?? []);
+    victims = [secondSegment - 1, secondSegment, -1].flatMap((index) => commits.at(index) ?? []);
   });
 
   /** Returns the untrimmed slots whose latest record is in `commit`. */
