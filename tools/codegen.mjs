@@ -15,7 +15,6 @@ import protobuf from 'protobufjs';
 import { addedFieldsModule } from './lib/added-fields.mjs';
 import { clientTypesModules } from './lib/client-types.mjs';
 import { convertersModule, typesModule, wordsModule } from './lib/converters.mjs';
-import { emptyMessagesModule } from './lib/empty-messages.mjs';
 import { formatted } from './lib/formatted.mjs';
 import { writePythonClient } from './lib/python-client.mjs';
 import { writePythonProtocol } from './lib/python-protocol.mjs';
@@ -145,7 +144,6 @@ try {
   );
   writeFileSync(join(fresh, 'words.ts'), wordsModule(root));
   writeFileSync(join(fresh, 'convert.ts'), convertersModule(root));
-  writeFileSync(join(fresh, 'empty_messages.ts'), emptyMessagesModule(root));
   writeFileSync(join(fresh, 'comments.ts'), commentsModule());
   writeFileSync(join(fresh, 'file_descriptors.ts'), fileDescriptorsModule());
   writeFileSync(join(fresh, 'added_fields.ts'), addedFieldsModule());

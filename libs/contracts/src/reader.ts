@@ -1,4 +1,4 @@
-import { EMPTY_MESSAGES, messageShape, ENUM_NAMES } from '@synod/wire';
+import { messageShape, ENUM_NAMES } from '@synod/wire';
 import type { FieldShape } from '@synod/wire';
 import { base64FromBytes } from './base64.js';
 import { enumCodec } from './enums.js';
@@ -50,7 +50,12 @@ export function messageReader<Read extends object>(
   let prepared: readonly PreparedField[] | undefined;
   return (wire, prefix, violations) => {
     // The rules first run here, because a rule may use a reader that is declared after it.
-    prepared ??= fields.map((field) => prepare(message, field));
+    prepared ??= fields.map((field) =>
+      prepare(
+        field,
+        shapes.find(({ name }) => name === field.name),
+      ),
+    );
     const read: Record<string, unknown> = {};
     for (const { name, field, rule, unset } of prepared) {
       const given = (wire as Readonly<Record<string, unknown>>)[name];
@@ -74,12 +79,22 @@ interface PreparedField extends RuledField {
 }
 
 /** Most fields of most messages are unset, so the rule's outcome for an unset field is computed only once. */
-function prepare(message: string, { name, field, rule }: RuledField): PreparedField {
-  const given = EMPTY_MESSAGES[message]?.()[name];
+function prepare({ name, field, rule }: RuledField, shape: FieldShape | undefined): PreparedField {
+  const given = shape && unsetValueOf(shape);
+  if (given === undefined && shape?.optional !== true) return { name, field, rule, unset: undefined };
   const violations = new Violations();
   const value = rule(given, violations, '', field);
   const isReusable = !violations.any && typeof value !== 'object';
   return { name, field, rule, unset: isReusable ? { given, value } : undefined };
+}
+
+/** Returns the value that the loader gives an unset field. Enums, lists, maps and bytes are left to their rules. */
+function unsetValueOf({ kind, type, optional, repeated, isMap }: FieldShape): unknown {
+  if (optional || repeated || isMap || kind === 'enum' || type === 'bytes') return undefined;
+  if (kind === 'message') return null;
+  if (type === 'string') return '';
+  if (type === 'bool') return false;
+  return type.endsWith('64') ? '0' : 0;
 }
 
 export const text =

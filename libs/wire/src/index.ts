@@ -2,7 +2,6 @@ export { addedFieldsIn, addedFieldsOf, isAddedField } from './added-fields.js';
 export { withChildName } from './child-output.js';
 export { inheritedEnvironment } from './environment.js';
 export type { Environment } from './environment.js';
-export { EMPTY_MESSAGES } from './generated/empty_messages.js';
 export { loadWire, services, statusMessages } from './load.js';
 export type { MessageCodecs, Services, Wire } from './load.js';
 export { messageBytes } from './message-bytes.js';

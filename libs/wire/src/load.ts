@@ -1,7 +1,6 @@
 import { loadPackageDefinition } from '@grpc/grpc-js';
 import { fromJSON } from '@grpc/proto-loader';
 import type { Deserialize, PackageDefinition, Serialize } from '@grpc/proto-loader';
-import { useDirectCodecs } from './codec/direct-codecs.js';
 import { descriptorSubset } from './descriptor-subset.js';
 import { descriptor, loaderOptions } from './generated/descriptor.js';
 import type { ProtoGrpcType as AccessTypes } from './generated/access_service.js';
@@ -90,7 +89,6 @@ function loadService<Name extends keyof Services>(name: Name): Services[Name] {
 
 function build(schema: typeof descriptor): Wire {
   const definition = fromJSON(schema, loaderOptions);
-  useDirectCodecs(definition);
   const root = loadPackageDefinition(definition) as unknown as {
     readonly synod?: { readonly v1: SynodTypes };
     readonly google: { readonly rpc: RpcTypes };

@@ -28,8 +28,6 @@ export interface FieldShape {
   readonly isMap: boolean;
   /** True if the field may be absent, because it is declared `optional` or belongs to a oneof. */
   readonly optional: boolean;
-  /** The oneof that the field belongs to. An `optional` field is the only member of a oneof of its own. */
-  readonly oneof: string | undefined;
 }
 
 export interface MessageShape {
@@ -84,7 +82,7 @@ function shapeOf(name: string): MessageShape {
   const { fields, oneofs = {} } = itemOf(name);
   if (fields === undefined) throw new TypeError(`${name} is no message`);
   const groups = Object.values(oneofs).map(({ oneof }) => oneof);
-  const oneofOf = new Map(Object.entries(oneofs).flatMap(([group, { oneof }]) => oneof.map((field) => [field, group])));
+  const optional = new Set(groups.flat());
   return {
     name,
     fields: Object.entries(fields).map(([field, raw]) => ({
@@ -94,18 +92,10 @@ function shapeOf(name: string): MessageShape {
       kind: kindOf(raw.type),
       repeated: raw.rule === 'repeated',
       isMap: raw.keyType !== undefined,
-      optional: oneofOf.has(field),
-      oneof: oneofOf.get(field),
+      optional: optional.has(field),
     })),
     alternatives: groups.filter((group) => group.length > 1),
   };
-}
-
-/** Returns the numbers of an enum's values, by their wire names. */
-export function enumNumbers(name: string): Readonly<Record<string, number>> {
-  const { values } = itemOf(name);
-  if (values === undefined) throw new TypeError(`${name} is no enum`);
-  return values;
 }
 
 /** Returns the names of a method's request and response messages. */
