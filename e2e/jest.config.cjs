@@ -1,9 +1,19 @@
+const preset = require('../jest.preset.cjs');
+
+const EVERY_SCRIPT = '^.+\\.m?[tj]s$';
+
 module.exports = {
-  ...require('../jest.preset.cjs'),
+  ...preset,
   displayName: 'e2e',
   rootDir: __dirname,
   testEnvironment: '<rootDir>/jest.environment.cjs',
   testSequencer: require.resolve('./jest.sequencer.cjs'),
+  transform: {
+    // A client may see its stream break after the last test has ended, and Jest loads no module then. So the libraries
+    // that handle such an error are not loaded lazily.
+    '/libs/(base|rpc|wire)/src/index\\.ts$': preset.transform[EVERY_SCRIPT],
+    ...preset.transform,
+  },
   // Spec files spend a third of their time waiting for leases and elections, so three of them fit on two cores. More
   // than that only compete for the disk.
   maxWorkers: Math.min(3, require('node:os').availableParallelism() + 1),
