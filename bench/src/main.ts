@@ -39,7 +39,7 @@ const OPTIONS = defineOptions({
     }),
     beside: option.string({
       summary:
-        'life, workflow, peers, single, timeline, counts, python, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
+        'life, workflow, peers, single, timeline, counts, python, durable, restart, disaster, stalls: another built checkout of Synod, to be measured beside this one',
       valueName: 'dir',
     }),
     plainSeconds: option.integer({

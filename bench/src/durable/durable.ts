@@ -17,6 +17,8 @@ export interface DurableOptions {
   readonly rounds: number;
   /** How many copies each system keeps. Default: one, and then three. */
   readonly coordinators: number | undefined;
+  /** Another built checkout of Synod, which is measured as one more system. */
+  readonly beside: string | undefined;
 }
 
 interface Contender {
@@ -32,17 +34,18 @@ const rateOf = (steps: number): string => `${steps}-step runs`;
 const latencyOf = (steps: number): string => `lone ${steps}-step run`;
 
 /** Compares Synod's durable steps with those of DBOS on Postgres, and of Restate. */
-export async function measureDurable({ rounds, coordinators }: DurableOptions): Promise<Row[]> {
+export async function measureDurable(options: DurableOptions): Promise<Row[]> {
+  const { coordinators } = options;
   const rows: Row[] = [];
   for (const copies of coordinators === undefined ? [1, 3] : [coordinators]) {
-    rows.push(...(await withResources((keep) => compare(copies, rounds, keep))));
+    rows.push(...(await withResources((keep) => compare(copies, options, keep))));
   }
   return rows;
 }
 
-async function compare(copies: number, rounds: number, keep: Keep): Promise<Row[]> {
+async function compare(copies: number, { rounds, beside }: DurableOptions, keep: Keep): Promise<Row[]> {
   const scenario = copies === 1 ? 'durable, 1 copy' : `durable, ${copies} copies`;
-  const contenders = await startContenders(copies, keep);
+  const contenders = await startContenders(copies, beside, keep);
   for (const { workloads } of contenders) {
     await workloads.call('open');
     await workloads.call('busy', WARM_UP_STEPS);
@@ -55,13 +58,13 @@ async function compare(copies: number, rounds: number, keep: Keep): Promise<Row[
   ];
 }
 
-async function startContenders(copies: number, keep: Keep): Promise<Contender[]> {
+async function startContenders(copies: number, beside: string | undefined, keep: Keep): Promise<Contender[]> {
   const contender = (name: string, library: string, place: Place, serverPids: readonly number[]): Contender => {
     const workloads = keep(new WorkloadProcess<DurableWorkloads>('durable-workloads', library, place));
     return { name, workloads, serverPids };
   };
   const contenders: Contender[] = [];
-  for (const { name, apps, packages } of synodBuilds(undefined)) {
+  for (const { name, apps, packages } of synodBuilds(beside)) {
     const cluster = keep(await LocalCluster.start({ coordinators: copies, agents: 0, apps }));
     const place = { addresses: cluster.addresses, packages };
     contenders.push(contender(name, 'synod', place, [...cluster.pids().values()]));
