@@ -42,6 +42,11 @@ describe('repair', () => {
     expect(solo.take('apply')).toEqual([]);
   });
 
+  it('the status counts damaged records that are not known to be chosen', () => {
+    const solo = new Solo({ size: 3, durable: { ...emptyDisk(), promised: b2, unknownSlots: [1, 2] } });
+    expect(solo.status.damagedSlots).toBe(2);
+  });
+
   it('raises the promise to that of the serving peer, first (I2, I3)', () => {
     const solo = damaged([3]);
     const higher = ballot(9, 'c3');

@@ -32,7 +32,7 @@ export function replicaStatus(components: Components, view: RoleView): ReplicaSt
     imageSlot: acceptor.imageSlot,
     needsSnapshot: catchup.needsSnapshot,
     installingSnapshot: acceptor.installingSlot !== undefined,
-    damagedSlots: components.repair.length,
+    damagedSlots: components.repair.length + acceptor.sortedUnknownSlots().length,
     set: env.membership.set,
     setIsSettled: components.membershipSync.isSettled,
     openSlots: leading?.phase2.openSlots ?? 0,
