@@ -128,5 +128,25 @@ describe.each([1, 3])('cluster (N=%i) and faults in the log', (size) => {
       expect((await cluster.client.get(kept)).state).toBe('ready');
       await expect(cluster.client.get(lost)).rejects.toMatchObject({ code: 'notFound' });
     });
+
+    it('a lone member whose log is refused goes on from its checkpoint, but only if a loss is accepted', async () => {
+      const jobId = await submit('in-the-checkpoint');
+      await cluster.process('c1').end('SIGTERM');
+      rmSync(join(cluster.dataOf('c1'), 'log/segments/000000000001.segment'));
+      const wayOut = /is damaged.*synod cluster recover --accept-loss/s;
+      await expect(cluster.startCoordinator('c1')).rejects.toThrow(wayOut);
+      await expect(cluster.startMember('c1', ['--recover'])).rejects.toThrow(wayOut);
+
+      await cluster.startMember('c1', ['--recover', '--accept-loss']);
+      expect((await cluster.client.get(jobId)).state).toBe('ready');
+      await submit('after-the-recovery');
+    });
+
+    it('a member without a log and without a checkpoint is never recovered as an empty cluster', async () => {
+      await killAll();
+      rmSync(join(cluster.dataOf('c1'), 'log/segments'), { recursive: true });
+      rmSync(join(cluster.dataOf('c1'), 'image'), { recursive: true });
+      await expect(cluster.startMember('c1', ['--recover', '--accept-loss'])).rejects.toThrow('has lost its state');
+    });
   }
 });

@@ -69,6 +69,6 @@ export type { Spool, SpoolEntry, SpoolOptions } from './spool.js';
 export { StorageError } from './storage-error.js';
 export type { StorageFacts } from './storage-error.js';
 export { flushDirectory, renameDurably } from './durable-file.js';
-export { isFormatted } from './log/identity-file.js';
+export { isFormatted, readIdentityFile } from './log/identity-file.js';
 export { hasLogSegments } from './log/segment-directory.js';
 export { allowLogConversion } from './log/lmdb/conversion.js';

@@ -59,7 +59,9 @@ export function unsupportedFormat(directory: string, found: string): StorageErro
 }
 
 const REPLACE_THE_NODE =
-  'Do not start it again on this directory: keep a copy for analysis, add a new member with a new id and an empty directory, and remove this one. If the cluster has no other member, restore a backup into an empty directory with `synod cluster restore`.';
+  'Do not start it again on this directory: keep a copy for analysis, add a new member with a new id and an empty directory, and remove this one. ' +
+  'If the cluster has no other member, restore a backup into an empty directory with `synod cluster restore`, ' +
+  'or go on from the last checkpoint with `synod cluster recover --accept-loss`.';
 
 export function promiseDamaged(directory: string, detail: string): StorageError {
   return new StorageError(

@@ -2,7 +2,7 @@ import { existsSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { flushDirectory, replaceDurably } from '../durable-file.js';
-import { unsupportedFormat } from '../storage-error.js';
+import { StorageError } from '../storage-error.js';
 import type { LogIdentity } from './log-store.js';
 
 const IDENTITY_FILE = 'identity';
@@ -25,9 +25,13 @@ export async function writeIdentityFile(directory: string, identity: LogIdentity
   if (existsSync(file)) {
     const found = await readFile(file);
     if (found.equals(bytes)) return;
-    const other = storageIdOf(found);
+    const other = parseIdentity(found)?.storageId;
     if (other !== undefined && other !== identity.storageId) {
-      throw unsupportedFormat(directory, `the file ${IDENTITY_FILE} is of storage id ${other}, the log of another`);
+      throw new StorageError(
+        { code: 'unsupportedFormat', directory, found: `the file ${IDENTITY_FILE} names another log` },
+        `${file} names the storage id ${other}, but the log beside it has ${identity.storageId}. If files of two ` +
+          'data directories were mixed, put each back in its place. Otherwise the file is damaged: delete it, and start again.',
+      );
     }
   }
   // The names that lead to the log must be durable before the file says that the log exists.
@@ -36,10 +40,15 @@ export async function writeIdentityFile(directory: string, identity: LogIdentity
   await replaceDurably(file, bytes);
 }
 
-function storageIdOf(bytes: Buffer): string | undefined {
+/** Reads the file `identity`, without opening the log. Returns undefined if the file is damaged. */
+export async function readIdentityFile(directory: string): Promise<LogIdentity | undefined> {
+  return parseIdentity(await readFile(join(directory, IDENTITY_FILE)));
+}
+
+function parseIdentity(bytes: Buffer): LogIdentity | undefined {
   try {
-    const { storageId } = JSON.parse(bytes.toString('utf8')) as { storageId?: unknown };
-    return typeof storageId === 'string' ? storageId : undefined;
+    const identity = JSON.parse(bytes.toString('utf8')) as Partial<LogIdentity>;
+    return typeof identity.storageId === 'string' ? (identity as LogIdentity) : undefined;
   } catch {
     return undefined;
   }

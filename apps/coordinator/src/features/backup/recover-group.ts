@@ -28,9 +28,10 @@ import { seedGroup } from './restore-backup.js';
 import { applyAll, orderSurvivors, withSurvivors } from './survivors.js';
 import type { Survivor } from './survivors.js';
 import { recoverAtomically } from './unfinished.js';
+import { replaceUnreadableLog } from './unreadable-log.js';
 
 export interface RecoverOptions
-  extends Omit<DurableOptions, 'initialMembers' | 'identityIfNew'>, Pick<FoundingAccess, 'access'> {
+  extends Omit<DurableOptions, 'initialMembers' | 'identityIfNew' | 'log'>, Pick<FoundingAccess, 'access'> {
   /** The data directories of the other surviving members. */
   readonly survivors: readonly string[];
   /** If true, the recovery continues even if log entries that may have been acknowledged are unreadable or left out. */
@@ -169,7 +170,7 @@ async function readFormerState(
   others: readonly Survivor[],
   modules: RecoverModules,
 ): Promise<FormerState> {
-  const durable = await openDurable(durableOptions(options), modules);
+  const { durable, isLogLost } = await openFormerMember(options, modules);
   const { log, checkpoint, history } = durable;
   const { identity } = log;
   try {
@@ -188,7 +189,8 @@ async function readFormerState(
     const restoring = restoreModules(modules.clock, modules.featureLevel);
     const written = (): Promise<void> => history.written();
     const found = await recoverState({ restoring, log, checkpoint, state, written, logger: modules.logger });
-    if (found.chosenThroughSlot < found.trimmedThroughSlot) {
+    const hasNothing = isLogLost && found.imageSlot <= (identity.base ?? 0);
+    if (hasNothing || found.chosenThroughSlot < found.trimmedThroughSlot) {
       const message = `--data ${options.directory} has lost its state: name another survivor, or restore a backup`;
       throw new UsageError({ code: 'invalidValue', option: 'data' }, message);
     }
@@ -196,11 +198,25 @@ async function readFormerState(
     const ordered = orderSurvivors(own, others, { acceptLoss: options.acceptLoss, logger: modules.logger });
     const memberSet = state.view.members ?? membersOf(identity);
     // A lone member is its own majority, but can't go on if it has lost entries.
-    const isStuckAlone = memberSet.members.length === 1 && found.unknownSlots.length > 0;
+    const isStuckAlone = memberSet.members.length === 1 && (isLogLost || found.unknownSlots.length > 0);
     if (!isStuckAlone) await checkMajorityLost(identity, memberSet, modules.security);
     await applyAll(state, own, ordered, written);
     return { state, identity };
   } finally {
     await closeDurable(durable);
+  }
+}
+
+/** Opens the data directory. If its log is unreadable and a loss is accepted, an empty log takes its place. */
+async function openFormerMember(
+  options: RecoverOptions,
+  modules: RecoverModules,
+): Promise<{ readonly durable: Durable; readonly isLogLost: boolean }> {
+  try {
+    return { durable: await openDurable(durableOptions(options), modules), isLogLost: false };
+  } catch (error) {
+    if (!options.acceptLoss || options.beforeSlot !== undefined) throw error;
+    const log = await replaceUnreadableLog(options.directory, error, modules.logger);
+    return { durable: await openDurable({ ...durableOptions(options), log }, modules), isLogLost: true };
   }
 }

@@ -22,7 +22,9 @@ export async function checkMajorityLost(
   const voters = members.filter(({ votes }) => votes);
   const answering = await answeringMembers(identity, voters, security);
   if (answering.length * 2 <= voters.length) return;
-  const message = `the group isn't lost: ${answering.join(', ')} of its ${voters.length} members are enough to go on. Start without --recover`;
+  const message =
+    `the group isn't lost: ${answering.join(', ')} of its ${voters.length} members are enough to go on. ` +
+    'Start without --recover. If they have no leader because their logs are damaged, stop them all first';
   throw new UsageError({ code: 'invalidCombination', option: 'recover' }, message);
 }
 

@@ -35,6 +35,8 @@ export interface DurableOptions {
   readonly history?: HistoryLimits | undefined;
   /** The highest feature level that this member supports. Below {@link SEGMENTS_LEVEL}, a new log is kept in LMDB. */
   readonly featureLevel?: number | undefined;
+  /** A log to use in place of the one in the directory. */
+  readonly log?: LogStore | undefined;
 }
 
 export interface Durable {
@@ -96,13 +98,15 @@ export async function openDurable(
   }
   const opened: { close(): Promise<void> }[] = [];
   try {
-    const log = await openLogStore({
-      directory: logOf(options.directory),
-      identityIfNew: () => options.identityIfNew ?? newIdentity(options, options.initialMembers ?? alone),
-      leastIncarnation: clock.wallMs(),
-      prefersLmdb: (options.featureLevel ?? SEGMENTS_LEVEL) < SEGMENTS_LEVEL,
-      logger,
-    });
+    const log =
+      options.log ??
+      (await openLogStore({
+        directory: logOf(options.directory),
+        identityIfNew: () => options.identityIfNew ?? newIdentity(options, options.initialMembers ?? alone),
+        leastIncarnation: clock.wallMs(),
+        prefersLmdb: (options.featureLevel ?? SEGMENTS_LEVEL) < SEGMENTS_LEVEL,
+        logger,
+      }));
     opened.push(log);
     checkIdentity(log.identity, options);
     const { clusterId, groupId } = log.identity;

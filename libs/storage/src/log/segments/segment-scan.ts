@@ -27,8 +27,9 @@
  *
  * **Limits.** The log is refused if two commits in a row are lost whole, or the last one is, because its promise and
  * slots are then not known. If a disk turns a sector of the last commit back into zeros, that commit is taken for torn.
- * A clean stop ends the log with an empty commit, so both need a crash as well. A log that is replaced by an older copy
- * of itself is intact; only the peers can notice that, by its flush count.
+ * A clean stop ends the log with an empty commit, so one bad block there costs no entry. A log whose last commits are
+ * all zeros again looks like an older copy of itself. Such a log is intact; only the peers can notice it, by its flush
+ * count.
  */
 import type { Slot } from '@synod/consensus';
 import { storeDamaged, unsupportedFormat } from '../../storage-error.js';

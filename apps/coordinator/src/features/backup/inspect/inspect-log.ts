@@ -58,7 +58,11 @@ export async function inspectLog(directory: string, slot: Slot | undefined, scra
     new UsageError({ code: 'invalidValue', option: 'data' }, `--data ${directory} ${reason}`);
   if (!isMember(directory)) throw refuse("is not a coordinator's data directory, or this user may not read it");
   const log = await openLogCopy(directory, scratch).catch((error: unknown) => {
-    throw refuse(whyUnreadable(error, `the log is copied to ${scratch} first, and TMPDIR chooses another place`));
+    const advice =
+      error instanceof StorageError
+        ? "inspect another coordinator's log"
+        : `the log is copied to ${scratch} first, and TMPDIR chooses another place`;
+    throw refuse(whyUnreadable(error, advice));
   });
   try {
     const { trimmedThroughSlot, lastSlot, logChosenThroughSlot = 0 } = log.recover(slotBeforeFirst(log));
