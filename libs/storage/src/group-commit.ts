@@ -107,9 +107,10 @@ export class GroupCommit<Item> {
 
   #fail(cause: unknown): void {
     const { directory } = this.options;
+    const reason = cause instanceof Error ? cause.message : String(cause);
     this.#failure = new StorageError(
       { code: 'commitFailed', directory },
-      `A commit in ${directory} failed, so what is on the disk is not known. The process stops; look for disk errors in the kernel log and for a full disk, then start it again.`,
+      `A commit in ${directory} failed (${reason}), so what is on the disk is not known. The process stops; look for disk errors in the kernel log and for a full disk, then start it again.`,
       { cause },
     );
     const lost = [...this.#running, ...this.#queue];
