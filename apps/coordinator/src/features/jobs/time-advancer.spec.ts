@@ -69,6 +69,18 @@ describe('the time advancer of a leader', () => {
     expect(proposed).toHaveLength(1);
   });
 
+  it("wakes up when the log's time has jumped past the due time that it sleeps for", async () => {
+    const { clock, state, advancer, submit, stateOf } = setUp();
+    startLeaderTask(advancer);
+    const [jobId] = submit(900);
+    await advance(clock, 100, 10);
+    state.nowMs = clock.wallMs() + 5_000;
+    state.submit(1);
+    advancer.wake();
+    await advance(clock, 20, 10);
+    expect(stateOf(jobId)).toBe('ready');
+  });
+
   it('proposes immediately for overdue jobs when it becomes leader, and proposes nothing as a follower', async () => {
     const { clock, advancer, proposed, submit, stateOf } = setUp();
     const [jobId] = submit(100);

@@ -54,10 +54,14 @@ export class TimeAdvancer implements LeaderTask {
     this.loops = [this.loop];
   }
 
-  /** Wakes the loop if the time of the next timer has changed. Call it after each applied log entry. */
+  /**
+   * Wakes the loop if the time of the next timer has changed, or if the log's time has passed it, as it does after a
+   * jump of the clock. Call it after each applied log entry.
+   */
   wake(): void {
-    const { nextDueMs } = this.modules.view;
-    if (nextDueMs !== undefined && nextDueMs !== this.awaitedDueMs) this.loop.wake();
+    const { nextDueMs, timeMs } = this.modules.view;
+    if (nextDueMs === undefined) return;
+    if (nextDueMs !== this.awaitedDueMs || nextDueMs <= timeMs) this.loop.wake();
   }
 
   private check(): number | Promise<number> {
