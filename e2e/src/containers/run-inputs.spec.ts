@@ -135,6 +135,8 @@ describeWithEngine('what a run carries (1 coordinator, 1 agent with an engine, 1
     cluster = await LocalCluster.start({
       coordinators: 1,
       agents: 0,
+      // Each container starts in a session of its own, so many at once would leave the coordinator hardly any CPU time.
+      capacity: 2,
       agentWrapper: engine.wrapper,
       coordinatorWrapper: () => wrappers.shift() ?? [],
     });
