@@ -217,10 +217,13 @@ function flush(
       const victim = scene.cluster.process(await pickTarget(scene));
       const fault = await FlushFault.inject(victim.pid, kind);
       return async () => {
-        // Check that a coordinator whose flushes fail has exited. Under load it flushes constantly, so it must have hit
-        // the failure by now. If it kept running, it could acknowledge data that never reached the disk.
-        if ('fails' in kind && victim.isRunning) throw new Error(`${name}: ${victim.id} lives on after a failed flush`);
         await fault.end();
+        // A coordinator must exit after a failed flush, or it could acknowledge data that never reached the disk. One
+        // that another fault has cut off may not have flushed at all.
+        if ('fails' in kind && fault.hasHitLog) {
+          const hasExited = () => Promise.resolve(!victim.isRunning || undefined);
+          await untilWithin(`${victim.id} to exit after a failed flush`, hasExited, HEAL_LIMIT_MS);
+        }
         await startDead(scene);
       };
     },

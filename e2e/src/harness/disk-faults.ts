@@ -70,28 +70,27 @@ const FLUSHES = 'fdatasync,fsync,pwrite64';
 
 /** Uses strace to fail or delay every flush of a running process. */
 export class FlushFault {
-  private constructor(private readonly tracer: ChildProcess) {}
+  /** Whether the fault has hit a flush of the log. It is final once `end` has resolved. */
+  hasHitLog = false;
+  private readonly closed: Promise<unknown>;
+
+  private constructor(private readonly tracer: ChildProcess) {
+    this.closed = new Promise((resolve) => tracer.once('close', resolve));
+  }
 
   /** Resolves when strace has attached to all threads of the process. */
   static async inject(pid: number, kind: FlushFaultKind): Promise<FlushFault> {
     const what = 'fails' in kind ? `error=${kind.fails}` : `delay_enter=${String(kind.delayMs * 1000)}`;
-    const args = [
-      '-f',
-      '-p',
-      String(pid),
-      '-o',
-      '/dev/null',
-      '-e',
-      `trace=${FLUSHES}`,
-      '-e',
-      `inject=${FLUSHES}:${what}`,
-    ];
+    // With -y, strace prints the path of each file descriptor.
+    const args = ['-f', '-y', '-p', String(pid), '-e', `trace=${FLUSHES}`, '-e', `inject=${FLUSHES}:${what}`];
     const tracer = spawn('strace', args, { stdio: ['ignore', 'ignore', 'pipe'] });
     killOnExit(tracer);
+    const fault = new FlushFault(tracer);
     let straceOutput = '';
     await new Promise<void>((resolve, reject) => {
       tracer.stderr.on('data', (data: Buffer) => {
         straceOutput += data.toString();
+        fault.hasHitLog ||= straceOutput.includes('.segment>');
         if (straceOutput.includes('attached')) resolve();
       });
       tracer.once('error', reject);
@@ -99,16 +98,14 @@ export class FlushFault {
         reject(new Error(`strace did not attach: ${straceOutput}`));
       });
     });
-    return new FlushFault(tracer);
+    return fault;
   }
 
   /** Ends the fault, also for flushes in progress. It is safe to call after the process has exited. */
   async end(): Promise<void> {
-    if (this.tracer.exitCode !== null || this.tracer.signalCode !== null) return;
-    const ended = new Promise((resolve) => this.tracer.once('exit', resolve));
     // During an injected delay, strace reacts to no signal but SIGKILL. Its exit releases the traced threads.
     this.tracer.kill('SIGKILL');
-    await ended;
+    await this.closed;
   }
 }
 
