@@ -319,6 +319,12 @@ export const JOURNAL_ERROR_DETAILS_MAX_BYTES = 4 * KIB;
 export const JOURNAL_MAX_ENTRIES = 1_000;
 /** The most that the names, values, results, errors, prompts and reasons in one job's journal may take together. */
 export const JOURNAL_MAX_BYTES = 256 * KIB;
+export const TOPIC_MAX_CHARACTERS = 128;
+export const RECEIVE_TOPICS_MAX = 16;
+export const MAILBOX_MAX_MESSAGES = 1_000;
+/** The most that the topics and data of one job's unread messages may take together. */
+export const MAILBOX_MAX_BYTES = 256 * KIB;
+export const CALL_FINGERPRINT_MAX_CHARACTERS = 32;
 /** The most writes in one message from a worker. */
 export const JOURNAL_WRITES_MAX = 1_000;
 /** The most jobs that one job's handler may call, in all of its calls together. */

@@ -683,6 +683,8 @@ export interface Job {
     | 'scheduleRun'
     | 'sleep'
     | 'call'
+    | 'message'
+    | 'stepBackOff'
     | undefined;
   /**
    * When the job's wait ends, in Unix milliseconds. It is 0 if the job waits for earlier jobs of its schedule
@@ -763,7 +765,7 @@ export interface Job {
         readonly entries: readonly {
           /** The name that the handler gave. */
           readonly name: string;
-          readonly kind: 'step' | 'sleep' | 'signal' | 'call' | 'callAll' | 'unknown';
+          readonly kind: 'step' | 'sleep' | 'signal' | 'call' | 'callAll' | 'receive' | 'unknown';
           readonly state: 'waiting' | 'succeeded' | 'failed' | 'interrupted' | 'kept' | 'unknown';
           /** The attempt that recorded the entry. It is 0 for a signal that is kept. */
           readonly attempt: number;
@@ -774,8 +776,8 @@ export interface Job {
           /** A step's result or a signal's data, as JSON text. Empty if there is none. */
           readonly value: string;
           /**
-           * Set in the states `failed` and `interrupted`. A wait has the type `SignalRejected`, `SignalTimedOut` or
-           * `CallFailed`.
+           * Set in the states `failed` and `interrupted`, and for a step that waits for its next try. A wait has the type
+           * `SignalRejected`, `SignalTimedOut`, `CallFailed` or `JobCancelled`.
            */
           readonly error:
             | {
@@ -790,7 +792,10 @@ export interface Job {
                 readonly details: string;
               }
             | undefined;
-          /** When a sleep ends or a wait for a signal times out, in Unix milliseconds. Unset if there is no such time. */
+          /**
+           * When a sleep ends, a wait times out or a step is tried again, in Unix milliseconds. Unset if there is no such
+           * time.
+           */
           readonly untilMs: number | undefined;
           /** The question to show to the person who gives the signal. May be empty. */
           readonly prompt: string;
@@ -821,12 +826,42 @@ export interface Job {
                   readonly details: string;
                 }
               | undefined;
+            /** The job's item of Call.fingerprints. Only the caller's worker gets it. */
+            readonly fingerprint: string | undefined;
+          }[];
+          /** How many tries have ended. Set only for a step that has the option `retry` or `timeoutMs`. */
+          readonly tries: number | undefined;
+          /** True if the handler has gone on after this entry had failed. A plain retry of the job keeps such a failure. */
+          readonly caught: boolean | undefined;
+          /** True if the entry is `failed` because the job was cancelled. The step or wait throws `JobCancelled`. */
+          readonly cancelled: boolean | undefined;
+          /** The topics that a `receive` takes. Empty means all topics. */
+          readonly topics: readonly string[];
+          /** The messages that a `receive` has taken, oldest first. */
+          readonly messages: readonly {
+            readonly topic: string;
+            /** JSON text. Empty if the message has no data, or if the job's payload is secret. */
+            readonly data: string;
+            /** When the cluster accepted the message, in Unix milliseconds. */
+            readonly sentAtMs: number;
           }[];
         }[];
         /** The name of the entry that the job waits for. Unset if the job is not suspended. */
         readonly waitsFor: string | undefined;
         /** True if values, results and error messages are left out, because the job's payload is secret. */
         readonly hidden: boolean;
+        /** The messages that the handler has not received, oldest first. Empty with JOB_VIEW_SUMMARY. */
+        readonly unreadMessages: readonly {
+          readonly topic: string;
+          /** JSON text. Empty if the message has no data, or if the job's payload is secret. */
+          readonly data: string;
+          /** When the cluster accepted the message, in Unix milliseconds. */
+          readonly sentAtMs: number;
+        }[];
+        /** How many messages the handler has not received. Unset if there are none. */
+        readonly unreadCount: number | undefined;
+        /** How many times the job has restarted with an empty journal. Unset if it never has. */
+        readonly restarts: number | undefined;
       }
     | undefined;
   /** Set if the handler of another job has created this job with `call` or `callAll`. */
@@ -838,6 +873,14 @@ export interface Job {
         readonly name: string;
         /** The job's position in the call, from 0. */
         readonly index: number;
+      }
+    | undefined;
+  /** Set if the job was cancelled, and its handler was given time to clean up. */
+  readonly cleanUp:
+    | {
+        readonly state: 'running' | 'finished' | 'failed' | 'timedOut' | 'aborted' | 'unknown';
+        /** When the time for cleaning up ends, in Unix milliseconds. */
+        readonly deadlineMs: number;
       }
     | undefined;
 }
@@ -1406,6 +1449,20 @@ export interface RetryResult {
   readonly plan?: RetryPlan | undefined;
   /** Set if the retry concerns a journal. */
   readonly journal?: JournalRetry | undefined;
+  /**
+   * Set if the job was called by a handler that no longer waits for it, and so won't get its new outcome. Names
+   * the call.
+   */
+  readonly abandonedBy:
+    | {
+        /** The job whose handler made the call. */
+        readonly jobId: string;
+        /** The name of the call in that job's journal. */
+        readonly name: string;
+        /** The job's position in the call, from 0. */
+        readonly index: number;
+      }
+    | undefined;
 }
 
 /** What a retry keeps of a job's journal. Entries are given by name. */
@@ -1432,6 +1489,12 @@ export interface JournalRetry {
    * steps.
    */
   readonly recreatedCalledJobs: number;
+  /** Those of `kept` that stay failed, because the handler has gone on after them. `fromEntry` runs one again. */
+  readonly keptFailures: readonly string[];
+  /** How many messages go back into the mailbox, because the entries that had received them are removed. */
+  readonly returnedMessages: number | undefined;
+  /** True if the job only goes on with the clean-up that it had not finished, and ends as cancelled again. */
+  readonly resumesCleanUp: boolean | undefined;
 }
 
 /** What the retry of a workflow runs again and what it keeps. Steps are given by name. */

@@ -649,6 +649,12 @@ export interface JobOptions {
    * itself. Needs feature level 13.
    */
   readonly poll?: PollPolicy;
+  /**
+   * How long a handler with durable steps may clean up after its job is cancelled, in milliseconds. Its current
+   * step or wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
+   * default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14.
+   */
+  readonly cleanUpTimeoutMs?: number;
 }
 
 /** Selects a range of lines from a job's output. */

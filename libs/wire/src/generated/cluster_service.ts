@@ -32,6 +32,7 @@ import type { ChangeJobsRequest as _synod_v1_ChangeJobsRequest, ChangeJobsReques
 import type { ChangeJobsResponse as _synod_v1_ChangeJobsResponse, ChangeJobsResponse__Output as _synod_v1_ChangeJobsResponse__Output } from './synod/v1/ChangeJobsResponse.js';
 import type { CheckFenceRequest as _synod_v1_CheckFenceRequest, CheckFenceRequest__Output as _synod_v1_CheckFenceRequest__Output } from './synod/v1/CheckFenceRequest.js';
 import type { CheckFenceResponse as _synod_v1_CheckFenceResponse, CheckFenceResponse__Output as _synod_v1_CheckFenceResponse__Output } from './synod/v1/CheckFenceResponse.js';
+import type { CleanUp as _synod_v1_CleanUp, CleanUp__Output as _synod_v1_CleanUp__Output } from './synod/v1/CleanUp.js';
 import type { ClusterServiceClient as _synod_v1_ClusterServiceClient, ClusterServiceDefinition as _synod_v1_ClusterServiceDefinition } from './synod/v1/ClusterService.js';
 import type { CountJobsRequest as _synod_v1_CountJobsRequest, CountJobsRequest__Output as _synod_v1_CountJobsRequest__Output } from './synod/v1/CountJobsRequest.js';
 import type { CountJobsResponse as _synod_v1_CountJobsResponse, CountJobsResponse__Output as _synod_v1_CountJobsResponse__Output } from './synod/v1/CountJobsResponse.js';
@@ -102,6 +103,7 @@ import type { ListWorkersResponse as _synod_v1_ListWorkersResponse, ListWorkersR
 import type { LogLine as _synod_v1_LogLine, LogLine__Output as _synod_v1_LogLine__Output } from './synod/v1/LogLine.js';
 import type { LogSpan as _synod_v1_LogSpan, LogSpan__Output as _synod_v1_LogSpan__Output } from './synod/v1/LogSpan.js';
 import type { LogTime as _synod_v1_LogTime, LogTime__Output as _synod_v1_LogTime__Output } from './synod/v1/LogTime.js';
+import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output as _synod_v1_MailboxMessage__Output } from './synod/v1/MailboxMessage.js';
 import type { MakeBackupRequest as _synod_v1_MakeBackupRequest, MakeBackupRequest__Output as _synod_v1_MakeBackupRequest__Output } from './synod/v1/MakeBackupRequest.js';
 import type { MakeBackupResponse as _synod_v1_MakeBackupResponse, MakeBackupResponse__Output as _synod_v1_MakeBackupResponse__Output } from './synod/v1/MakeBackupResponse.js';
 import type { Member as _synod_v1_Member, Member__Output as _synod_v1_Member__Output } from './synod/v1/Member.js';
@@ -121,6 +123,7 @@ import type { PollPolicy as _synod_v1_PollPolicy, PollPolicy__Output as _synod_v
 import type { PushLogsRequest as _synod_v1_PushLogsRequest, PushLogsRequest__Output as _synod_v1_PushLogsRequest__Output } from './synod/v1/PushLogsRequest.js';
 import type { PushLogsResponse as _synod_v1_PushLogsResponse, PushLogsResponse__Output as _synod_v1_PushLogsResponse__Output } from './synod/v1/PushLogsResponse.js';
 import type { Ready as _synod_v1_Ready, Ready__Output as _synod_v1_Ready__Output } from './synod/v1/Ready.js';
+import type { Receive as _synod_v1_Receive, Receive__Output as _synod_v1_Receive__Output } from './synod/v1/Receive.js';
 import type { Rejection as _synod_v1_Rejection, Rejection__Output as _synod_v1_Rejection__Output } from './synod/v1/Rejection.js';
 import type { ReleaseClusterRequest as _synod_v1_ReleaseClusterRequest, ReleaseClusterRequest__Output as _synod_v1_ReleaseClusterRequest__Output } from './synod/v1/ReleaseClusterRequest.js';
 import type { ReleaseClusterResponse as _synod_v1_ReleaseClusterResponse, ReleaseClusterResponse__Output as _synod_v1_ReleaseClusterResponse__Output } from './synod/v1/ReleaseClusterResponse.js';
@@ -133,6 +136,7 @@ import type { Reports as _synod_v1_Reports, Reports__Output as _synod_v1_Reports
 import type { ReportsAcknowledged as _synod_v1_ReportsAcknowledged, ReportsAcknowledged__Output as _synod_v1_ReportsAcknowledged__Output } from './synod/v1/ReportsAcknowledged.js';
 import type { ResetTimeRequest as _synod_v1_ResetTimeRequest, ResetTimeRequest__Output as _synod_v1_ResetTimeRequest__Output } from './synod/v1/ResetTimeRequest.js';
 import type { ResetTimeResponse as _synod_v1_ResetTimeResponse, ResetTimeResponse__Output as _synod_v1_ResetTimeResponse__Output } from './synod/v1/ResetTimeResponse.js';
+import type { Restart as _synod_v1_Restart, Restart__Output as _synod_v1_Restart__Output } from './synod/v1/Restart.js';
 import type { ResubmitJobRequest as _synod_v1_ResubmitJobRequest, ResubmitJobRequest__Output as _synod_v1_ResubmitJobRequest__Output } from './synod/v1/ResubmitJobRequest.js';
 import type { ResubmitJobResponse as _synod_v1_ResubmitJobResponse, ResubmitJobResponse__Output as _synod_v1_ResubmitJobResponse__Output } from './synod/v1/ResubmitJobResponse.js';
 import type { RetryAdvice as _synod_v1_RetryAdvice, RetryAdvice__Output as _synod_v1_RetryAdvice__Output } from './synod/v1/RetryAdvice.js';
@@ -143,6 +147,8 @@ import type { RetryJobsResponse as _synod_v1_RetryJobsResponse, RetryJobsRespons
 import type { RetryPlan as _synod_v1_RetryPlan, RetryPlan__Output as _synod_v1_RetryPlan__Output } from './synod/v1/RetryPlan.js';
 import type { RetryPolicy as _synod_v1_RetryPolicy, RetryPolicy__Output as _synod_v1_RetryPolicy__Output } from './synod/v1/RetryPolicy.js';
 import type { RunInputs as _synod_v1_RunInputs, RunInputs__Output as _synod_v1_RunInputs__Output } from './synod/v1/RunInputs.js';
+import type { SendMessageRequest as _synod_v1_SendMessageRequest, SendMessageRequest__Output as _synod_v1_SendMessageRequest__Output } from './synod/v1/SendMessageRequest.js';
+import type { SendMessageResponse as _synod_v1_SendMessageResponse, SendMessageResponse__Output as _synod_v1_SendMessageResponse__Output } from './synod/v1/SendMessageResponse.js';
 import type { SessionRequest as _synod_v1_SessionRequest, SessionRequest__Output as _synod_v1_SessionRequest__Output } from './synod/v1/SessionRequest.js';
 import type { SessionResponse as _synod_v1_SessionResponse, SessionResponse__Output as _synod_v1_SessionResponse__Output } from './synod/v1/SessionResponse.js';
 import type { SetBacklogBudgetRequest as _synod_v1_SetBacklogBudgetRequest, SetBacklogBudgetRequest__Output as _synod_v1_SetBacklogBudgetRequest__Output } from './synod/v1/SetBacklogBudgetRequest.js';
@@ -236,6 +242,8 @@ export interface ProtoGrpcType {
       ChangeJobsResponse: MessageTypeDefinition<_synod_v1_ChangeJobsResponse, _synod_v1_ChangeJobsResponse__Output>
       CheckFenceRequest: MessageTypeDefinition<_synod_v1_CheckFenceRequest, _synod_v1_CheckFenceRequest__Output>
       CheckFenceResponse: MessageTypeDefinition<_synod_v1_CheckFenceResponse, _synod_v1_CheckFenceResponse__Output>
+      CleanUp: MessageTypeDefinition<_synod_v1_CleanUp, _synod_v1_CleanUp__Output>
+      CleanUpState: EnumTypeDefinition
       ClusterService: SubtypeConstructor<typeof grpc.Client, _synod_v1_ClusterServiceClient> & { service: _synod_v1_ClusterServiceDefinition }
       ContainerNetwork: EnumTypeDefinition
       CountJobsRequest: MessageTypeDefinition<_synod_v1_CountJobsRequest, _synod_v1_CountJobsRequest__Output>
@@ -319,6 +327,7 @@ export interface ProtoGrpcType {
       LogSpan: MessageTypeDefinition<_synod_v1_LogSpan, _synod_v1_LogSpan__Output>
       LogStream: EnumTypeDefinition
       LogTime: MessageTypeDefinition<_synod_v1_LogTime, _synod_v1_LogTime__Output>
+      MailboxMessage: MessageTypeDefinition<_synod_v1_MailboxMessage, _synod_v1_MailboxMessage__Output>
       MakeBackupRequest: MessageTypeDefinition<_synod_v1_MakeBackupRequest, _synod_v1_MakeBackupRequest__Output>
       MakeBackupResponse: MessageTypeDefinition<_synod_v1_MakeBackupResponse, _synod_v1_MakeBackupResponse__Output>
       Member: MessageTypeDefinition<_synod_v1_Member, _synod_v1_Member__Output>
@@ -343,6 +352,7 @@ export interface ProtoGrpcType {
       PushLogsRequest: MessageTypeDefinition<_synod_v1_PushLogsRequest, _synod_v1_PushLogsRequest__Output>
       PushLogsResponse: MessageTypeDefinition<_synod_v1_PushLogsResponse, _synod_v1_PushLogsResponse__Output>
       Ready: MessageTypeDefinition<_synod_v1_Ready, _synod_v1_Ready__Output>
+      Receive: MessageTypeDefinition<_synod_v1_Receive, _synod_v1_Receive__Output>
       Rejection: MessageTypeDefinition<_synod_v1_Rejection, _synod_v1_Rejection__Output>
       ReleaseClusterRequest: MessageTypeDefinition<_synod_v1_ReleaseClusterRequest, _synod_v1_ReleaseClusterRequest__Output>
       ReleaseClusterResponse: MessageTypeDefinition<_synod_v1_ReleaseClusterResponse, _synod_v1_ReleaseClusterResponse__Output>
@@ -355,6 +365,7 @@ export interface ProtoGrpcType {
       ReportsAcknowledged: MessageTypeDefinition<_synod_v1_ReportsAcknowledged, _synod_v1_ReportsAcknowledged__Output>
       ResetTimeRequest: MessageTypeDefinition<_synod_v1_ResetTimeRequest, _synod_v1_ResetTimeRequest__Output>
       ResetTimeResponse: MessageTypeDefinition<_synod_v1_ResetTimeResponse, _synod_v1_ResetTimeResponse__Output>
+      Restart: MessageTypeDefinition<_synod_v1_Restart, _synod_v1_Restart__Output>
       ResubmitJobRequest: MessageTypeDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobRequest__Output>
       ResubmitJobResponse: MessageTypeDefinition<_synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobResponse__Output>
       RetryAdvice: MessageTypeDefinition<_synod_v1_RetryAdvice, _synod_v1_RetryAdvice__Output>
@@ -365,6 +376,8 @@ export interface ProtoGrpcType {
       RetryPlan: MessageTypeDefinition<_synod_v1_RetryPlan, _synod_v1_RetryPlan__Output>
       RetryPolicy: MessageTypeDefinition<_synod_v1_RetryPolicy, _synod_v1_RetryPolicy__Output>
       RunInputs: MessageTypeDefinition<_synod_v1_RunInputs, _synod_v1_RunInputs__Output>
+      SendMessageRequest: MessageTypeDefinition<_synod_v1_SendMessageRequest, _synod_v1_SendMessageRequest__Output>
+      SendMessageResponse: MessageTypeDefinition<_synod_v1_SendMessageResponse, _synod_v1_SendMessageResponse__Output>
       SessionRequest: MessageTypeDefinition<_synod_v1_SessionRequest, _synod_v1_SessionRequest__Output>
       SessionResponse: MessageTypeDefinition<_synod_v1_SessionResponse, _synod_v1_SessionResponse__Output>
       SetBacklogBudgetRequest: MessageTypeDefinition<_synod_v1_SetBacklogBudgetRequest, _synod_v1_SetBacklogBudgetRequest__Output>

@@ -24,6 +24,8 @@ import type {
   WireCalledJob,
   WireCalledJobInput,
   WireCheckFenceResponse,
+  WireCleanUp,
+  WireCleanUpInput,
   WireCountJobsRequestInput,
   WireCountJobsResponse,
   WireCreateTokenRequestInput,
@@ -81,6 +83,8 @@ import type {
   WireLogLine,
   WireLogSpan,
   WireLogTime,
+  WireMailboxMessage,
+  WireMailboxMessageInput,
   WireMember,
   WireMount,
   WireMountInput,
@@ -118,6 +122,7 @@ import type {
   WireRemoteFileInput,
   WireRemoveMemberResponse,
   WireResetTimeResponse,
+  WireRestartInput,
   WireRetryAdviceInput,
   WireRetryJobResponse,
   WireRetryPlan,
@@ -129,6 +134,7 @@ import type {
   WireScheduleResultInput,
   WireScheduleSpec,
   WireScheduleSpecInput,
+  WireSendMessageResponse,
   WireSetAccessRequestInput,
   WireSetQueueRequestInput,
   WireSetScheduleRequestInput,
@@ -204,6 +210,7 @@ const ATTEMPT_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.AttemptState);
 const PART_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.PartState);
 const JOURNAL_ENTRY_KIND = /* @__PURE__ */ wordsByName(ENUM_NAMES.JournalEntryKind);
 const JOURNAL_ENTRY_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.JournalEntryState);
+const CLEAN_UP_STATE = /* @__PURE__ */ wordsByName(ENUM_NAMES.CleanUpState);
 const OVERLAP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.OverlapPolicy);
 const CATCH_UP_POLICY = /* @__PURE__ */ wordsByName(ENUM_NAMES.CatchUpPolicy);
 const DST_RULE = /* @__PURE__ */ wordsByName(ENUM_NAMES.DstRule);
@@ -605,6 +612,7 @@ export interface ReadRetryJobResponse {
   readonly correction: ReadWorkflowCorrection | undefined;
   readonly plan: ReadRetryPlan | undefined;
   readonly journal: ReadJournalRetry | undefined;
+  readonly abandonedBy: ReadCalledBy | undefined;
 }
 
 export function readRetryJobResponse(wire: WireRetryJobResponse): ReadRetryJobResponse {
@@ -614,6 +622,7 @@ export function readRetryJobResponse(wire: WireRetryJobResponse): ReadRetryJobRe
     correction: wire.correction ? readWorkflowCorrection(wire.correction) : undefined,
     plan: wire.plan ? readRetryPlan(wire.plan) : undefined,
     journal: wire.journal ? readJournalRetry(wire.journal) : undefined,
+    abandonedBy: wire.abandonedBy ? readCalledBy(wire.abandonedBy) : undefined,
   };
 }
 
@@ -670,6 +679,9 @@ export interface ReadJournalRetry {
   readonly restartedChildren: number;
   readonly retriedCalledJobs: number;
   readonly recreatedCalledJobs: number;
+  readonly keptFailures: readonly (string)[];
+  readonly returnedMessages: number | undefined;
+  readonly resumesCleanUp: boolean | undefined;
 }
 
 export function readJournalRetry(wire: WireJournalRetry): ReadJournalRetry {
@@ -680,6 +692,23 @@ export function readJournalRetry(wire: WireJournalRetry): ReadJournalRetry {
     restartedChildren: wire.restartedChildren,
     retriedCalledJobs: wire.retriedCalledJobs,
     recreatedCalledJobs: wire.recreatedCalledJobs,
+    keptFailures: wire.keptFailures,
+    returnedMessages: wire.returnedMessages,
+    resumesCleanUp: wire.resumesCleanUp,
+  };
+}
+
+export interface ReadCalledBy {
+  readonly jobId: string;
+  readonly name: string;
+  readonly index: number;
+}
+
+export function readCalledBy(wire: WireCalledBy): ReadCalledBy {
+  return {
+    jobId: wire.jobId,
+    name: wire.name,
+    index: wire.index,
   };
 }
 
@@ -719,6 +748,7 @@ export interface ReadJob {
   readonly pollDeadlineMs: number | undefined;
   readonly journal: ReadJournal | undefined;
   readonly calledBy: ReadCalledBy | undefined;
+  readonly cleanUp: ReadCleanUp | undefined;
 }
 
 export function readJob(wire: WireJob): ReadJob {
@@ -758,6 +788,7 @@ export function readJob(wire: WireJob): ReadJob {
     pollDeadlineMs: wire.pollDeadlineMs === undefined ? undefined : Number(wire.pollDeadlineMs),
     journal: wire.journal ? readJournal(wire.journal) : undefined,
     calledBy: wire.calledBy ? readCalledBy(wire.calledBy) : undefined,
+    cleanUp: wire.cleanUp ? readCleanUp(wire.cleanUp) : undefined,
   };
 }
 
@@ -797,6 +828,7 @@ export interface ReadJobSpec {
   readonly onDuplicate?: Word<'DuplicatePolicy'>;
   readonly maxDelayMs?: number;
   readonly poll?: ReadPollPolicy;
+  readonly cleanUpTimeoutMs?: number;
 }
 
 export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
@@ -838,6 +870,7 @@ export function readJobSpec(wire: WireJobSpec): ReadJobSpec {
   if (onDuplicate !== undefined) read.onDuplicate = onDuplicate;
   if (wire.maxDelayMs !== '0') read.maxDelayMs = Number(wire.maxDelayMs);
   if (wire.poll) read.poll = readPollPolicy(wire.poll);
+  if (wire.cleanUpTimeoutMs !== '0') read.cleanUpTimeoutMs = Number(wire.cleanUpTimeoutMs);
   return read;
 }
 
@@ -1304,6 +1337,9 @@ export interface ReadJournal {
   readonly entries: readonly (ReadJournalEntry)[];
   readonly waitsFor: string | undefined;
   readonly hidden: boolean;
+  readonly unreadMessages: readonly (ReadMailboxMessage)[];
+  readonly unreadCount: number | undefined;
+  readonly restarts: number | undefined;
 }
 
 export function readJournal(wire: WireJournal): ReadJournal {
@@ -1311,6 +1347,9 @@ export function readJournal(wire: WireJournal): ReadJournal {
     entries: wire.entries.map(readJournalEntry),
     waitsFor: wire.waitsFor,
     hidden: wire.hidden,
+    unreadMessages: wire.unreadMessages.map(readMailboxMessage),
+    unreadCount: wire.unreadCount,
+    restarts: wire.restarts === undefined ? undefined : Number(wire.restarts),
   };
 }
 
@@ -1327,6 +1366,11 @@ export interface ReadJournalEntry {
   readonly prompt: string;
   readonly signal: ReadSignal | undefined;
   readonly children: readonly (ReadCalledJob)[];
+  readonly tries: number | undefined;
+  readonly caught: boolean | undefined;
+  readonly cancelled: boolean | undefined;
+  readonly topics: readonly (string)[];
+  readonly messages: readonly (ReadMailboxMessage)[];
 }
 
 export function readJournalEntry(wire: WireJournalEntry): ReadJournalEntry {
@@ -1343,6 +1387,11 @@ export function readJournalEntry(wire: WireJournalEntry): ReadJournalEntry {
     prompt: wire.prompt,
     signal: wire.signal ? readSignal(wire.signal) : undefined,
     children: wire.children.map(readCalledJob),
+    tries: wire.tries,
+    caught: wire.caught,
+    cancelled: wire.cancelled,
+    topics: wire.topics,
+    messages: wire.messages.map(readMailboxMessage),
   };
 }
 
@@ -1365,6 +1414,7 @@ export interface ReadCalledJob {
   readonly state: Word<'JobState'> | 'unknown' | undefined;
   readonly result: Uint8Array;
   readonly error: ReadJournalError | undefined;
+  readonly fingerprint: string | undefined;
 }
 
 export function readCalledJob(wire: WireCalledJob): ReadCalledJob {
@@ -1373,20 +1423,33 @@ export function readCalledJob(wire: WireCalledJob): ReadCalledJob {
     state: wire.state === 'JOB_STATE_UNSPECIFIED' ? undefined : (JOB_STATE[wire.state] ?? 'unknown'),
     result: wire.result,
     error: wire.error ? readJournalError(wire.error) : undefined,
+    fingerprint: wire.fingerprint,
   };
 }
 
-export interface ReadCalledBy {
-  readonly jobId: string;
-  readonly name: string;
-  readonly index: number;
+export interface ReadMailboxMessage {
+  readonly topic: string;
+  readonly data: string;
+  readonly sentAtMs: number;
 }
 
-export function readCalledBy(wire: WireCalledBy): ReadCalledBy {
+export function readMailboxMessage(wire: WireMailboxMessage): ReadMailboxMessage {
   return {
-    jobId: wire.jobId,
-    name: wire.name,
-    index: wire.index,
+    topic: wire.topic,
+    data: wire.data,
+    sentAtMs: Number(wire.sentAtMs),
+  };
+}
+
+export interface ReadCleanUp {
+  readonly state: Word<'CleanUpState'> | 'unknown';
+  readonly deadlineMs: number;
+}
+
+export function readCleanUp(wire: WireCleanUp): ReadCleanUp {
+  return {
+    state: CLEAN_UP_STATE[wire.state] ?? 'unknown',
+    deadlineMs: Number(wire.deadlineMs),
   };
 }
 
@@ -2504,6 +2567,20 @@ export function readSignalJobResponse(wire: WireSignalJobResponse): ReadSignalJo
   };
 }
 
+export interface ReadSendMessageResponse {
+  readonly jobId: string;
+  readonly created: boolean;
+  readonly replayed: boolean;
+}
+
+export function readSendMessageResponse(wire: WireSendMessageResponse): ReadSendMessageResponse {
+  return {
+    jobId: wire.jobId,
+    created: wire.created,
+    replayed: wire.replayed,
+  };
+}
+
 export interface ReadAuditRecord {
   readonly sequence: number;
   readonly atMs: number;
@@ -2730,6 +2807,7 @@ export interface GivenJobSpec {
   readonly onDuplicate?: Word<'DuplicatePolicy'> | undefined;
   readonly maxDelayMs?: number | string | undefined;
   readonly poll?: GivenPollPolicy | null | undefined;
+  readonly cleanUpTimeoutMs?: number | string | undefined;
 }
 
 export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
@@ -2769,6 +2847,7 @@ export function writeJobSpec(given: GivenJobSpec): WireJobSpecInput {
     onDuplicate: given.onDuplicate && ENUM_NAMES.DuplicatePolicy[given.onDuplicate],
     maxDelayMs: given.maxDelayMs,
     poll: given.poll && writePollPolicy(given.poll),
+    cleanUpTimeoutMs: given.cleanUpTimeoutMs,
   };
 }
 
@@ -3522,6 +3601,7 @@ export interface GivenJob {
   readonly pollDeadlineMs?: number | string | undefined;
   readonly journal?: GivenJournal | null | undefined;
   readonly calledBy?: GivenCalledBy | null | undefined;
+  readonly cleanUp?: GivenCleanUp | null | undefined;
 }
 
 export function writeJob(given: GivenJob): WireJobInput {
@@ -3561,6 +3641,7 @@ export function writeJob(given: GivenJob): WireJobInput {
     pollDeadlineMs: given.pollDeadlineMs,
     journal: given.journal && writeJournal(given.journal),
     calledBy: given.calledBy && writeCalledBy(given.calledBy),
+    cleanUp: given.cleanUp && writeCleanUp(given.cleanUp),
   };
 }
 
@@ -3726,6 +3807,9 @@ export interface GivenJournal {
   readonly entries?: readonly (GivenJournalEntry)[] | undefined;
   readonly waitsFor?: string | undefined;
   readonly hidden?: boolean | undefined;
+  readonly unreadMessages?: readonly (GivenMailboxMessage)[] | undefined;
+  readonly unreadCount?: number | undefined;
+  readonly restarts?: number | string | undefined;
 }
 
 export function writeJournal(given: GivenJournal): WireJournalInput {
@@ -3733,6 +3817,9 @@ export function writeJournal(given: GivenJournal): WireJournalInput {
     entries: given.entries?.map(writeJournalEntry),
     waitsFor: given.waitsFor,
     hidden: given.hidden,
+    unreadMessages: given.unreadMessages?.map(writeMailboxMessage),
+    unreadCount: given.unreadCount,
+    restarts: given.restarts,
   };
 }
 
@@ -3750,6 +3837,11 @@ export interface GivenJournalEntry {
   readonly prompt?: string | undefined;
   readonly signal?: GivenSignal | null | undefined;
   readonly children?: readonly (GivenCalledJob)[] | undefined;
+  readonly tries?: number | undefined;
+  readonly caught?: boolean | undefined;
+  readonly cancelled?: boolean | undefined;
+  readonly topics?: readonly (string)[] | undefined;
+  readonly messages?: readonly (GivenMailboxMessage)[] | undefined;
 }
 
 export function writeJournalEntry(given: GivenJournalEntry): WireJournalEntryInput {
@@ -3766,6 +3858,11 @@ export function writeJournalEntry(given: GivenJournalEntry): WireJournalEntryInp
     prompt: given.prompt,
     signal: given.signal && writeSignal(given.signal),
     children: given.children?.map(writeCalledJob),
+    tries: given.tries,
+    caught: given.caught,
+    cancelled: given.cancelled,
+    topics: given.topics,
+    messages: given.messages?.map(writeMailboxMessage),
   };
 }
 
@@ -3790,6 +3887,7 @@ export interface GivenCalledJob {
   readonly state?: Word<'JobState'> | undefined;
   readonly result?: Uint8Array | string | undefined;
   readonly error?: GivenJournalError | null | undefined;
+  readonly fingerprint?: string | undefined;
 }
 
 export function writeCalledJob(given: GivenCalledJob): WireCalledJobInput {
@@ -3798,6 +3896,22 @@ export function writeCalledJob(given: GivenCalledJob): WireCalledJobInput {
     state: given.state && ENUM_NAMES.JobState[given.state],
     result: bytes(given.result),
     error: given.error && writeJournalError(given.error),
+    fingerprint: given.fingerprint,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenMailboxMessage {
+  readonly topic?: string | undefined;
+  readonly data?: string | undefined;
+  readonly sentAtMs?: number | string | undefined;
+}
+
+export function writeMailboxMessage(given: GivenMailboxMessage): WireMailboxMessageInput {
+  return {
+    topic: given.topic,
+    data: given.data,
+    sentAtMs: given.sentAtMs,
   };
 }
 
@@ -3813,6 +3927,19 @@ export function writeCalledBy(given: GivenCalledBy): WireCalledByInput {
     jobId: given.jobId,
     name: given.name,
     index: given.index,
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenCleanUp {
+  readonly state?: Word<'CleanUpState'> | undefined;
+  readonly deadlineMs?: number | string | undefined;
+}
+
+export function writeCleanUp(given: GivenCleanUp): WireCleanUpInput {
+  return {
+    state: given.state && ENUM_NAMES.CleanUpState[given.state],
+    deadlineMs: given.deadlineMs,
   };
 }
 
@@ -3854,6 +3981,7 @@ export interface GivenAttemptEnd {
   readonly snoozeMs?: number | string | undefined;
   readonly retryAdvice?: GivenRetryAdvice | null | undefined;
   readonly suspendedOn?: string | undefined;
+  readonly restart?: GivenRestart | null | undefined;
 }
 
 export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
@@ -3869,6 +3997,7 @@ export function writeAttemptEnd(given: GivenAttemptEnd): WireAttemptEndInput {
     snoozeMs: given.snoozeMs,
     retryAdvice: given.retryAdvice && writeRetryAdvice(given.retryAdvice),
     suspendedOn: given.suspendedOn,
+    restart: given.restart && writeRestart(given.restart),
   };
 }
 
@@ -3886,6 +4015,17 @@ export function writeRetryAdvice(given: GivenRetryAdvice): WireRetryAdviceInput 
     isRequested: given.isRequested,
     delayMs: given.delayMs,
     defaultPolicy: given.defaultPolicy && writeRetryPolicy(given.defaultPolicy),
+  };
+}
+
+/** The input from which this message is written. */
+export interface GivenRestart {
+  readonly payload?: Uint8Array | string | undefined;
+}
+
+export function writeRestart(given: GivenRestart): WireRestartInput {
+  return {
+    payload: bytes(given.payload),
   };
 }
 

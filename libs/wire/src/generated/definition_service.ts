@@ -14,6 +14,7 @@ import type { CalledBy as _synod_v1_CalledBy, CalledBy__Output as _synod_v1_Call
 import type { CalledJob as _synod_v1_CalledJob, CalledJob__Output as _synod_v1_CalledJob__Output } from './synod/v1/CalledJob.js';
 import type { CheckJobFileRequest as _synod_v1_CheckJobFileRequest, CheckJobFileRequest__Output as _synod_v1_CheckJobFileRequest__Output } from './synod/v1/CheckJobFileRequest.js';
 import type { CheckJobFileResponse as _synod_v1_CheckJobFileResponse, CheckJobFileResponse__Output as _synod_v1_CheckJobFileResponse__Output } from './synod/v1/CheckJobFileResponse.js';
+import type { CleanUp as _synod_v1_CleanUp, CleanUp__Output as _synod_v1_CleanUp__Output } from './synod/v1/CleanUp.js';
 import type { CronTiming as _synod_v1_CronTiming, CronTiming__Output as _synod_v1_CronTiming__Output } from './synod/v1/CronTiming.js';
 import type { Definition as _synod_v1_Definition, Definition__Output as _synod_v1_Definition__Output } from './synod/v1/Definition.js';
 import type { DefinitionChange as _synod_v1_DefinitionChange, DefinitionChange__Output as _synod_v1_DefinitionChange__Output } from './synod/v1/DefinitionChange.js';
@@ -65,6 +66,7 @@ import type { ListSchedulesRequest as _synod_v1_ListSchedulesRequest, ListSchedu
 import type { ListSchedulesResponse as _synod_v1_ListSchedulesResponse, ListSchedulesResponse__Output as _synod_v1_ListSchedulesResponse__Output } from './synod/v1/ListSchedulesResponse.js';
 import type { ListWorkdaysRequest as _synod_v1_ListWorkdaysRequest, ListWorkdaysRequest__Output as _synod_v1_ListWorkdaysRequest__Output } from './synod/v1/ListWorkdaysRequest.js';
 import type { ListWorkdaysResponse as _synod_v1_ListWorkdaysResponse, ListWorkdaysResponse__Output as _synod_v1_ListWorkdaysResponse__Output } from './synod/v1/ListWorkdaysResponse.js';
+import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output as _synod_v1_MailboxMessage__Output } from './synod/v1/MailboxMessage.js';
 import type { Mount as _synod_v1_Mount, Mount__Output as _synod_v1_Mount__Output } from './synod/v1/Mount.js';
 import type { NotKept as _synod_v1_NotKept, NotKept__Output as _synod_v1_NotKept__Output } from './synod/v1/NotKept.js';
 import type { Notification as _synod_v1_Notification, Notification__Output as _synod_v1_Notification__Output } from './synod/v1/Notification.js';
@@ -161,6 +163,8 @@ export interface ProtoGrpcType {
       CatchUpPolicy: EnumTypeDefinition
       CheckJobFileRequest: MessageTypeDefinition<_synod_v1_CheckJobFileRequest, _synod_v1_CheckJobFileRequest__Output>
       CheckJobFileResponse: MessageTypeDefinition<_synod_v1_CheckJobFileResponse, _synod_v1_CheckJobFileResponse__Output>
+      CleanUp: MessageTypeDefinition<_synod_v1_CleanUp, _synod_v1_CleanUp__Output>
+      CleanUpState: EnumTypeDefinition
       ContainerNetwork: EnumTypeDefinition
       CronTiming: MessageTypeDefinition<_synod_v1_CronTiming, _synod_v1_CronTiming__Output>
       DayOffPolicy: EnumTypeDefinition
@@ -223,6 +227,7 @@ export interface ProtoGrpcType {
       ListSchedulesResponse: MessageTypeDefinition<_synod_v1_ListSchedulesResponse, _synod_v1_ListSchedulesResponse__Output>
       ListWorkdaysRequest: MessageTypeDefinition<_synod_v1_ListWorkdaysRequest, _synod_v1_ListWorkdaysRequest__Output>
       ListWorkdaysResponse: MessageTypeDefinition<_synod_v1_ListWorkdaysResponse, _synod_v1_ListWorkdaysResponse__Output>
+      MailboxMessage: MessageTypeDefinition<_synod_v1_MailboxMessage, _synod_v1_MailboxMessage__Output>
       Mount: MessageTypeDefinition<_synod_v1_Mount, _synod_v1_Mount__Output>
       NotKept: MessageTypeDefinition<_synod_v1_NotKept, _synod_v1_NotKept__Output>
       Notification: MessageTypeDefinition<_synod_v1_Notification, _synod_v1_Notification__Output>

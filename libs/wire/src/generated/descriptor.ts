@@ -2106,6 +2106,10 @@ const schema: unknown = {
                 "poll": {
                   "type": "PollPolicy",
                   "id": 140
+                },
+                "cleanUpTimeoutMs": {
+                  "type": "uint64",
+                  "id": 170
                 }
               }
             },
@@ -2128,7 +2132,9 @@ const schema: unknown = {
                 "WAIT_REASON_UNIQUE_KEY": 100,
                 "WAIT_REASON_SCHEDULE_RUN": 150,
                 "WAIT_REASON_SLEEP": 160,
-                "WAIT_REASON_CALL": 161
+                "WAIT_REASON_CALL": 161,
+                "WAIT_REASON_MESSAGE": 170,
+                "WAIT_REASON_STEP_BACK_OFF": 171
               }
             },
             "JobState": {
@@ -2520,6 +2526,10 @@ const schema: unknown = {
                 "calledBy": {
                   "type": "CalledBy",
                   "id": 161
+                },
+                "cleanUp": {
+                  "type": "CleanUp",
+                  "id": 170
                 }
               }
             },
@@ -2528,6 +2538,16 @@ const schema: unknown = {
                 "_waitsFor": {
                   "oneof": [
                     "waitsFor"
+                  ]
+                },
+                "_unreadCount": {
+                  "oneof": [
+                    "unreadCount"
+                  ]
+                },
+                "_restarts": {
+                  "oneof": [
+                    "restarts"
                   ]
                 }
               },
@@ -2547,6 +2567,63 @@ const schema: unknown = {
                 "hidden": {
                   "type": "bool",
                   "id": 3
+                },
+                "unreadMessages": {
+                  "rule": "repeated",
+                  "type": "MailboxMessage",
+                  "id": 170
+                },
+                "unreadCount": {
+                  "type": "uint32",
+                  "id": 171,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "restarts": {
+                  "type": "uint64",
+                  "id": 172,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
+            "MailboxMessage": {
+              "fields": {
+                "topic": {
+                  "type": "string",
+                  "id": 1
+                },
+                "data": {
+                  "type": "string",
+                  "id": 2
+                },
+                "sentAtMs": {
+                  "type": "int64",
+                  "id": 3
+                }
+              }
+            },
+            "CleanUpState": {
+              "values": {
+                "CLEAN_UP_STATE_UNSPECIFIED": 0,
+                "CLEAN_UP_STATE_RUNNING": 1,
+                "CLEAN_UP_STATE_FINISHED": 2,
+                "CLEAN_UP_STATE_FAILED": 3,
+                "CLEAN_UP_STATE_TIMED_OUT": 4,
+                "CLEAN_UP_STATE_ABORTED": 5
+              }
+            },
+            "CleanUp": {
+              "fields": {
+                "state": {
+                  "type": "CleanUpState",
+                  "id": 1
+                },
+                "deadlineMs": {
+                  "type": "int64",
+                  "id": 2
                 }
               }
             },
@@ -2557,7 +2634,8 @@ const schema: unknown = {
                 "JOURNAL_ENTRY_KIND_SLEEP": 2,
                 "JOURNAL_ENTRY_KIND_SIGNAL": 3,
                 "JOURNAL_ENTRY_KIND_CALL": 4,
-                "JOURNAL_ENTRY_KIND_CALL_ALL": 5
+                "JOURNAL_ENTRY_KIND_CALL_ALL": 5,
+                "JOURNAL_ENTRY_KIND_RECEIVE": 170
               }
             },
             "JournalEntryState": {
@@ -2580,6 +2658,21 @@ const schema: unknown = {
                 "_untilMs": {
                   "oneof": [
                     "untilMs"
+                  ]
+                },
+                "_tries": {
+                  "oneof": [
+                    "tries"
+                  ]
+                },
+                "_caught": {
+                  "oneof": [
+                    "caught"
+                  ]
+                },
+                "_cancelled": {
+                  "oneof": [
+                    "cancelled"
                   ]
                 }
               },
@@ -2638,6 +2731,37 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "CalledJob",
                   "id": 12
+                },
+                "tries": {
+                  "type": "uint32",
+                  "id": 170,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "caught": {
+                  "type": "bool",
+                  "id": 171,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "cancelled": {
+                  "type": "bool",
+                  "id": 172,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "topics": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 173
+                },
+                "messages": {
+                  "rule": "repeated",
+                  "type": "MailboxMessage",
+                  "id": 174
                 }
               }
             },
@@ -2658,6 +2782,13 @@ const schema: unknown = {
               }
             },
             "CalledJob": {
+              "oneofs": {
+                "_fingerprint": {
+                  "oneof": [
+                    "fingerprint"
+                  ]
+                }
+              },
               "fields": {
                 "jobId": {
                   "type": "string",
@@ -2674,6 +2805,13 @@ const schema: unknown = {
                 "error": {
                   "type": "JournalError",
                   "id": 4
+                },
+                "fingerprint": {
+                  "type": "string",
+                  "id": 170,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -4898,6 +5036,18 @@ const schema: unknown = {
                 "suspendedOn": {
                   "type": "string",
                   "id": 160
+                },
+                "restart": {
+                  "type": "Restart",
+                  "id": 170
+                }
+              }
+            },
+            "Restart": {
+              "fields": {
+                "payload": {
+                  "type": "bytes",
+                  "id": 1
                 }
               }
             },
@@ -4917,7 +5067,10 @@ const schema: unknown = {
                     "step",
                     "sleepMs",
                     "signal",
-                    "call"
+                    "call",
+                    "receive",
+                    "caught",
+                    "cancelled"
                   ]
                 }
               },
@@ -4949,10 +5102,29 @@ const schema: unknown = {
                 "call": {
                   "type": "Call",
                   "id": 7
+                },
+                "receive": {
+                  "type": "Receive",
+                  "id": 170
+                },
+                "caught": {
+                  "type": "bool",
+                  "id": 171
+                },
+                "cancelled": {
+                  "type": "JournalEntryKind",
+                  "id": 172
                 }
               }
             },
             "StepOutcome": {
+              "oneofs": {
+                "_retryInMs": {
+                  "oneof": [
+                    "retryInMs"
+                  ]
+                }
+              },
               "fields": {
                 "durationMs": {
                   "type": "uint64",
@@ -4969,6 +5141,17 @@ const schema: unknown = {
                 "isCaught": {
                   "type": "bool",
                   "id": 4
+                },
+                "tries": {
+                  "type": "uint32",
+                  "id": 170
+                },
+                "retryInMs": {
+                  "type": "uint64",
+                  "id": 171,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -4984,6 +5167,33 @@ const schema: unknown = {
                 }
               }
             },
+            "Receive": {
+              "oneofs": {
+                "_timeoutMs": {
+                  "oneof": [
+                    "timeoutMs"
+                  ]
+                }
+              },
+              "fields": {
+                "topics": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 1
+                },
+                "max": {
+                  "type": "uint32",
+                  "id": 2
+                },
+                "timeoutMs": {
+                  "type": "uint64",
+                  "id": 3,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                }
+              }
+            },
             "Call": {
               "fields": {
                 "specs": {
@@ -4994,6 +5204,11 @@ const schema: unknown = {
                 "isList": {
                   "type": "bool",
                   "id": 2
+                },
+                "fingerprints": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 170
                 }
               }
             },
@@ -5184,6 +5399,13 @@ const schema: unknown = {
               }
             },
             "Assignment": {
+              "oneofs": {
+                "_assignedAtMs": {
+                  "oneof": [
+                    "assignedAtMs"
+                  ]
+                }
+              },
               "fields": {
                 "jobId": {
                   "type": "string",
@@ -5247,6 +5469,21 @@ const schema: unknown = {
                   "rule": "repeated",
                   "type": "JournalEntry",
                   "id": 161
+                },
+                "journalVersion": {
+                  "type": "uint32",
+                  "id": 170
+                },
+                "assignedAtMs": {
+                  "type": "int64",
+                  "id": 171,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "cleansUp": {
+                  "type": "bool",
+                  "id": 172
                 }
               }
             },
@@ -5582,6 +5819,10 @@ const schema: unknown = {
                 "SignalJob": {
                   "requestType": "SignalJobRequest",
                   "responseType": "SignalJobResponse"
+                },
+                "SendMessage": {
+                  "requestType": "SendMessageRequest",
+                  "responseType": "SendMessageResponse"
                 },
                 "ExplainJob": {
                   "requestType": "ExplainJobRequest",
@@ -6019,6 +6260,10 @@ const schema: unknown = {
                 "ifRevision": {
                   "type": "uint64",
                   "id": 3
+                },
+                "force": {
+                  "type": "bool",
+                  "id": 170
                 }
               }
             },
@@ -6100,10 +6345,26 @@ const schema: unknown = {
                 "journal": {
                   "type": "JournalRetry",
                   "id": 160
+                },
+                "abandonedBy": {
+                  "type": "CalledBy",
+                  "id": 170
                 }
               }
             },
             "JournalRetry": {
+              "oneofs": {
+                "_returnedMessages": {
+                  "oneof": [
+                    "returnedMessages"
+                  ]
+                },
+                "_resumesCleanUp": {
+                  "oneof": [
+                    "resumesCleanUp"
+                  ]
+                }
+              },
               "fields": {
                 "kept": {
                   "rule": "repeated",
@@ -6130,6 +6391,25 @@ const schema: unknown = {
                 "recreatedCalledJobs": {
                   "type": "uint32",
                   "id": 6
+                },
+                "keptFailures": {
+                  "rule": "repeated",
+                  "type": "string",
+                  "id": 170
+                },
+                "returnedMessages": {
+                  "type": "uint32",
+                  "id": 171,
+                  "options": {
+                    "proto3_optional": true
+                  }
+                },
+                "resumesCleanUp": {
+                  "type": "bool",
+                  "id": 172,
+                  "options": {
+                    "proto3_optional": true
+                  }
                 }
               }
             },
@@ -6396,6 +6676,54 @@ const schema: unknown = {
                   "options": {
                     "proto3_optional": true
                   }
+                }
+              }
+            },
+            "SendMessageRequest": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "spec": {
+                  "type": "JobSpec",
+                  "id": 2
+                },
+                "topic": {
+                  "type": "string",
+                  "id": 3
+                },
+                "data": {
+                  "type": "string",
+                  "id": 4
+                },
+                "idempotencyKey": {
+                  "type": "string",
+                  "id": 5
+                },
+                "idempotencyKeyLifetimeMs": {
+                  "type": "uint64",
+                  "id": 6
+                },
+                "submitter": {
+                  "type": "string",
+                  "id": 7
+                }
+              }
+            },
+            "SendMessageResponse": {
+              "fields": {
+                "jobId": {
+                  "type": "string",
+                  "id": 1
+                },
+                "created": {
+                  "type": "bool",
+                  "id": 2
+                },
+                "replayed": {
+                  "type": "bool",
+                  "id": 3
                 }
               }
             },
@@ -7197,6 +7525,10 @@ const schema: unknown = {
                 "cursor": {
                   "type": "string",
                   "id": 5
+                },
+                "force": {
+                  "type": "bool",
+                  "id": 170
                 }
               }
             },

@@ -80,6 +80,9 @@ export type { AttemptState as WireAttemptStateInput, AttemptState__Output as Wir
 export type { Attempt as WireAttemptInput, Attempt__Output as WireAttempt } from './synod/v1/Attempt.js';
 export type { Job as WireJobInput, Job__Output as WireJob } from './synod/v1/Job.js';
 export type { Journal as WireJournalInput, Journal__Output as WireJournal } from './synod/v1/Journal.js';
+export type { MailboxMessage as WireMailboxMessageInput, MailboxMessage__Output as WireMailboxMessage } from './synod/v1/MailboxMessage.js';
+export type { CleanUpState as WireCleanUpStateInput, CleanUpState__Output as WireCleanUpState } from './synod/v1/CleanUpState.js';
+export type { CleanUp as WireCleanUpInput, CleanUp__Output as WireCleanUp } from './synod/v1/CleanUp.js';
 export type { JournalEntryKind as WireJournalEntryKindInput, JournalEntryKind__Output as WireJournalEntryKind } from './synod/v1/JournalEntryKind.js';
 export type { JournalEntryState as WireJournalEntryStateInput, JournalEntryState__Output as WireJournalEntryState } from './synod/v1/JournalEntryState.js';
 export type { JournalEntry as WireJournalEntryInput, JournalEntry__Output as WireJournalEntry } from './synod/v1/JournalEntry.js';
@@ -161,10 +164,12 @@ export type { Hello as WireHelloInput, Hello__Output as WireHello } from './syno
 export type { Reports as WireReportsInput, Reports__Output as WireReports } from './synod/v1/Reports.js';
 export type { AttemptReport as WireAttemptReportInput, AttemptReport__Output as WireAttemptReport } from './synod/v1/AttemptReport.js';
 export type { AttemptEnd as WireAttemptEndInput, AttemptEnd__Output as WireAttemptEnd } from './synod/v1/AttemptEnd.js';
+export type { Restart as WireRestartInput, Restart__Output as WireRestart } from './synod/v1/Restart.js';
 export type { JournalWrites as WireJournalWritesInput, JournalWrites__Output as WireJournalWrites } from './synod/v1/JournalWrites.js';
 export type { JournalWrite as WireJournalWriteInput, JournalWrite__Output as WireJournalWrite } from './synod/v1/JournalWrite.js';
 export type { StepOutcome as WireStepOutcomeInput, StepOutcome__Output as WireStepOutcome } from './synod/v1/StepOutcome.js';
 export type { SignalWait as WireSignalWaitInput, SignalWait__Output as WireSignalWait } from './synod/v1/SignalWait.js';
+export type { Receive as WireReceiveInput, Receive__Output as WireReceive } from './synod/v1/Receive.js';
 export type { Call as WireCallInput, Call__Output as WireCall } from './synod/v1/Call.js';
 export type { JournalAnswers as WireJournalAnswersInput, JournalAnswers__Output as WireJournalAnswers } from './synod/v1/JournalAnswers.js';
 export type { JournalOutcome as WireJournalOutcomeInput, JournalOutcome__Output as WireJournalOutcome } from './synod/v1/JournalOutcome.js';
@@ -226,6 +231,8 @@ export type { DeleteJobResponse as WireDeleteJobResponseInput, DeleteJobResponse
 export type { SignalJobRequest as WireSignalJobRequestInput, SignalJobRequest__Output as WireSignalJobRequest } from './synod/v1/SignalJobRequest.js';
 export type { SignalOutcome as WireSignalOutcomeInput, SignalOutcome__Output as WireSignalOutcome } from './synod/v1/SignalOutcome.js';
 export type { SignalJobResponse as WireSignalJobResponseInput, SignalJobResponse__Output as WireSignalJobResponse } from './synod/v1/SignalJobResponse.js';
+export type { SendMessageRequest as WireSendMessageRequestInput, SendMessageRequest__Output as WireSendMessageRequest } from './synod/v1/SendMessageRequest.js';
+export type { SendMessageResponse as WireSendMessageResponseInput, SendMessageResponse__Output as WireSendMessageResponse } from './synod/v1/SendMessageResponse.js';
 export type { ExplainJobRequest as WireExplainJobRequestInput, ExplainJobRequest__Output as WireExplainJobRequest } from './synod/v1/ExplainJobRequest.js';
 export type { ExplainJobResponse as WireExplainJobResponseInput, ExplainJobResponse__Output as WireExplainJobResponse } from './synod/v1/ExplainJobResponse.js';
 export type { WorkerSearch as WireWorkerSearchInput, WorkerSearch__Output as WireWorkerSearch } from './synod/v1/WorkerSearch.js';

@@ -85,6 +85,8 @@ export const ENUM_NAMES = {
     scheduleRun: 'WAIT_REASON_SCHEDULE_RUN',
     sleep: 'WAIT_REASON_SLEEP',
     call: 'WAIT_REASON_CALL',
+    message: 'WAIT_REASON_MESSAGE',
+    stepBackOff: 'WAIT_REASON_STEP_BACK_OFF',
   },
   JobState: {
     waiting: 'JOB_STATE_WAITING',
@@ -107,12 +109,20 @@ export const ENUM_NAMES = {
     lost: 'ATTEMPT_STATE_LOST',
     snoozed: 'ATTEMPT_STATE_SNOOZED',
   },
+  CleanUpState: {
+    running: 'CLEAN_UP_STATE_RUNNING',
+    finished: 'CLEAN_UP_STATE_FINISHED',
+    failed: 'CLEAN_UP_STATE_FAILED',
+    timedOut: 'CLEAN_UP_STATE_TIMED_OUT',
+    aborted: 'CLEAN_UP_STATE_ABORTED',
+  },
   JournalEntryKind: {
     step: 'JOURNAL_ENTRY_KIND_STEP',
     sleep: 'JOURNAL_ENTRY_KIND_SLEEP',
     signal: 'JOURNAL_ENTRY_KIND_SIGNAL',
     call: 'JOURNAL_ENTRY_KIND_CALL',
     callAll: 'JOURNAL_ENTRY_KIND_CALL_ALL',
+    receive: 'JOURNAL_ENTRY_KIND_RECEIVE',
   },
   JournalEntryState: {
     waiting: 'JOURNAL_ENTRY_STATE_WAITING',

@@ -186,7 +186,7 @@ AttemptState: TypeAlias = Literal["assigned", "starting", "running", "succeeded"
 loss."""
 
 
-WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call"]
+WaitReason: TypeAlias = Literal["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff"]
 """Why a job is waiting.
 - `overlap`: The job waits for earlier jobs of the same schedule to finish. Such a wait has no known
 end time.
@@ -196,7 +196,9 @@ end time.
 no known end time.
 - `scheduleRun`: The job is a `wait` step that waits for the run of a schedule.
 - `sleep`: The job's handler sleeps.
-- `call`: The job's handler waits for the jobs that it has called. Such a wait has no known end time."""
+- `call`: The job's handler waits for the jobs that it has called. Such a wait has no known end time.
+- `message`: The job's handler waits for a message.
+- `stepBackOff`: A durable step of the job's handler has failed, and waits for its next try."""
 
 
 PartState: TypeAlias = Literal["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"]
@@ -207,19 +209,29 @@ not finished.
 delay, for its next retry, or for a signal."""
 
 
-JournalEntryKind: TypeAlias = Literal["step", "sleep", "signal", "call", "callAll"]
+JournalEntryKind: TypeAlias = Literal["step", "sleep", "signal", "call", "callAll", "receive"]
 """The method with which a handler has created a journal entry."""
 
 
 JournalEntryState: TypeAlias = Literal["waiting", "succeeded", "failed", "interrupted", "kept"]
 """The state of a journal entry.
-- `waiting`: The sleep, the wait for a signal or the call is not over.
+- `waiting`: The wait is not over, or the step waits for its next try.
 - `succeeded`: A later attempt gets the entry's value.
-- `failed`: A later attempt gets the entry's error. The handler has caught a step's error and gone
-on, a signal was rejected or didn't come in time, or a called job didn't succeed.
+- `failed`: A later attempt gets the entry's error. A step has used its last try, the handler has
+caught a step's error and gone on, a signal was rejected or didn't come in time, a called job didn't
+succeed, or the job was cancelled.
 - `interrupted`: The step threw an error, and its attempt ended. The next attempt runs the step
 again.
 - `kept`: The signal came early, and is kept until the handler waits for it."""
+
+
+CleanUpState: TypeAlias = Literal["running", "finished", "failed", "timedOut", "aborted"]
+"""How far the handler of a cancelled job has come with cleaning up.
+- `running`: The job has not finished, and its handler may still run steps.
+- `finished`: The handler has returned, or has thrown `JobCancelled` again.
+- `failed`: The handler has failed with another error, and had no try left.
+- `timedOut`: The job's clean_up_timeout_ms has passed.
+- `aborted`: The job was cancelled with `force`."""
 
 
 SignalOutcome: TypeAlias = Literal["delivered", "kept", "repeated"]
@@ -368,6 +380,10 @@ class JobSpec(TypedDict, total=False):
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""
+    clean_up_timeout: dt.timedelta
+    """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
+    wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
+    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14."""
 
 
 class ExecTask(TypedDict, total=False):
@@ -798,6 +814,10 @@ class JobOptions(TypedDict, total=False):
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""
+    clean_up_timeout: dt.timedelta
+    """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
+    wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
+    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14."""
 
 
 class WorkflowOptions(TypedDict, total=False):
@@ -908,6 +928,10 @@ class WorkflowOptions(TypedDict, total=False):
     poll: PollPolicy
     """Repeats a command or an HTTP request for as long as it answers "not yet". Each task of an array polls
     by itself. Needs feature level 13."""
+    clean_up_timeout: dt.timedelta
+    """How long a handler with durable steps may clean up after its job is cancelled. Its current step or
+    wait throws `JobCancelled`, and further steps may run until this time is over. At most 366 days. By
+    default (0), a cancelled job doesn't run again. Only for handler jobs. Needs feature level 14."""
 
 
 class JobFilter(TypedDict, total=False):
@@ -987,6 +1011,9 @@ class CancelOptions(TypedDict, total=False):
     reason: str
     if_revision: int
     """If not 0, the call fails with ABORTED unless the job has this revision."""
+    force: bool
+    """If true, a job with `clean_up_timeout` doesn't clean up, or stops doing so, and a running attempt
+    gets no grace period. That also applies to child jobs and called jobs. Needs feature level 14."""
 
 
 class RetryOptions(TypedDict, total=False):
@@ -1510,6 +1537,8 @@ class Job:
     has only the entry that the job waits for, without its children."""
     called_by: CalledBy | None = None
     """Set if the handler of another job has created this job with `call` or `callAll`."""
+    clean_up: CleanUp | None = None
+    """Set if the job was cancelled, and its handler was given time to clean up."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1675,6 +1704,12 @@ class Journal:
     """The name of the entry that the job waits for. Unset if the job is not suspended."""
     hidden: bool = False
     """True if values, results and error messages are left out, because the job's payload is secret."""
+    unread_messages: Sequence[MailboxMessage] = dataclasses.field(default_factory=list)
+    """The messages that the handler has not received, oldest first. Empty with JOB_VIEW_SUMMARY."""
+    unread_count: int | None = None
+    """How many messages the handler has not received. Unset if there are none."""
+    restarts: int | None = None
+    """How many times the job has restarted with an empty journal. Unset if it never has."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1694,16 +1729,27 @@ class JournalEntry:
     value: str = ""
     """A step's result or a signal's data, as JSON text. Empty if there is none."""
     error: JournalError | None = None
-    """Set in the states FAILED and INTERRUPTED. A wait has the type `SignalRejected`, `SignalTimedOut` or
-    `CallFailed`."""
+    """Set in the states FAILED and INTERRUPTED, and for a step that waits for its next try. A wait has the
+    type `SignalRejected`, `SignalTimedOut`, `CallFailed` or `JobCancelled`."""
     until: dt.datetime | None = None
-    """When a sleep ends or a wait for a signal times out. Unset if there is no such time."""
+    """When a sleep ends, a wait times out or a step is tried again. Unset if there is no such time."""
     prompt: str = ""
     """The question to show to the person who gives the signal. May be empty."""
     signal: Signal | None = None
     """The signal that was given, without its data."""
     children: Sequence[CalledJob] = dataclasses.field(default_factory=list)
     """The jobs of a call, in the order in which the handler listed them."""
+    tries: int | None = None
+    """How many tries have ended. Set only for a step that has the option `retry` or `timeoutMs`."""
+    caught: bool | None = None
+    """True if the handler has gone on after this entry had failed. A plain retry of the job keeps such a
+    failure."""
+    cancelled: bool | None = None
+    """True if the entry is FAILED because the job was cancelled. The step or wait throws `JobCancelled`."""
+    topics: Sequence[str] = dataclasses.field(default_factory=list)
+    """The topics that a `receive` takes. Empty means all topics."""
+    messages: Sequence[MailboxMessage] = dataclasses.field(default_factory=list)
+    """The messages that a `receive` has taken, oldest first."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1732,6 +1778,19 @@ class CalledJob:
     result and the error's message. Everyone else sees `[synod:secret]`."""
     error: JournalError | None = None
     """Set if the job didn't succeed, or if its result doesn't fit into the caller's journal."""
+    fingerprint: str | None = None
+    """The job's item of Call.fingerprints. Only the caller's worker gets it."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class MailboxMessage:
+    """A message in a job's mailbox."""
+
+    topic: str = ""
+    data: str = ""
+    """JSON text. Empty if the message has no data, or if the job's payload is secret."""
+    sent_at: dt.datetime = EPOCH
+    """When the cluster accepted the message."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1744,6 +1803,15 @@ class CalledBy:
     """The name of the call in that job's journal."""
     index: int = 0
     """The job's position in the call, from 0."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
+class CleanUp:
+    """The clean-up of a cancelled job."""
+
+    state: CleanUpState | Literal["unknown"] = "unknown"
+    deadline: dt.datetime = EPOCH
+    """When the time for cleaning up ends."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1843,6 +1911,9 @@ class RetryResult:
     """Set if the job is a finished workflow, or one of its steps or items."""
     journal: JournalRetry | None = None
     """Set if the retry concerns a journal."""
+    abandoned_by: CalledBy | None = None
+    """Set if the job was called by a handler that no longer waits for it, and so won't get its new outcome.
+    Names the call."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
@@ -1906,6 +1977,13 @@ class JournalRetry:
     recreated_called_jobs: int = 0
     """How many called jobs that didn't succeed are no longer kept. They are created again, and repeat any
     durable steps."""
+    kept_failures: Sequence[str] = dataclasses.field(default_factory=list)
+    """Those of `kept` that stay failed, because the handler has gone on after them. `from_entry` runs one
+    again."""
+    returned_messages: int | None = None
+    """How many messages go back into the mailbox, because the entries that had received them are removed."""
+    resumes_clean_up: bool | None = None
+    """True if the job only goes on with the clean-up that it had not finished, and ends as cancelled again."""
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)

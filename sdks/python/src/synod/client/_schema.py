@@ -25,10 +25,11 @@ ENUMS: dict[str, list[str]] = {
     "WebhookSkipAnswer": ["acknowledge", "refuse"],
     "DayOffPolicy": ["skip", "next", "previous"],
     "AttemptState": ["assigned", "starting", "running", "succeeded", "failed", "timedOut", "cancelled", "lost", "snoozed"],
-    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call"],
+    "WaitReason": ["delay", "backOff", "overlap", "signal", "snooze", "uniqueKey", "scheduleRun", "sleep", "call", "message", "stepBackOff"],
     "PartState": ["waiting", "ready", "running", "succeeded", "failed", "cancelled", "skipped"],
-    "JournalEntryKind": ["step", "sleep", "signal", "call", "callAll"],
+    "JournalEntryKind": ["step", "sleep", "signal", "call", "callAll", "receive"],
     "JournalEntryState": ["waiting", "succeeded", "failed", "interrupted", "kept"],
+    "CleanUpState": ["running", "finished", "failed", "timedOut", "aborted"],
     "SignalOutcome": ["delivered", "kept", "repeated"],
     "FiringOrigin": ["timer", "trigger", "backfill", "webhook"],
     "FiringOutcome": ["fired", "caughtUp", "skipped", "missed", "notTaken"],
@@ -75,6 +76,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "on_duplicate": Field("onDuplicate", "DuplicatePolicy"),
         "max_delay": Field("maxDelayMs", "duration"),
         "poll": Field("poll", "PollPolicy", has_presence=True),
+        "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
     },
     "ExecTask": {
         "command": Field("command", "string"),
@@ -233,6 +235,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "on_duplicate": Field("onDuplicate", "DuplicatePolicy"),
         "max_delay": Field("maxDelayMs", "duration"),
         "poll": Field("poll", "PollPolicy", has_presence=True),
+        "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
     },
     "WorkflowOptions": {
         "env": Field("env", "string", is_map=True),
@@ -271,6 +274,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "on_duplicate": Field("onDuplicate", "DuplicatePolicy"),
         "max_delay": Field("maxDelayMs", "duration"),
         "poll": Field("poll", "PollPolicy", has_presence=True),
+        "clean_up_timeout": Field("cleanUpTimeoutMs", "duration"),
     },
     "JobFilter": {
         "states": Field("states", "JobState", is_list=True),
@@ -306,6 +310,7 @@ FIELDS: dict[str, dict[str, Field]] = {
     "CancelOptions": {
         "reason": Field("reason", "string"),
         "if_revision": Field("ifRevision", "int64"),
+        "force": Field("force", "bool"),
     },
     "RetryOptions": {
         "if_revision": Field("ifRevision", "int64"),
@@ -523,6 +528,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "poll_deadline": Field("pollDeadlineMs", "time", has_presence=True),
         "journal": Field("journal", "Journal", has_presence=True),
         "called_by": Field("calledBy", "CalledBy", has_presence=True),
+        "clean_up": Field("cleanUp", "CleanUp", has_presence=True),
     },
     "Attempt": {
         "attempt": Field("attempt", "int32"),
@@ -594,6 +600,9 @@ FIELDS: dict[str, dict[str, Field]] = {
         "entries": Field("entries", "JournalEntry", is_list=True),
         "waits_for": Field("waitsFor", "string", has_presence=True),
         "hidden": Field("hidden", "bool"),
+        "unread_messages": Field("unreadMessages", "MailboxMessage", is_list=True),
+        "unread_count": Field("unreadCount", "int32", has_presence=True),
+        "restarts": Field("restarts", "int64", has_presence=True),
     },
     "JournalEntry": {
         "name": Field("name", "string"),
@@ -608,6 +617,11 @@ FIELDS: dict[str, dict[str, Field]] = {
         "prompt": Field("prompt", "string"),
         "signal": Field("signal", "Signal", has_presence=True),
         "children": Field("children", "CalledJob", is_list=True),
+        "tries": Field("tries", "int32", has_presence=True),
+        "caught": Field("caught", "bool", has_presence=True),
+        "cancelled": Field("cancelled", "bool", has_presence=True),
+        "topics": Field("topics", "string", is_list=True),
+        "messages": Field("messages", "MailboxMessage", is_list=True),
     },
     "JournalError": {
         "type": Field("type", "string"),
@@ -619,11 +633,21 @@ FIELDS: dict[str, dict[str, Field]] = {
         "state": Field("state", "JobState"),
         "result": Field("result", "bytes"),
         "error": Field("error", "JournalError", has_presence=True),
+        "fingerprint": Field("fingerprint", "string", has_presence=True),
+    },
+    "MailboxMessage": {
+        "topic": Field("topic", "string"),
+        "data": Field("data", "string"),
+        "sent_at": Field("sentAtMs", "time"),
     },
     "CalledBy": {
         "job_id": Field("jobId", "string"),
         "name": Field("name", "string"),
         "index": Field("index", "int32"),
+    },
+    "CleanUp": {
+        "state": Field("state", "CleanUpState"),
+        "deadline": Field("deadlineMs", "time"),
     },
     "JobEvent": {
         "cursor": Field("cursor", "string"),
@@ -668,6 +692,7 @@ FIELDS: dict[str, dict[str, Field]] = {
         "correction": Field("correction", "WorkflowCorrection", has_presence=True),
         "plan": Field("plan", "RetryPlan", has_presence=True),
         "journal": Field("journal", "JournalRetry", has_presence=True),
+        "abandoned_by": Field("abandonedBy", "CalledBy", has_presence=True),
     },
     "WorkflowCorrection": {
         "retried_steps": Field("retriedSteps", "string", is_list=True),
@@ -693,6 +718,9 @@ FIELDS: dict[str, dict[str, Field]] = {
         "restarted_children": Field("restartedChildren", "int32"),
         "retried_called_jobs": Field("retriedCalledJobs", "int32"),
         "recreated_called_jobs": Field("recreatedCalledJobs", "int32"),
+        "kept_failures": Field("keptFailures", "string", is_list=True),
+        "returned_messages": Field("returnedMessages", "int32", has_presence=True),
+        "resumes_clean_up": Field("resumesCleanUp", "bool", has_presence=True),
     },
     "DeleteResult": {
         "parent": Field("parent", "string", has_presence=True),

@@ -22,6 +22,10 @@ export interface Assignment {
   'notRetriedErrors'?: readonly (string)[] | undefined;
   'journalScope'?: (string) | undefined;
   'journal'?: readonly (_synod_v1_JournalEntry)[] | undefined;
+  'journalVersion'?: (number) | undefined;
+  'assignedAtMs'?: (number | string | Long) | undefined;
+  'cleansUp'?: (boolean) | undefined;
+  '_assignedAtMs'?: "assignedAtMs" | undefined;
 }
 
 export interface Assignment__Output {
@@ -40,4 +44,8 @@ export interface Assignment__Output {
   'notRetriedErrors': (string)[];
   'journalScope': (string);
   'journal': (_synod_v1_JournalEntry__Output)[];
+  'journalVersion': (number);
+  'assignedAtMs'?: (string);
+  'cleansUp': (boolean);
+  '_assignedAtMs'?: "assignedAtMs";
 }

@@ -2,6 +2,7 @@
 
 import type { AttemptState as _synod_v1_AttemptState, AttemptState__Output as _synod_v1_AttemptState__Output } from '../../synod/v1/AttemptState.js';
 import type { RetryAdvice as _synod_v1_RetryAdvice, RetryAdvice__Output as _synod_v1_RetryAdvice__Output } from '../../synod/v1/RetryAdvice.js';
+import type { Restart as _synod_v1_Restart, Restart__Output as _synod_v1_Restart__Output } from '../../synod/v1/Restart.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface AttemptEnd {
@@ -16,6 +17,7 @@ export interface AttemptEnd {
   'snoozeMs'?: (number | string | Long) | undefined;
   'retryAdvice'?: (_synod_v1_RetryAdvice | null) | undefined;
   'suspendedOn'?: (string) | undefined;
+  'restart'?: (_synod_v1_Restart | null) | undefined;
   '_exitCode'?: "exitCode" | undefined;
   '_snoozeMs'?: "snoozeMs" | undefined;
 }
@@ -32,6 +34,7 @@ export interface AttemptEnd__Output {
   'snoozeMs'?: (string);
   'retryAdvice': (_synod_v1_RetryAdvice__Output | null);
   'suspendedOn': (string);
+  'restart': (_synod_v1_Restart__Output | null);
   '_exitCode'?: "exitCode";
   '_snoozeMs'?: "snoozeMs";
 }

@@ -5,9 +5,11 @@ import type { JobSpec as _synod_v1_JobSpec, JobSpec__Output as _synod_v1_JobSpec
 export interface Call {
   'specs'?: readonly (_synod_v1_JobSpec)[] | undefined;
   'isList'?: (boolean) | undefined;
+  'fingerprints'?: readonly (string)[] | undefined;
 }
 
 export interface Call__Output {
   'specs': (_synod_v1_JobSpec__Output)[];
   'isList': (boolean);
+  'fingerprints': (string)[];
 }

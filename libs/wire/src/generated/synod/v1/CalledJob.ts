@@ -8,6 +8,8 @@ export interface CalledJob {
   'state'?: (_synod_v1_JobState) | undefined;
   'result'?: (Buffer | Uint8Array | string) | undefined;
   'error'?: (_synod_v1_JournalError | null) | undefined;
+  'fingerprint'?: (string) | undefined;
+  '_fingerprint'?: "fingerprint" | undefined;
 }
 
 export interface CalledJob__Output {
@@ -15,4 +17,6 @@ export interface CalledJob__Output {
   'state': (_synod_v1_JobState__Output);
   'result': (Buffer);
   'error': (_synod_v1_JournalError__Output | null);
+  'fingerprint'?: (string);
+  '_fingerprint'?: "fingerprint";
 }

@@ -8,6 +8,7 @@ export interface CancelJobsRequest {
   'dryRun'?: (boolean) | undefined;
   'reason'?: (string) | undefined;
   'cursor'?: (string) | undefined;
+  'force'?: (boolean) | undefined;
 }
 
 export interface CancelJobsRequest__Output {
@@ -16,4 +17,5 @@ export interface CancelJobsRequest__Output {
   'dryRun': (boolean);
   'reason': (string);
   'cursor': (string);
+  'force': (boolean);
 }

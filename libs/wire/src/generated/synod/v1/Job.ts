@@ -9,6 +9,7 @@ import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Ou
 import type { AwaitedRun as _synod_v1_AwaitedRun, AwaitedRun__Output as _synod_v1_AwaitedRun__Output } from '../../synod/v1/AwaitedRun.js';
 import type { Journal as _synod_v1_Journal, Journal__Output as _synod_v1_Journal__Output } from '../../synod/v1/Journal.js';
 import type { CalledBy as _synod_v1_CalledBy, CalledBy__Output as _synod_v1_CalledBy__Output } from '../../synod/v1/CalledBy.js';
+import type { CleanUp as _synod_v1_CleanUp, CleanUp__Output as _synod_v1_CleanUp__Output } from '../../synod/v1/CleanUp.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface Job {
@@ -47,6 +48,7 @@ export interface Job {
   'awaitedRun'?: (_synod_v1_AwaitedRun | null) | undefined;
   'journal'?: (_synod_v1_Journal | null) | undefined;
   'calledBy'?: (_synod_v1_CalledBy | null) | undefined;
+  'cleanUp'?: (_synod_v1_CleanUp | null) | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_waitsUntilMs'?: "waitsUntilMs" | undefined;
   '_retriedAtMs'?: "retriedAtMs" | undefined;
@@ -99,6 +101,7 @@ export interface Job__Output {
   'awaitedRun': (_synod_v1_AwaitedRun__Output | null);
   'journal': (_synod_v1_Journal__Output | null);
   'calledBy': (_synod_v1_CalledBy__Output | null);
+  'cleanUp': (_synod_v1_CleanUp__Output | null);
   '_finishedAtMs'?: "finishedAtMs";
   '_waitsUntilMs'?: "waitsUntilMs";
   '_retriedAtMs'?: "retriedAtMs";

@@ -44,6 +44,8 @@ import type { RetryJobRequest as _synod_v1_RetryJobRequest, RetryJobRequest__Out
 import type { RetryJobResponse as _synod_v1_RetryJobResponse, RetryJobResponse__Output as _synod_v1_RetryJobResponse__Output } from '../../synod/v1/RetryJobResponse.js';
 import type { RetryJobsRequest as _synod_v1_RetryJobsRequest, RetryJobsRequest__Output as _synod_v1_RetryJobsRequest__Output } from '../../synod/v1/RetryJobsRequest.js';
 import type { RetryJobsResponse as _synod_v1_RetryJobsResponse, RetryJobsResponse__Output as _synod_v1_RetryJobsResponse__Output } from '../../synod/v1/RetryJobsResponse.js';
+import type { SendMessageRequest as _synod_v1_SendMessageRequest, SendMessageRequest__Output as _synod_v1_SendMessageRequest__Output } from '../../synod/v1/SendMessageRequest.js';
+import type { SendMessageResponse as _synod_v1_SendMessageResponse, SendMessageResponse__Output as _synod_v1_SendMessageResponse__Output } from '../../synod/v1/SendMessageResponse.js';
 import type { SignalJobRequest as _synod_v1_SignalJobRequest, SignalJobRequest__Output as _synod_v1_SignalJobRequest__Output } from '../../synod/v1/SignalJobRequest.js';
 import type { SignalJobResponse as _synod_v1_SignalJobResponse, SignalJobResponse__Output as _synod_v1_SignalJobResponse__Output } from '../../synod/v1/SignalJobResponse.js';
 import type { SubmitJobRequest as _synod_v1_SubmitJobRequest, SubmitJobRequest__Output as _synod_v1_SubmitJobRequest__Output } from '../../synod/v1/SubmitJobRequest.js';
@@ -241,6 +243,15 @@ export interface JobServiceClient extends grpc.Client {
   retryJobs(argument: _synod_v1_RetryJobsRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
   retryJobs(argument: _synod_v1_RetryJobsRequest, callback: grpc.requestCallback<_synod_v1_RetryJobsResponse__Output>): grpc.ClientUnaryCall;
   
+  SendMessage(argument: _synod_v1_SendMessageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SendMessageResponse__Output>): grpc.ClientUnaryCall;
+  SendMessage(argument: _synod_v1_SendMessageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SendMessageResponse__Output>): grpc.ClientUnaryCall;
+  SendMessage(argument: _synod_v1_SendMessageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SendMessageResponse__Output>): grpc.ClientUnaryCall;
+  SendMessage(argument: _synod_v1_SendMessageRequest, callback: grpc.requestCallback<_synod_v1_SendMessageResponse__Output>): grpc.ClientUnaryCall;
+  sendMessage(argument: _synod_v1_SendMessageRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SendMessageResponse__Output>): grpc.ClientUnaryCall;
+  sendMessage(argument: _synod_v1_SendMessageRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SendMessageResponse__Output>): grpc.ClientUnaryCall;
+  sendMessage(argument: _synod_v1_SendMessageRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SendMessageResponse__Output>): grpc.ClientUnaryCall;
+  sendMessage(argument: _synod_v1_SendMessageRequest, callback: grpc.requestCallback<_synod_v1_SendMessageResponse__Output>): grpc.ClientUnaryCall;
+  
   SignalJob(argument: _synod_v1_SignalJobRequest, metadata: grpc.Metadata, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SignalJobResponse__Output>): grpc.ClientUnaryCall;
   SignalJob(argument: _synod_v1_SignalJobRequest, metadata: grpc.Metadata, callback: grpc.requestCallback<_synod_v1_SignalJobResponse__Output>): grpc.ClientUnaryCall;
   SignalJob(argument: _synod_v1_SignalJobRequest, options: grpc.CallOptions, callback: grpc.requestCallback<_synod_v1_SignalJobResponse__Output>): grpc.ClientUnaryCall;
@@ -323,6 +334,8 @@ export interface JobServiceHandlers extends grpc.UntypedServiceImplementation {
   
   RetryJobs: grpc.handleUnaryCall<_synod_v1_RetryJobsRequest__Output, _synod_v1_RetryJobsResponse>;
   
+  SendMessage: grpc.handleUnaryCall<_synod_v1_SendMessageRequest__Output, _synod_v1_SendMessageResponse>;
+  
   SignalJob: grpc.handleUnaryCall<_synod_v1_SignalJobRequest__Output, _synod_v1_SignalJobResponse>;
   
   SubmitJob: grpc.handleUnaryCall<_synod_v1_SubmitJobRequest__Output, _synod_v1_SubmitJobResponse>;
@@ -357,6 +370,7 @@ export interface JobServiceDefinition extends grpc.ServiceDefinition {
   ResubmitJob: MethodDefinition<_synod_v1_ResubmitJobRequest, _synod_v1_ResubmitJobResponse, _synod_v1_ResubmitJobRequest__Output, _synod_v1_ResubmitJobResponse__Output>
   RetryJob: MethodDefinition<_synod_v1_RetryJobRequest, _synod_v1_RetryJobResponse, _synod_v1_RetryJobRequest__Output, _synod_v1_RetryJobResponse__Output>
   RetryJobs: MethodDefinition<_synod_v1_RetryJobsRequest, _synod_v1_RetryJobsResponse, _synod_v1_RetryJobsRequest__Output, _synod_v1_RetryJobsResponse__Output>
+  SendMessage: MethodDefinition<_synod_v1_SendMessageRequest, _synod_v1_SendMessageResponse, _synod_v1_SendMessageRequest__Output, _synod_v1_SendMessageResponse__Output>
   SignalJob: MethodDefinition<_synod_v1_SignalJobRequest, _synod_v1_SignalJobResponse, _synod_v1_SignalJobRequest__Output, _synod_v1_SignalJobResponse__Output>
   SubmitJob: MethodDefinition<_synod_v1_SubmitJobRequest, _synod_v1_SubmitJobResponse, _synod_v1_SubmitJobRequest__Output, _synod_v1_SubmitJobResponse__Output>
   SubmitJobs: MethodDefinition<_synod_v1_SubmitJobsRequest, _synod_v1_SubmitJobsResponse, _synod_v1_SubmitJobsRequest__Output, _synod_v1_SubmitJobsResponse__Output>

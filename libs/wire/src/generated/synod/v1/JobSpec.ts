@@ -52,6 +52,7 @@ export interface JobSpec {
   'onDuplicate'?: (_synod_v1_DuplicatePolicy) | undefined;
   'maxDelayMs'?: (number | string | Long) | undefined;
   'poll'?: (_synod_v1_PollPolicy | null) | undefined;
+  'cleanUpTimeoutMs'?: (number | string | Long) | undefined;
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait" | undefined;
   '_killGraceMs'?: "killGraceMs" | undefined;
   '_runAtMs'?: "runAtMs" | undefined;
@@ -94,6 +95,7 @@ export interface JobSpec__Output {
   'onDuplicate': (_synod_v1_DuplicatePolicy__Output);
   'maxDelayMs': (string);
   'poll': (_synod_v1_PollPolicy__Output | null);
+  'cleanUpTimeoutMs': (string);
   'task'?: "exec"|"handler"|"http"|"workflow"|"wait";
   '_killGraceMs'?: "killGraceMs";
   '_runAtMs'?: "runAtMs";

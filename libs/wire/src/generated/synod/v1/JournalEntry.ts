@@ -5,6 +5,7 @@ import type { JournalEntryState as _synod_v1_JournalEntryState, JournalEntryStat
 import type { JournalError as _synod_v1_JournalError, JournalError__Output as _synod_v1_JournalError__Output } from '../../synod/v1/JournalError.js';
 import type { Signal as _synod_v1_Signal, Signal__Output as _synod_v1_Signal__Output } from '../../synod/v1/Signal.js';
 import type { CalledJob as _synod_v1_CalledJob, CalledJob__Output as _synod_v1_CalledJob__Output } from '../../synod/v1/CalledJob.js';
+import type { MailboxMessage as _synod_v1_MailboxMessage, MailboxMessage__Output as _synod_v1_MailboxMessage__Output } from '../../synod/v1/MailboxMessage.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JournalEntry {
@@ -20,8 +21,16 @@ export interface JournalEntry {
   'prompt'?: (string) | undefined;
   'signal'?: (_synod_v1_Signal | null) | undefined;
   'children'?: readonly (_synod_v1_CalledJob)[] | undefined;
+  'tries'?: (number) | undefined;
+  'caught'?: (boolean) | undefined;
+  'cancelled'?: (boolean) | undefined;
+  'topics'?: readonly (string)[] | undefined;
+  'messages'?: readonly (_synod_v1_MailboxMessage)[] | undefined;
   '_finishedAtMs'?: "finishedAtMs" | undefined;
   '_untilMs'?: "untilMs" | undefined;
+  '_tries'?: "tries" | undefined;
+  '_caught'?: "caught" | undefined;
+  '_cancelled'?: "cancelled" | undefined;
 }
 
 export interface JournalEntry__Output {
@@ -37,6 +46,14 @@ export interface JournalEntry__Output {
   'prompt': (string);
   'signal': (_synod_v1_Signal__Output | null);
   'children': (_synod_v1_CalledJob__Output)[];
+  'tries'?: (number);
+  'caught'?: (boolean);
+  'cancelled'?: (boolean);
+  'topics': (string)[];
+  'messages': (_synod_v1_MailboxMessage__Output)[];
   '_finishedAtMs'?: "finishedAtMs";
   '_untilMs'?: "untilMs";
+  '_tries'?: "tries";
+  '_caught'?: "caught";
+  '_cancelled'?: "cancelled";
 }

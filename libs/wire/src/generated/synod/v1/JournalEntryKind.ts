@@ -7,6 +7,7 @@ export const JournalEntryKind = {
   JOURNAL_ENTRY_KIND_SIGNAL: 'JOURNAL_ENTRY_KIND_SIGNAL',
   JOURNAL_ENTRY_KIND_CALL: 'JOURNAL_ENTRY_KIND_CALL',
   JOURNAL_ENTRY_KIND_CALL_ALL: 'JOURNAL_ENTRY_KIND_CALL_ALL',
+  JOURNAL_ENTRY_KIND_RECEIVE: 'JOURNAL_ENTRY_KIND_RECEIVE',
 } as const;
 
 export type JournalEntryKind =
@@ -22,5 +23,7 @@ export type JournalEntryKind =
   | 4
   | 'JOURNAL_ENTRY_KIND_CALL_ALL'
   | 5
+  | 'JOURNAL_ENTRY_KIND_RECEIVE'
+  | 170
 
 export type JournalEntryKind__Output = typeof JournalEntryKind[keyof typeof JournalEntryKind]

@@ -8,6 +8,11 @@ export interface JournalRetry {
   'restartedChildren'?: (number) | undefined;
   'retriedCalledJobs'?: (number) | undefined;
   'recreatedCalledJobs'?: (number) | undefined;
+  'keptFailures'?: readonly (string)[] | undefined;
+  'returnedMessages'?: (number) | undefined;
+  'resumesCleanUp'?: (boolean) | undefined;
+  '_returnedMessages'?: "returnedMessages" | undefined;
+  '_resumesCleanUp'?: "resumesCleanUp" | undefined;
 }
 
 export interface JournalRetry__Output {
@@ -17,4 +22,9 @@ export interface JournalRetry__Output {
   'restartedChildren': (number);
   'retriedCalledJobs': (number);
   'recreatedCalledJobs': (number);
+  'keptFailures': (string)[];
+  'returnedMessages'?: (number);
+  'resumesCleanUp'?: (boolean);
+  '_returnedMessages'?: "returnedMessages";
+  '_resumesCleanUp'?: "resumesCleanUp";
 }

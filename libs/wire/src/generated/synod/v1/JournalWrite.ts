@@ -4,6 +4,8 @@ import type { AttemptRef as _synod_v1_AttemptRef, AttemptRef__Output as _synod_v
 import type { StepOutcome as _synod_v1_StepOutcome, StepOutcome__Output as _synod_v1_StepOutcome__Output } from '../../synod/v1/StepOutcome.js';
 import type { SignalWait as _synod_v1_SignalWait, SignalWait__Output as _synod_v1_SignalWait__Output } from '../../synod/v1/SignalWait.js';
 import type { Call as _synod_v1_Call, Call__Output as _synod_v1_Call__Output } from '../../synod/v1/Call.js';
+import type { Receive as _synod_v1_Receive, Receive__Output as _synod_v1_Receive__Output } from '../../synod/v1/Receive.js';
+import type { JournalEntryKind as _synod_v1_JournalEntryKind, JournalEntryKind__Output as _synod_v1_JournalEntryKind__Output } from '../../synod/v1/JournalEntryKind.js';
 import type { Long } from '@grpc/proto-loader';
 
 export interface JournalWrite {
@@ -14,7 +16,10 @@ export interface JournalWrite {
   'sleepMs'?: (number | string | Long) | undefined;
   'signal'?: (_synod_v1_SignalWait | null) | undefined;
   'call'?: (_synod_v1_Call | null) | undefined;
-  'entry'?: "step"|"sleepMs"|"signal"|"call" | undefined;
+  'receive'?: (_synod_v1_Receive | null) | undefined;
+  'caught'?: (boolean) | undefined;
+  'cancelled'?: (_synod_v1_JournalEntryKind) | undefined;
+  'entry'?: "step"|"sleepMs"|"signal"|"call"|"receive"|"caught"|"cancelled" | undefined;
 }
 
 export interface JournalWrite__Output {
@@ -25,5 +30,8 @@ export interface JournalWrite__Output {
   'sleepMs'?: (string);
   'signal'?: (_synod_v1_SignalWait__Output | null);
   'call'?: (_synod_v1_Call__Output | null);
-  'entry'?: "step"|"sleepMs"|"signal"|"call";
+  'receive'?: (_synod_v1_Receive__Output | null);
+  'caught'?: (boolean);
+  'cancelled'?: (_synod_v1_JournalEntryKind__Output);
+  'entry'?: "step"|"sleepMs"|"signal"|"call"|"receive"|"caught"|"cancelled";
 }

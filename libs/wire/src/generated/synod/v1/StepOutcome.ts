@@ -8,6 +8,9 @@ export interface StepOutcome {
   'value'?: (string) | undefined;
   'error'?: (_synod_v1_JournalError | null) | undefined;
   'isCaught'?: (boolean) | undefined;
+  'tries'?: (number) | undefined;
+  'retryInMs'?: (number | string | Long) | undefined;
+  '_retryInMs'?: "retryInMs" | undefined;
 }
 
 export interface StepOutcome__Output {
@@ -15,4 +18,7 @@ export interface StepOutcome__Output {
   'value': (string);
   'error': (_synod_v1_JournalError__Output | null);
   'isCaught': (boolean);
+  'tries': (number);
+  'retryInMs'?: (string);
+  '_retryInMs'?: "retryInMs";
 }

@@ -11,6 +11,8 @@ export const WaitReason = {
   WAIT_REASON_SCHEDULE_RUN: 'WAIT_REASON_SCHEDULE_RUN',
   WAIT_REASON_SLEEP: 'WAIT_REASON_SLEEP',
   WAIT_REASON_CALL: 'WAIT_REASON_CALL',
+  WAIT_REASON_MESSAGE: 'WAIT_REASON_MESSAGE',
+  WAIT_REASON_STEP_BACK_OFF: 'WAIT_REASON_STEP_BACK_OFF',
 } as const;
 
 export type WaitReason =
@@ -34,5 +36,9 @@ export type WaitReason =
   | 160
   | 'WAIT_REASON_CALL'
   | 161
+  | 'WAIT_REASON_MESSAGE'
+  | 170
+  | 'WAIT_REASON_STEP_BACK_OFF'
+  | 171
 
 export type WaitReason__Output = typeof WaitReason[keyof typeof WaitReason]

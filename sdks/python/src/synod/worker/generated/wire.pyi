@@ -32,7 +32,10 @@ class Assignment(Message):
     not_retried_errors: Sequence[str]
     journal_scope: str
     journal: Sequence[JournalEntry]
-    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ...) -> None: ...
+    journal_version: int
+    assigned_at_ms: int
+    cleans_up: bool
+    def __init__(self, *, job_id: str | None = ..., attempt: int | None = ..., fencing_token: int | None = ..., spec: JobSpec | None = ..., part: PartInput | None = ..., gpus: Sequence[int] | None = ..., prefetched: bool | None = ..., inputs: RunInputs | None = ..., failed_attempts: int | None = ..., tries_left: int | None = ..., accepts_retry_advice: bool | None = ..., has_retry_policy: bool | None = ..., not_retried_errors: Sequence[str] | None = ..., journal_scope: str | None = ..., journal: Sequence[JournalEntry] | None = ..., journal_version: int | None = ..., assigned_at_ms: int | None = ..., cleans_up: bool | None = ...) -> None: ...
 
 class Assignments(Message):
     assignments: Sequence[Assignment]
@@ -50,7 +53,8 @@ class AttemptEnd(Message):
     snooze_ms: int
     retry_advice: RetryAdvice
     suspended_on: str
-    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ...) -> None: ...
+    restart: Restart
+    def __init__(self, *, outcome: int | None = ..., exit_code: int | None = ..., signal: str | None = ..., message: str | None = ..., result: bytes | None = ..., stdout_tail: bytes | None = ..., stderr_tail: bytes | None = ..., error_type: str | None = ..., snooze_ms: int | None = ..., retry_advice: RetryAdvice | None = ..., suspended_on: str | None = ..., restart: Restart | None = ...) -> None: ...
 
 class AttemptRef(Message):
     job_id: str
@@ -83,14 +87,16 @@ class Bundle(Message):
 class Call(Message):
     specs: Sequence[JobSpec]
     is_list: bool
-    def __init__(self, *, specs: Sequence[JobSpec] | None = ..., is_list: bool | None = ...) -> None: ...
+    fingerprints: Sequence[str]
+    def __init__(self, *, specs: Sequence[JobSpec] | None = ..., is_list: bool | None = ..., fingerprints: Sequence[str] | None = ...) -> None: ...
 
 class CalledJob(Message):
     job_id: str
     state: int
     result: bytes
     error: JournalError
-    def __init__(self, *, job_id: str | None = ..., state: int | None = ..., result: bytes | None = ..., error: JournalError | None = ...) -> None: ...
+    fingerprint: str
+    def __init__(self, *, job_id: str | None = ..., state: int | None = ..., result: bytes | None = ..., error: JournalError | None = ..., fingerprint: str | None = ...) -> None: ...
 
 class Cancellations(Message):
     attempts: Sequence[AttemptRef]
@@ -244,7 +250,8 @@ class JobSpec(Message):
     on_duplicate: int
     max_delay_ms: int
     poll: PollPolicy
-    def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ..., unique_key: str | None = ..., on_duplicate: int | None = ..., max_delay_ms: int | None = ..., poll: PollPolicy | None = ...) -> None: ...
+    clean_up_timeout_ms: int
+    def __init__(self, *, exec: ExecTask | None = ..., handler: HandlerTask | None = ..., http: HttpTask | None = ..., workflow: WorkflowTask | None = ..., wait: WaitTask | None = ..., queue: str | None = ..., labels: Mapping[str, str] | None = ..., worker_labels: Mapping[str, str] | None = ..., placement: int | None = ..., placement_key: str | None = ..., placement_options: PlacementOptions | None = ..., mode: int | None = ..., lost_after_ms: int | None = ..., start_to_close_timeout_ms: int | None = ..., kill_grace_ms: int | None = ..., max_lost_attempts: int | None = ..., priority: int | None = ..., delay_ms: int | None = ..., run_at_ms: int | None = ..., expires_at_ms: int | None = ..., schedule_to_start_timeout_ms: int | None = ..., retry: RetryPolicy | None = ..., on_failure: JobSpec | None = ..., limit_key: str | None = ..., array: ArraySpec | None = ..., broadcast: bool | None = ..., resources: Mapping[str, float] | None = ..., constraints: Sequence[str] | None = ..., wait_for_worker: bool | None = ..., params: Sequence[Parameter] | None = ..., param_values: Mapping[str, str] | None = ..., unique_key: str | None = ..., on_duplicate: int | None = ..., max_delay_ms: int | None = ..., poll: PollPolicy | None = ..., clean_up_timeout_ms: int | None = ...) -> None: ...
 
 class JournalAnswer(Message):
     sequence: int
@@ -272,7 +279,12 @@ class JournalEntry(Message):
     prompt: str
     signal: Signal
     children: Sequence[CalledJob]
-    def __init__(self, *, name: str | None = ..., kind: int | None = ..., state: int | None = ..., attempt: int | None = ..., started_at_ms: int | None = ..., finished_at_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., until_ms: int | None = ..., prompt: str | None = ..., signal: Signal | None = ..., children: Sequence[CalledJob] | None = ...) -> None: ...
+    tries: int
+    caught: bool
+    cancelled: bool
+    topics: Sequence[str]
+    messages: Sequence[MailboxMessage]
+    def __init__(self, *, name: str | None = ..., kind: int | None = ..., state: int | None = ..., attempt: int | None = ..., started_at_ms: int | None = ..., finished_at_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., until_ms: int | None = ..., prompt: str | None = ..., signal: Signal | None = ..., children: Sequence[CalledJob] | None = ..., tries: int | None = ..., caught: bool | None = ..., cancelled: bool | None = ..., topics: Sequence[str] | None = ..., messages: Sequence[MailboxMessage] | None = ...) -> None: ...
 
 class JournalError(Message):
     type: str
@@ -288,7 +300,10 @@ class JournalWrite(Message):
     sleep_ms: int
     signal: SignalWait
     call: Call
-    def __init__(self, *, sequence: int | None = ..., attempt: AttemptRef | None = ..., name: str | None = ..., step: StepOutcome | None = ..., sleep_ms: int | None = ..., signal: SignalWait | None = ..., call: Call | None = ...) -> None: ...
+    receive: Receive
+    caught: bool
+    cancelled: int
+    def __init__(self, *, sequence: int | None = ..., attempt: AttemptRef | None = ..., name: str | None = ..., step: StepOutcome | None = ..., sleep_ms: int | None = ..., signal: SignalWait | None = ..., call: Call | None = ..., receive: Receive | None = ..., caught: bool | None = ..., cancelled: int | None = ...) -> None: ...
 
 class JournalWrites(Message):
     writes: Sequence[JournalWrite]
@@ -298,6 +313,12 @@ class LogTime(Message):
     position: int
     time_ms: int
     def __init__(self, *, position: int | None = ..., time_ms: int | None = ...) -> None: ...
+
+class MailboxMessage(Message):
+    topic: str
+    data: str
+    sent_at_ms: int
+    def __init__(self, *, topic: str | None = ..., data: str | None = ..., sent_at_ms: int | None = ...) -> None: ...
 
 class Mount(Message):
     source: str
@@ -354,6 +375,12 @@ class PushLogsResponse(Message): ...
 
 class Ready(Message): ...
 
+class Receive(Message):
+    topics: Sequence[str]
+    max: int
+    timeout_ms: int
+    def __init__(self, *, topics: Sequence[str] | None = ..., max: int | None = ..., timeout_ms: int | None = ...) -> None: ...
+
 class RemoteFile(Message):
     url: str
     sha256: str
@@ -378,6 +405,10 @@ class ReportsAcknowledged(Message):
     sequences: Sequence[int]
     leader_hint: int
     def __init__(self, *, sequences: Sequence[int] | None = ..., leader_hint: int | None = ...) -> None: ...
+
+class Restart(Message):
+    payload: bytes
+    def __init__(self, *, payload: bytes | None = ...) -> None: ...
 
 class RetryAdvice(Message):
     is_final: bool
@@ -464,7 +495,9 @@ class StepOutcome(Message):
     value: str
     error: JournalError
     is_caught: bool
-    def __init__(self, *, duration_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., is_caught: bool | None = ...) -> None: ...
+    tries: int
+    retry_in_ms: int
+    def __init__(self, *, duration_ms: int | None = ..., value: str | None = ..., error: JournalError | None = ..., is_caught: bool | None = ..., tries: int | None = ..., retry_in_ms: int | None = ...) -> None: ...
 
 class TailLogs(Message):
     tail_id: str
@@ -564,6 +597,7 @@ JOURNAL_ENTRY_KIND_SLEEP: int
 JOURNAL_ENTRY_KIND_SIGNAL: int
 JOURNAL_ENTRY_KIND_CALL: int
 JOURNAL_ENTRY_KIND_CALL_ALL: int
+JOURNAL_ENTRY_KIND_RECEIVE: int
 JOURNAL_ENTRY_STATE_UNSPECIFIED: int
 JOURNAL_ENTRY_STATE_WAITING: int
 JOURNAL_ENTRY_STATE_SUCCEEDED: int

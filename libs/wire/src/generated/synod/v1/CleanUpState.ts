@@ -1,0 +1,26 @@
+// Original file: synod/v1/job.proto
+
+export const CleanUpState = {
+  CLEAN_UP_STATE_UNSPECIFIED: 'CLEAN_UP_STATE_UNSPECIFIED',
+  CLEAN_UP_STATE_RUNNING: 'CLEAN_UP_STATE_RUNNING',
+  CLEAN_UP_STATE_FINISHED: 'CLEAN_UP_STATE_FINISHED',
+  CLEAN_UP_STATE_FAILED: 'CLEAN_UP_STATE_FAILED',
+  CLEAN_UP_STATE_TIMED_OUT: 'CLEAN_UP_STATE_TIMED_OUT',
+  CLEAN_UP_STATE_ABORTED: 'CLEAN_UP_STATE_ABORTED',
+} as const;
+
+export type CleanUpState =
+  | 'CLEAN_UP_STATE_UNSPECIFIED'
+  | 0
+  | 'CLEAN_UP_STATE_RUNNING'
+  | 1
+  | 'CLEAN_UP_STATE_FINISHED'
+  | 2
+  | 'CLEAN_UP_STATE_FAILED'
+  | 3
+  | 'CLEAN_UP_STATE_TIMED_OUT'
+  | 4
+  | 'CLEAN_UP_STATE_ABORTED'
+  | 5
+
+export type CleanUpState__Output = typeof CleanUpState[keyof typeof CleanUpState]
