@@ -140,7 +140,7 @@ export async function runCli(argv: readonly string[], io: CliIo, dev?: DevComman
       await writeOut(io.stdout, error.output);
       return error.exitStatus;
     }
-    const { fault, advice } = splitRetryAdvice(error);
+    const { fault, advice } = splitRetryAdvice(error, running);
     const { line, status } = describeFailure(withFlagAdvice(fault, root, words), running);
     const message = isUnreachable(fault) ? await unreachableLine(fault, session.security) : line;
     session.note(message + advice);

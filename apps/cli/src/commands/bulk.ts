@@ -3,6 +3,7 @@ import { option, UsageError, type UsageCommand } from '@synod/config';
 import { PRIORITY_MAX } from '@synod/wire';
 import { checked, withExamples } from '../flags/flags.js';
 import { readText } from '../io/text-file.js';
+import { FORCE_CANCEL } from '../job-options/force-flag.js';
 import { addFilterFlags, filterOf, type FilterFlags } from '../job-options/job-filter-flags.js';
 import { addSearchTimeoutFlag, type SearchTimeoutFlag } from '../job-options/search-timeout-flag.js';
 import type { CliSession } from '../session/session.js';
@@ -17,6 +18,7 @@ interface BulkFlags extends FilterFlags, SearchTimeoutFlag {
   readonly dryRun?: boolean;
   readonly cursor?: string;
   readonly reason?: string;
+  readonly force?: boolean;
   readonly priority?: number;
   readonly toQueue?: string;
 }
@@ -45,10 +47,14 @@ export function addBulkCommand(root: UsageCommand, session: CliSession): void {
         await show(session, await act(selectionOf(ids, flags), flags), flags.dryRun ? `would be ${done}` : done);
       });
 
-  const cancel = add('cancel', 'cancel the jobs that match a filter', 'cancelled', (selection, { reason, timeout }) =>
-    session.client.bulk.cancel({ ...selection, reason }, { deadlineMs: timeout }),
+  const cancel = add(
+    'cancel',
+    'cancel the jobs that match a filter',
+    'cancelled',
+    (selection, { reason, force, timeout }) =>
+      session.client.bulk.cancel({ ...selection, reason, force }, { deadlineMs: timeout }),
   );
-  withExamples(cancel.option('--reason <text>', 'reason to record'), [
+  withExamples(cancel.option('--reason <text>', 'reason to record').option(...FORCE_CANCEL), [
     ['synod bulk cancel --queue mail --state ready --dry-run > ids', 'save the ids for review'],
     ['synod bulk cancel --state ready --ids-from ids', 'cancel the reviewed jobs, except any that have started since'],
   ]);

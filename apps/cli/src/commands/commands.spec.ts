@@ -47,6 +47,7 @@ const ROWS: Readonly<Record<string, Row>> = {
   'job retry': { before: withJob, text: 'job j1 is ready to run', json: { jobId: 'j1' } },
   'job change': { before: withJob, text: 'j1', json: { jobId: 'j1' } },
   'job signal': { text: 'step j1.approve is approved', json: { jobId: 'j1.approve', outcome: 'delivered' } },
+  'job send': { text: 'the message is sent to job j1', json: { jobId: 'j1', created: false, replayed: false } },
   'job explain': {
     before: withJob,
     text: 'queue mail is paused',
@@ -265,7 +266,7 @@ describe('completion', () => {
 
   it('bash completes commands, commands of commands, flags and their values', async () => {
     await expect(complete('jo')).resolves.toEqual(['jobs', 'job']);
-    await expect(complete('job', 's')).resolves.toEqual(['show', 'signal']);
+    await expect(complete('job', 's')).resolves.toEqual(['show', 'signal', 'send']);
     await expect(complete('submit', '--prio')).resolves.toEqual(['--priority']);
     await expect(complete('job', 'show', 'j1', '--wa')).resolves.toEqual(['--watch']);
     await expect(complete('jobs', '--output', '')).resolves.toEqual(['table', 'json', 'yaml']);

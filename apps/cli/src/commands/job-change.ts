@@ -83,8 +83,11 @@ function addRetry(job: UsageCommand, session: CliSession): void {
     if (before.waitReason === 'overlap' && waits === undefined) {
       session.note(`job ${jobId} starts beside the other runs of its schedule`);
     }
-    const { journal } = result;
-    await session.show({ jobId, ...(journal && { journal }) }, () => waits ?? `job ${jobId} is ready to run\n`);
+    const { journal, abandonedBy } = result;
+    await session.show(
+      { jobId, ...(journal && { journal }), ...(abandonedBy && { abandonedBy }) },
+      () => waits ?? `job ${jobId} is ready to run\n`,
+    );
   });
 }
 

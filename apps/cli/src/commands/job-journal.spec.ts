@@ -64,6 +64,34 @@ describe('job show, for a job with a journal', () => {
     );
   });
 
+  it('says which try of a step the job waits for, and why the last one failed', async () => {
+    const charge = entry('charge', { ...WAITING, tries: 2, error: { type: 'Busy', message: '503' } });
+    const text = await printed(suspended('WAIT_REASON_STEP_BACK_OFF', charge));
+    expect(text).toMatch(/^waits for: +try 3 of the step charge\n +to try it now: synod job retry j1$/m);
+    expect(text).toMatch(/charge +step +waiting .* 2 tries; Busy: 503$/m);
+  });
+
+  it('lists received messages, and prints the command that sends an awaited one', async () => {
+    const kind = 'JOURNAL_ENTRY_KIND_RECEIVE';
+    const first = entry('first', { kind, messages: [{ topic: 'add', data: '"tea"', sentAtMs: NOON_MS }] });
+    const second = entry('second', { kind, ...WAITING, topics: ['add', 'pay'] });
+    const text = await printed(suspended('WAIT_REASON_MESSAGE', first, second));
+    expect(text).toContain('1 message\n    2026-11-25 12:00:00  add  "tea"\n');
+    expect(text).toMatch(/a message with the topic add or pay, in second\n +synod job send j1 add /);
+  });
+
+  it('shows the restarts and the oldest unread messages of a job without entries', async () => {
+    const unreadMessages = Array.from({ length: 1_000 }, (_, index) => ({ topic: 'add', data: String(index) }));
+    const text = await printed({ finishedAtMs: NOON_MS, journal: { unreadMessages, unreadCount: 1_000, restarts: 3 } });
+    expect(text).toMatch(/^restarts: +3$/m);
+    expect(text).toMatch(/mailbox, 1000 unread messages, kept for a retry:\n(.* add +[0-4]\n){5} +… 995 more messages/);
+  });
+
+  it('marks the entry that a cancellation has hit, and that the handler went on', async () => {
+    const entries = [entry('book', { state: 'JOURNAL_ENTRY_STATE_FAILED', cancelled: true, caught: true })];
+    expect(await printed({ journal: { entries } })).toMatch(/book +step +cancelled .* the handler went on$/m);
+  });
+
   it('points out a signal that the handler has not waited for', async () => {
     const kept = entry('aprove', { ...SIGNAL, state: 'JOURNAL_ENTRY_STATE_KEPT' });
     const job = suspended('WAIT_REASON_SIGNAL', kept, entry('approve', { ...SIGNAL, ...WAITING }));

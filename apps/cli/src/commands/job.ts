@@ -2,6 +2,7 @@ import type { UsageCommand } from '@synod/config';
 import { describeFailure, EXIT } from '../errors/failure.js';
 import { unsentFileHint } from '../files/unsent-file-hint.js';
 import { checked, withExamples } from '../flags/flags.js';
+import { FORCE_CANCEL } from '../job-options/force-flag.js';
 import { failedChildText, jobText } from '../output/job-text.js';
 import type { CliSession } from '../session/session.js';
 import { printable } from '../text/printable.js';
@@ -16,6 +17,7 @@ import { addCheckFence } from './job-fence.js';
 import { addLines } from './job-lines.js';
 import { addLogs } from './job-logs.js';
 import { latestProgress } from './job-progress.js';
+import { addSend } from './job-send.js';
 import { addSignal } from './job-signal.js';
 import { stepWarning } from './step-warning.js';
 
@@ -27,6 +29,7 @@ export function addJobCommand(root: UsageCommand, session: CliSession): void {
   addCancel(job, session);
   addWait(job, session);
   addSignal(job, session);
+  addSend(job, session);
   addCheckFence(job, session);
   addJobChangeCommands(job, session);
   addDelete(job, session);
@@ -61,17 +64,19 @@ function addCancel(job: UsageCommand, session: CliSession): void {
     .command('cancel')
     .summary('cancel jobs')
     .description(
-      'Cancels jobs. A running job gets SIGTERM, then SIGKILL after its grace period. Finished jobs are left ' +
-        'unchanged. With several ids, each job is tried, and --output json prints a list.',
+      'Cancels jobs. A running job gets SIGTERM, then SIGKILL after its grace period. A handler with ' +
+        '--clean-up-timeout may first undo its work. Finished jobs are left unchanged. ' +
+        'With several ids, each job is tried, and --output json prints a list.',
     )
     .argument('<id...>', 'ids of the jobs')
-    .option('--reason <text>', 'reason to record');
+    .option('--reason <text>', 'reason to record')
+    .option(...FORCE_CANCEL);
   withExamples(command, [['synod job cancel ID --reason "wrong input"', 'cancel a job and record the reason']]);
-  command.action(async (jobIds: string[], { reason = '' }: { readonly reason?: string }) => {
+  command.action(async (jobIds: string[], flags: { readonly reason?: string; readonly force?: boolean }) => {
     const cancelled: Cancelled[] = [];
     for (const jobId of jobIds) {
       try {
-        cancelled.push({ jobId, ...(await session.client.cancel(jobId, { reason })) });
+        cancelled.push({ jobId, ...(await session.client.cancel(jobId, flags)) });
       } catch (error) {
         const { line, status } = describeFailure(error);
         if (jobIds.length === 1 || status !== EXIT.notFound) throw error;

@@ -65,13 +65,20 @@ const CLIENT_STATUS: Readonly<Partial<Record<SynodClientErrorCode, number>>> = {
 };
 
 /**
- * If a submission failed but may have been accepted, returns the underlying error and advice on how to retry safely.
- * Any other error is returned unchanged, without advice.
+ * If a submission or a message failed but may have been accepted, returns the underlying error and advice on how to
+ * retry safely. Any other error is returned unchanged, without advice.
  */
-export function splitRetryAdvice(error: unknown): { readonly fault: unknown; readonly advice: string } {
+export function splitRetryAdvice(
+  error: unknown,
+  command?: Command,
+): { readonly fault: unknown; readonly advice: string } {
   const key = error instanceof SynodClientError ? error.facts.idempotencyKey : undefined;
   if (key === undefined) return { fault: error, advice: '' };
-  const advice = `; the job may still run: to repeat this without a second job, add --idempotency-key ${shellWord(key)}`;
+  const risk =
+    command?.name() === 'send'
+      ? 'the message may still arrive: to repeat this without a second message'
+      : 'the job may still run: to repeat this without a second job';
+  const advice = `; ${risk}, add --idempotency-key ${shellWord(key)}`;
   return { fault: (error as SynodClientError).cause, advice };
 }
 

@@ -3,6 +3,7 @@ import type { Backoff, JobOptions, JobSpec, RetryPolicy } from '@synod/client';
 import { decodeText, option, UsageError } from '@synod/config';
 import { anyDelay, plainName, shellTask } from '@synod/job-file';
 import {
+  DELAY_MAX_MS,
   KEY_LIFETIME_MAX_MS,
   KEY_LIFETIME_MIN_MS,
   KILL_GRACE_MAX_MS,
@@ -57,6 +58,7 @@ const timeout = option.durationMs({ summary: '', minMs: 1, maxMs: TIMEOUT_MAX_MS
 export const lostAfter = option.durationMs({ summary: '', minMs: LOST_AFTER_MIN_MS, maxMs: LOST_AFTER_MAX_MS });
 const count = option.integer({ summary: '', min: 1, max: 1_000, unit: 'count' });
 const killGrace = option.durationMs({ summary: '', minMs: 0, maxMs: KILL_GRACE_MAX_MS });
+const cleanUpTimeout = option.durationMs({ summary: '', minMs: 1, maxMs: DELAY_MAX_MS });
 const keyLifetime = option.durationMs({ summary: '', minMs: KEY_LIFETIME_MIN_MS, maxMs: KEY_LIFETIME_MAX_MS });
 
 const GROUP = 'Job:';
@@ -102,6 +104,11 @@ export function addJobFlags(command: Command): Command {
     '--kill-grace <duration>',
     'grace period between SIGTERM and SIGKILL when the job is stopped: up to 1h (default 5s)',
     checked('--kill-grace', killGrace),
+  );
+  add(
+    '--clean-up-timeout <duration>',
+    'how long a handler may run durable steps after its job is cancelled (default: not at all)',
+    checked('--clean-up-timeout', cleanUpTimeout),
   );
   command.addOption(
     new Option('--mode <mode>', "execution mode: what happens if the job's worker is lost (default oneLiveHolder)")

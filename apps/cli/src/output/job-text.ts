@@ -4,17 +4,20 @@ import { printable } from '../text/printable.js';
 import { shellWord } from '../text/shell-word.js';
 import { awaitedRunLines } from './awaited-run-text.js';
 import { childJobLines, stateOf } from './child-jobs-text.js';
+import { cleanUpLines } from './clean-up-text.js';
 import { paintState, type Paint } from './colours.js';
 import { containerLines } from './container-text.js';
 import { failureTail, outputTail, type OutputTail } from './failure-tail.js';
 import { fetchLines } from './fetch-text.js';
 import { filesLines } from './files-text.js';
 import { dataLines } from './job-data-text.js';
-import { callerAndWaitLines, isSuspension, journalText, suspensionText } from './journal-text.js';
+import { journalText } from './journal-text.js';
+import { mailboxText } from './message-text.js';
 import { inputLines } from './parameter-text.js';
 import { isPolling, pollLines, withoutRepeatedChecks } from './poll-text.js';
 import { secretLines } from './secret-text.js';
 import { awaitsOnlySignals, promptText, signalLines } from './signal-text.js';
+import { callerAndWaitLines, isSuspension, suspensionText } from './suspension-text.js';
 import { duration, localTime } from './times.js';
 
 /** Formats a task in one line: the command as it would be typed, the HTTP request, or the handler's name. */
@@ -80,6 +83,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
     ...awaitedRunLines(job),
     ...signalLines(job),
     ...callerAndWaitLines(job),
+    ...cleanUpLines(job),
     ['queue', spec.queue ?? ''],
     ...originLines(job),
     ['submitted', localTime(job.submittedAtMs)],
@@ -93,6 +97,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
   const snoozes = (job.snoozedAttempts ?? 0) - (job.pollChecks ?? 0);
   // The count includes the attempts that ended in a durable wait, which the journal shows.
   if (snoozes > 0 && job.journal === undefined) lines.push(['snoozes', String(snoozes)]);
+  if (job.journal?.restarts) lines.push(['restarts', String(job.journal.restarts)]);
   if (spec.uniqueKey !== undefined) lines.push(['unique key', spec.uniqueKey]);
   if (spec.priority !== undefined) lines.push(['priority', String(spec.priority)]);
   if (labels.length > 0) lines.push(['labels', labels.join(', ')]);
@@ -104,6 +109,7 @@ export function jobText(job: Job, paint: Paint, progress?: ProgressMark, warning
   return (
     text +
     journalText(job, paint) +
+    mailboxText(job) +
     withoutRepeatedChecks(job)
       .map((attempt) => attemptText(job, attempt, paint))
       .join('') +
@@ -174,6 +180,7 @@ export function sourceLines({ principal, submitter, file }: Pick<Job, 'principal
 function waitText({ spec, waitReason, waitsUntilMs, failedAttempts }: Job): string | undefined {
   if (waitReason === undefined || waitReason === 'signal' || waitReason === 'scheduleRun') return undefined;
   if (waitReason === 'sleep' || waitReason === 'call') return undefined;
+  if (waitReason === 'message' || waitReason === 'stepBackOff') return undefined;
   if (waitReason === 'overlap') return 'earlier jobs of its schedule';
   if (waitReason === 'uniqueKey') return 'the started job with its unique key';
   const texts = {

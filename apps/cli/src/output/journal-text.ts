@@ -1,10 +1,13 @@
-import type { Attempt, Job } from '@synod/client';
+import type { Job } from '@synod/client';
 import stringWidth from 'string-width';
 import { counted } from '../text/counted.js';
 import { printable } from '../text/printable.js';
+import { shortened } from '../text/shortened.js';
 import { paintState, type Paint } from './colours.js';
-import { signalCommand, signalText } from './signal-text.js';
-import { duration, localTime, shortLocalTime } from './times.js';
+import { messageLines } from './message-text.js';
+import { signalText } from './signal-text.js';
+import { awaitedEntry } from './suspension-text.js';
+import { duration, localTime } from './times.js';
 
 type Entry = NonNullable<Job['journal']>['entries'][number];
 type CalledJob = Entry['children'][number];
@@ -18,29 +21,6 @@ const MAX_VALUE_CHARACTERS = 100;
 const MAX_ERROR_CHARACTERS = 300;
 /** A longer name doesn't widen the other rows. It is still printed in full, because `job retry --from` needs it. */
 const MAX_COLUMN_WIDTH = 32;
-
-/** Returns the lines of `job show` that name a job's caller, and say what its suspended handler waits for. */
-export function callerAndWaitLines(job: Job): [string, string][] {
-  const { calledBy } = job;
-  const entry = awaitedEntry(job);
-  const lines: [string, string][] = [];
-  if (calledBy !== undefined) lines.push(['called by', `job ${calledBy.jobId}, in its call ${calledBy.name}`]);
-  if (entry !== undefined) lines.push(['waits for', waitText(job, entry)]);
-  return lines;
-}
-
-/** Names the wait of a suspended job in a few words, for a list. Returns undefined for other jobs. */
-export function suspensionText(job: Job): string | undefined {
-  const entry = awaitedEntry(job);
-  if (entry === undefined) return undefined;
-  if (entry.kind === 'sleep') return `sleep ${entry.name}, until ${shortLocalTime(job.waitsUntilMs)}`;
-  return `awaits ${entry.kind === 'signal' ? 'signal' : 'call'} ${entry.name}`;
-}
-
-/** Whether the attempt ended because its handler reached a durable wait. The API reports that as a snooze. */
-export function isSuspension({ spec }: Job, { state, snoozeMs }: Attempt): boolean {
-  return spec.handler !== undefined && spec.poll === undefined && state === 'snoozed' && snoozeMs === undefined;
-}
 
 /** Formats a job's journal for `job show`, with a row for each entry. Empty if the job has no journal. */
 export function journalText(job: Job, paint: Paint): string {
@@ -60,27 +40,10 @@ export function journalText(job: Job, paint: Paint): string {
     }
     if (omitted > 0) lines.push(`  … ${counted(omitted, 'more entry', 'more entries')}; see --output json`);
     omitted = 0;
-    lines.push(rowText(job, entry, widths, paint), ...childLines(entry, paint));
+    const details = [...childLines(entry, paint), ...messageLines(entry.messages)];
+    lines.push(rowText(job, entry, widths, paint), ...details.map((line) => `    ${line}`));
   }
   return lines.map((line) => `${line}\n`).join('');
-}
-
-function awaitedEntry({ journal }: Job): Entry | undefined {
-  return journal?.entries.find(({ name, state }) => name === journal.waitsFor && state === 'waiting');
-}
-
-function waitText({ jobId, waitsUntilMs }: Job, entry: Entry): string {
-  const { name, kind, prompt, children } = entry;
-  const until = waitsUntilMs ? `, until ${localTime(waitsUntilMs)}` : '';
-  if (kind === 'sleep') return `the end of the sleep ${name}${until}\nto end it now: synod job retry ${jobId}`;
-  if (kind === 'signal') {
-    const question = prompt === '' ? '' : `: ${JSON.stringify(prompt)}`;
-    return `the signal ${name}${question}${until}\n${signalCommand(`${jobId}.${name}`)}`;
-  }
-  const unfinished = children.filter(({ state }) => state === undefined);
-  const [first] = unfinished;
-  const advice = first?.jobId ? `\nsee: synod job explain ${first.jobId}` : '';
-  return `the call ${name}, with ${counted(unfinished.length, 'unfinished job', 'unfinished jobs')}${advice}`;
 }
 
 function shownIndexes(entries: readonly Entry[]): Set<number> {
@@ -95,7 +58,8 @@ function shownIndexes(entries: readonly Entry[]): Set<number> {
 }
 
 /** A wait stays open in the journal if its job ends first. It is then shown as unfinished. */
-function entryStateOf({ finishedAtMs }: Job, { state }: Entry): string {
+function entryStateOf({ finishedAtMs }: Job, { state, cancelled }: Entry): string {
+  if (cancelled) return 'cancelled';
   return state === 'waiting' && finishedAtMs !== undefined ? 'unfinished' : state;
 }
 
@@ -123,15 +87,18 @@ function rowText(job: Job, entry: Entry, widths: readonly number[], paint: Paint
 }
 
 function outcomeText(job: Job, entry: Entry): string {
-  const { kind, state, value, error, signal, untilMs, children } = entry;
+  const { kind, state, value, error, signal, untilMs, children, messages = [], tries = 0 } = entry;
   const texts = [
     state === 'kept' && keptSignalText(job),
     state === 'waiting' && untilMs !== undefined && `until ${localTime(untilMs)}`,
+    (tries > 1 || (tries === 1 && state !== 'succeeded')) && counted(tries, 'try', 'tries'),
+    kind === 'receive' && state === 'succeeded' && counted(messages.length, 'message', 'messages'),
     kind === 'callAll' && countsText(children),
     signal !== undefined && shortened(signalText(signal), MAX_ERROR_CHARACTERS),
     // The error of a rejected signal only repeats who rejected it.
     error !== undefined && signal === undefined && errorText(error),
     shortened(value, MAX_VALUE_CHARACTERS),
+    entry.caught && 'the handler went on',
   ];
   return texts.filter(Boolean).join('; ');
 }
@@ -162,7 +129,7 @@ function childLines({ children }: Entry, paint: Paint): string[] {
   const lines = children.filter((child) => shown.has(child)).map((child) => childText(child, paint));
   const omitted = children.length - lines.length;
   if (omitted > 0) lines.push(`… ${counted(omitted, 'more job', 'more jobs')}; see --output json`);
-  return lines.map((line) => `    ${line}`);
+  return lines;
 }
 
 function childText({ jobId, state, result, error }: CalledJob, paint: Paint): string {
@@ -175,9 +142,4 @@ function childText({ jobId, state, result, error }: CalledJob, paint: Paint): st
 
 function errorText({ type, message }: NonNullable<Entry['error']>): string {
   return shortened([type, message].filter((text) => text !== '').join(': '), MAX_ERROR_CHARACTERS);
-}
-
-function shortened(text: string, maxCharacters: number): string {
-  const characters = [...text];
-  return characters.length <= maxCharacters ? text : `${characters.slice(0, maxCharacters).join('')}…`;
 }

@@ -1,12 +1,14 @@
 import type { JournalRetry, RetryPlan, RetryResult, WorkflowCorrection } from '@synod/client';
+import { shellWord } from '../text/shell-word.js';
 
 /** The most steps that one notice names. `--output json` has all of them. */
 const MAX_NAMED = 20;
 
 /** Returns what a user should know about a retry: what runs again, what is kept, and which definition is used. */
 export function retryNotices(jobId: string, result: RetryResult): readonly string[] {
-  const { scheduleChanged, correction, plan, journal } = result;
+  const { scheduleChanged, correction, plan, journal, abandonedBy } = result;
   const notices = [
+    ...(abandonedBy ? [abandonedNotice(jobId, abandonedBy)] : []),
     ...(plan ? planNotices(plan) : []),
     ...(correction ? correctionNotices(correction) : []),
     ...(journal ? journalNotices(journal) : []),
@@ -18,6 +20,13 @@ export function retryNotices(jobId: string, result: RetryResult): readonly strin
     );
   }
   return notices;
+}
+
+function abandonedNotice(jobId: string, call: NonNullable<RetryResult['abandonedBy']>): string {
+  return (
+    `warning: the caller ${call.jobId} has gone on without job ${jobId}, and won't get its new outcome; ` +
+    `to repeat the call, use: synod job retry ${call.jobId} --from ${shellWord(call.name)}`
+  );
 }
 
 function planNotices(plan: RetryPlan): readonly string[] {
@@ -53,9 +62,21 @@ function correctionNotices({ retriedSteps, keptSteps }: WorkflowCorrection): rea
 
 function journalNotices(journal: JournalRetry): readonly string[] {
   const { kept, removed, resumedChildren, restartedChildren, retriedCalledJobs, recreatedCalledJobs } = journal;
+  const { keptFailures = [], returnedMessages, resumesCleanUp } = journal;
+  const [firstFailure] = keptFailures;
   const notices: string[] = [];
+  if (resumesCleanUp) {
+    notices.push('the job only goes on cleaning up, and ends as cancelled again; to start it over, use --fresh');
+  }
   if (kept.length > 0) notices.push(`durable steps that are kept: ${named(kept)}`);
+  if (firstFailure !== undefined) {
+    notices.push(
+      `failures that are kept, because the handler has gone on after them: ${named(keptFailures)}; ` +
+        `to try again from the first, use --from ${shellWord(firstFailure)}`,
+    );
+  }
   if (removed.length > 0) notices.push(`durable steps that run again: ${named(removed)}`);
+  if (returnedMessages) notices.push(`messages that go back into the mailbox: ${returnedMessages}`);
   if (resumedChildren > 0) notices.push(`child jobs that resume after their durable steps: ${resumedChildren}`);
   if (restartedChildren > 0) {
     notices.push(`child jobs that repeat all their durable steps, with new keys: ${restartedChildren}`);

@@ -21,6 +21,7 @@ export const COMMAND_WORDS: Readonly<Record<string, readonly string[]>> = {
   'job retry': ['j1'],
   'job change': ['j1', '--priority', '3'],
   'job signal': ['j1.approve'],
+  'job send': ['j1', 'add'],
   'job explain': ['j1'],
   'job lines': ['j1'],
   'job resubmit': ['j1'],

@@ -130,7 +130,7 @@ export class FakeCluster {
         this.listed.push(request);
         return { jobs: [...this.jobs.values()].reverse(), nextPageToken: '', notKept: this.notKept };
       }),
-      cancelJob: unary(async ({ jobId, reason }) => this.cancel(jobId, reason)),
+      cancelJob: unary(async ({ jobId, reason, force }) => this.cancel(jobId, reason, force)),
       retryJob: unary(async ({ jobId, ifRevision, fromEntry, fresh, dryRun }) => {
         const cut = { ...(fromEntry !== '' && { fromEntry }), ...(fresh && { fresh }), ...(dryRun && { dryRun }) };
         this.changes.push({ retry: jobId, ifRevision, ...cut });
@@ -145,6 +145,10 @@ export class FakeCluster {
           ? { outcome: 'SIGNAL_OUTCOME_KEPT' as const, name: 'misspelt', waitsFor: 'approve' }
           : { outcome: 'SIGNAL_OUTCOME_DELIVERED' as const },
       ),
+      sendMessage: unary(async (request) => {
+        this.changes.push({ send: request });
+        return { jobId: 'j1', created: request.jobId === '' };
+      }),
       getJobTimeline: unary(async () => ({})),
       getTaskMap: unary(async () => ({})),
       listStuckJobs: unary(async () => ({})),
@@ -318,10 +322,10 @@ export class FakeCluster {
     return job;
   }
 
-  private cancel(jobId: string, reason: string) {
+  private cancel(jobId: string, reason: string, force: boolean) {
     const job = this.find(jobId);
     const alreadyFinal = job.state !== 'JOB_STATE_RUNNING';
-    this.cancelled.push({ jobId, reason });
+    this.cancelled.push({ jobId, reason, ...(force && { force }) });
     if (!alreadyFinal) {
       this.jobs.set(jobId, { ...job, state: 'JOB_STATE_CANCELLED', cancelReason: reason });
       for (const end of this.logReaders) end();

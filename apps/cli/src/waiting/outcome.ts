@@ -52,7 +52,8 @@ function outcomeOf(job: Job): JobOutcome {
   }
   if (job.state === 'cancelled') {
     const reason = job.cancelReason === '' ? '' : `: ${job.cancelReason}`;
-    return { status: EXIT.failure, line: `job ${job.jobId} was cancelled${reason}` };
+    const cleanUp = job.cleanUp && job.cleanUp.state !== 'finished' ? '; it has not finished cleaning up' : '';
+    return { status: EXIT.failure, line: `job ${job.jobId} was cancelled${reason}${cleanUp}` };
   }
   const how = last?.state === 'timedOut' ? 'timed out' : last?.state === 'lost' ? 'was lost' : `has ${job.state}`;
   return { status: EXIT.failure, line: `job ${job.jobId} ${how}${why}` };

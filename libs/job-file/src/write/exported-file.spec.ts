@@ -153,6 +153,7 @@ const OPTIONS = {
   uniqueKey: 'index',
   onDuplicate: 'replace',
   maxDelayMs: 3_600_000,
+  cleanUpTimeoutMs: 600_000,
   onFailure: { exec: { command: 'mail', args: [] } },
   array: { size: 9, maxRunning: 2, maxFailed: 1 },
   broadcast: true,

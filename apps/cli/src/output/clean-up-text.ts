@@ -1,0 +1,21 @@
+import type { Job } from '@synod/client';
+import { formatDuration } from '@synod/config';
+import { localTime } from './times.js';
+
+const OUTCOMES: Readonly<Record<string, string>> = {
+  finished: 'finished',
+  failed: 'not finished: the handler failed',
+  timedOut: 'not finished: it timed out',
+  aborted: 'not finished: the job was cancelled with --force',
+};
+
+/** Returns the line of `job show` about cleaning up after a cancellation. */
+export function cleanUpLines({ jobId, spec, cleanUp, finishedAtMs }: Job): [string, string][] {
+  if (cleanUp === undefined) {
+    if (!spec.cleanUpTimeoutMs || finishedAtMs !== undefined) return [];
+    return [['clean-up', `for up to ${formatDuration(spec.cleanUpTimeoutMs)}, if the job is cancelled`]];
+  }
+  if (cleanUp.state !== 'running') return [['clean-up', OUTCOMES[cleanUp.state] ?? cleanUp.state]];
+  const advice = `to stop it: synod job cancel ${jobId} --force`;
+  return [['clean-up', `running, until ${localTime(cleanUp.deadlineMs)} at the latest\n${advice}`]];
+}

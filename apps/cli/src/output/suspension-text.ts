@@ -1,0 +1,57 @@
+import type { Attempt, Job } from '@synod/client';
+import { counted } from '../text/counted.js';
+import { shellWord } from '../text/shell-word.js';
+import { signalCommand } from './signal-text.js';
+import { localTime, shortLocalTime } from './times.js';
+
+type Entry = NonNullable<Job['journal']>['entries'][number];
+
+/** Returns the lines of `job show` that name a job's caller, and say what its suspended handler waits for. */
+export function callerAndWaitLines(job: Job): [string, string][] {
+  const { calledBy } = job;
+  const entry = awaitedEntry(job);
+  const lines: [string, string][] = [];
+  if (calledBy !== undefined) lines.push(['called by', `job ${calledBy.jobId}, in its call ${calledBy.name}`]);
+  if (entry !== undefined) lines.push(['waits for', waitText(job, entry)]);
+  return lines;
+}
+
+/** Names the wait of a suspended job in a few words, for a list. Returns undefined for other jobs. */
+export function suspensionText(job: Job): string | undefined {
+  const entry = awaitedEntry(job);
+  if (entry === undefined) return undefined;
+  if (entry.kind === 'sleep') return `sleep ${entry.name}, until ${shortLocalTime(job.waitsUntilMs)}`;
+  if (entry.kind === 'step') return `retries ${entry.name} at ${shortLocalTime(job.waitsUntilMs)}`;
+  if (entry.kind === 'receive') return `awaits a message in ${entry.name}`;
+  return `awaits ${entry.kind === 'signal' ? 'signal' : 'call'} ${entry.name}`;
+}
+
+/** Whether the attempt ended because its handler reached a durable wait. The API reports that as a snooze. */
+export function isSuspension({ spec }: Job, { state, snoozeMs }: Attempt): boolean {
+  return spec.handler !== undefined && spec.poll === undefined && state === 'snoozed' && snoozeMs === undefined;
+}
+
+/** The journal entry that a suspended job waits for. */
+export function awaitedEntry({ journal }: Job): Entry | undefined {
+  return journal?.entries.find(({ name, state }) => name === journal.waitsFor && state === 'waiting');
+}
+
+function waitText({ jobId, waitsUntilMs }: Job, entry: Entry): string {
+  const { name, kind, prompt, children, topics = [], tries = 0 } = entry;
+  const until = waitsUntilMs ? `, until ${localTime(waitsUntilMs)}` : '';
+  if (kind === 'sleep') return `the end of the sleep ${name}${until}\nto end it now: synod job retry ${jobId}`;
+  if (kind === 'step') return `try ${tries + 1} of the step ${name}${until}\nto try it now: synod job retry ${jobId}`;
+  if (kind === 'receive') {
+    const wanted = topics.length === 0 ? 'any topic' : `the topic ${topics.join(' or ')}`;
+    const command = `synod job send ${jobId} ${shellWord(topics[0] ?? 'TOPIC')} [--data JSON]`;
+    return `a message with ${wanted}, in ${name}${until}\n${command}`;
+  }
+  if (kind === 'signal') {
+    const question = prompt === '' ? '' : `: ${JSON.stringify(prompt)}`;
+    return `the signal ${name}${question}${until}\n${signalCommand(`${jobId}.${name}`)}`;
+  }
+  const unfinished = children.filter(({ state }) => state === undefined);
+  const [first] = unfinished;
+  const advice = first?.jobId ? `\nsee: synod job explain ${first.jobId}` : '';
+  return `the call ${name}, with ${counted(unfinished.length, 'unfinished job', 'unfinished jobs')}${advice}`;
+}
