@@ -166,6 +166,52 @@ describeWithChromium('workflows and arrays in the console (1 coordinator, tokens
     }
   });
 
+  it("a job's page shows a step's tries, messages, a clean-up and a caller that has gone on", async () => {
+    const { client, addresses, token } = cluster;
+    const seat = defineHandler<null>('seat');
+    const trip = defineHandler<null>('trip', { cleanUpTimeoutMs: 3_600_000 });
+    const refuse = () => Promise.reject(new Error('sold out'));
+    const handlers = [
+      seat.handler(refuse),
+      trip.handler(async ({ call, step, receive, sleep }) => {
+        await call('seat', seat.job(null)).catch(() => undefined);
+        await step('room', refuse, { retry: { maxAttempts: 2, initialMs: 3_600_000 } }).catch(() => undefined);
+        await receive('guest', { topics: ['guest'] });
+        await receive('payment', { topics: ['paid'] }).catch(() => sleep('refund', 1_800_000));
+      }),
+    ];
+    const worker = new SynodWorker({ addresses, token, workerId: 'travel', handlers, log: false });
+    await worker.start();
+    try {
+      const { jobId } = await client.submit(trip.job(null));
+      await client.send(jobId, 'note', MARKUP);
+      await client.send(jobId, 'guest', 'Ada');
+      await page.goto(`${base}/jobs/${jobId}`);
+      await see(card('Journal'), 'Its next try is due');
+      await press(page, 'Run now');
+      await see(card('Journal'), '2 tries', '"Ada"', 'It waits for the topic paid');
+      await see(card('Mailbox'), '1 unread message', MARKUP);
+
+      await press(page, 'Cancel');
+      await confirm(page, 'Cancel the job');
+      await see(page, 'its handler is cleaning up', 'Wake now');
+      expect(await pageFlaws(page)).toEqual([]);
+      await press(page, 'Stop cleaning up');
+      await confirm(page, 'Stop the job');
+      await see(page, 'has not finished cleaning up: the cancellation was forced');
+
+      const { journal } = await client.wait(jobId);
+      await follow(card('Journal'), String(journal?.entries[0]?.children[0]?.jobId));
+      await see(card('Details'), 'in its call seat');
+      await press(page, 'Retry');
+      await see(page.getByRole('dialog'), 'The caller has gone on without this job');
+      await confirm(page, 'Retry the job');
+      await see(page, 'Output of attempt 2');
+    } finally {
+      await worker.stop({ graceMs: 0 });
+    }
+  });
+
   it('a stuck workflow needs attention and says why, to those who may see its queue', async () => {
     const { client } = cluster;
     await client.queues.pause('night', { reason: MARKUP });

@@ -42,6 +42,7 @@ export type JobSpec = Json<Wire.WireJobSpec>;
 export type JournalEntry = Json<Wire.WireJournalEntry>;
 export type Line = Json<Wire.WireLogLine>;
 export type Lines = Json<Wire.WireGetJobLinesResponse>;
+export type MailboxMessage = JournalEntry['messages'][number];
 export type Member = Json<Wire.WireMember>;
 export type NotKept = Json<Wire.WireNotKept>;
 export type NotificationList = Json<Wire.WireListNotificationsResponse>;

@@ -10,7 +10,16 @@ const TONE_ICONS: Readonly<Record<Tone, IconName>> = {
   idle: 'dots',
 };
 
-const CLOCK_STATES = new Set(['awaitsApproval', 'awaitsCall', 'awaitsRun', 'awaitsTurn', 'polling', 'sleeping']);
+const CLOCK_STATES = new Set([
+  'awaitsApproval',
+  'awaitsCall',
+  'awaitsMessage',
+  'awaitsRetry',
+  'awaitsRun',
+  'awaitsTurn',
+  'polling',
+  'sleeping',
+]);
 
 /** The icon that distinguishes a state without its colour. */
 export function iconOf(state: string | undefined): IconName {

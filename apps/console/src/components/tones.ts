@@ -18,6 +18,8 @@ const WORDS: Readonly<Record<Tone, readonly string[]>> = {
     'full',
     'candidate',
     'cancelling',
+    'cleaningUp',
+    'awaitsRetry',
     'leaves',
     'backlog',
     'stuck',

@@ -4,32 +4,18 @@ import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job } from '../api/types.js';
 import { Action } from '../components/action.js';
-import { Dialog, DialogButton, ReasonDialog } from '../components/dialog.js';
+import { Dialog, DialogButton } from '../components/dialog.js';
 import { JobFileButton } from '../components/job-file-button.js';
+import { RetryCalledJobDialog } from '../journal/retry-buttons.js';
 import { navigate } from '../shell/router.js';
 import { ResubmitDialog } from '../start/resubmit-dialog.js';
 import { hasEnded, stateOf } from '../text/jobs.js';
+import { CancelButton } from './cancel-button.js';
 import { retryJob, showRetriedJob } from './retry-job.js';
 
 export function JobActions({ job }: { job: Job }) {
   const { jobId, spec, state, revision } = job;
   const at = path`/v1/jobs/${jobId}`;
-  const retry = async () => {
-    const note = await retryJob(jobId, revision);
-    showRetriedJob(job);
-    return note;
-  };
-  const cancelDialog = (
-    <ReasonDialog
-      title="Cancel this job"
-      confirm="Cancel the job"
-      isDangerous
-      run={(reason) => change('POST', `${at}:cancel`, { reason })}
-    >
-      If it runs, it is asked to end, and killed when its grace is over.
-      {job.waitReason === 'call' && ' The unfinished jobs that it has called are cancelled too.'}
-    </ReasonDialog>
-  );
   const remove = async () => {
     await change('DELETE', `${at}?ifRevision=${revision}`);
     navigate('/jobs');
@@ -47,31 +33,44 @@ export function JobActions({ job }: { job: Job }) {
     job.waitReason !== undefined &&
     job.waitReason !== 'signal' &&
     job.waitReason !== 'call' &&
+    job.waitReason !== 'message' &&
     job.waitReason !== 'scheduleRun' &&
     job.waitReason !== 'uniqueKey';
   const canRetry = canRunNow || (hasEnded(job) && stateOf(job) !== 'succeeded');
   return (
     <>
-      {canRetry && may('retryJob', spec?.queue) && (
-        <Action class="primary" run={retry}>
-          {retryLabel(job)}
-        </Action>
-      )}
+      {canRetry && may('retryJob', spec?.queue) && <RetryButton job={job} />}
       {spec && !job.parent && may('resubmitJob', spec.queue) && (
         <DialogButton dialog={<ResubmitDialog job={job} spec={spec} />}>Resubmit</DialogButton>
       )}
       {spec && !spec.wait && <JobFileButton name={jobId} write={() => jobFile(spec)} />}
-      {!hasEnded(job) && may('cancelJob', spec?.queue) && (
-        <DialogButton class="bad" dialog={cancelDialog}>
-          Cancel
-        </DialogButton>
-      )}
+      {!hasEnded(job) && may('cancelJob', spec?.queue) && <CancelButton job={job} />}
       {hasEnded(job) && !job.parent && may('deleteJob', spec?.queue) && (
         <DialogButton class="bad" dialog={deleteDialog}>
           Delete
         </DialogButton>
       )}
     </>
+  );
+}
+
+function RetryButton({ job }: { job: Job }) {
+  const retry = async () => {
+    const note = await retryJob(job.jobId, job.revision);
+    showRetriedJob(job);
+    return note;
+  };
+  if (job.calledBy && hasEnded(job)) {
+    return (
+      <DialogButton class="primary" dialog={<RetryCalledJobDialog job={job} retry={retry} />}>
+        {retryLabel(job)}
+      </DialogButton>
+    );
+  }
+  return (
+    <Action class="primary" run={retry}>
+      {retryLabel(job)}
+    </Action>
   );
 }
 

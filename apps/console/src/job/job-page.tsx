@@ -3,6 +3,7 @@ import { withBase } from '../api/public-url.js';
 import type { Explanation, Job } from '../api/types.js';
 import { WaitingJob, WaitingSteps } from '../approvals/waiting-steps.js';
 import { Journal } from '../journal/journal.js';
+import { Mailbox } from '../journal/messages.js';
 import { OtherOutput } from '../journal/other-output.js';
 import { useLive } from '../live/use-live.js';
 import { Output } from '../output/output.js';
@@ -23,6 +24,7 @@ import { ChildJobs } from '../workflow/child-jobs.js';
 import { AttemptProgress } from './attempt-progress.js';
 import { AttemptsNotKept } from '../components/not-kept.js';
 import { Attempts } from './attempts.js';
+import { CleanUpNote } from './clean-up-note.js';
 import { DataCards } from './data-cards.js';
 import { JobActions } from './job-actions.js';
 import { useJobCrumbs, useParent } from './job-crumbs.js';
@@ -32,8 +34,9 @@ import { pollFacts } from './poll-facts.js';
 export function JobPage({ jobId }: { jobId: string }) {
   const live = useLive<Job>(path`/v1/jobs/${jobId}`, ['jobs', 'queues', 'workers'], {
     busyMs: 2_000,
-    // A step that a handler adds to its journal causes no event.
-    changesSilently: ({ state, spec }) => state === 'running' && Boolean(spec?.handler),
+    // A new step in a handler's journal causes no event, and neither does a new message in its mailbox.
+    changesSilently: ({ state, spec, journal }) =>
+      (state === 'running' && Boolean(spec?.handler)) || (state === 'waiting' && Boolean(journal)),
   });
   const job = live.data;
   const crumbs = useJobCrumbs(job);
@@ -72,6 +75,7 @@ function Details({ job }: { job: Job }) {
           <strong>{outcomeOf(job)}</strong>
         </p>
       )}
+      <CleanUpNote job={job} />
       {job.attemptsNotKept && <AttemptsNotKept />}
       {!job.finishedAtMs && job.cancelReason && <p class="note idle">{job.cancelReason}</p>}
       <AwaitedRuns job={job} />
@@ -81,6 +85,7 @@ function Details({ job }: { job: Job }) {
       <div class="columns">
         <div class="stack">
           {!showsWaitFirst && isWaiting && <WhyItWaits jobId={jobId} />}
+          <Mailbox job={job} />
           {parts && <Output key={`${jobId} ${job.retriedAtMs}`} jobId={jobId} title="Output" />}
           <DataCards job={job} attempt={shown} />
           {shown && <OtherOutput job={job} shown={shown.attempt} />}
@@ -109,6 +114,8 @@ const UNTIL_TEXTS: Readonly<Record<string, string>> = {
   signal: 'It times out',
   scheduleRun: 'It times out',
   scheduleRunStalled: 'It times out',
+  message: 'It times out',
+  stepBackOff: 'The next try is due',
   sleep: 'It wakes',
   snooze: 'Its next attempt is due',
 };
@@ -185,6 +192,8 @@ function Origin({ job }: { job: Job }) {
           Secrets: secretsOf(spec),
           Fetches: spec?.exec?.fetch.map(({ url, to }) => `${to} from ${url}`).join(', '),
           'Retried by hand': job.retriedAtMs && timeOf(job.retriedAtMs),
+          Restarts: job.journal?.restarts,
+          'Clean-up timeout': Number(spec?.cleanUpTimeoutMs) > 0 && exactly(Number(spec?.cleanUpTimeoutMs)),
           Queue: <LinkTo section="queues" id={spec?.queue || 'default'} />,
           Priority: spec?.priority,
           Labels: pairs(spec?.labels),

@@ -5,15 +5,19 @@ import { navigate } from '../shell/router.js';
 
 const MAX_NAMED = 5;
 
+export const RESUMES_CLEAN_UP = 'The job only goes on cleaning up, and ends as cancelled again.';
+
 /** Retries what didn't succeed of a job. Returns a note about what the retry keeps, if the user may not expect it. */
 export async function retryJob(jobId: string, ifRevision?: string): Promise<string | undefined> {
   const request = { ifRevision, failedItemsOnly: true };
   const { scheduleChanged, plan, journal } = await change<Retried>('POST', path`/v1/jobs/${jobId}:retry`, request);
   const notes = [
+    journal?.resumesCleanUp && RESUMES_CLEAN_UP,
     scheduleChanged && 'The schedule has changed since, but this run keeps its earlier definition.',
     listNote('Approvals that still stand', plan?.keptApprovals),
     listNote('Steps that stay failed or cancelled', plan?.keptFailures),
     listNote('Entries that the journal keeps', journal?.kept),
+    listNote('Failures that are kept, because the handler has gone on', journal?.keptFailures),
   ];
   return notes.filter(Boolean).join(' ') || undefined;
 }

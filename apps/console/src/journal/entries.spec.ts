@@ -1,12 +1,14 @@
 import type { CalledJob, JournalEntry } from '../api/types.js';
 import { timeScale } from '../workflow/time-scale.js';
-import { byUrgency, entryStateOf, keptSignalText, spanOf, suspensionOf } from './entries.js';
+import { byUrgency, consequenceOf, entryStateOf, keptSignalText, spanOf, suspensionOf } from './entries.js';
 
 const DAY_MS = 86_400_000;
 
 const entry = (fields: Partial<JournalEntry>) => ({ name: 'approve', startedAtMs: '0', ...fields }) as JournalEntry;
 const approve = entry({ kind: 'signal', state: 'waiting' });
-const waitingFor = (...entries: JournalEntry[]) => ({ journal: { entries, waitsFor: 'approve', hidden: false } });
+const waitingFor = (...entries: JournalEntry[]) => ({
+  journal: { entries, waitsFor: 'approve', hidden: false, unreadMessages: [] },
+});
 
 it('a wait counts as open only while its job is unfinished', () => {
   expect(entryStateOf({}, approve)).toBe('awaitsApproval');
@@ -38,4 +40,18 @@ it('called jobs that failed come first, and those that succeeded last', () => {
     { jobId: 'bad', state: 'failed', error: { type: 'Error' } },
   ] as CalledJob[];
   expect(byUrgency(jobs).map(({ jobId }) => jobId)).toEqual(['bad', 'open', 'done']);
+});
+
+it('a step that waits for its next try is drawn as a wait, and not as a long run', () => {
+  const charge = entry({ kind: 'step', state: 'waiting', tries: 1 });
+  expect(entryStateOf({}, charge)).toBe('awaitsRetry');
+  expect(spanOf(charge, DAY_MS)).toEqual({ fromMs: 0, toMs: DAY_MS });
+});
+
+it('a step that was cancelled or used its last try counts as caught only if the journal says so', () => {
+  const failed = { kind: 'step', state: 'failed' } as const;
+  expect(consequenceOf(entry({ ...failed, tries: 3 }))).toBeUndefined();
+  expect(consequenceOf(entry({ ...failed, cancelled: true }))).toBeUndefined();
+  expect(consequenceOf(entry({ ...failed, tries: 3, caught: true }))).toContain('went on');
+  expect(consequenceOf(entry(failed))).toContain('went on');
 });

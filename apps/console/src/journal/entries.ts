@@ -11,6 +11,8 @@ export function suspensionOf(job: Pick<Job, 'journal'>): string | undefined {
   const entry = awaitedEntry(job);
   if (entry === undefined) return undefined;
   if (entry.kind === 'sleep') return `Sleeps in ${entry.name}`;
+  if (entry.kind === 'step') return `Waits to retry the step ${entry.name}`;
+  if (entry.kind === 'receive') return `Waits for a message in ${entry.name}`;
   return `Waits for the ${entry.kind === 'signal' ? 'signal' : 'call'} ${entry.name}`;
 }
 
@@ -21,9 +23,12 @@ export function isSuspension({ spec }: Job, { state, snoozeMs }: Attempt): boole
 
 /** An entry's state as it is shown. A wait stays open in the journal if its job ends first. */
 export function entryStateOf({ finishedAtMs }: Pick<Job, 'finishedAtMs'>, entry: JournalEntry): string | undefined {
+  if (entry.cancelled) return 'cancelled';
   if (entry.state !== 'waiting') return entry.state;
   if (finishedAtMs !== undefined) return 'unfinished';
   if (entry.kind === 'sleep') return 'sleeping';
+  if (entry.kind === 'step') return 'awaitsRetry';
+  if (entry.kind === 'receive') return 'awaitsMessage';
   return entry.kind === 'signal' ? 'awaitsApproval' : 'awaitsCall';
 }
 
@@ -33,8 +38,17 @@ export function spanOf(entry: JournalEntry, openUntilMs: number): Span | undefin
   if (state === 'kept') return undefined;
   const fromMs = Number(startedAtMs);
   const toMs = Math.max(fromMs, Number(finishedAtMs ?? openUntilMs));
-  if (kind !== 'step') return { fromMs, toMs };
-  return { fromMs, toMs, attempt: { attempt, startedAtMs, state: state === 'succeeded' ? 'succeeded' : 'failed' } };
+  if (kind !== 'step' || state === 'waiting') return { fromMs, toMs };
+  const failure = entry.cancelled ? 'cancelled' : 'failed';
+  return { fromMs, toMs, attempt: { attempt, startedAtMs, state: state === 'succeeded' ? state : failure } };
+}
+
+/** Says what follows from an entry's error. Undefined if the journal doesn't tell. */
+export function consequenceOf({ kind, state, tries, caught, cancelled }: JournalEntry): string | undefined {
+  if (state === 'interrupted') return 'The next attempt runs this step again.';
+  // The error of a step without a retry policy is only stored as final once the handler has gone on.
+  const isPlainStep = kind === 'step' && tries === undefined && !cancelled;
+  return state === 'failed' && (caught || isPlainStep) ? 'The handler caught this error and went on.' : undefined;
 }
 
 /** Says why a signal has not been used. A misspelt name is kept like an early signal, so the user has to notice it. */

@@ -10,9 +10,13 @@ import type { Span } from '../workflow/step-spans.js';
 import type { TimeScale } from '../workflow/time-scale.js';
 import { Bars, Total } from '../workflow/timeline-row.js';
 import { CalledJobs } from './called-jobs.js';
-import { entryStateOf, errorText, keptSignalText } from './entries.js';
+import { consequenceOf, entryStateOf, errorText, keptSignalText } from './entries.js';
+import { Messages } from './messages.js';
 import { RetryFromEntry } from './retry-buttons.js';
 import { Value } from './value.js';
+
+/** What happens at an open entry's time, where it doesn't time out. */
+const UNTIL_TEXTS: Readonly<Record<string, string>> = { sleep: 'It ends', step: 'Its next try is due' };
 
 interface Props {
   readonly job: Job;
@@ -23,7 +27,7 @@ interface Props {
 
 /** One entry of a journal: its bar on the timeline, and below it what came of the entry. */
 export function EntryRow({ job, entry, span, scale }: Props) {
-  const { name, kind = 'unknown', startedAtMs } = entry;
+  const { name, kind = 'unknown', startedAtMs, tries = 0 } = entry;
   return (
     <li>
       <div class="gantt-row">
@@ -40,6 +44,7 @@ export function EntryRow({ job, entry, span, scale }: Props) {
       <div class="journal-details">
         <small>
           {spaced(kind)} · {timeOf(startedAtMs)}
+          {tries > 1 && ` · ${tries} tries`}
         </small>
         <Outcome job={job} entry={entry} />
       </div>
@@ -48,26 +53,37 @@ export function EntryRow({ job, entry, span, scale }: Props) {
 }
 
 function Outcome({ job, entry }: Pick<Props, 'job' | 'entry'>) {
-  const { kind, state, value, error, signal, prompt, untilMs, children } = entry;
+  const {
+    kind = 'unknown',
+    state,
+    value,
+    error,
+    signal,
+    prompt,
+    untilMs,
+    children,
+    topics = [],
+    messages = [],
+  } = entry;
+  const consequence = consequenceOf(entry);
   const isOpen = state === 'waiting' && job.finishedAtMs === undefined;
   return (
     <div class="journal-outcome">
       {prompt && <p>{prompt}</p>}
+      {isOpen && topics.length > 0 && <p>It waits for the topic {topics.join(' or ')}.</p>}
       {isOpen && untilMs && (
         <p>
-          It {kind === 'sleep' ? 'ends' : 'times out'} <Ago timeMs={untilMs} />.
+          {UNTIL_TEXTS[kind] ?? 'It times out'} <Ago timeMs={untilMs} />.
         </p>
       )}
       {state === 'waiting' && !isOpen && <p>The job ended before this wait did.</p>}
       {state === 'kept' && <strong>{keptSignalText(job)}</strong>}
       {signal && <p>{signalOf(signal)}</p>}
       {error && !signal && <Value text={errorText(error)} />}
-      {error && kind === 'step' && (
-        <small>
-          {state === 'failed' ? 'The handler caught this error and went on.' : 'The next attempt runs this step again.'}
-        </small>
-      )}
+      {consequence && <small>{consequence}</small>}
       {value && <Value text={value} />}
+      {kind === 'receive' && state === 'succeeded' && messages.length === 0 && <p>No message came in time.</p>}
+      {messages.length > 0 && <Messages messages={messages} />}
       {children.length > 0 && <CalledJobs jobs={children} />}
     </div>
   );

@@ -2,9 +2,10 @@ import { path } from '../api/paths.js';
 import { change } from '../api/requests.js';
 import { may } from '../api/session.js';
 import type { Job, JournalEntry, Retried } from '../api/types.js';
+import type { Work } from '../components/action.js';
 import { Dialog, DialogButton } from '../components/dialog.js';
 import { Facts, Loaded } from '../components/layout.js';
-import { showRetriedJob } from '../job/retry-job.js';
+import { RESUMES_CLEAN_UP, showRetriedJob } from '../job/retry-job.js';
 import { useLivePost } from '../live/use-live.js';
 import { number } from '../text/format.js';
 import { hasEnded } from '../text/jobs.js';
@@ -52,11 +53,42 @@ function RetryDialog({ title, job, cut }: { title: string; job: Job; cut: Journa
   };
   return (
     <Dialog title={title} confirm="Retry the job" isDangerous run={retry}>
-      <Loaded from={plan}>
-        {({ journal }) => <Facts of={{ 'Runs again': listed(journal?.removed), Kept: listed(journal?.kept) }} />}
-      </Loaded>
+      <Loaded from={plan}>{(retried) => <RetryPreview retried={retried} />}</Loaded>
       <p>The steps that run again get new keys, so other systems repeat their effects, such as a payment.</p>
     </Dialog>
+  );
+}
+
+/** Confirms the plain retry of a called job, whose caller may have gone on without it. */
+export function RetryCalledJobDialog({ job, retry }: { job: Job; retry: Work }) {
+  const plan = useLivePost<Retried>(path`/v1/jobs/${job.jobId}:retry`, { ifRevision: job.revision, dryRun: true });
+  return (
+    <Dialog title="Retry this job" confirm={plan.data && 'Retry the job'} run={retry}>
+      <Loaded from={plan}>{(retried) => <RetryPreview retried={retried} />}</Loaded>
+      <p>Only this job runs again, and not the job that has called it.</p>
+    </Dialog>
+  );
+}
+
+function RetryPreview({ retried: { journal, abandonedBy } }: { retried: Retried }) {
+  return (
+    <>
+      {abandonedBy && (
+        <p class="note warn">
+          The caller has gone on without this job, and won't get its new outcome. To repeat the call, retry the job{' '}
+          <code>{abandonedBy.jobId}</code> from <code>{abandonedBy.name}</code>.
+        </p>
+      )}
+      {journal?.resumesCleanUp && <p class="note warn">{RESUMES_CLEAN_UP}</p>}
+      <Facts
+        of={{
+          'Runs again': listed(journal?.removed),
+          Kept: listed(journal?.kept),
+          'Stays failed': listed(journal?.keptFailures),
+          'Messages received again': journal?.returnedMessages,
+        }}
+      />
+    </>
   );
 }
 

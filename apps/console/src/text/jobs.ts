@@ -64,6 +64,9 @@ export function hasEnded({ state = 'waiting' }: Pick<Job, 'state'>): boolean {
 /** The job's state for display, including derived states such as `awaitsApproval`, `polling` and `cancelling`. */
 export function stateOf(job: Job): string | undefined {
   if (job.waitReason === 'signal') return 'awaitsApproval';
+  if (job.cleanUp?.state === 'running') return 'cleaningUp';
+  if (job.waitReason === 'message') return 'awaitsMessage';
+  if (job.waitReason === 'stepBackOff') return 'awaitsRetry';
   if (job.waitReason === 'sleep') return 'sleeping';
   if (job.waitReason === 'call') return 'awaitsCall';
   if (job.waitReason === 'scheduleRun') return job.awaitedRun?.status === 'ready' ? 'awaitsTurn' : 'awaitsRun';

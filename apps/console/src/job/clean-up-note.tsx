@@ -1,0 +1,22 @@
+import type { Job } from '../api/types.js';
+import { Ago } from '../components/marks.js';
+
+const CAUSES = {
+  failed: 'it failed',
+  timedOut: 'its time ran out',
+  aborted: 'the cancellation was forced',
+};
+
+/** Says how far the handler of a cancelled job has come with cleaning up. */
+export function CleanUpNote({ job: { cleanUp } }: { job: Job }) {
+  if (cleanUp?.state === undefined) return null;
+  if (cleanUp.state === 'finished') return <p class="note good">The handler has finished cleaning up.</p>;
+  if (cleanUp.state === 'running') {
+    return (
+      <p class="note warn">
+        The job was cancelled, and its handler is cleaning up. Its time ends <Ago timeMs={cleanUp.deadlineMs} />.
+      </p>
+    );
+  }
+  return <p class="note bad">The handler has not finished cleaning up: {CAUSES[cleanUp.state]}.</p>;
+}
