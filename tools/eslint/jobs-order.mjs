@@ -41,6 +41,7 @@ const ORDER = [
   'features/unique-jobs',
   'features/queues',
   'features/signals',
+  'features/messages',
   'features/calls',
   'features/journals',
   'features/run-waits',

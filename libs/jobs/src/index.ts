@@ -33,6 +33,7 @@ export type {
   ReportAttempts,
   ResetQueue,
   RetryJob,
+  SendMessage,
   SetFeatureLevel,
   SetQueue,
   SetSchedule,
@@ -57,6 +58,7 @@ export {
   JOINED_COMMANDS_LEVEL,
   CLEAN_RETRIES_LEVEL,
   DURABLE_STEPS_LEVEL,
+  JOURNALS_V2_LEVEL,
   ENTRY_BUDGET_LEVEL,
   RUN_WAITS_LEVEL,
   COMPONENT_ALERTS_LEVEL,
@@ -133,6 +135,9 @@ export { awaitedEntry, EMPTY_JOURNAL, findEntry, hasEntries, isEmptyJournal } fr
 export type {
   CalledBy,
   CalledJob,
+  CleanUp,
+  CleanUpState,
+  MailboxMessage,
   Journal,
   JournalEntry,
   JournalEntryKind,
@@ -144,15 +149,17 @@ export { lacksSecretResults, withoutSecretResults } from './model/records/secret
 export { hidesJournal, journalWithoutValues } from './model/records/hidden-journals.js';
 export { hasItems } from './model/storage/children-entry.js';
 export { findSignal, MAX_KEPT_SIGNAL_BYTES, MAX_KEPT_SIGNALS } from './model/records/journal-signals.js';
-export { isInOpenCall } from './features/calls/record-outcomes.js';
 export { findCalledJobs } from './features/journal-retry/called-jobs.js';
 export { cutsJournal } from './features/journal-retry/cut-journal.js';
 export { hasHandlers } from './features/journal-retry/has-handlers.js';
 export { planJournalRetry, refusalOfCalledJobs, retryRefusal } from './features/journal-retry/plan-journal-retry.js';
+export { MAX_MAILBOX_BYTES, MAX_MAILBOX_MESSAGES } from './model/records/mailbox.js';
 export { specToPlace } from './model/records/journal-needs.js';
 export { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from './model/records/journal-sizes.js';
 export type {
   CallWrite,
+  CancelledWrite,
+  ReceiveWrite,
   JournalWrite,
   JournalWriteResult,
   SignalWrite,

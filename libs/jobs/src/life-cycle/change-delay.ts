@@ -12,7 +12,7 @@ import { waitProperties } from '../model/records/wait-reasons.js';
  * next retry. A job that waits for earlier jobs of its schedule or unique key keeps waiting for them too.
  */
 export function changeDelay(state: JobsState, entry: EntryContext, job: JobEntry, delayMs: number): void {
-  if (job.waitReason === 'sleep') return moveSleep(state, entry, job, delayMs);
+  if (job.waitReason === 'sleep' || job.waitReason === 'stepBackOff') return moveSleep(state, entry, job, delayMs);
   // A spec's `delayMs` counts from the submission, so the new start is stored as a point in time.
   const { delayMs: _, ...spec } = job.spec;
   const runAtMs = entry.timeMs + delayMs;

@@ -24,8 +24,9 @@ export interface ScopedJob {
  * or for another worker of a broadcast. The scope includes a hash of the item or worker, so that their keys differ.
  */
 export function journalScopeOf(parents: Parents, { jobId, journal, part }: ScopedJob): string {
-  if (part === undefined) return journal?.scope ?? jobId;
-  const scope = journal?.scope ?? scopeOfPlace(parents, part);
+  const round = journal?.restarts === undefined ? '' : `~${journal.restarts}`;
+  if (part === undefined) return (journal?.scope ?? jobId) + round;
+  const scope = (journal?.scope ?? scopeOfPlace(parents, part)) + round;
   const item = parents.of(part).parts.items[part.index];
   if (item === undefined) return scope;
   const { a, b } = new HashLanes().begin(0).text(item).finish();

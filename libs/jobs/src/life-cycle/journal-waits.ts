@@ -2,8 +2,9 @@ import { assert } from '@synod/base';
 import { noteHandlerWaitEnd } from '../features/notifications/alerts.js';
 import type { EntryContext } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
-import { awaitedEntry, withEntry } from '../model/records/journal.js';
+import { awaitedEntry, SUSPENSION_REASONS, withEntry } from '../model/records/journal.js';
 import type { JournalEntry } from '../model/records/journal.js';
+import { hasMessageFor } from '../model/records/mailbox.js';
 import { timeoutText } from '../model/records/timeout-text.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { replaceJournal } from './replace-journal.js';
@@ -21,20 +22,37 @@ export function finishWait(state: JobsState, entry: EntryContext, job: JobEntry,
   replaceJournal(state, job, withEntry(job.journal, { ...wait, finishedAtMs: entry.timeMs }));
   if (!isAwaited) return;
   if (wait.kind === 'signal') noteHandlerWaitEnd(state, job, wait);
+  wakeJob(state, entry, job);
+}
+
+/** Makes a suspended job ready. */
+export function wakeJob(state: JobsState, entry: EntryContext, job: JobEntry): void {
   state.parents.childResumed(job);
   endWait(state, entry, job);
 }
 
 /**
- * Ends a sleep, or times out the wait for a signal, if its time has come. Only a suspended job has a timer, so a wait
+ * Ends a sleep or a back-off, or times out a wait, if its time has come. Only a suspended job has a timer, so a wait
  * is also checked whenever an attempt comes to it.
  */
 export function finishWaitIfDue(state: JobsState, entry: EntryContext, job: JobEntry, wait: JournalEntry): void {
   const { name, kind, startedAtMs, untilMs } = wait;
   if (wait.state !== 'waiting' || untilMs === undefined || untilMs > entry.timeMs) return;
-  if (kind === 'sleep') return finishWait(state, entry, job, { ...wait, state: 'succeeded' });
+  if (kind === 'step') return endBackOff(state, entry, job, wait);
+  if (hasMessageFor(job.journal, wait)) return;
+  if (kind === 'sleep' || kind === 'receive') return finishWait(state, entry, job, { ...wait, state: 'succeeded' });
   const message = `the signal "${name}" did not come within ${timeoutText(untilMs - startedAtMs)}`;
   finishWait(state, entry, job, { ...wait, state: 'failed', error: { type: 'SignalTimedOut', message, details: '' } });
+}
+
+function endBackOff(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  { untilMs = entry.timeMs, ...step }: JournalEntry,
+): void {
+  replaceJournal(state, job, withEntry(job.journal, { ...step, dueAtMs: untilMs }));
+  if (job.journal?.waitsFor === step.name) wakeJob(state, entry, job);
 }
 
 /** Handles the timer of a suspended job. */
@@ -44,12 +62,12 @@ export function fireWaitTimer(state: JobsState, entry: EntryContext, job: JobEnt
   finishWaitIfDue(state, entry, job, wait);
 }
 
-/** Makes the sleep of a suspended job end `delayMs` from now. With 0, the job becomes ready. */
+/** Makes the sleep or step back-off of a suspended job end `delayMs` from now. With 0, the job becomes ready. */
 export function moveSleep(state: JobsState, entry: EntryContext, job: JobEntry, delayMs: number): void {
   const sleep = awaitedEntry(job.journal);
-  assert(sleep?.kind === 'sleep', 'D2 a sleeping job waits for a sleep of its journal', () => job.jobId);
+  assert(sleep?.untilMs !== undefined, 'D2 a sleeping job waits for a sleep of its journal', () => job.jobId);
   const untilMs = entry.timeMs + delayMs;
-  if (delayMs === 0) return finishWait(state, entry, job, { ...sleep, untilMs, state: 'succeeded' });
+  if (delayMs === 0) return finishWaitIfDue(state, entry, job, { ...sleep, untilMs });
   replaceJournal(state, job, withEntry(job.journal, { ...sleep, untilMs }));
-  waitUntil(state, entry, job, 'sleep', untilMs);
+  waitUntil(state, entry, job, SUSPENSION_REASONS[sleep.kind], untilMs);
 }

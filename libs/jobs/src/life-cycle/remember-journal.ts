@@ -1,6 +1,7 @@
 import type { JobState } from '../model/records/job.js';
 import { hasEntries, isEmptyJournal, withoutWaitsFor } from '../model/records/journal.js';
 import { journalBytesOfNote, keptJournalBytes, MAX_KEPT_JOURNAL_BYTES } from '../model/records/kept-journals.js';
+import { onlyMailbox } from '../model/records/mailbox.js';
 import type { MissingJournal, TasksRecord } from '../model/records/workflow.js';
 import type { ChildrenEntry } from '../model/storage/children-entry.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
@@ -26,10 +27,13 @@ export function rememberJournal(
   if (child.journal === undefined) return;
   const { scope: _, ...journal } = withoutWaitsFor(child.journal);
   const isWanted = final !== 'succeeded' && !isEmptyJournal(journal);
-  if (isWanted && parts.journalBytes + keptJournalBytes(journal) <= MAX_KEPT_JOURNAL_BYTES) {
-    parts.note(index, { journal });
-  } else if (hasEntries(journal)) {
-    noteMissingJournal(parts, index, isWanted ? 'lost' : 'dropped');
+  const kept = isWanted ? journal : onlyMailbox(journal);
+  const fits = kept !== undefined && parts.journalBytes + keptJournalBytes(kept) <= MAX_KEPT_JOURNAL_BYTES;
+  if (fits) parts.note(index, { journal: kept });
+  if (!isWanted) {
+    if (hasEntries(journal)) noteMissingJournal(parts, index, 'dropped');
+  } else if (!fits && (hasEntries(journal) || (journal.mailbox ?? journal.restarts) !== undefined)) {
+    noteMissingJournal(parts, index, 'lost');
   }
 }
 

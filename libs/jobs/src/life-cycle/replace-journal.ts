@@ -2,9 +2,11 @@ import { assert } from '@synod/base';
 import { refusedWrite, WRITE_ACCEPTED } from '../model/commands/journal-commands.js';
 import type { JournalWriteResult } from '../model/commands/journal-commands.js';
 import type { JobsState } from '../model/jobs-state.js';
+import { JOURNALS_V2_LEVEL } from '../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../model/records/job.js';
+import { featureOfJournal } from '../model/records/journal-needs.js';
 import { journalBytes, MAX_JOURNAL_BYTES, MAX_JOURNAL_ENTRIES } from '../model/records/journal-sizes.js';
-import { hasEntries, withEntry } from '../model/records/journal.js';
+import { withEntry } from '../model/records/journal.js';
 import type { Journal, JournalEntry } from '../model/records/journal.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 
@@ -14,7 +16,7 @@ import type { JobEntry } from '../model/storage/job-entry.js';
  */
 export function replaceJournal({ jobs, backlog }: JobsState, job: JobEntry, journal: Journal | undefined): void {
   assert(!FINAL_JOB_STATES.has(job.state), 'J1 a finished job never changes', () => job.jobId);
-  const changesClass = hasEntries(journal) !== hasEntries(job.journal);
+  const changesClass = featureOfJournal(journal) !== featureOfJournal(job.journal);
   if (changesClass) backlog.shared.count(job, -1);
   backlog.countAttempts(job, -1);
   jobs.setJournal(job, journal);
@@ -28,21 +30,25 @@ export function replaceJournal({ jobs, backlog }: JobsState, job: JobEntry, jour
  */
 export function recordEntry(state: JobsState, job: JobEntry, recorded: JournalEntry): JournalWriteResult {
   const journal = withEntry(job.journal, recorded);
-  const excess = exceededLimit(journal, recorded.name);
+  const excess = exceededLimit(state, journal, recorded.name);
   if (excess !== undefined) return refusedWrite(excess);
-  if (recorded.state !== 'interrupted') {
-    job.failedAttempts = 0;
-    job.lostAttempts = 0;
-    job.drainedAttempts = 0;
-  }
+  if (recorded.state !== 'interrupted') resetTries(job);
   replaceJournal(state, job, journal);
   return WRITE_ACCEPTED;
 }
 
+export function resetTries(job: JobEntry): void {
+  job.failedAttempts = 0;
+  job.lostAttempts = 0;
+  job.drainedAttempts = 0;
+}
+
 /** Says which limit a journal exceeds with its new entry `name`. Returns undefined if it exceeds none. */
-export function exceededLimit(journal: Journal, name: string): string | undefined {
+export function exceededLimit({ featureLevel }: JobsState, journal: Journal, name: string): string | undefined {
   if (journal.entries.length > MAX_JOURNAL_ENTRIES) {
-    return `"${name}" doesn't fit into the job's journal, which holds at most ${MAX_JOURNAL_ENTRIES} steps and waits: do more in each step, or continue in another job`;
+    // Replies are part of the state, so their texts depend on the feature level too.
+    const advice = featureLevel >= JOURNALS_V2_LEVEL ? 'call restart to empty the journal' : 'continue in another job';
+    return `"${name}" doesn't fit into the job's journal, which holds at most ${MAX_JOURNAL_ENTRIES} steps and waits: do more in each step, or ${advice}`;
   }
   const bytes = journalBytes(journal);
   if (bytes <= MAX_JOURNAL_BYTES) return undefined;

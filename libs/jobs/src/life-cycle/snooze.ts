@@ -24,7 +24,7 @@ export function snoozeAttempt(
 ): void {
   // The reported error is meant for clusters that don't support snoozing.
   const { errorType: _, ...end } = request;
-  if (job.cancelRequested) {
+  if (job.isAttemptCancelled) {
     const message = 'it asked to snooze while the job was being cancelled';
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
   }

@@ -4,14 +4,23 @@ import { emitJobEvent } from '../model/entry-context.js';
 import type { JobsState } from '../model/jobs-state.js';
 import type { AttemptEnd, RetryAdvice } from '../model/records/job.js';
 import { findEntry, SUSPENSION_REASONS } from '../model/records/journal.js';
-import type { JournalEntry } from '../model/records/journal.js';
+import type { Journal, JournalEntry } from '../model/records/journal.js';
+import { hasMessageFor } from '../model/records/mailbox.js';
+import type { WaitReason } from '../model/records/wait-reasons.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { finishWaitIfDue } from './journal-waits.js';
 import { closeActiveAttempt, endWait, finishAttempt } from './transitions.js';
 
 type SuspensionRequest = AttemptEnd & { readonly suspendedOn: string };
 
-const WAIT_NOUNS = { sleep: 'sleep', signal: 'signal', call: 'call', callAll: 'calls' } as const;
+const WAIT_NOUNS = {
+  step: 'next try of the step',
+  receive: 'messages of',
+  sleep: 'sleep',
+  signal: 'signal',
+  call: 'call',
+  callAll: 'calls',
+} as const;
 const NO_RETRY: RetryAdvice = { isFinal: true, isRequested: false, delayMs: undefined, defaultPolicy: undefined };
 
 export function asksToSuspend(end: AttemptEnd): end is SuspensionRequest {
@@ -31,15 +40,14 @@ export function suspendAttempt(
 ): void {
   const { errorType: _, ...end } = request;
   const name = end.suspendedOn;
-  if (job.cancelRequested) {
+  if (job.isAttemptCancelled) {
     const message = `it came to the wait "${name}" while the job was being cancelled`;
     return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
   }
   const wait = findEntry(job.journal, name);
-  if (wait === undefined || wait.kind === 'step') {
+  if (wait === undefined || (wait.kind === 'step' && wait.tries === undefined)) {
     const message = `its worker suspended it on "${name}", but the job's journal has no such wait`;
-    const failure = { ...end, outcome: 'failed', errorType: 'DurableStepError', message } as const;
-    return finishAttempt(state, entry, job, failure, finishedAtMs, NO_RETRY);
+    return refuseAttemptEnd(state, entry, job, { ...end, message }, finishedAtMs);
   }
 
   const message = `suspended for the ${WAIT_NOUNS[wait.kind]} "${name}"`;
@@ -47,9 +55,27 @@ export function suspendAttempt(
   job.snoozedAttempts += 1;
   state.parents.childMoved(job, 'ready');
   finishWaitIfDue(state, entry, job, wait);
-  if (findEntry(job.journal, name)?.state === 'waiting')
-    suspendJob(state, entry, job, wait, SUSPENSION_REASONS[wait.kind]);
+  if (mustWait(job.journal, name)) suspendJob(state, entry, job, wait, SUSPENSION_REASONS[wait.kind]);
   else endWait(state, entry, job);
+}
+
+/** Fails the job without a retry, because its attempt has asked for something impossible. */
+export function refuseAttemptEnd(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  end: AttemptEnd,
+  finishedAtMs: number | undefined,
+): void {
+  const failure = { ...end, outcome: 'failed', errorType: 'DurableStepError' } as const;
+  finishAttempt(state, entry, job, failure, finishedAtMs, NO_RETRY);
+}
+
+/** A step that is due and a `receive` that has a message are still `waiting`, but only an attempt can end them. */
+function mustWait(journal: Journal | undefined, name: string): boolean {
+  const wait = findEntry(journal, name);
+  if (wait?.state !== 'waiting') return false;
+  return wait.kind === 'step' ? wait.untilMs !== undefined : !hasMessageFor(journal, wait);
 }
 
 function suspendJob(
@@ -57,7 +83,7 @@ function suspendJob(
   entry: EntryContext,
   job: JobEntry,
   wait: JournalEntry,
-  reason: 'sleep' | 'signal' | 'call',
+  reason: WaitReason,
 ): void {
   const { name, untilMs = 0 } = wait;
   state.jobs.suspend(job, name, reason, untilMs);

@@ -1,21 +1,26 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
+import { supportsFeature } from '../features/placement/worker-features.js';
 import type { EntryContext } from '../model/entry-context.js';
 import { emitJobEvent } from '../model/entry-context.js';
+import { withInferredCatches } from '../model/records/inferred-catches.js';
 import type { AttemptEnd, AttemptOutcome, JobState, RetryAdvice, RetryPolicy } from '../model/records/job.js';
 import type { WaitReason } from '../model/records/wait-reasons.js';
 import {
   CLEAN_RETRIES_LEVEL,
   DURABLE_STEPS_LEVEL,
+  JOURNALS_V2_LEVEL,
   LOSS_BACK_OFF_LEVEL,
   RETRY_ADVICE_LEVEL,
   UNSENT_REQUESTS_LEVEL,
   WORKFLOW_CORRECTIONS_LEVEL,
 } from '../model/records/feature-levels.js';
 import { backOffMs, lossBackOffMs, notBeforeMs, startTimeMs } from '../model/records/job-times.js';
+import { closeCleanUp, hasCancelledEntry, mayHaveWorkToUndo, settleCleanUp } from './clean-up-journal.js';
 import { createJob } from './create-job.js';
 import { noteJobEnd, noteWaitEnd } from '../features/notifications/alerts.js';
 import { setOnFailureScope } from './journal-scope.js';
 import { onFailureSpec } from './on-failure.js';
+import { resetTries } from './replace-journal.js';
 import { mustAwaitTurn, nextInTurn, restartStartTimeout, suspendStartTimeout } from './turns.js';
 import { budgetFor } from '../model/entry-budget.js';
 import { timeoutText } from '../model/records/timeout-text.js';
@@ -45,7 +50,7 @@ import {
 import type { WaitTask } from '../model/records/signal.js';
 import type { ChildPlace } from '../model/records/workflow.js';
 
-// This file holds all state transitions of a job. Command handlers validate a command and then call these functions.
+// This file holds the state transitions of a job. Command handlers validate a command and then call these functions.
 // Each function updates the job and its worker's record together, and emits the matching events.
 
 /** Starts the life cycle of a new job: the job waits for its start time and unique key, or becomes ready at once. */
@@ -255,6 +260,10 @@ export function finishAttempt(
   advice?: RetryAdvice,
 ): void {
   closeActiveAttempt(state, entry, job, end, finishedAtMs ?? entry.timeMs);
+  if (job.cancelRequested && job.awaitsCleanUp) {
+    const hasDoneAll = end.outcome === 'succeeded' && !hasCancelledEntry(job.journal);
+    if (!hasDoneAll) return beginCleanUp(state, entry, job);
+  }
   if (end.outcome === 'failed' || end.outcome === 'timedOut') {
     const retry = job.spec.retry ?? advice?.defaultPolicy;
     // A job without a policy counts its failures only once its handler has had it retried.
@@ -267,10 +276,21 @@ export function finishAttempt(
   finishJob(state, entry, job, finalStateAfter(end.outcome, job.cancelRequested));
 }
 
+/** Makes a job ready to clean up, now that the attempt that its cancellation interrupted has ended. */
+function beginCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (!mayHaveWorkToUndo(job)) {
+    closeCleanUp(state, job, 'finished');
+    return finishJob(state, entry, job, 'cancelled');
+  }
+  resetTries(job);
+  state.parents.childMoved(job, 'ready');
+  endWait(state, entry, job);
+}
+
 /** Whether the job gets another attempt after a failure, which has already been counted. */
 function isRetried(job: JobEntry, retry: RetryPolicy, end: AttemptEnd, advice: RetryAdvice | undefined): boolean {
   const { mode } = job.spec;
-  if (job.cancelRequested || mode === 'atMostOnce' || job.failedAttempts >= retry.maxAttempts) return false;
+  if (job.isAttemptCancelled || mode === 'atMostOnce' || job.failedAttempts >= retry.maxAttempts) return false;
   if (advice?.isFinal) return false;
   if (advice?.isRequested) return true;
   if (end.exitCode !== undefined && retry.notRetriedExitCodes.includes(end.exitCode)) return false;
@@ -325,6 +345,7 @@ export function loseAttempt(
   const { next, because } = afterLoss(job, isDrained, neverBegun || hasNotStarted || isUnsent);
   const message = because === '' ? end.message : `${end.message}; ${because}`;
   closeActiveAttempt(state, entry, job, { ...end, message }, finishedAtMs ?? entry.timeMs);
+  if (job.awaitsCleanUp) return beginCleanUp(state, entry, job);
   if (next !== 'ready') return finishJob(state, entry, job, next);
   runAgain(state, entry, job, isNewer && !isDrained ? lossBackOffMs(job.lostAttempts) : 0);
 }
@@ -335,7 +356,8 @@ export function loseAttempt(
  */
 export function takeBackAttempt(state: JobsState, entry: EntryContext, job: JobEntry, end: AttemptEnd): void {
   closeActiveAttempt(state, entry, job, { ...end, errorType: 'undelivered' }, entry.timeMs);
-  if (job.cancelRequested) return finishJob(state, entry, job, 'cancelled');
+  if (job.awaitsCleanUp) return beginCleanUp(state, entry, job);
+  if (job.isAttemptCancelled) return finishJob(state, entry, job, 'cancelled');
   runAgain(state, entry, job, lossBackOffMs(job.lastAttemptNumber + 1));
 }
 
@@ -349,53 +371,6 @@ export function evictAttempt(state: JobsState, entry: EntryContext, job: JobEntr
   state.jobs.touch(job);
   const { attempt: number, workerId, fencingToken } = attempt;
   emitJobEvent(entry, job, { type: 'evictionRequested', jobId: job.jobId, attempt: number, workerId, fencingToken });
-}
-
-/**
- * Marks a job as being cancelled, without finishing it. If the job has an active attempt, its worker is asked to stop
- * the attempt, and the job finishes when the attempt ends. If the job has no active attempt, the caller must finish the
- * job.
- */
-export function requestCancel(
-  state: JobsState,
-  entry: EntryContext,
-  job: JobEntry,
-  reason: string,
-  withoutGrace = false,
-): void {
-  // A job that was retried below feature level 13 may still be marked from the stop before that retry.
-  if (!job.cancelRequested && state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
-  job.cancelRequested = true;
-  job.cancelReason = reason;
-  job.terminated ||= withoutGrace;
-  if (hasChildren(job)) state.parents.changed.add(job);
-  state.jobs.touch(job);
-  const attempt = job.activeAttempt;
-  emitJobEvent(entry, job, {
-    type: 'cancelRequested',
-    jobId: job.jobId,
-    attempt: attempt?.attempt,
-    workerId: attempt?.workerId,
-    fencingToken: attempt?.fencingToken,
-    ...(withoutGrace ? { terminate: true } : {}),
-  });
-}
-
-/** Cancels a waiting or ready job immediately, and asks an assigned or running job to stop. */
-export function cancelUnfinished(
-  state: JobsState,
-  entry: EntryContext,
-  job: JobEntry,
-  reason: string,
-  withoutGrace: boolean,
-): void {
-  if (job.state === 'waiting' || job.state === 'ready') {
-    // A suspended job has no attempt to stop, but passes the lack of a grace period on to the jobs that it has called.
-    requestCancel(state, entry, job, reason, withoutGrace && job.journal !== undefined);
-    finishJob(state, entry, job, 'cancelled');
-  } else if (!job.cancelRequested || (withoutGrace && !job.terminated)) {
-    requestCancel(state, entry, job, reason, withoutGrace);
-  }
 }
 
 /** Fails a job that has no active attempt. The reason is stored on the job, since no attempt explains the failure. */
@@ -447,7 +422,8 @@ export function finishJob(state: JobsState, entry: EntryContext, job: JobEntry, 
     job.parts.pendingChange = undefined;
     state.parents.removeRunning(job);
   }
-  const final = job.part === undefined ? wanted : state.parents.childEnds(job, job.part, wanted);
+  const own = job.journal?.cleanUp === undefined ? wanted : settleCleanUp(state, job, wanted);
+  const final = job.part === undefined ? own : state.parents.childEnds(job, job.part, own);
   if (job.part !== undefined && state.featureLevel >= WORKFLOW_CORRECTIONS_LEVEL) {
     const { parts } = state.parents.of(job.part);
     rememberRun(parts, job.part.index, job, final);
@@ -500,6 +476,10 @@ export function closeActiveAttempt(
   state.activeByQueue.remove(job.spec.queue, workerId);
   state.backlog.countAttempts(job, -1);
   attempt.close(end, finishedAtMs);
+  if (job.journal !== undefined && state.featureLevel >= JOURNALS_V2_LEVEL) {
+    const recordsCatches = supportsFeature(worker.description.labels, 'journalsV2');
+    job.journal = withInferredCatches(job.journal, job.attempts, recordsCatches);
+  }
   state.backlog.countAttempts(job, 1);
   if (job.leavesNoRecord) return;
   emitJobEvent(entry, job, {
@@ -536,7 +516,7 @@ function afterLoss(
   neverBegun: boolean,
 ): { readonly next: JobState; readonly because: string } {
   const { mode, maxLostAttempts } = job.spec;
-  if (job.cancelRequested) return { next: 'cancelled', because: 'the job was being cancelled' };
+  if (job.isAttemptCancelled) return { next: 'cancelled', because: 'the job was being cancelled' };
   if (mode === 'atMostOnce' && !neverBegun) {
     return { next: 'failed', because: 'it may have run, and mode atMostOnce forbids to run it again' };
   }

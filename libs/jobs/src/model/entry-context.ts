@@ -1,5 +1,6 @@
 import type { ProposedWorker } from './commands/commands.js';
 import type { JobEvent } from './commands/events.js';
+import type { Journal } from './records/journal.js';
 import type { ChildPlace } from './records/workflow.js';
 import type { JobEntry } from './storage/job-entry.js';
 import type { WorkBudget } from './tables/backlog/work-budget.js';
@@ -55,6 +56,8 @@ export interface EntryContext {
   callWork?: CallWork;
   /** The jobs that the current command has finished, and that were called or may have called others. */
   finishedInCalls?: JobEntry[] | undefined;
+  /** The unfinished jobs that have given up their calls in the current command, with the journals that list the calls. */
+  abandonedCalls?: { readonly caller: JobEntry; readonly journal: Journal }[] | undefined;
   /** True while a firing cancels the runs that it replaces. The turn that they give up is kept for that firing. */
   isReplacingRuns?: boolean;
   /** The workers that the leader proposed for jobs that this log entry created, by job id. Absent if there are none. */

@@ -3,6 +3,7 @@ import { checkCaller } from '../features/access/check-caller.js';
 import { recordAuditEvent } from '../features/access/record-audit-event.js';
 import { isDefinitionCommand } from '../features/definitions/definition-commands.js';
 import { changeDefinition } from '../features/definitions/handlers.js';
+import { sendMessage } from '../features/messages/send-message.js';
 import { neededFeatureLevel } from '../model/commands/commands.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
 import type { EntryContext } from '../model/entry-context.js';
@@ -119,6 +120,8 @@ function handle(state: JobsState, entry: EntryContext, envelope: CommandEnvelope
       return changeJob(state, entry, body);
     case 'signalHandler':
       return signalHandler(state, entry, body, envelope);
+    case 'sendMessage':
+      return sendMessage(state, entry, body, envelope);
     case 'signalJob':
       return signalJob(state, entry, body, envelope);
     case 'deleteJob':

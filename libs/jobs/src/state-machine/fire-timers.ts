@@ -1,5 +1,6 @@
 import { assert, InvariantViolation, unreachable } from '@synod/base';
 import type { Timed } from '../collections/timer-index.js';
+import { timeOutCleanUp } from '../life-cycle/cancel.js';
 import type { JobEntry } from '../model/storage/job-entry.js';
 import { fireWaitTimer } from '../life-cycle/journal-waits.js';
 import { fireJobTimer } from '../life-cycle/transitions.js';
@@ -121,13 +122,18 @@ function fireNeighbours(
 
 function fireJob(state: JobsState, entry: EntryContext, job: JobEntry, budget: WorkBudget): void {
   entry.subject = job;
-  const fire = job.journal?.waitsFor === undefined ? fireJobTimer : fireWaitTimer;
+  const fire = timerHandlerOf(job, entry.timeMs);
   budget.spend(job, () => fire(state, entry, job));
   assert(job.dueMs === undefined || job.dueMs > entry.timeMs, 'J10 a timer that fired is due no more');
   // The end of a called job changes its caller too, which the budget below feature level 14 doesn't notice by itself.
   if (job.calledBy === undefined || !FINAL_JOB_STATES.has(job.state)) return;
   const caller = state.jobs.find(job.calledBy.jobId);
   if (caller !== undefined && !FINAL_JOB_STATES.has(caller.state)) budget.spendOn(caller);
+}
+
+function timerHandlerOf({ journal }: JobEntry, timeMs: number): typeof fireJobTimer {
+  if (journal?.cleanUp?.state === 'running' && journal.cleanUp.deadlineMs <= timeMs) return timeOutCleanUp;
+  return journal?.waitsFor === undefined ? fireJobTimer : fireWaitTimer;
 }
 
 function fireQueueTimer(state: JobsState, entry: EntryContext, timed: Timed): void {

@@ -1,3 +1,4 @@
+import { messageGrowth } from '../features/messages/send-message.js';
 import type { AttemptReport, Command } from '../model/commands/commands.js';
 import { MEMORY_LIMITS_LEVEL } from '../model/records/feature-levels.js';
 import type { JobsState } from '../model/jobs-state.js';
@@ -57,6 +58,9 @@ function growthOf(state: JobsState, command: Command): number {
     if (command.staged !== undefined && checksAgain) return 0;
     const isRepeated = state.keys.has(command.idempotencyKey, state.timeMs);
     return isRepeated ? 0 : submissionGrowth(state, command.specs);
+  }
+  if (command.type === 'sendMessage') {
+    return state.keys.has(command.idempotencyKey, state.timeMs) ? 0 : messageGrowth(state, command);
   }
   if (command.type === 'stageJobs') return specsCharge(command.specs);
   if (command.type === 'setSchedule') return scheduleGrowth(state, command);

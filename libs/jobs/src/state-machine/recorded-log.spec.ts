@@ -101,6 +101,7 @@ describe('the log of all basic commands', () => {
       'stageJobs',
       'release',
       'resetTime',
+      'sendMessage',
       'signalJob',
       'signalHandler',
       'setWorkerHolds',

@@ -3,6 +3,7 @@ import type { AccessView } from '../features/access/access-view.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
 import type { PartInput } from '../features/workflows/child-input.js';
 import type { ScopedJob } from '../life-cycle/journal-scope.js';
+import type { CalledBy } from '../model/records/journal.js';
 import type { ChildPlace } from '../model/records/workflow.js';
 import type { CommandRefusal, CommandReply } from '../model/commands/replies.js';
 import type { StateChange, StateRecord } from '../model/rows/state-record.js';
@@ -144,6 +145,8 @@ export interface JobsView {
   partInput(part: ChildPlace): PartInput;
   /** Returns the text from which the keys of an unfinished handler job's steps derive. */
   journalScope(job: ScopedJob): string;
+  /** Whether the call that has created this job is not over, so that its caller would get the outcome of a retry. */
+  isInOpenCall(jobId: JobId, calledBy: CalledBy): boolean;
   /** Returns the child job at this index if it has been created and has not finished. */
   liveChild(parent: JobId, index: number): JobRecord | undefined;
   /** Whether a new priority or queue of this workflow or array has yet to reach some of its child jobs. */

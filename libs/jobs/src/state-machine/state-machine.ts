@@ -1,10 +1,12 @@
 import { assert } from '@synod/base';
 import { accessView } from '../features/access/access-view.js';
 import { bundlesView } from '../features/bundles/bundles-view.js';
+import { isInOpenCall } from '../features/calls/record-outcomes.js';
 import { keysView } from '../features/idempotency-keys/keys-view.js';
 import { definitionsView } from '../features/definitions/definitions-view.js';
 import { keptRunsView } from '../features/schedules/kept-runs-view.js';
 import { redactAlerts } from '../features/deletion/redact-alerts.js';
+import type { CalledBy } from '../model/records/journal.js';
 import type { DeletionsView } from '../model/tables/deletion-table.js';
 import { applyCommand } from './apply-command.js';
 import type { CommandEnvelope } from '../model/commands/commands.js';
@@ -386,6 +388,10 @@ class StateMachine implements CheckedJobsStateMachine {
 
   journalScope(job: ScopedJob): string {
     return journalScopeOf(this.state.parents, job);
+  }
+
+  isInOpenCall(jobId: JobId, calledBy: CalledBy): boolean {
+    return isInOpenCall(this.state, jobId, calledBy);
   }
 
   liveChild(parent: JobId, index: number): JobRecord | undefined {

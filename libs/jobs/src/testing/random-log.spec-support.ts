@@ -72,6 +72,7 @@ const WEIGHTS: Partial<Record<CommandType, number>> = {
   triggerSchedule: 2,
   signalJob: 2,
   signalHandler: 3,
+  sendMessage: 3,
   setQueue: 2,
   release: 2,
   setWorkdays: 2,

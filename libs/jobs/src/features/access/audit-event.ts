@@ -1,5 +1,5 @@
 import { unreachable } from '@synod/base';
-import type { Command, RetryJob, TriggerSchedule } from '../../model/commands/commands.js';
+import type { CancelJob, Command, RetryJob, TriggerSchedule } from '../../model/commands/commands.js';
 import type { AuditEvent, AuditSubject } from '../../model/records/audit.js';
 import { excerpt } from '../../model/records/result-values.js';
 import { DELIVERY_AUDIT_ACTION } from '../../model/records/webhook.js';
@@ -10,11 +10,14 @@ export function auditEventOf(command: Command): AuditEvent | undefined {
     case 'submitJobs':
     case 'stageJobs':
       return auditEvent('submission', command.specs[0]?.queue ?? '', 'submitted');
+    case 'sendMessage':
+      // Messages can be as frequent as submissions, so they are counted like those, and displace no record about a job.
+      return auditEvent('submission', command.job?.queue ?? '', 'messaged');
     case 'stageBundle':
     case 'commitBundle':
       return auditEvent('submission', `bundle ${command.sha256}`, 'uploaded');
     case 'cancelJob':
-      return auditEvent('job', command.jobId, 'cancelled', command.reason);
+      return auditEvent('job', command.jobId, 'cancelled', cancelDetail(command));
     case 'retryJob':
       return auditEvent('job', command.jobId, 'retried', retryDetail(command));
     case 'deleteJob':
@@ -132,6 +135,11 @@ function valuesText({ date, params = {} }: Pick<TriggerSchedule, 'date' | 'param
 function given(values: Readonly<Record<string, string | number | undefined>>): string {
   const present = Object.entries(values).filter(([, value]) => value !== undefined && value !== '');
   return present.map(([name, value]) => `${name} ${String(value)}`).join(', ');
+}
+
+function cancelDetail({ reason, force }: CancelJob): string {
+  if (!force) return reason;
+  return reason === '' ? 'forced' : `forced: ${reason}`;
 }
 
 function retryDetail({ corrected, fromEntry, fresh }: RetryJob): string | undefined {

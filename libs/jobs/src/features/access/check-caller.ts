@@ -71,6 +71,7 @@ function queuesOf(state: JobsState, command: Command): readonly (string | undefi
       : []),
     'spec' in command ? command.spec.job : undefined,
     'jobId' in command ? state.jobs.find(command.jobId)?.spec : undefined,
+    command.type === 'sendMessage' ? command.job : undefined,
     'ended' in command ? command.ended?.spec : undefined,
     'corrected' in command ? command.corrected : undefined,
     'scheduleId' in command ? state.schedules.get(command.scheduleId)?.job : undefined,
@@ -85,6 +86,7 @@ function queuesOfUpstreams({ schedules }: JobsState, command: Command): readonly
   const specs = [
     ...('specs' in command ? command.specs : []),
     ...('spec' in command ? [command.spec.job] : []),
+    ...(command.type === 'sendMessage' && command.job ? [command.job] : []),
     ...('corrected' in command && command.corrected ? [command.corrected] : []),
   ];
   return specs.flatMap(upstreamsOf).flatMap((scheduleId) => {

@@ -32,7 +32,9 @@ export function recordAuditEvent(
   // a cluster is paused after a restore from backup, so alone it would give the audit record an outdated time.
   const atMs = Math.max(state.timeMs, stampMs);
   const alone = former.formerSchedule !== undefined && isStoredAlone(former.formerSchedule.job, state.featureLevel);
-  const { subject, target, action } = auditEvent;
+  const { subject, action } = auditEvent;
+  const recipient = reply.type === 'messageSent' ? state.jobs.peek(reply.jobId) : undefined;
+  const target = recipient?.terms.queue ?? auditEvent.target;
   const record = { atMs, principal, address: caller.address, subject, target, action, detail, count };
   Object.assign(record, former, place);
   state.audit.add(record, { alone, isFair, canTimeFall: state.featureLevel >= TIME_RESET_LEVEL });
@@ -44,7 +46,7 @@ function joinDetails(first: string, second: string): string {
 }
 
 function changedNothing(reply: StoredReply): boolean {
-  if (reply.type === 'submittedRange') return reply.replayed;
+  if (reply.type === 'submittedRange' || reply.type === 'messageSent') return reply.replayed;
   if (reply.type === 'scheduleTriggered') return reply.replayed === true;
   if (reply.type === 'definitionApplied') return reply.change === 'unchanged';
   if (reply.type === 'jobCancelled') return reply.alreadyFinal;

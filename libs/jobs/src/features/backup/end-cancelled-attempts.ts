@@ -1,7 +1,8 @@
 import { compareText } from '../../collections/compare.js';
+import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { loseAttempt, lostEnd, requestCancel } from '../../life-cycle/transitions.js';
+import { loseAttempt, lostEnd } from '../../life-cycle/transitions.js';
 import { budgetFor } from '../../model/entry-budget.js';
 
 const MESSAGE = 'its report was not awaited, because the cluster was recovered';
@@ -18,7 +19,7 @@ export function endCancelledAttempts(state: JobsState, entry: EntryContext): boo
     if (budget.isSpent) return false;
     entry.subject = job;
     budget.spend(job, () => {
-      if (!job.cancelRequested) requestCancel(state, entry, job, 'its workflow or array was stopped');
+      if (!job.cancelRequested) cancelUnfinished(state, entry, job, 'its workflow or array was stopped', false);
       loseAttempt(state, entry, job, lostEnd(MESSAGE), undefined);
     });
   }

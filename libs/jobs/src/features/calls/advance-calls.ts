@@ -9,10 +9,12 @@ import { recordOutcomes } from './record-outcomes.js';
  * caller cancels the jobs that it still waits for. Those may be callers too, so the loop runs once for each level.
  */
 export function advanceCalls(state: JobsState, entry: EntryContext): void {
-  while (entry.finishedInCalls !== undefined) {
-    const finished = entry.finishedInCalls;
+  while (entry.finishedInCalls !== undefined || entry.abandonedCalls !== undefined) {
+    const { finishedInCalls: finished = [], abandonedCalls = [] } = entry;
+    entry.abandonedCalls = undefined;
     entry.finishedInCalls = undefined;
     recordOutcomes(state, entry, finished);
+    for (const { caller, journal } of abandonedCalls) cancelCalledJobs(state, entry, caller, journal);
     for (const job of finished) {
       if (job.parts === undefined) cancelCalledJobs(state, entry, job);
       else cancelUnclaimedJobs(state, entry, job.parts);

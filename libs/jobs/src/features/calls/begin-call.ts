@@ -37,7 +37,7 @@ export function beginCall(
   if (stored !== undefined && stored.state !== 'waiting') return WRITE_ACCEPTED;
 
   const call = stored ?? newCall(entry, caller, write);
-  const excess = stored === undefined ? exceededLimit(withEntry(caller.journal, call), name) : undefined;
+  const excess = stored === undefined ? exceededLimit(state, withEntry(caller.journal, call), name) : undefined;
   if (excess !== undefined) return refusedWrite(excess);
   const children = call.children ?? [];
   const missing = write.specs.filter((_, index) => children[index]?.jobId === undefined);
@@ -50,7 +50,9 @@ export function beginCall(
   const created = children.map((child, index) => {
     if (child.jobId !== undefined) return child;
     const calledBy = { jobId: caller.jobId, name, index, depth, ...(place && { place }) };
-    return createCalledJob(state, entry, caller, write.specs[index] as JobSpec, calledBy, `${scope}.${index}`);
+    const job = createCalledJob(state, entry, caller, write.specs[index] as JobSpec, calledBy, `${scope}.${index}`);
+    const fingerprint = write.fingerprints?.[index] ?? child.fingerprint;
+    return fingerprint === undefined ? job : { ...job, fingerprint };
   });
   const started = { ...call, children: created };
   if (stored === undefined) recordEntry(state, caller, started);

@@ -42,11 +42,12 @@ function checkCaller(state: JobsState, job: JobEntry): void {
   const calls = journal?.entries.filter(({ children }) => children !== undefined) ?? [];
   if (calls.length === 0) return;
   assert(countCalledJobs(journal) <= MAX_CALLED_JOBS, 'C4 a job calls a bounded number of jobs', () => job.jobId);
-  // A signal that was accepted, or its timeout, may take a journal beyond its limit.
-  const bounded = journal?.entries.filter(({ kind }) => kind !== 'signal') ?? [];
+  // A signal that was accepted, its timeout or a cancellation may take a journal beyond its limit.
+  const bounded = journal?.entries.filter(({ kind, cancelled }) => kind !== 'signal' && !cancelled) ?? [];
   const bytes = bounded.reduce((sum, entry) => sum + entryBytes(entry), 0);
   assert(bytes <= MAX_JOURNAL_BYTES, 'C4 outcomes fit into the journal', () => job.jobId);
   for (const call of calls) {
+    if (call.cancelled) continue;
     if (call.state !== 'waiting') checkFinishedCall(job, call);
     else if (call.name === journal?.waitsFor) checkAwaitedCall(state, job, call);
   }

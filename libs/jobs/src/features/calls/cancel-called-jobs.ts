@@ -1,13 +1,14 @@
 // When a job ends, the unfinished jobs of its calls are cancelled. One write creates jobs with consecutive ids, so they
 // are found by a range of ids. The jobs that exceed a log entry's work budget are left to a sweep, which stores only
 // that range and doesn't need the caller's record.
-import { cancelUnfinished } from '../../life-cycle/transitions.js';
+import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { JOURNALS_V2_LEVEL } from '../../model/records/feature-levels.js';
 import { parseJobId } from '../../model/records/job-id.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { JobId } from '../../model/records/job.js';
-import type { Journal } from '../../model/records/journal.js';
+import type { CalledBy, Journal } from '../../model/records/journal.js';
 import { sweepKey } from '../../model/records/sweep.js';
 import type { JobRange, SweepTask } from '../../model/records/sweep.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -19,10 +20,18 @@ import { budgetFor } from '../../model/entry-budget.js';
 
 const CALL_ACTIONS = ['terminateCalled', 'cancelCalled'] as const;
 
-/** Cancels the unfinished jobs of a finished caller. If the caller got no grace period, they get none either. */
-export function cancelCalledJobs(state: JobsState, entry: EntryContext, caller: JobEntry): void {
-  const action = caller.terminated ? 'terminateCalled' : 'cancelCalled';
-  for (const range of rangesOfWaitingCalls(caller.journal)) {
+/**
+ * Cancels the unfinished jobs that a caller no longer waits for. If the caller was cancelled without a grace period, they
+ * get none either. The end of its time for cleaning up doesn't shorten theirs.
+ */
+export function cancelCalledJobs(
+  state: JobsState,
+  entry: EntryContext,
+  caller: JobEntry,
+  journal = caller.journal,
+): void {
+  const action = caller.terminated && journal?.cleanUp?.state !== 'timedOut' ? 'terminateCalled' : 'cancelCalled';
+  for (const range of rangesOfWaitingCalls(journal)) {
     const task = { action, name: sweepName(caller.jobId, range.first.slot) } as const;
     const leftEarlier = state.sweeps.get(sweepKey(task))?.remaining;
     cancelSlice(state, entry, task, joinRanges(range, leftEarlier) ?? range);
@@ -56,7 +65,7 @@ export function isLeftToSweep(state: JobsState, job: JobEntry): boolean {
  * Cancels a ready job that a sweep has yet to reach, so that no worker gets it. Returns whether it cancelled the job.
  */
 export function cancelAheadOfSweep(state: JobsState, entry: EntryContext, job: JobEntry): boolean {
-  if (!isLeftToSweep(state, job) || isAwaited(state, job)) return false;
+  if (!isLeftToSweep(state, job) || isAwaited(state, job) || job.isCleaningUp) return false;
   cancel(state, entry, job, false);
   return true;
 }
@@ -64,8 +73,8 @@ export function cancelAheadOfSweep(state: JobsState, entry: EntryContext, job: J
 /** Returns one range for each log entry that has created jobs for the calls. */
 function rangesOfWaitingCalls(journal: Journal | undefined): Iterable<JobRange> {
   const bySlot = new Map<number, JobRange>();
-  for (const { state, children = [] } of journal?.entries ?? []) {
-    if (state !== 'waiting') continue;
+  for (const { state, cancelled, children = [] } of journal?.entries ?? []) {
+    if (state !== 'waiting' && !cancelled) continue;
     for (const { jobId = '' } of children) {
       const id = parseJobId(jobId);
       if (id === undefined) continue;
@@ -101,7 +110,10 @@ function mayVisitMore(state: JobsState, entry: EntryContext): boolean {
 }
 
 function cancel(state: JobsState, entry: EntryContext, job: JobEntry, withoutGrace: boolean): void {
-  cancelUnfinished(state, entry, job, `its caller ${job.calledBy?.jobId} has ended`, withoutGrace);
+  const { jobId } = job.calledBy as CalledBy;
+  const caller = state.featureLevel >= JOURNALS_V2_LEVEL ? state.jobs.find(jobId) : undefined;
+  const cause = caller === undefined || FINAL_JOB_STATES.has(caller.state) ? 'has ended' : 'no longer waits for it';
+  cancelUnfinished(state, entry, job, `its caller ${jobId} ${cause}`, withoutGrace);
 }
 
 function sweepName(callerId: JobId, slot: number): string {

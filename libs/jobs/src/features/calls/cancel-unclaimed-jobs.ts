@@ -1,6 +1,6 @@
 // The retry of a workflow or array restarts called jobs at once, but creates their callers' new jobs only in turn. If
 // the workflow or array finishes before that, nobody claims those called jobs, and they are cancelled.
-import { cancelUnfinished } from '../../life-cycle/transitions.js';
+import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import { budgetFor, budgetFromLevel14 } from '../../model/entry-budget.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';

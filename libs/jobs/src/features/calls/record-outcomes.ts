@@ -2,8 +2,8 @@ import { finishWait } from '../../life-cycle/journal-waits.js';
 import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { JOURNALS_V2_LEVEL } from '../../model/records/feature-levels.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
-import type { JobRecord } from '../../model/records/job.js';
 import { calledJobBytes, journalBytes, MAX_JOURNAL_BYTES } from '../../model/records/journal-sizes.js';
 import { awaitedEntry, findEntry, withEntry } from '../../model/records/journal.js';
 import type { CalledBy, CalledJob, CallerPlace, Journal, JournalEntry } from '../../model/records/journal.js';
@@ -26,8 +26,9 @@ const ABANDONED: FinishedJob = {
 /** Whether `caller` is unfinished, has called the job, and still lacks its outcome. */
 export function awaits(caller: JobEntry | undefined, { jobId, calledBy }: JobEntry): boolean {
   if (calledBy === undefined || caller === undefined || FINAL_JOB_STATES.has(caller.state)) return false;
-  const child = findEntry(caller.journal, calledBy.name)?.children?.[calledBy.index];
-  return child?.jobId === jobId && child.state === undefined;
+  const call = findEntry(caller.journal, calledBy.name);
+  const child = call?.children?.[calledBy.index];
+  return !call?.cancelled && child?.jobId === jobId && child.state === undefined;
 }
 
 /** Whether the job's caller waits for it. The caller is loaded, so that it is unpacked once for all of its jobs. */
@@ -70,6 +71,7 @@ export function recordOutcomes(state: JobsState, entry: EntryContext, jobs: read
 /** Returns those of the finished jobs whose outcomes the call's journal entry has not recorded yet. */
 function awaitedByIndex(call: JournalEntry | undefined, jobs: readonly JobEntry[]): FinishedByIndex {
   const awaited: FinishedByIndex = new Map();
+  if (call?.cancelled) return awaited;
   for (const job of jobs) {
     const { index } = job.calledBy as CalledBy;
     const child = call?.children?.[index];
@@ -99,15 +101,19 @@ function keepOutcomes(state: JobsState, place: CallerPlace, name: string, jobs: 
   kept.replace(withEntry(kept.journal, { ...call, children }));
 }
 
-/** Whether `caller` is unfinished and has a call that lists the job and is not over, so that a retry of the job counts. */
-export function isInOpenCall(
-  caller: (Pick<JobRecord, 'state'> & { readonly journal?: Journal | undefined }) | undefined,
-  jobId: string,
-  { name, index }: CalledBy,
-): boolean {
-  if (caller === undefined || FINAL_JOB_STATES.has(caller.state)) return false;
-  const call = findEntry(caller.journal, name);
-  return call?.state === 'waiting' && call.children?.[index]?.jobId === jobId;
+/** Whether the job's caller has a call that lists the job and is not over, so that a retry of the job counts. */
+export function isInOpenCall(state: JobsState, jobId: string, calledBy: CalledBy): boolean {
+  const call = findEntry(journalOfCaller(state, calledBy), calledBy.name);
+  return call?.state === 'waiting' && call.children?.[calledBy.index]?.jobId === jobId;
+}
+
+/** Returns the journal of an unfinished caller. Below feature level 14, the caller is looked up only by its id. */
+function journalOfCaller(state: JobsState, { jobId, place }: CalledBy): Journal | undefined {
+  if (place !== undefined && state.featureLevel >= JOURNALS_V2_LEVEL) {
+    return (findJobAt(state, place) ?? findKeptJournal(state, place))?.journal;
+  }
+  const caller = state.jobs.peek(jobId);
+  return caller === undefined || FINAL_JOB_STATES.has(caller.state) ? undefined : caller.journal;
 }
 
 /**

@@ -28,7 +28,8 @@ export function assign(
   if (job === undefined) return 'jobUnknown';
   entry.subject = job;
   if (job.state !== 'ready' || (job.revision !== proposed.jobRevision && !acceptsEarlierPlan(job))) return 'jobChanged';
-  if (state.featureLevel >= SIZE_BOUNDS_LEVEL && state.parents.willCancel(job)) return 'jobChanged';
+  if (state.featureLevel >= SIZE_BOUNDS_LEVEL && state.parents.willCancel(job) && !job.isCleaningUp)
+    return 'jobChanged';
   if (state.parents.mayMove(job)) return 'jobChanged';
   if (cancelAheadOfSweep(state, entry, job)) return 'jobChanged';
   const expiryMs = job.expiryMs;

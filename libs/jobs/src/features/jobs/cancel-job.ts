@@ -1,12 +1,12 @@
-import { unreachable } from '@synod/base';
+import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import type { CancelJob } from '../../model/commands/commands.js';
 import type { EntryContext } from '../../model/entry-context.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { hasChildren } from '../../model/tables/jobs/parents.js';
 import { hasEnded } from '../../model/records/child-states.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
-import { cancelUnfinished, finishJob, requestCancel } from '../../life-cycle/transitions.js';
 
 /**
  * Cancels a job. A job that has no worker yet is cancelled immediately. For a job that has a worker, the running
@@ -20,26 +20,10 @@ export function cancelJob(state: JobsState, entry: EntryContext, command: Cancel
   if (ifRevision !== undefined && ifRevision !== job.revision) {
     return { type: 'refused', refusal: { code: 'revisionMismatch', revision: job.revision } };
   }
-  if (command.part !== undefined) return cancelChild(state, entry, job, command.part, command.reason);
-  switch (job.state) {
-    case 'succeeded':
-    case 'failed':
-    case 'cancelled':
-    case 'expired':
-      return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal: true };
-    case 'waiting':
-    case 'ready':
-      requestCancel(state, entry, job, command.reason);
-      finishJob(state, entry, job, 'cancelled');
-      break;
-    case 'assigned':
-    case 'running':
-      if (!job.cancelRequested) requestCancel(state, entry, job, command.reason);
-      break;
-    default:
-      unreachable(job.state);
-  }
-  return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal: false };
+  if (command.part !== undefined) return cancelChild(state, entry, job, command.part, command);
+  const alreadyFinal = FINAL_JOB_STATES.has(job.state);
+  if (!alreadyFinal) cancelUnfinished(state, entry, job, command.reason, command.force === true);
+  return { type: 'jobCancelled', jobId: job.jobId, alreadyFinal };
 }
 
 function cancelChild(
@@ -47,7 +31,7 @@ function cancelChild(
   entry: EntryContext,
   parent: JobEntry,
   index: number,
-  reason: string,
+  { reason, force }: CancelJob,
 ): StoredReply {
   const jobId = `${parent.jobId}.${index}`;
   if (!hasChildren(parent) || index >= parent.parts.states.size)
@@ -55,7 +39,7 @@ function cancelChild(
   const { parts } = parent;
   const alreadyFinal = hasEnded(parts.states.get(index));
   const live = parts.live.get(index);
-  if (live !== undefined) cancelUnfinished(state, entry, live, reason, false);
+  if (live !== undefined) cancelUnfinished(state, entry, live, reason, force === true);
   else if (!alreadyFinal) {
     parts.end(index, 'cancelled', reason);
     state.jobs.touch(parent);

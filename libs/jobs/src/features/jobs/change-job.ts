@@ -50,7 +50,7 @@ export function retryJob(
   if (unskippable !== undefined) return { type: 'refused', refusal: unskippable };
   if (!mayRunAgain(job.toRecord(), command)) return unfit(job);
   if (isRetryAwaitingTurn(job)) return changed(job);
-  if (job.waitReason === 'sleep') {
+  if (job.waitReason === 'sleep' || job.waitReason === 'stepBackOff') {
     moveSleep(state, entry, job, 0);
   } else if (job.state === 'waiting') {
     const refused = waitProperties(job.waitReason).waitsOnlyForKey ? refuseTakenKey(state, job.terms) : undefined;

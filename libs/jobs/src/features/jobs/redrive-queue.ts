@@ -56,7 +56,7 @@ export function redriveQueue(
       continue;
     }
     const { calledBy } = job;
-    if (calledBy !== undefined && !isInOpenCall(state.jobs.peek(calledBy.jobId), job.jobId, calledBy)) {
+    if (calledBy !== undefined && !isInOpenCall(state, job.jobId, calledBy)) {
       leftToCallers.push(job);
       continue;
     }

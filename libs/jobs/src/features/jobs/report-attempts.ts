@@ -1,3 +1,4 @@
+import { hasMissedMessage, restartAttempt } from '../../life-cycle/restart.js';
 import type { AttemptReport, ReportAttempts } from '../../model/commands/commands.js';
 import type { ReportOutcome, StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -95,6 +96,8 @@ function applyToActive(
     const drained = state.workers.get(attempt.workerId)?.scheduled.scheduling === 'draining';
     const isExcused = report.causedByHost === true && job.drainedAttempts < MAX_EXCUSED_LOSSES;
     loseAttempt(state, entry, job, end, finishedAtMs, drained || isExcused);
+  } else if (end.restarted || (end.outcome === 'succeeded' && job.journal !== undefined && hasMissedMessage(job))) {
+    restartAttempt(state, entry, job, end, report);
   } else if (asksToSuspend(end)) {
     suspendAttempt(state, entry, job, end, finishedAtMs);
     checkSuspendedCall(state, entry, job);
@@ -120,6 +123,7 @@ function isRepeated({ end }: AttemptReport, job: JobEntry, attempt: AttemptEntry
   if (known.outcome !== 'lost' && notYetAnswer(job.spec, end) !== undefined) {
     return end.exitCode === known.exitCode && end.result === known.result;
   }
+  if (known.restarted) return end.restarted === true || end.outcome === 'succeeded';
   if (asksToSuspend(known)) return end.suspendedOn === known.suspendedOn;
   if (asksToSnooze(known)) return end.snoozeMs === known.snoozeMs;
   return (

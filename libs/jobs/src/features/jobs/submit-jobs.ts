@@ -19,6 +19,7 @@ import { createRunCopy, firingOfCopy } from '../schedules/copy-run.js';
 import { refuseUngrantedSecrets } from '../secrets/grants.js';
 import { createOrMergeJobs, withoutDuplicates } from '../unique-jobs/duplicates.js';
 import { findHandlerConflict } from '../unique-jobs/handler-conflict.js';
+import { refuseLossOfMessages } from '../unique-jobs/refuse-taken-key.js';
 import { noteProposedWorker } from './assign-on-submission.js';
 
 const STAGED_JOBS_LOST: StoredReply = { type: 'refused', refusal: { code: 'stagedJobsLost' } };
@@ -46,6 +47,7 @@ export function submitJobs(
     answerOfKey(state, entry, idempotencyKey, hashes, count) ??
     refuseSubmittedBundles(state, command, { caller }) ??
     refuseUngrantedSecrets(state, command.specs) ??
+    (newSpecs.length < own.length ? refuseLossOfMessages(state, command.specs) : undefined) ??
     (isWhole ? refusalByLimits(state, entry, newCount) : STAGED_JOBS_LOST) ??
     refusalByBudget(state, command.specs, slices) ??
     refusalByCaps(state, newSpecs, slices);

@@ -9,8 +9,9 @@ export function refusalToEndWait({
   part,
   journal,
 }: JobRecord | JobEntry): CommandRefusal | undefined {
-  if (waitReason !== 'signal' && waitReason !== 'scheduleRun' && waitReason !== 'call') return undefined;
   const name = journal?.waitsFor;
+  if (name !== undefined && waitReason === 'message') return { code: 'jobAwaitsMessage', jobId, name };
+  if (waitReason !== 'signal' && waitReason !== 'scheduleRun' && waitReason !== 'call') return undefined;
   if (name !== undefined && waitReason === 'call') return { code: 'jobAwaitsCall', jobId, name };
   if (name !== undefined) return { code: 'jobAwaitsSignal', jobId, signalName: name };
   const upstream = part?.awaited && { scheduleId: part.awaited.scheduleId };

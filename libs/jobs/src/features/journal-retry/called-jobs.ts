@@ -1,3 +1,4 @@
+import { journalForRetry } from '../../model/records/inferred-catches.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { JobId, JobRecord } from '../../model/records/job.js';
 import { calledJobBytes, journalBytes, MAX_JOURNAL_BYTES } from '../../model/records/journal-sizes.js';
@@ -5,7 +6,7 @@ import { isOpenCall } from '../../model/records/journal.js';
 import type { CalledJob, Journal } from '../../model/records/journal.js';
 import { reopeningGrowth } from '../backlog/limits.js';
 import { withOutcome } from '../calls/outcomes.js';
-import { cutJournal } from './cut-journal.js';
+import { cutJournal, isCleanedUp } from './cut-journal.js';
 
 // These limits bound the work of one command, so changing one needs a new feature level.
 export const MAX_RETRIED_CALLED_JOBS = 10_000;
@@ -22,6 +23,8 @@ export interface CalledJobsPlan {
   readonly recreated: number;
   /** The jobs that are still being cancelled. They would fail the call again. */
   readonly stopping: readonly JobId[];
+  /** The jobs that have undone their work after a cancellation, and so can't resume it. */
+  readonly cleanedUp: readonly JobId[];
   /** True if the search has stopped at a limit. */
   readonly isTooLarge: boolean;
 }
@@ -30,17 +33,21 @@ export interface CalledJobsPlan {
  * Finds the called jobs that the open calls of these journals need, and their descendants. It yields the id of each job
  * to look up and takes the job's record in return, so that it serves both the state machine and readers of the history.
  */
-export function* findCalledJobs(journals: readonly Journal[]): Generator<JobId, CalledJobsPlan, JobRecord | undefined> {
+export function* findCalledJobs(
+  journals: readonly Journal[],
+  featureLevel: number,
+): Generator<JobId, CalledJobsPlan, JobRecord | undefined> {
   const jobs = new Map<JobId, JobRecord | undefined>();
   const retried: JobRecord[] = [];
   const stopping: JobId[] = [];
+  const cleanedUp: JobId[] = [];
   let recreated = 0;
   let bytes = 0;
   const pending = journals.flatMap(unsuccessfulJobIds);
   for (const jobId of pending) {
     if (jobs.has(jobId)) continue;
     if (pending.length > MAX_RETRIED_CALLED_JOBS || bytes > MAX_RETRIED_CALLED_BYTES) {
-      return { jobs, retried, recreated, stopping, isTooLarge: true };
+      return { jobs, retried, recreated, stopping, cleanedUp, isTooLarge: true };
     }
     const job = yield jobId;
     jobs.set(jobId, job);
@@ -53,10 +60,12 @@ export function* findCalledJobs(journals: readonly Journal[]): Generator<JobId, 
       if (job.cancelRequested) stopping.push(jobId);
     } else if (job.state !== 'succeeded') {
       retried.push(job);
-      pending.push(...unsuccessfulJobIds(cutJournal(job.journal, false, {})));
+      const journal = cutJournal(journalForRetry(job, featureLevel), false, {});
+      if (isCleanedUp(journal, {})) cleanedUp.push(jobId);
+      pending.push(...unsuccessfulJobIds(journal));
     }
   }
-  return { jobs, retried, recreated, stopping, isTooLarge: false };
+  return { jobs, retried, recreated, stopping, cleanedUp, isTooLarge: false };
 }
 
 function unsuccessfulJobIds({ entries }: Journal): readonly JobId[] {
@@ -78,7 +87,8 @@ export function withCalledJobs(journal: Journal, calledJobs: CalledJobs | undefi
   const update = (child: CalledJob, callSize: number): CalledJob => {
     if (child.jobId === undefined || !calledJobs.has(child.jobId)) return child;
     const job = calledJobs.get(child.jobId);
-    if (job === undefined) return { result: '' };
+    const { fingerprint } = child;
+    if (job === undefined) return { result: '', ...(fingerprint !== undefined && { fingerprint }) };
     const { state: _state, error: _error, ...awaited } = child;
     if (job.state !== 'succeeded') return awaited;
     const finished = withOutcome(awaited, job, freeBytes, callSize);

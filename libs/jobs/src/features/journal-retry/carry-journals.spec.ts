@@ -13,7 +13,11 @@ function handlerStep(name: string, more: Partial<Step> = {}): Step {
 }
 
 function planOf(driver: RetryDriver, jobId: JobId, fields: Partial<RetryJob> = {}) {
-  return planJournalRetry(driver.job(jobId), { type: 'retryJob', jobId, ifRevision: undefined, ...fields });
+  return planJournalRetry(
+    driver.job(jobId),
+    { type: 'retryJob', jobId, ifRevision: undefined, ...fields },
+    driver.machine.featureLevel,
+  );
 }
 
 const LARGE_STEPS = ['a', 'b', 'c', 'd'].map((name) => step(name, `"${'x'.repeat(60_000)}"`));

@@ -8,13 +8,14 @@ import type { JobRecord, JobSpec, Step } from '../../model/records/job.js';
 import { hasEntries, isEmptyJournal } from '../../model/records/journal.js';
 import type { Journal } from '../../model/records/journal.js';
 import { journalsOfNote, withoutJournalFields } from '../../model/records/kept-journals.js';
+import { onlyMailbox } from '../../model/records/mailbox.js';
 import type { ChildNote, ChildrenRecord, TasksRecord } from '../../model/records/workflow.js';
 import { ChildrenEntry, hasItems } from '../../model/storage/children-entry.js';
 import { retriedSteps } from '../../life-cycle/retry-children.js';
 import type { ChildSelection } from '../../life-cycle/retry-children.js';
 import { withCalledJobs } from './called-jobs.js';
 import type { CalledJobs } from './called-jobs.js';
-import { cutJournal, keepsScope } from './cut-journal.js';
+import { cutJournal, isCleanedUp, keepsScope } from './cut-journal.js';
 import type { JournalCut } from './cut-journal.js';
 
 /** What a retry needs to know in order to change journals. */
@@ -33,6 +34,8 @@ export interface CarriedJournals {
   restarted: number;
   /** True if a child job would repeat its steps because its journal could not be kept. */
   isLost: boolean;
+  /** True if a child job has undone its work after a cancellation, and so can't resume it. */
+  isCleanedUp: boolean;
   /** The journal of the one child job that the retry names, before and after the retry. */
   named?: { readonly before: Journal | undefined; readonly after: Journal };
 }
@@ -72,7 +75,7 @@ export function carryJournals(
   parts: ChildrenEntry,
   retry: JournalRetry,
 ): CarriedJournals {
-  const carrying: Carrying = { retry, result: { resumed: [], restarted: 0, isLost: false } };
+  const carrying: Carrying = { retry, result: { resumed: [], restarted: 0, isLost: false, isCleanedUp: false } };
   if (parts.steps.length > 0) {
     carrySteps(carrying, jobId, spec, new ChildrenEntry(spec, before), parts);
   } else {
@@ -116,13 +119,18 @@ function carrySteps(
 }
 
 /** Makes a step and all of its items start with empty journals and new keys. */
-function restartStep({ result }: Carrying, parts: ChildrenEntry, before: ChildNote, newScope: string): void {
+function restartStep({ retry, result }: Carrying, parts: ChildrenEntry, before: ChildNote, newScope: string): void {
   const { index, missingJournal, tasks, lastRun, journalScope } = before;
   const hasMissing = (missingJournal ?? tasks?.missingJournal) !== undefined;
   result.restarted += journalsOfNote(before).filter(hasEntries).length + (hasMissing ? 1 : 0);
   // A step that has never run may have a journal with early signals.
   if ((lastRun ?? journalScope ?? before.journal) === undefined) return;
-  parts.replaceNote(index, { ...withoutJournalFields(parts.noteOf(index)), journalScope: newScope });
+  const journal = onlyMailbox(retry.fresh ? cutJournal(before.journal, false, retry) : before.journal);
+  parts.replaceNote(index, {
+    ...withoutJournalFields(parts.noteOf(index)),
+    ...(journal && { journal }),
+    journalScope: newScope,
+  });
 }
 
 function carryItems(
@@ -161,7 +169,9 @@ function carryTasks(carrying: Carrying, { parts, before, named, path, scope }: T
     if (!hadSucceeded && (isNamed || note.journal !== undefined)) unseen -= 1;
     if (renewsAll && (isFresh || hadSucceeded)) {
       if (hasEntries(note.journal)) result.restarted += 1;
-      parts.replaceNote(index, withoutJournalFields(note));
+      const journal = cutJournal(note.journal, hadSucceeded, retry);
+      const isNeeded = (journal.mailbox ?? journal.payload) !== undefined;
+      parts.replaceNote(index, { ...withoutJournalFields(note), ...(isNeeded && { journal }) });
       continue;
     }
     if (renewsAll && note.journalScope === undefined) parts.note(index, { journalScope: `${scope}.${index}` });
@@ -186,8 +196,11 @@ function carryTasks(carrying: Carrying, { parts, before, named, path, scope }: T
 function carryChild({ retry, result }: Carrying, child: Child): void {
   const { parts, index, hadSucceeded, isLost, isNamed } = child;
   const note = parts.noteOf(index);
-  const before = note.journal ?? (isNamed && (hadSucceeded || isLost) ? retry.childJournal : undefined);
+  const fromHistory = isNamed && (hadSucceeded || isLost) ? retry.childJournal : undefined;
+  // The note of a child that has succeeded has at most its unread messages.
+  const before = hadSucceeded ? (fromHistory ?? note.journal) : (note.journal ?? fromHistory);
   const after = cutJournal(before, hadSucceeded, retry);
+  result.isCleanedUp ||= isCleanedUp(after, retry);
   if (isNamed) result.named = { before, after };
   if (isLost && before === undefined && !retry.fresh) result.isLost = true;
   else if (hasEntries(after)) result.resumed.push(after);

@@ -19,8 +19,8 @@ export function causeOf(reply: CommandReply): string {
 
 /** A cluster whose worker keeps journals and runs the child jobs of workflows and arrays. */
 export class RetryDriver extends CallDriver {
-  constructor(options: Partial<JobsOptions> = {}) {
-    super(options, { labels: { ...featureLabels(['journals']), [CHILD_JOBS_LABEL]: '' } });
+  constructor(options: Partial<JobsOptions> = {}, features = ['journals', 'journalsV2']) {
+    super(options, { labels: { ...featureLabels(features), [CHILD_JOBS_LABEL]: '' } });
   }
 
   record(attempt: AttemptRef, ...entries: readonly JournalWrite['entry'][]): void {
@@ -45,6 +45,18 @@ export class RetryDriver extends CallDriver {
   /** Returns the id of the unfinished child job at a path of indexes. */
   child(parent: JobId, ...path: readonly number[]): JobId {
     return path.reduce((jobId, index) => this.machine.liveChild(jobId, index)?.jobId ?? 'no such child', parent);
+  }
+
+  /** Runs one attempt that comes to the wait and suspends. */
+  runUntil(jobId: JobId, wait: JournalWrite['entry']): void {
+    const attempt = this.assign(jobId, 'w');
+    this.record(attempt, wait);
+    this.finish('w', attempt, anEnd('failed', { suspendedOn: wait.name }));
+  }
+
+  advance(durationMs: number): void {
+    this.nowMs += durationMs;
+    this.command({ type: 'advanceTime' });
   }
 
   namesOf(jobId: JobId): string[] {

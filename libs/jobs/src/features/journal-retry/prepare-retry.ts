@@ -21,7 +21,7 @@ const NOTHING_CALLED: PreparedRetry = { jobs: new Map(), retried: [] };
 /** Checks what the retry of a finished job does with journals and called jobs. It changes nothing. */
 export function prepareRetry(state: JobsState, job: JobRecord, command: RetryJob): PreparedRetry | StoredReply {
   if (state.featureLevel < DURABLE_STEPS_LEVEL) return NOTHING_CALLED;
-  const plan = planJournalRetry(job, command);
+  const plan = planJournalRetry(job, command, state.featureLevel);
   if ('code' in plan) return refused(plan);
   const called = lookUpCalledJobs(state, plan.journals, command);
   const missing = new Set(command.missingCalledJobs);
@@ -40,7 +40,7 @@ export function prepareRetry(state: JobsState, job: JobRecord, command: RetryJob
 export function needsOwnRetry(state: JobsState, job: JobEntry): boolean {
   if (state.featureLevel < DURABLE_STEPS_LEVEL || (job.journal ?? job.parts) === undefined) return false;
   const command = { type: 'retryJob', jobId: job.jobId, ifRevision: undefined } as const;
-  const plan = planJournalRetry(job.toRecord(), command);
+  const plan = planJournalRetry(job.toRecord(), command, state.featureLevel);
   if ('code' in plan || plan.restartedChildren > 0) return true;
   const called = lookUpCalledJobs(state, plan.journals, command);
   return called.recreated > 0 || refusalOfCalledJobs(job.jobId, called) !== undefined;
@@ -50,7 +50,7 @@ function lookUpCalledJobs(state: JobsState, journals: readonly Journal[], comman
   const mayBeDeleted = (command.lastDeletion ?? 0) < state.deletions.forgottenThroughOrder;
   const usable = mayBeDeleted ? [] : (command.calledJobs ?? []).filter((job) => canBringBack(state, job));
   const fromHistory = new Map<JobId, JobRecord>(usable.map((job) => [job.jobId, job]));
-  const search = findCalledJobs(journals);
+  const search = findCalledJobs(journals, state.featureLevel);
   let step = search.next();
   while (!step.done) step = search.next(state.jobs.peek(step.value)?.toRecord() ?? fromHistory.get(step.value));
   return step.value;

@@ -1,9 +1,11 @@
 import { assert } from '@synod/base';
+import { resumeCleanUp } from '../../life-cycle/cancel.js';
 import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import { reopenJob } from '../../life-cycle/transitions.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { DURABLE_STEPS_LEVEL } from '../../model/records/feature-levels.js';
+import { journalForRetry } from '../../model/records/inferred-catches.js';
 import type { JobRecord } from '../../model/records/job.js';
 import { isEmptyJournal } from '../../model/records/journal.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
@@ -46,7 +48,8 @@ function bringBack(state: JobsState, record: JobRecord): JobEntry {
 }
 
 function reopenOne(state: JobsState, entry: EntryContext, job: JobEntry, retry: JournalRetry): void {
-  const { journal: before, parts } = job;
+  const { parts } = job;
+  const before = journalForRetry(job, state.featureLevel);
   const hadSucceeded = job.state === 'succeeded';
   const children = parts?.toRecord();
   reopenJob(state, entry, job, retry);
@@ -59,4 +62,5 @@ function reopenOne(state: JobsState, entry: EntryContext, job: JobEntry, retry: 
   const journal = withCalledJobs(cutJournal(before, hadSucceeded, retry), retry.calledJobs);
   const isEmpty = scope === undefined && isEmptyJournal(journal);
   replaceJournal(state, job, isEmpty ? undefined : { ...journal, ...(scope !== undefined && { scope }) });
+  resumeCleanUp(state, entry, job);
 }

@@ -1,5 +1,7 @@
 import { assert } from '@synod/base';
+import { hasCancelledEntry } from '../../life-cycle/clean-up-journal.js';
 import type { JobsState } from '../../model/jobs-state.js';
+import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import {
   keptSignalBytes,
   MAX_HANDLER_SIGNAL_KEYS,
@@ -9,6 +11,7 @@ import {
 import { MAX_JOURNAL_ENTRIES } from '../../model/records/journal-sizes.js';
 import { awaitedEntry, isSuspensionConsistent } from '../../model/records/journal.js';
 import type { Journal } from '../../model/records/journal.js';
+import { hasMessageFor } from '../../model/records/mailbox.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 
 /**
@@ -19,6 +22,8 @@ import type { JobEntry } from '../../model/storage/job-entry.js';
  * - D2: A job is suspended exactly while its journal names an unfinished wait, whose kind and end the job's wait has.
  * - D3: A workflow or array knows which of its child jobs are suspended.
  * - D4: A job's early signals are bounded, and each name has at most one signal. No wait misses a signal that is kept.
+ * - D5: Each message is in one place, and in the order of arrival there. No suspended job has a message that it waits for.
+ * - D6: Only a cancelled job has a clean-up or cancelled entries. A cancelled job waits only in order to clean up.
  */
 export function checkJournals({ jobs }: JobsState): void {
   for (const job of jobs.values()) {
@@ -26,6 +31,8 @@ export function checkJournals({ jobs }: JobsState): void {
     assert(isSuspensionConsistent(job), 'D2 a suspended job waits for an entry of its journal', () => jobId);
     if (journal !== undefined) checkJournal(job, journal);
     if (journal !== undefined) checkSignals(jobId, journal);
+    if (journal !== undefined) checkMessages(jobId, journal);
+    checkCleanUp(job);
     if (parts === undefined) continue;
     const suspended = [...parts.live].filter(([, child]) => child.journal?.waitsFor !== undefined);
     const isKnown = suspended.length === parts.suspended.size && suspended.every(([at]) => parts.suspended.has(at));
@@ -33,23 +40,56 @@ export function checkJournals({ jobs }: JobsState): void {
   }
 }
 
+function checkMessages(jobId: string, journal: Journal): void {
+  const lists = [journal.mailbox, ...journal.entries.map(({ messages }) => messages)].filter((it) => it !== undefined);
+  for (const list of lists) {
+    const isOrdered = list.every(({ order }, index) => order > (list[index - 1]?.order ?? 0));
+    assert(list.length > 0 && isOrdered, 'D5 messages are in the order of their arrival', () => jobId);
+  }
+  const orders = lists.flat().map(({ order }) => order);
+  assert(new Set(orders).size === orders.length, 'D5 a message is in one place', () => jobId);
+  const awaited = awaitedEntry(journal);
+  assert(awaited === undefined || !hasMessageFor(journal, awaited), 'D5 a message wakes its job', () => jobId);
+}
+
+function checkCleanUp({ jobId, state, journal, cancelRequested, isCleaningUp }: JobEntry): void {
+  if (state === 'waiting' || state === 'ready') {
+    assert(cancelRequested === isCleaningUp, 'D6 a cancelled job waits only in order to clean up', () => jobId);
+  }
+  if (journal?.cleanUp === undefined) {
+    assert(!hasCancelledEntry(journal), 'D6 a cancelled entry belongs to a clean-up', () => jobId);
+    return;
+  }
+  assert(cancelRequested, 'D6 only a cancelled job has a clean-up', () => jobId);
+  if (!FINAL_JOB_STATES.has(state)) return;
+  assert(state === 'cancelled' && !isCleaningUp, 'D6 a clean-up ends with its job, which is cancelled', () => jobId);
+}
+
 function checkSignals(jobId: string, { entries, keptSignals, signalKeys = [] }: Journal): void {
   const isBounded = keptSignals.length <= MAX_KEPT_SIGNALS && keptSignalBytes(keptSignals) <= MAX_KEPT_SIGNAL_BYTES;
   assert(isBounded && signalKeys.length <= MAX_HANDLER_SIGNAL_KEYS, 'D4 early signals are bounded', () => jobId);
-  const names = [...keptSignals, ...entries.filter(({ kind }) => kind === 'signal')].map(({ name }) => name);
+  const names = [...keptSignals, ...entries.filter(({ kind, cancelled }) => kind === 'signal' && !cancelled)].map(
+    ({ name }) => name,
+  );
   assert(new Set(names).size === names.length, 'D4 a signal is kept only until its wait', () => jobId);
 }
 
 function checkJournal({ jobId, spec, waitsUntilMs }: JobEntry, journal: Journal): void {
   const { entries } = journal;
   assert(spec.task.kind === 'handler', 'D1 only a handler job has a journal', () => jobId);
-  assert(entries.length <= MAX_JOURNAL_ENTRIES, 'D1 a journal is bounded', () => jobId);
+  const cancelled = entries.filter((entry) => entry.cancelled).length;
+  assert(
+    Math.max(cancelled, entries.length - cancelled) <= MAX_JOURNAL_ENTRIES,
+    'D1 a journal is bounded',
+    () => jobId,
+  );
   assert(new Set(entries.map(({ name }) => name)).size === entries.length, 'D1 a name has one entry', () => jobId);
-  for (const { name, state, finishedAtMs, error } of entries) {
+  for (const { name, kind, state, finishedAtMs, error } of entries) {
     const where = () => `${jobId} ${name}`;
     assert((finishedAtMs === undefined) === (state === 'waiting'), 'D1 a finished entry has an end time', where);
     assert(
-      (error !== undefined) === (state === 'failed' || state === 'interrupted'),
+      (error !== undefined) ===
+        (state === 'failed' || state === 'interrupted' || (kind === 'step' && state === 'waiting')),
       'D1 a failure has an error',
       where,
     );

@@ -1,25 +1,28 @@
 import { unreachable } from '@synod/base';
 import { refersTo } from '../../life-cycle/attempt-ref.js';
+import { cancelWaitingEntries } from '../../life-cycle/clean-up-journal.js';
 import { finishWaitIfDue } from '../../life-cycle/journal-waits.js';
-import { recordEntry } from '../../life-cycle/replace-journal.js';
+import { recordEntry, replaceJournal } from '../../life-cycle/replace-journal.js';
 import { startAttempt } from '../../life-cycle/transitions.js';
 import { refusedWrite, WRITE_ACCEPTED } from '../../model/commands/journal-commands.js';
 import type {
   JournalWrite,
   JournalWriteResult,
   SleepWrite,
-  StepWrite,
   WriteJournal,
 } from '../../model/commands/journal-commands.js';
 import type { StoredReply } from '../../model/commands/replies.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { findEntry } from '../../model/records/journal.js';
+import { findEntry, withEntry } from '../../model/records/journal.js';
 import type { JournalEntry, JournalEntryKind } from '../../model/records/journal.js';
 import type { AttemptEntry } from '../../model/storage/attempt-entry.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { beginCall } from '../calls/begin-call.js';
+import { receiveMessages } from '../messages/receive-messages.js';
 import { beginSignalWait } from '../signals/handler-signals.js';
+import { recordCancellation } from './record-cancellation.js';
+import { recordStep, startOf } from './record-step.js';
 
 const WRITE_STALE: JournalWriteResult = { outcome: 'stale' };
 
@@ -29,6 +32,7 @@ const KIND_TEXTS: Readonly<Record<JournalEntryKind, string>> = {
   signal: 'a wait for a signal',
   call: 'a call of one job',
   callAll: 'a call of a list of jobs',
+  receive: 'a wait for messages',
 };
 
 /** Applies a worker's journal writes, one by one. A write counts only with the fencing token of an active attempt. */
@@ -52,13 +56,20 @@ function applyWrite(state: JobsState, entry: EntryContext, workerId: string, wri
   const found = findEntry(job.journal, written.name);
   // An interrupted step has no outcome, so new code may use its name for anything.
   const stored = found?.state === 'interrupted' ? undefined : found;
+  if (written.kind === 'caught') return recordCatch(state, job, stored);
+  if (written.kind === 'cancelled') return recordCancellation(state, entry, job, written, stored);
   const kind = written.kind === 'call' && written.isList ? 'callAll' : written.kind;
   if (stored !== undefined && stored.kind !== kind) {
     return refusedWrite(
       `"${written.name}" is ${KIND_TEXTS[stored.kind]} in the job's journal, but the handler now uses it for ${KIND_TEXTS[kind]}: give that a new name`,
     );
   }
+  // The worker may not have learned of the cancellation yet. No wait that its attempt starts may delay the clean-up.
+  if (job.awaitsCleanUp && kind !== 'step') {
+    return recordCancellation(state, entry, job, { name: written.name, entryKind: kind }, stored);
+  }
   const result = record(state, entry, job, attempt, written, stored);
+  if (job.awaitsCleanUp) cancelWaitingEntries(state, entry, job);
   const wait = written.kind === 'step' ? undefined : findEntry(job.journal, written.name);
   if (wait !== undefined) finishWaitIfDue(state, entry, job, wait);
   return result;
@@ -70,45 +81,29 @@ function record(
   entry: EntryContext,
   job: JobEntry,
   attempt: AttemptEntry,
-  written: JournalWrite['entry'],
+  written: Exclude<JournalWrite['entry'], { kind: 'caught' | 'cancelled' }>,
   stored: JournalEntry | undefined,
 ): JournalWriteResult {
   switch (written.kind) {
     case 'step':
-      return stored === undefined ? recordStep(state, entry, job, attempt, written) : WRITE_ACCEPTED;
+      return recordStep(state, entry, job, attempt, written, stored);
     case 'sleep':
       return stored === undefined ? beginSleep(state, entry, job, written) : WRITE_ACCEPTED;
     case 'signal':
       return beginSignalWait(state, entry, job, written, stored);
     case 'call':
       return beginCall(state, entry, job, written, stored);
+    case 'receive':
+      return receiveMessages(state, entry, job, written, stored);
     default:
       return unreachable(written);
   }
 }
 
-function recordStep(
-  state: JobsState,
-  entry: EntryContext,
-  job: JobEntry,
-  attempt: AttemptEntry,
-  written: StepWrite,
-): JournalWriteResult {
-  const { name, value, error, isCaught } = written;
-  const step: JournalEntry = {
-    name,
-    kind: 'step',
-    state: 'succeeded',
-    attempt: attempt.attempt,
-    startedAtMs: startOf(entry, attempt, written),
-    finishedAtMs: entry.timeMs,
-    value,
-  };
-  if (error === undefined) return recordEntry(state, job, step);
-  if (isCaught) return recordEntry(state, job, { ...step, state: 'failed', value: '', error });
-  const isRepeated = findEntry(job.journal, name)?.attempt === attempt.attempt;
-  // An interrupted step is only for display. If it doesn't fit, a refusal would fail a job that may be retried.
-  if (!isRepeated) recordEntry(state, job, { ...step, state: 'interrupted', value: '', error });
+function recordCatch(state: JobsState, job: JobEntry, stored: JournalEntry | undefined): JournalWriteResult {
+  if (stored?.state === 'failed' && !stored.caught) {
+    replaceJournal(state, job, withEntry(job.journal, { ...stored, caught: true }));
+  }
   return WRITE_ACCEPTED;
 }
 
@@ -127,9 +122,4 @@ function beginSleep(
     value: '',
     untilMs: timeMs + written.sleepMs,
   });
-}
-
-/** Returns when a step or wait began by the cluster's clock, which may differ from the worker's. */
-function startOf({ timeMs }: EntryContext, attempt: AttemptEntry, written: JournalWrite['entry']): number {
-  return written.kind === 'step' ? Math.max(attempt.assignedAtMs, timeMs - written.durationMs) : timeMs;
 }

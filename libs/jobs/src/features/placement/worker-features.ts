@@ -14,7 +14,7 @@ type Labels = Readonly<Record<string, string>>;
  * return it from {@link neededFeatures}, and have the workers that support it send its name. No job needs
  * `prefetch`, which only allows the leader to assign attempts beyond the worker's capacity, or `moreHandlers`,
  * which says that the worker lists only some of its handlers for now. A job needs `journals` once it has a journal
- * (see `specToPlace`).
+ * and `journalsV2` once it uses what feature level 14 adds to journals (see `specToPlace`).
  */
 export type WorkerFeature =
   | 'scripts'
@@ -27,6 +27,7 @@ export type WorkerFeature =
   | 'snoozing'
   | 'longTimeouts'
   | 'journals'
+  | 'journalsV2'
   | 'moreHandlers';
 
 /** An agent whose container engine has a problem withdraws `containers` or its GPUs, and says why in this label. */

@@ -1,3 +1,4 @@
+import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { SIZE_BOUNDS_LEVEL } from '../../model/records/feature-levels.js';
 import type { JobsState } from '../../model/jobs-state.js';
@@ -5,7 +6,6 @@ import type { WorkBudget } from '../../model/tables/backlog/work-budget.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import { isOlder } from '../../model/storage/ordered-jobs.js';
 import type { JobOrder } from '../../model/storage/ordered-jobs.js';
-import { cancelUnfinished } from '../../life-cycle/transitions.js';
 import { joinRanges, rangeOf, visitSlice } from '../../model/storage/job-range.js';
 import { saveProgress, sliceSize } from '../sweeps/progress.js';
 import { sweepKey } from '../../model/records/sweep.js';

@@ -47,7 +47,7 @@ function mayWait({ task, mode }: Pick<JobSpec, 'task' | 'mode'>): boolean {
 
 /** Whether the handler may still wait for a signal. */
 export function takesSignals({ job, place }: Recipient): boolean {
-  if (job !== undefined) return !FINAL_JOB_STATES.has(job.state) && !job.cancelRequested;
+  if (job !== undefined) return !FINAL_JOB_STATES.has(job.state) && (!job.cancelRequested || job.isCleaningUp);
   return !FINAL_JOB_STATES.has(place.parent.state) && place.parent.parts.states.get(place.index) === 'waiting';
 }
 

@@ -5,6 +5,7 @@ import { createJob } from '../../life-cycle/create-job.js';
 import { replaceJournal } from '../../life-cycle/replace-journal.js';
 import { notBeforeMs, startTimeMs } from '../../model/records/job-times.js';
 import type { Firing, JobId, JobSpec } from '../../model/records/job.js';
+import { onlyMailbox } from '../../model/records/mailbox.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
 import type { JobOrigin } from '../../model/storage/job-origins.js';
 import type { SharedSpec } from '../../model/storage/shared-specs.js';
@@ -80,11 +81,13 @@ function replaceJob(state: JobsState, entry: EntryContext, job: JobEntry, given:
   const { spec } = shared;
   // A workflow or array is never `ready`, because no worker runs it.
   if (job.state === 'ready' && isParent(spec)) state.jobs.move(job, 'waiting');
-  // Early signals were given to the earlier definition.
-  if (job.journal !== undefined) replaceJournal(state, job, undefined);
+  // Early signals were given to the earlier definition. Messages were sent to the key, so they stay.
+  if (job.journal !== undefined) replaceJournal(state, job, onlyMailbox(job.journal));
   // A job that left its queue with every replacement could lose its key's turn each time.
   const keepsPlace =
-    shared.classKey === job.classKey && (spec.priority ?? 0) === job.priority && spec.limitKey === job.terms.limitKey;
+    shared.classKey === state.specs.classify(job.specWithoutPackedPayload).classKey &&
+    (spec.priority ?? 0) === job.priority &&
+    spec.limitKey === job.terms.limitKey;
   const parts = isParent(spec) ? new ChildrenEntry(spec) : undefined;
   redefineJob(state, job, { shared, replacement: { origin, parts }, keepsPlace });
   emitJobEvent(entry, job, { type: 'jobChanged', jobId: job.jobId, priority: job.priority, queue: spec.queue });
@@ -111,8 +114,9 @@ function reschedule(state: JobsState, entry: EntryContext, job: JobEntry): void 
 /**
  * Whether an assignment that was planned for an earlier revision of this job still counts. If every replacement voided
  * the assignment in flight, a job that is replaced often enough would never start. The worker is checked against the
- * job's current spec, and receives that spec.
+ * job's current spec, and receives that spec. The same holds for a job that gets many messages.
  */
 export function acceptsEarlierPlan(job: JobEntry): boolean {
+  if (job.journal?.mailbox !== undefined) return true;
   return job.terms.onDuplicate === 'replace' && job.attempts.length === 0;
 }

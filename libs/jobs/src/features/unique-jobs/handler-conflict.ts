@@ -24,6 +24,6 @@ export function findHandlerConflict(state: JobsState, specs: readonly JobSpec[])
   return undefined;
 }
 
-function handlerOf({ task }: JobSpec): string {
+export function handlerOf({ task }: JobSpec): string {
   return task.kind === 'handler' ? task.handler : '';
 }

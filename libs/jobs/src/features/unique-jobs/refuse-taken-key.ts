@@ -1,5 +1,7 @@
 import type { JobsState } from '../../model/jobs-state.js';
 import type { StoredReply } from '../../model/commands/replies.js';
+import type { JobSpec } from '../../model/records/job.js';
+import { obstacleToMessages } from '../../model/records/mailbox.js';
 import type { KeyInQueue } from '../../model/tables/jobs/unique-keys.js';
 
 /**
@@ -9,4 +11,15 @@ import type { KeyInQueue } from '../../model/tables/jobs/unique-keys.js';
 export function refuseTakenKey(state: JobsState, key: KeyInQueue): StoredReply | undefined {
   const holder = state.jobs.unique.holder(key);
   return holder && { type: 'refused', refusal: { code: 'uniqueKeyTaken', jobId: holder.jobId, queue: key.queue } };
+}
+
+/** Refuses to replace a job that has unread messages with a job that could never receive them. */
+export function refuseLossOfMessages(state: JobsState, specs: readonly JobSpec[]): StoredReply | undefined {
+  for (const spec of specs) {
+    if (spec.onDuplicate !== 'replace' || obstacleToMessages(spec) === undefined) continue;
+    const pending = state.jobs.unique.pending(spec);
+    if (pending?.journal?.mailbox === undefined) continue;
+    return { type: 'refused', refusal: { code: 'uniqueKeyTaken', jobId: pending.jobId, queue: spec.queue } };
+  }
+  return undefined;
 }

@@ -21,7 +21,7 @@ export function evictWorker(state: JobsState, entry: EntryContext, { workerId }:
   let evicting = 0;
   for (const job of worker.activeJobs) {
     const attempt = job.activeAttempt;
-    if (attempt === undefined || attempt.evicting || job.cancelRequested) continue;
+    if (attempt === undefined || attempt.evicting || job.isAttemptCancelled) continue;
     if (job.spec.mode === 'atMostOnce') continue;
     if (budget.isSpent) break;
     budget.spend(job, () => evictAttempt(state, entry, job, attempt));

@@ -1,8 +1,9 @@
 import { assert } from '@synod/base';
+import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import { emitJobEvent } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
-import { cancelUnfinished, finishJob } from '../../life-cycle/transitions.js';
+import { finishJob } from '../../life-cycle/transitions.js';
 import { budgetFor } from '../../model/entry-budget.js';
 import { continueChange } from './change-parent.js';
 import { runCleanUp } from './clean-up.js';

@@ -1,7 +1,7 @@
+import { cancelUnfinished } from '../../life-cycle/cancel.js';
 import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import type { JobEntry } from '../../model/storage/job-entry.js';
-import { cancelUnfinished } from '../../life-cycle/transitions.js';
 import { createSteps } from './create-children.js';
 import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 import { budgetFromLevel14 } from '../../model/entry-budget.js';

@@ -1,3 +1,4 @@
+import { specToPlace } from '../../model/records/journal-needs.js';
 import { maxUnfinishedJobs, throttlesArrays } from '../backlog/limits.js';
 import { createJob } from '../../life-cycle/create-job.js';
 import type { EntryContext } from '../../model/entry-context.js';
@@ -186,7 +187,7 @@ function gone(workerId: string): string {
 }
 
 function findWorkers(state: JobsState, entry: EntryContext, { spec, parts }: ParentEntry): void {
-  const needs = arrayTaskSpec(spec);
+  const needs = specToPlace({ spec: arrayTaskSpec(spec) });
   const workers = state.workers.records().filter((worker) => isSchedulable(worker) && workerFits(worker, needs));
   if (workers.length > 0) parts.setItems(workers.map(({ workerId }) => workerId));
   else if (spec.waitForWorker) parts.resumeAtMs = entry.timeMs + RETRY_INTERVAL_MS;
@@ -226,7 +227,7 @@ function createChild(
   const part = Object.assign({}, place, previous && { previous }, scheduleId ? { scheduleId } : undefined);
   const { principal, source } = submittedBy;
   const job = createJob(state, entry, spec, { principal, source, firing: undefined, part });
-  inheritJournal(state, parent, place.index, job);
+  inheritJournal(state, entry, parent, place.index, job);
   budgetFor(state, entry, 'children').spendOn(job);
   parts.states.set(part.index, 'ready');
   parts.live.set(part.index, job);

@@ -1,4 +1,7 @@
+import { resumeCleanUp } from '../../life-cycle/cancel.js';
 import { replaceJournal } from '../../life-cycle/replace-journal.js';
+import { replacePayload } from '../../life-cycle/restart.js';
+import type { EntryContext } from '../../model/entry-context.js';
 import type { JobsState } from '../../model/jobs-state.js';
 import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import { EMPTY_JOURNAL, isOpenCall } from '../../model/records/journal.js';
@@ -8,7 +11,13 @@ import type { ParentEntry } from '../../model/tables/jobs/parents.js';
 /**
  * Hands the journal and the key scope that a workflow or array has kept for its child `index` to the child's new job.
  */
-export function inheritJournal(state: JobsState, parent: ParentEntry, index: number, job: JobEntry): void {
+export function inheritJournal(
+  state: JobsState,
+  entry: EntryContext,
+  parent: ParentEntry,
+  index: number,
+  job: JobEntry,
+): void {
   // Only a retry or an early signal gives a note a journal or a scope before the child's job exists.
   if (parent.retriedAtMs === 0 && parent.part === undefined && parent.parts.journalBytes === 0) return;
   const { parts } = parent;
@@ -22,6 +31,8 @@ export function inheritJournal(state: JobsState, parent: ParentEntry, index: num
   if (journal !== undefined) parts.replaceNote(index, note);
   replaceJournal(state, job, { ...(journal ?? EMPTY_JOURNAL), ...(scope !== undefined && { scope }) });
   adoptCalledJobs(state, job);
+  if (journal?.payload !== undefined) replacePayload(state, job, journal.payload);
+  resumeCleanUp(state, entry, job);
 }
 
 /** The jobs that the child's earlier job has called must report to the new one. */

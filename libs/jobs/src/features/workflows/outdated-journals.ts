@@ -1,8 +1,10 @@
 import type { JobRecord, JobSpec, Step } from '../../model/records/job.js';
 import { journalsOfNote, withoutJournalFields } from '../../model/records/kept-journals.js';
+import { onlyMailbox } from '../../model/records/mailbox.js';
 import { stepsOf } from '../../model/records/step-graph.js';
 import type { ChildNote } from '../../model/records/workflow.js';
 import type { ChildrenEntry } from '../../model/storage/children-entry.js';
+import { hasItems } from '../../model/storage/children-entry.js';
 
 /**
  * Drops the journals and renews the keys of the steps whose input a corrected definition changes: their handler,
@@ -17,7 +19,8 @@ export function dropOutdatedJournals(
   const hasSameValues = JSON.stringify(spec.inputs?.params) === JSON.stringify(corrected.inputs?.params);
   for (const index of parts.notedIndexes()) {
     const before = (stepsOf(spec)[index] as Step).job.task;
-    const after = (stepsOf(corrected)[index] as Step).job.task;
+    const step = stepsOf(corrected)[index] as Step;
+    const after = step.job.task;
     if (before.kind !== 'handler' && after.kind !== 'handler') continue;
     const isSameTask =
       before.kind === 'handler' &&
@@ -28,8 +31,10 @@ export function dropOutdatedJournals(
     const note = parts.noteOf(index);
     const hadJournal =
       journalsOfNote(note).length > 0 || (note.missingJournal ?? note.tasks?.missingJournal) !== undefined;
+    const unread = after.kind === 'handler' && !hasItems(step) ? onlyMailbox(note.journal) : undefined;
     parts.replaceNote(index, {
       ...withoutJournals(note),
+      ...(unread && { journal: unread }),
       ...(after.kind === 'handler' && { journalScope: `${jobId}.${index}@${stamp}` }),
       ...(after.kind === 'handler' && hadJournal && { missingJournal: 'dropped' }),
     });

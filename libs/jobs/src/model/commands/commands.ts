@@ -3,7 +3,7 @@ import { accessMode, commandCaller, newToken } from '../records/tokens.js';
 import { commitBundleCommand, stageBundleCommand } from '../records/bundle.js';
 import { confirmPurgeCommand, deleteJobCommand, forgetDeletionsCommand } from '../records/deletion.js';
 import { applyTerms } from '../records/definition.js';
-import { attemptEnd, fencingToken, jobRecord, jobSource, jobSpec, retryAdvice } from '../records/job.js';
+import { attemptEnd, base64, fencingToken, jobRecord, jobSource, jobSpec, retryAdvice } from '../records/job.js';
 import { writeJournalCommand } from './journal-commands.js';
 import { deleteSecretCommand, rekeySecretCommand, setSecretCommand } from '../records/named-secret.js';
 import { NOTIFICATION_COMMANDS } from './notification-commands.js';
@@ -102,8 +102,28 @@ const cancelJob = record({
    * have been created yet.
    */
   part: optional(since(8, count)),
+  /** If set, the job doesn't clean up, and its attempt gets no grace period. */
+  force: added(since(14, only(true)), 'force'),
 });
 export type CancelJob = ValueOf<typeof cancelJob>;
+
+const sendMessage = record({
+  type: only('sendMessage'),
+  /** The job that gets the message. Empty if `job` is set. */
+  jobId: text,
+  /** A handler job with a unique key. It is created only if its key has no job that can take the message. */
+  job: optional(jobSpec),
+  topic: text,
+  /** JSON text. May be empty. */
+  data: text,
+  /** Works as in `SubmitJobs`, and shares the keys of submissions. Empty means no key. */
+  idempotencyKey: text,
+  idempotencyKeyLifetimeMs: optional(count),
+  /** Who submits the job, if one is created. */
+  source: optional(jobSource),
+});
+/** Appends a message to the mailbox of a handler job. */
+export type SendMessage = ValueOf<typeof sendMessage>;
 
 const retryJob = record({
   type: only('retryJob'),
@@ -282,6 +302,8 @@ const attemptReport = record({
   retryAdvice: added(since(13, retryAdvice)),
   /** Set if the report is not from the worker, but from this coordinator, which could not send it the assignment. */
   undeliveredBy: added(since(13, text)),
+  /** With `end.restarted`, the payload of the job's next attempts. If absent, the payload stays. */
+  restartPayload: added(since(14, base64), 'restartPayload'),
 });
 /**
  * A worker's report that an attempt has started or finished. `end` is set once the attempt has finished. A single
@@ -563,6 +585,7 @@ export const COMMANDS = {
   signalHandler: since(13, signalHandlerCommand),
   writeJournal: since(13, writeJournalCommand),
   resetTime: since(14, resetTime),
+  sendMessage: since(14, sendMessage),
 };
 
 export const command = choice('type', COMMANDS);

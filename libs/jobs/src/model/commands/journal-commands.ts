@@ -1,10 +1,11 @@
-import { count, flag, only, optional, text, word } from '../../record-declarations/cells.js';
+import { added, count, flag, only, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { choice, list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since } from '../../record-declarations/since.js';
 import { fencingToken, jobSpec } from '../records/job.js';
-import { journalError } from '../records/journal.js';
+import { journalEntryKind, journalError } from '../records/journal.js';
 
-// Everything in this file is available since feature level 13.
+// Everything in this file is available since feature level 13, unless it declares a later level.
 
 const stepWrite = record({
   kind: only('step'),
@@ -16,6 +17,10 @@ const stepWrite = record({
   error: optional(journalError),
   /** True if the handler has gone on after the error, so that later attempts must get the same error. */
   isCaught: flag,
+  /** For a step with its own retry policy or timeout, the number of the try that has ended, from 1. */
+  tries: added(since(14, count), 'tries'),
+  /** With `tries` and `error`, the delay before the next try. Without it, the error is final. */
+  retryInMs: added(since(14, count), 'retryInMs'),
 });
 /** Records how a step has ended. */
 export type StepWrite = ValueOf<typeof stepWrite>;
@@ -40,15 +45,45 @@ const callWrite = record({
   specs: list(jobSpec),
   /** True for `callAll`. Otherwise there is exactly one spec. */
   isList: flag,
+  /** For each spec, the text by which the worker recognizes the job in a replay. */
+  fingerprints: added(since(14, texts), 'fingerprints'),
 });
 /** Creates child jobs, and starts the wait until all of them have finished. */
 export type CallWrite = ValueOf<typeof callWrite>;
+
+const receiveWrite = record({
+  kind: only('receive'),
+  name: text,
+  /** Empty means all topics. */
+  topics: texts,
+  /** The most messages to take, at least 1. */
+  max: count,
+  /** How long to wait. Absent means no limit. */
+  timeoutMs: optional(count),
+});
+/** Takes the oldest messages of some topics from the job's mailbox, or starts the wait for one. */
+export type ReceiveWrite = ValueOf<typeof receiveWrite>;
+
+/** Records that the handler goes on after the failed entry `name`. */
+const caughtWrite = record({ kind: only('caught'), name: text });
+
+const cancelledWrite = record({ kind: only('cancelled'), name: text, entryKind: journalEntryKind });
+/** Records that the job's cancellation has hit a step or wait. */
+export type CancelledWrite = ValueOf<typeof cancelledWrite>;
 
 const journalWrite = record({
   jobId: text,
   attempt: count,
   fencingToken,
-  entry: choice('kind', { step: stepWrite, sleep: sleepWrite, signal: signalWrite, call: callWrite }),
+  entry: choice('kind', {
+    step: stepWrite,
+    sleep: sleepWrite,
+    signal: signalWrite,
+    call: callWrite,
+    receive: since(14, receiveWrite),
+    caught: since(14, caughtWrite),
+    cancelled: since(14, cancelledWrite),
+  }),
 });
 /** One step or wait that an attempt records in its job's journal. */
 export type JournalWrite = ValueOf<typeof journalWrite>;

@@ -18,6 +18,7 @@ const retryRefusalCause = word(
   'calledJobStopping',
   'calledJobsTooLarge',
   'calledJobsChanged',
+  'cleanedUp',
 );
 /** Why a retry can't cut or continue a journal. */
 export type RetryRefusalCause = ValueOf<typeof retryRefusalCause>;
@@ -63,6 +64,10 @@ const signalOutcome = word('delivered', 'kept', 'repeated', 'conflict', 'ended',
  * `tooLarge` for what is left of the journal, or the journal has a step, sleep or call with that name (`nameTaken`).
  */
 export type SignalOutcome = ValueOf<typeof signalOutcome>;
+
+const undeliverableCause = word('finished', 'noHandler', 'atMostOnce', 'otherHandler');
+/** Why a job can't get a message. With `otherHandler`, a job of another handler holds the unique key. */
+export type UndeliverableCause = ValueOf<typeof undeliverableCause>;
 
 const commandRefusal = choice('code', {
   jobUnknown: record({ code: only('jobUnknown'), jobId: text }),
@@ -207,6 +212,12 @@ const commandRefusal = choice('code', {
     usedBytes: count,
     budgetBytes: count,
   }),
+  /** The job's handler waits for a message in its `receive` called `name`. Available since feature level 14. */
+  jobAwaitsMessage: record({ code: only('jobAwaitsMessage'), jobId: text, name: text }),
+  /** The job has `messages` unread messages that take `bytes`, and no room for this one. */
+  mailboxFull: record({ code: only('mailboxFull'), jobId: text, messages: count, bytes: count }),
+  /** `jobId` is empty if the job would have been created for the message. */
+  messageUndeliverable: record({ code: only('messageUndeliverable'), jobId: text, cause: undeliverableCause }),
 });
 export type CommandRefusal = ValueOf<typeof commandRefusal>;
 
@@ -327,6 +338,7 @@ export const storedReply = choice('type', {
   /** `schedules` is the number of schedules that were ahead of the new time, and continue from it. */
   timeReset: record({ type: only('timeReset'), schedules: count }),
   refused: record({ type: only('refused'), refusal: commandRefusal }),
+  messageSent: record({ type: only('messageSent'), jobId: text, created: flag, replayed: flag }),
 });
 export type StoredReply = ValueOf<typeof storedReply>;
 

@@ -196,5 +196,8 @@ export const REPLACED_RUNS_LEVEL = 14;
 /** The feature level from which all work of a log entry has one budget, and queues take turns at firing timers. */
 export const ENTRY_BUDGET_LEVEL = 14;
 
+/** The feature level from which journals have messages, restarts, retries of steps and clean-ups. */
+export const JOURNALS_V2_LEVEL = 14;
+
 /** The highest feature level that this program supports. */
 export const MAX_FEATURE_LEVEL = 14;

@@ -1,5 +1,5 @@
 import type { JobSpec } from './job.js';
-import type { CalledJob, Journal, JournalEntry, JournalError } from './journal.js';
+import type { CalledJob, Journal, JournalEntry, JournalError, MailboxMessage } from './journal.js';
 import { journalsOfNote } from './kept-journals.js';
 import { withoutSecretResults } from './secret-results.js';
 import { stepsOf } from './step-graph.js';
@@ -14,6 +14,8 @@ export function hidesJournal({ task }: Pick<JobSpec, 'task'>): boolean {
 export function journalWithoutValues(journal: Journal): Journal {
   return {
     ...journal,
+    ...(journal.mailbox && { mailbox: journal.mailbox.map(messageWithoutData) }),
+    ...(journal.payload !== undefined && { payload: '' }),
     entries: journal.entries.map(entryWithoutValues),
     keptSignals: journal.keptSignals.map((kept) => ({ ...kept, signal: { ...kept.signal, data: '' } })),
   };
@@ -36,17 +38,23 @@ export function childrenWithoutValues(spec: JobSpec, children: ChildrenRecord): 
 }
 
 function entryWithoutValues(entry: JournalEntry): JournalEntry {
-  const { error, signal, children } = entry;
+  const { error, signal, children, messages } = entry;
   return {
     ...entry,
     value: '',
     ...(error && { error: errorWithoutTexts(error) }),
     ...(signal && { signal: { ...signal, data: '' } }),
+    ...(messages && { messages: messages.map(messageWithoutData) }),
     ...(children && { children: children.map(childWithoutResult) }),
   };
 }
 
-function childWithoutResult(child: CalledJob): CalledJob {
+function messageWithoutData(message: MailboxMessage): MailboxMessage {
+  return { ...message, data: '' };
+}
+
+/** A fingerprint is a short hash of a payload, which may repeat the secret. */
+function childWithoutResult({ fingerprint: _, ...child }: CalledJob): CalledJob {
   return { ...child, result: '', ...(child.error && { error: errorWithoutTexts(child.error) }) };
 }
 

@@ -29,7 +29,7 @@ import { waitReason } from './wait-reasons.js';
 
 /** Bytes as base64 text. The state machine never looks inside; the API layer encodes and decodes them. */
 export type Base64 = string;
-const base64 = text;
+export const base64 = text;
 
 /** The id of a job, generated when its submission is applied. Ids sort in order of creation. See `mintJobId`. */
 export type JobId = string;
@@ -328,7 +328,10 @@ const laterFields = {
 /** Only a command or a request can poll. */
 const poll = added(since(13, pollPolicy), 'poll');
 
-const innerSpec = record({ ...releasedSpec.fields, ...laterFields, poll });
+/** How long a handler may clean up after its job is cancelled. If absent, a cancelled job doesn't run again. */
+const cleanUpTimeoutMs = added(since(14, count), 'cleanUpTimeoutMs');
+
+const innerSpec = record({ ...releasedSpec.fields, ...laterFields, poll, cleanUpTimeoutMs });
 /** The job spec of a workflow step. It cannot be a workflow itself and has no `onFailure`. */
 export type InnerSpec = ValueOf<typeof innerSpec>;
 
@@ -385,6 +388,7 @@ export const jobSpec = record({
   /** A replacement delays the job until at most this long after the job's first submission. */
   maxDelayMs: added(since(11, count)),
   poll,
+  cleanUpTimeoutMs,
 });
 /** A job as submitted, validated and with its defaults filled in. */
 export type JobSpec = ValueOf<typeof jobSpec>;
@@ -426,6 +430,8 @@ export const attemptEnd = record({
   snoozeMs: added(since(11, count)),
   /** The name of the wait in the job's journal that the attempt has come to. Workers report this like `snoozeMs`. */
   suspendedOn: added(since(13, text), 'suspendedOn'),
+  /** Set if the job is to run again with an empty journal. Workers report this like `snoozeMs`. */
+  restarted: added(since(14, only(true)), 'restarted'),
 });
 /** How an attempt ended, as its worker saw it. */
 export type AttemptEnd = ValueOf<typeof attemptEnd>;

@@ -1,11 +1,17 @@
 import type { JobSpec } from './job.js';
-import { hasEntries } from './journal.js';
 import type { Journal } from './journal.js';
 
 /** The prefix of the internal labels that stand for a worker's features. */
 export const FEATURE_LABEL_PREFIX = '!supports.';
 
-const JOURNALS_LABEL = `${FEATURE_LABEL_PREFIX}journals`;
+/** Returns the feature that a worker needs in order to follow this journal, if any. */
+export function featureOfJournal(journal: Journal | undefined): 'journals' | 'journalsV2' | undefined {
+  if (journal === undefined) return undefined;
+  const { entries, mailbox, restarts, cleanUp } = journal;
+  if ((mailbox ?? restarts ?? cleanUp) !== undefined) return 'journalsV2';
+  if (entries.some(({ kind, tries }) => kind === 'receive' || tries !== undefined)) return 'journalsV2';
+  return entries.length > 0 ? 'journals' : undefined;
+}
 
 /**
  * Returns the spec against which workers are matched. A job with journal entries needs the feature `journals`, because
@@ -13,5 +19,6 @@ const JOURNALS_LABEL = `${FEATURE_LABEL_PREFIX}journals`;
  */
 export function specToPlace(job: { readonly spec: JobSpec; readonly journal?: Journal | undefined }): JobSpec {
   const { spec } = job;
-  return hasEntries(job.journal) ? { ...spec, workerLabels: { ...spec.workerLabels, [JOURNALS_LABEL]: '' } } : spec;
+  const feature = spec.cleanUpTimeoutMs === undefined ? featureOfJournal(job.journal) : 'journalsV2';
+  return feature ? { ...spec, workerLabels: { ...spec.workerLabels, [FEATURE_LABEL_PREFIX + feature]: '' } } : spec;
 }

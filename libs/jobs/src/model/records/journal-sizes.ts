@@ -1,11 +1,14 @@
 import { CALL_RESERVE_BYTES, CALLED_JOB_RESERVE_BYTES } from './call-limits.js';
-import type { CalledJob, Journal, JournalEntry, JournalError } from './journal.js';
+import type { CalledJob, Journal, JournalEntry, JournalError, MailboxMessage } from './journal.js';
 
 // These limits decide what a command does, so changing one needs a new feature level.
 
 export const MAX_JOURNAL_ENTRIES = 1_000;
 /** The most that the names, values, results, errors, prompts and reasons of one journal's entries may take together. */
 export const MAX_JOURNAL_BYTES = 256 * 1024;
+
+/** What a received message takes beside its topic and data. It bounds the number of messages in a journal. */
+const RECEIVED_MESSAGE_BYTES = 32;
 
 const BEYOND_ASCII = /[^\0-\x7f]/;
 
@@ -27,8 +30,24 @@ export function entryBytes(entry: JournalEntry): number {
   let bytes = utf8Length(entry.name) + utf8Length(entry.value) + Math.max(reserveBytes, errorBytes(entry.error));
   bytes += utf8Length(entry.prompt ?? '') + utf8Length(entry.signal?.reason ?? '');
   for (const child of entry.children ?? []) bytes += calledJobBytes(child);
+  for (const topic of entry.topics ?? []) bytes += utf8Length(topic);
+  for (const message of entry.messages ?? []) bytes += receivedBytes(message);
   remembered.set(entry, bytes);
   return bytes;
+}
+
+export function messageBytes({ topic, data }: Pick<MailboxMessage, 'topic' | 'data'>): number {
+  return utf8Length(topic) + utf8Length(data);
+}
+
+/** Returns what a message takes of the journal once it has been received. */
+export function receivedBytes(message: MailboxMessage): number {
+  return RECEIVED_MESSAGE_BYTES + messageBytes(message);
+}
+
+/** Fingerprints take memory, but don't count towards `MAX_JOURNAL_BYTES`, which calls could fill before they had any. */
+export function fingerprintBytes({ children }: JournalEntry): number {
+  return children?.reduce((sum, { fingerprint = '' }) => sum + fingerprint.length, 0) ?? 0;
 }
 
 /** A job keeps its reserve until it has a result, so a retry that runs it again needs no more room. */

@@ -1,10 +1,11 @@
-import { count, only, optional, text, texts, word } from '../../record-declarations/cells.js';
+import { added, count, only, optional, text, texts, word } from '../../record-declarations/cells.js';
 import { list, record } from '../../record-declarations/records.js';
 import type { ValueOf } from '../../record-declarations/shape.js';
+import { since, sinceWords } from '../../record-declarations/since.js';
 import { signalRecord } from './signal.js';
 import type { WaitReason } from './wait-reasons.js';
 
-// Everything in this file is available since feature level 13.
+// Journals are available since feature level 13, and their `added` fields since level 14.
 
 export const journalError = record({
   /** The name of the error or of its class. */
@@ -26,11 +27,27 @@ const calledJob = record({
   error: optional(journalError),
   /** Set if the job's payload is secret. Its result and its error's message are then not shown to users. */
   secret: optional(only(true)),
+  /** The text by which the caller's worker recognizes the job in a replay. Users don't see it. */
+  fingerprint: added(since(14, text), 'fingerprint'),
 });
 /** A job that a handler has called, as the caller's journal keeps it. */
 export type CalledJob = ValueOf<typeof calledJob>;
 
-const journalEntryKind = word('step', 'sleep', 'signal', 'call', 'callAll');
+const mailboxMessage = record({
+  topic: text,
+  /** JSON text. May be empty. */
+  data: text,
+  sentAtMs: count,
+  /** Orders the messages of one journal by their arrival, so that a retry can return them to the mailbox in order. */
+  order: count,
+});
+/** A message for a job's handler. It is either in the job's mailbox, or in the entry that has received it. */
+export type MailboxMessage = ValueOf<typeof mailboxMessage>;
+
+export const journalEntryKind = sinceWords(
+  { receive: 14 },
+  word('step', 'sleep', 'signal', 'call', 'callAll', 'receive'),
+);
 /** The method with which a handler has created an entry. Every kind but `step` is a wait. */
 export type JournalEntryKind = ValueOf<typeof journalEntryKind>;
 
@@ -51,9 +68,9 @@ const journalEntry = record({
   finishedAtMs: optional(count),
   /** A step's result or a signal's data, as JSON text. Empty if there is none. */
   value: text,
-  /** Set in the states `failed` and `interrupted`. */
+  /** Set in the states `failed` and `interrupted`, and for a step that waits for its next try. */
   error: optional(journalError),
-  /** When a sleep ends, or when the wait for a signal times out. */
+  /** When a sleep ends, a wait times out or a step is tried again. */
   untilMs: optional(count),
   /** The question to show to the person who gives the signal. */
   prompt: optional(text),
@@ -61,6 +78,18 @@ const journalEntry = record({
   signal: optional(signalRecord),
   /** The jobs of a call, in the order in which the handler listed them. */
   children: optional(list(calledJob)),
+  /** How many tries have ended. Set only for a step with its own retry policy or timeout. */
+  tries: added(since(14, count), 'tries'),
+  /** Set if the handler has gone on after this entry had failed, or may have. A plain retry keeps such a failure. */
+  caught: added(since(14, only(true)), 'caught'),
+  /** Set if the entry has failed because the job was cancelled. */
+  cancelled: added(since(14, only(true)), 'cancelled'),
+  /** The topics that a `receive` takes. Absent means all topics. */
+  topics: added(since(14, texts), 'topics'),
+  /** The messages that a `receive` has taken, oldest first. */
+  messages: added(since(14, list(mailboxMessage)), 'messages'),
+  /** When the back-off of a waiting step ended. It then takes the place of `untilMs`. */
+  dueAtMs: added(since(14, count), 'dueAtMs'),
 });
 /** One durable step or wait of a handler. */
 export type JournalEntry = ValueOf<typeof journalEntry>;
@@ -68,6 +97,16 @@ export type JournalEntry = ValueOf<typeof journalEntry>;
 const keptSignal = record({ name: text, signal: signalRecord });
 /** A signal that came before the handler waited for it. */
 export type KeptSignal = ValueOf<typeof keptSignal>;
+
+const cleanUp = record({
+  state: word('running', 'finished', 'failed', 'timedOut', 'aborted'),
+  deadlineMs: count,
+  /** The number of the job's last attempt before the cancellation. Only later attempts clean up. */
+  afterAttempt: count,
+});
+/** How far the handler of a cancelled job has come with cleaning up. */
+export type CleanUp = ValueOf<typeof cleanUp>;
+export type CleanUpState = CleanUp['state'];
 
 export const journal = record({
   /** The entries, in the order in which they were recorded. No two have the same name. */
@@ -80,6 +119,16 @@ export const journal = record({
   waitsFor: optional(text),
   /** The idempotency keys of the latest signals. They outlast a retry. For a step, its workflow keeps them instead. */
   signalKeys: optional(texts),
+  /** The messages that the handler has not received, oldest first. Absent if there are none. */
+  mailbox: added(since(14, list(mailboxMessage)), 'mailbox'),
+  /** How many times the job has restarted without its entries. Absent means 0. */
+  restarts: added(since(14, count), 'restarts'),
+  /** For a step or an array task, the payload of its last restart, in base64. The job of a retry gets it too. */
+  payload: added(since(14, text), 'payload'),
+  /** Set if the job was cancelled, and its handler was given time to clean up. */
+  cleanUp: added(since(14, cleanUp), 'cleanUp'),
+  /** The last attempt that was checked for having gone on after a failed wait. See `withInferredCatches`. */
+  checkedAttempt: added(since(14, count), 'checkedAttempt'),
 });
 /** What a job's handler has done so far. A journal is immutable: each change produces a new one. */
 export type Journal = ValueOf<typeof journal>;
@@ -122,7 +171,17 @@ export function awaitedEntry(journal: Journal | undefined): JournalEntry | undef
 }
 
 /** For each kind of wait, the reason with which a job waits while it is suspended on such a wait. */
-export const SUSPENSION_REASONS = { sleep: 'sleep', signal: 'signal', call: 'call', callAll: 'call' } as const;
+export const SUSPENSION_REASONS = {
+  step: 'stepBackOff',
+  sleep: 'sleep',
+  signal: 'signal',
+  call: 'call',
+  callAll: 'call',
+  receive: 'message',
+} as const;
+
+/** The reasons for which only a suspended job waits. A `wait` step waits for a signal too. */
+const HANDLER_REASONS = new Set<WaitReason | undefined>(['stepBackOff', 'sleep', 'call', 'message']);
 
 /** Whether a job's reason for waiting agrees with what its journal says that it waits for. */
 export function isSuspensionConsistent(job: {
@@ -130,9 +189,9 @@ export function isSuspensionConsistent(job: {
   readonly waitReason?: WaitReason | undefined;
 }): boolean {
   const { journal, waitReason } = job;
-  if (journal?.waitsFor === undefined) return waitReason !== 'sleep' && waitReason !== 'call';
+  if (journal?.waitsFor === undefined) return !HANDLER_REASONS.has(waitReason);
   const wait = awaitedEntry(journal);
-  return wait?.state === 'waiting' && wait.kind !== 'step' && SUSPENSION_REASONS[wait.kind] === waitReason;
+  return wait?.state === 'waiting' && SUSPENSION_REASONS[wait.kind] === waitReason;
 }
 
 /** Whether the entry is a call that is not over. */
@@ -140,9 +199,9 @@ export function isOpenCall({ state, children }: JournalEntry): boolean {
   return state === 'waiting' && children !== undefined;
 }
 
-/** Whether a journal has no entries, kept signals or idempotency keys. It may still have a scope. */
-export function isEmptyJournal({ entries, keptSignals, signalKeys }: Journal): boolean {
-  return entries.length + keptSignals.length === 0 && signalKeys === undefined;
+/** Whether a journal holds nothing that a retry needs. It may still have a scope. */
+export function isEmptyJournal({ entries, keptSignals, signalKeys, mailbox, restarts }: Journal): boolean {
+  return entries.length + keptSignals.length === 0 && (signalKeys ?? mailbox ?? restarts) === undefined;
 }
 
 /** Whether the handler has recorded a step or a wait. Kept signals don't count. */
@@ -152,14 +211,16 @@ export function hasEntries(journal: Journal | undefined): boolean {
 
 /**
  * Returns the journal with `entry` in place of the entry that has the same name. A new entry goes to the end, and so
- * does one that replaces an interrupted step.
+ * does one that replaces an interrupted step, or ends a step that has waited for its next try.
  */
 export function withEntry(journal: Journal | undefined, entry: JournalEntry): Journal {
   const before = journal ?? EMPTY_JOURNAL;
   const { entries } = before;
   const old = findEntry(before, entry.name);
   if (old === undefined) return { ...before, entries: [...entries, entry] };
-  if (old.state === 'interrupted') return { ...before, entries: [...entries.filter((it) => it !== old), entry] };
+  const endsTries = old.kind === 'step' && old.state === 'waiting' && entry.state !== 'waiting';
+  if (old.state === 'interrupted' || endsTries)
+    return { ...before, entries: [...entries.filter((it) => it !== old), entry] };
   return { ...before, entries: entries.map((it) => (it === old ? entry : it)) };
 }
 

@@ -1,5 +1,5 @@
 import { keptSignalBytes, senderBytes } from './journal-signals.js';
-import { entryBytes } from './journal-sizes.js';
+import { entryBytes, receivedBytes } from './journal-sizes.js';
 import type { Journal } from './journal.js';
 import type { ChildNote } from './workflow.js';
 
@@ -16,8 +16,15 @@ export const MAX_KEPT_JOURNAL_BYTES = 2 ** 20;
 const ITEM_BYTES = 128;
 
 /** Returns the size that counts towards {@link MAX_KEPT_JOURNAL_BYTES}. */
-export function keptJournalBytes({ entries, keptSignals, signalKeys = [] }: Journal): number {
-  let bytes = ITEM_BYTES + keptSignalBytes(keptSignals);
+export function keptJournalBytes({
+  entries,
+  keptSignals,
+  signalKeys = [],
+  mailbox = [],
+  payload = '',
+}: Journal): number {
+  let bytes = ITEM_BYTES + keptSignalBytes(keptSignals) + payload.length;
+  for (const message of mailbox) bytes += receivedBytes(message);
   for (const entry of entries) {
     const items = 1 + (entry.children?.length ?? 0);
     bytes += items * ITEM_BYTES + entryBytes(entry);

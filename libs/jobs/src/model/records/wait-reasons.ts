@@ -11,6 +11,8 @@ export const waitReason = word(
   'scheduleRun',
   'sleep',
   'call',
+  'message',
+  'stepBackOff',
 );
 /** The reason why a job is in the state `waiting`. */
 export type WaitReason = ValueOf<typeof waitReason>;
@@ -39,6 +41,8 @@ const WAITS: Readonly<Record<WaitReason, WaitProperties>> = {
   scheduleRun: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
   sleep: { endTime: 'always', canExpire: false, outlastsNewDelay: false, waitsOnlyForKey: false },
   call: { endTime: 'never', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
+  message: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
+  stepBackOff: { endTime: 'always', canExpire: false, outlastsNewDelay: false, waitsOnlyForKey: false },
   signal: { endTime: 'optional', canExpire: false, outlastsNewDelay: true, waitsOnlyForKey: false },
 };
 

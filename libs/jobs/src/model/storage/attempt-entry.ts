@@ -9,7 +9,10 @@ export interface ActiveAttempt extends AttemptRef {
   readonly workerIncarnation: number;
   readonly spec: JobSpec;
   readonly started: boolean;
+  /** True if the attempt must stop because of a cancellation. False for an attempt that still has time to clean up. */
   readonly cancelRequested: boolean;
+  /** True if the job was cancelled, and this attempt is for cleaning up. */
+  readonly cleansUp?: true;
   /**
    * True if the attempt must stop because its worker is being drained (emptied of jobs). The attempt's outcome will be
    * `lost`.
@@ -113,7 +116,10 @@ export class AttemptEntry {
     if (this.gpus !== undefined) active.gpus = this.gpus;
     if (this.prefetched) active.prefetched = true;
     if (job.failedAttempts > 0) active.failedAttempts = job.failedAttempts;
-    if (job.journal !== undefined) active.journal = job.journal;
+    if (job.journal === undefined) return active;
+    active.journal = job.journal;
+    active.cancelRequested = job.isAttemptCancelled;
+    if (job.hasCleanUpAttempt) active.cleansUp = true;
     return active;
   }
 }

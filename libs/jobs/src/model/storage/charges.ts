@@ -5,8 +5,8 @@
 import { unreachable } from '@synod/base';
 import type { AttemptEnd, Base64, JobSpec, Step, Task } from '../records/job.js';
 import { keptSignalBytes, senderBytes } from '../records/journal-signals.js';
-import { entryBytes } from '../records/journal-sizes.js';
-import type { Journal } from '../records/journal.js';
+import { entryBytes, fingerprintBytes, messageBytes } from '../records/journal-sizes.js';
+import type { Journal, MailboxMessage } from '../records/journal.js';
 import type { Signal } from '../records/signal.js';
 import type { JobEntry } from './job-entry.js';
 import { isParent } from './children-entry.js';
@@ -21,7 +21,7 @@ export const HEAP_WEIGHT = 3;
 const JOB_BYTES = 160;
 /** A finished attempt without its texts. */
 const ATTEMPT_BYTES = 96;
-/** An entry of a journal, a called job in an entry, or a signal, without its texts. */
+/** An entry of a journal, a called job in an entry, a message or a signal, without its texts. */
 const JOURNAL_ITEM_BYTES = 96;
 /** What an element of a list or a field of a record takes beside its text. */
 const ELEMENT_BYTES = 8;
@@ -96,15 +96,20 @@ export function journalCharge(journal: Journal | undefined): number {
   return lastJournal.bytes;
 }
 
-function measureJournal({ entries, keptSignals, signalKeys = [] }: Journal): number {
-  let bytes = keptSignalBytes(keptSignals);
+function measureJournal({ entries, keptSignals, signalKeys = [], mailbox = [], payload = '' }: Journal): number {
+  let bytes = keptSignalBytes(keptSignals) + payload.length;
+  for (const message of mailbox) bytes += messageCharge(message);
   for (const entry of entries) {
-    const items = 1 + (entry.children?.length ?? 0);
-    bytes += items * JOURNAL_ITEM_BYTES + entryBytes(entry) + signalCharge(entry.signal);
+    const items = 1 + (entry.children?.length ?? 0) + (entry.messages?.length ?? 0);
+    bytes += items * JOURNAL_ITEM_BYTES + entryBytes(entry) + fingerprintBytes(entry) + signalCharge(entry.signal);
   }
   for (const { signal } of keptSignals) bytes += signalCharge(signal);
   for (const key of signalKeys) bytes += key.length;
   return bytes;
+}
+
+export function messageCharge(message: Pick<MailboxMessage, 'topic' | 'data'>): number {
+  return JOURNAL_ITEM_BYTES + messageBytes(message);
 }
 
 /** Returns the charge of a signal without its data and reason, which the sizes of the journal include. */

@@ -1,5 +1,6 @@
 import { jobRecord } from '../records/job.js';
 import type { Firing, JobId, JobRecord, JobSpec, JobState } from '../records/job.js';
+import { featureOfJournal } from '../records/journal-needs.js';
 import type { WaitReason } from '../records/wait-reasons.js';
 import { mintJobId } from '../records/job-id.js';
 import { expiryMs } from '../records/job-times.js';
@@ -188,7 +189,9 @@ export class JobEntry implements Summed {
 
   /** Encodes the job's queue and what it requires of a worker. The planner groups jobs by this key. */
   get classKey(): string {
-    return hasEntries(this.journal) ? `${this.specClassKey} with journal` : this.specClassKey;
+    const feature = featureOfJournal(this.journal);
+    if (feature === undefined) return this.specClassKey;
+    return `${this.specClassKey} with ${feature === 'journals' ? 'journal' : feature}`;
   }
 
   /** Replaces the job's spec, and optionally the record of who submitted it. Call it through `redefineJob`. */
@@ -239,7 +242,7 @@ export class JobEntry implements Summed {
    * that the task succeeded.
    */
   get leavesNoRecord(): boolean {
-    if (this.part?.quiet === undefined || hasEntries(this.journal)) return false;
+    if (this.part?.quiet === undefined || hasEntries(this.journal) || this.journal?.mailbox) return false;
     const end = this.attempts[0]?.attempt === 1 ? this.attempts[0].end : undefined;
     return end?.outcome === 'succeeded' && end.result === '' && end.stdoutTail === '' && end.stderrTail === '';
   }
@@ -261,6 +264,27 @@ export class JobEntry implements Summed {
     return this.attempts.at(-1)?.attempt ?? this.part?.previous?.lastAttempt ?? 0;
   }
 
+  /** Whether the job was cancelled, and its handler still has time to clean up. */
+  get isCleaningUp(): boolean {
+    return this.journal?.cleanUp?.state === 'running';
+  }
+
+  /** Whether the job's last attempt was assigned in order to clean up. */
+  get hasCleanUpAttempt(): boolean {
+    const cleanUp = this.journal?.cleanUp;
+    return cleanUp !== undefined && this.lastAttemptNumber > cleanUp.afterAttempt;
+  }
+
+  /** Whether the job is to clean up, but has had no attempt for that yet. */
+  get awaitsCleanUp(): boolean {
+    return this.isCleaningUp && !this.hasCleanUpAttempt;
+  }
+
+  /** Whether a cancellation applies to the job's last attempt. An attempt that cleans up is exempt while it has time. */
+  get isAttemptCancelled(): boolean {
+    return this.cancelRequested && !(this.isCleaningUp && this.hasCleanUpAttempt);
+  }
+
   get priority(): number {
     return this.terms.priority ?? 0;
   }
@@ -276,6 +300,7 @@ export class JobEntry implements Summed {
     for (const attempt of this.attempts) if (attempt.startedAtMs !== undefined) return undefined;
     // The attempt that wrote the journal may no longer be among the kept ones.
     if (this.attempts.length > 0 && hasEntries(this.journal)) return undefined;
+    if ((this.journal?.restarts ?? this.journal?.cleanUp) !== undefined) return undefined;
     const deadlineFromMs = this.firing?.deadlineFromMs;
     if (deadlineFromMs !== undefined && this.waitReason === 'overlap') return terms.expiresAtMs;
     return expiryMs(terms, this.submittedAtMs, deadlineFromMs);
@@ -284,9 +309,11 @@ export class JobEntry implements Summed {
   /**
    * When this job's next timer is due, or undefined if it has none. For a job that hasn't started, that is the end of
    * its wait or its expiry time. For a running workflow or array, it is the next time that its child jobs need
-   * attention.
+   * attention. A job that cleans up is due at its deadline at the latest.
    */
   get nextDueMs(): number | undefined {
+    const cleanUp = this.journal?.cleanUp;
+    if (cleanUp?.state === 'running') return Math.min(cleanUp.deadlineMs, this.waitsUntilMs || Infinity);
     if (this.state !== 'waiting' && this.state !== 'ready') return this.parts?.nextDueMs;
     const { endTime, canExpire } = waitProperties(this.waitReason);
     const expiry = canExpire ? this.expiryMs : undefined;

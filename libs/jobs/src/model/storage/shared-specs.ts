@@ -64,7 +64,7 @@ export class SharedSpecs {
    *
    * The backlog's budget counts these keys by their hashes, so changing their text needs a new feature level.
    */
-  private classKeyOf({ task, queue, workerLabels, resources, constraints }: JobSpec): string {
+  private classKeyOf({ task, queue, workerLabels, resources, constraints, cleanUpTimeoutMs }: JobSpec): string {
     let key: string = task.kind === 'handler' ? `handler ${task.handler.length}:${task.handler}` : task.kind;
     key += ` ${queue.length}:${queue}`;
     for (const label of Object.keys(workerLabels).sort()) {
@@ -73,6 +73,7 @@ export class SharedSpecs {
     }
     if (resources !== undefined) key += ` holds ${amountsText(resources)}`;
     if (constraints !== undefined) key += ` where ${JSON.stringify(constraints)}`;
+    if (cleanUpTimeoutMs !== undefined) key += ' cleans up';
     const known = this.classKeys.get(key);
     if (known !== undefined) return known;
     if (this.classKeys.size >= CACHE_SIZE) this.classKeys.clear();
@@ -88,6 +89,7 @@ function haveSameNeeds(left: JobSpec, right: JobSpec): boolean {
     left.task.kind === right.task.kind &&
     handlerOf(left) === handlerOf(right) &&
     left.workerLabels === right.workerLabels &&
+    left.cleanUpTimeoutMs === right.cleanUpTimeoutMs &&
     left.resources === right.resources &&
     left.constraints === right.constraints
   );

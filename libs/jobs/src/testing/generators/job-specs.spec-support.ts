@@ -112,6 +112,9 @@ function someJob(situation: Situation): InnerSpec {
     ...(dice.chance(0.2) && { priority: dice.pick([-1, 1, 2]) }),
     ...(mayRepeat && dice.chance(0.3) && { retry: someRetryPolicy(situation) }),
     ...(mayRepeat && task.kind !== 'handler' && uses(situation, 13, 0.15) && { poll: somePoll(situation) }),
+    ...(mayRepeat &&
+      task.kind === 'handler' &&
+      uses(situation, 14, 0.5) && { cleanUpTimeoutMs: dice.pick([500, 60_000]) }),
     ...(uses(situation, 8, 0.15) && { resources: dice.chance(0.5) ? { cpu: 0.7 } : { gpu: 1 } }),
     ...(uses(situation, 8, 0.1) && { constraints: ['zone != b'], waitForWorker: true }),
   };

@@ -43,6 +43,7 @@ export const JOB_GENERATORS: Generators<
       type: 'cancelJob',
       jobId: idOf(situation, job),
       reason: dice.pick(['', 'nöt wanted\n']),
+      ...(uses(situation, 14, 0.2) && { force: true }),
       ...(dice.chance(0.2) && { ifRevision: seenRevision(situation, job?.revision) }),
       ...(job?.parts !== undefined && dice.chance(0.5) && { part: someChild(situation, job) }),
     };

@@ -4,15 +4,34 @@ import { FINAL_JOB_STATES } from '../../model/records/job.js';
 import type { AttemptEnd, JobSpec } from '../../model/records/job.js';
 import type { ActiveAttempt } from '../../model/storage/attempt-entry.js';
 import { anEnd, aSpec } from '../machine.spec-support.js';
-import { idOf, QUEUES, someJob, WORKERS } from './situation.spec-support.js';
+import { idOf, QUEUES, someJob, uses, WORKERS } from './situation.spec-support.js';
 import type { Generators, Situation } from './situation.spec-support.js';
 
 /** All kinds of entry share these names, so that writes are repeated and kinds change. */
 export const ENTRY_NAMES = ['a', 'b', 'c', 'd'] as const;
 
+const TOPICS = ['add', 'remove'] as const;
+
 const ERROR = { type: 'Declined', message: 'kärte', details: '' };
 
-export const JOURNAL_GENERATORS: Generators<'writeJournal' | 'signalHandler'> = {
+export const JOURNAL_GENERATORS: Generators<'writeJournal' | 'signalHandler' | 'sendMessage'> = {
+  sendMessage: (situation) => {
+    const { dice } = situation;
+    const job = someJob(situation, ({ state, spec }) => !FINAL_JOB_STATES.has(state) && hasHandlers(spec));
+    const recipient = dice.chance(0.6)
+      ? { jobId: idOf(situation, job) }
+      : { jobId: '', job: { ...someCalledSpec(situation), uniqueKey: dice.pick(['u', 'v']) } };
+    return {
+      type: 'sendMessage',
+      ...recipient,
+      topic: dice.pick(TOPICS),
+      data: dice.pick(['', '{"größe": 2}']),
+      idempotencyKey: dice.pick(['', '', 'first', 'second']),
+      ...(dice.chance(0.2) && { idempotencyKeyLifetimeMs: 500 }),
+      ...(dice.chance(0.2) && { source: { submitter: 'alice@web1', file: '' } }),
+    };
+  },
+
   signalHandler: (situation) => {
     const { dice } = situation;
     const job = someJob(situation, ({ state, spec }) => !FINAL_JOB_STATES.has(state) && hasHandlers(spec));
@@ -39,7 +58,7 @@ export const JOURNAL_GENERATORS: Generators<'writeJournal' | 'signalHandler'> = 
         jobId,
         attempt: dice.chance(0.05) ? attempt + 1 : attempt,
         fencingToken,
-        entry: someEntry(situation),
+        entry: uses(situation, 14, 0.4) ? someNewerEntry(situation) : someEntry(situation),
       })),
     );
     return { type: 'writeJournal', workerId, incarnation: view.worker(workerId)?.incarnation ?? 1, writes };
@@ -47,9 +66,11 @@ export const JOURNAL_GENERATORS: Generators<'writeJournal' | 'signalHandler'> = 
 };
 
 /** Usually returns the suspension of an attempt whose job has a journal, preferably on a wait that is not over. */
-export function someSuspension({ dice, view }: Situation, jobId: string): AttemptEnd | undefined {
+export function someSuspension(situation: Situation, jobId: string): AttemptEnd | undefined {
+  const { dice, view } = situation;
   const entries = view.job(jobId)?.journal?.entries ?? [];
   if (entries.length === 0 || dice.chance(0.3)) return undefined;
+  if (uses(situation, 14, 0.15)) return anEnd('failed', { restarted: true });
   const wait = dice.pick(entries.filter(({ state }) => state === 'waiting'));
   return anEnd('failed', { suspendedOn: wait?.name ?? dice.pick(ENTRY_NAMES) });
 }
@@ -84,7 +105,43 @@ function someEntry(situation: Situation): JournalWrite['entry'] {
       return { kind: 'signal', name, timeoutMs: dice.pick([0, 500]), prompt: dice.pick(['', 'Ship it?']) };
     case 'call': {
       const specs = dice.list(1, 3, () => someCalledSpec(situation));
-      return { kind: 'call', name, specs, isList: specs.length > 1 };
+      return {
+        kind: 'call',
+        name,
+        specs,
+        isList: specs.length > 1,
+        ...(uses(situation, 14, 0.5) && { fingerprints: specs.map(({ queue }) => queue) }),
+      };
     }
+  }
+}
+
+/** Returns a write that needs feature level 14. */
+function someNewerEntry({ dice }: Situation): JournalWrite['entry'] {
+  const name = dice.pick(ENTRY_NAMES);
+  switch (dice.pick(['try', 'receive', 'caught', 'cancelled'])) {
+    case 'try':
+      return {
+        kind: 'step',
+        name,
+        durationMs: 5,
+        value: '',
+        error: ERROR,
+        isCaught: false,
+        tries: dice.integer(1, 3),
+        ...(dice.chance(0.7) && { retryInMs: dice.pick([0, 300]) }),
+      };
+    case 'receive':
+      return {
+        kind: 'receive',
+        name,
+        topics: dice.list(0, 1, () => dice.pick(TOPICS)),
+        max: dice.integer(1, 3),
+        ...(dice.chance(0.5) && { timeoutMs: dice.pick([0, 500]) }),
+      };
+    case 'caught':
+      return { kind: 'caught', name };
+    case 'cancelled':
+      return { kind: 'cancelled', name, entryKind: dice.pick(['step', 'sleep', 'signal', 'call', 'receive']) };
   }
 }

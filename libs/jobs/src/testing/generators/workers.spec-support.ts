@@ -17,7 +17,7 @@ const CURRENT_AGENT = {
   ...SECRETS_LABELS,
   ...offerLabels({ cpu: 2, gpu: 2 }),
   ...featureLabels(['scripts', 'params', 'webhooks', 'prefetch', 'files', 'fetch', 'containers', 'snoozing']),
-  ...featureLabels(['journals']),
+  ...featureLabels(['journals', 'journalsV2']),
 };
 
 const RESULTS = ['{"rows": 2, "files": ["a", "b"]}', '{"rows": 0, "files": []}', '{"rows": 3, "files": 7}', 'r', ''];
@@ -165,6 +165,7 @@ function someReport(situation: Situation, ref: AttemptRef): AttemptReport {
     ...(uses(situation, 10, 0.1) && { imageDigest: `sha256:${'c'.repeat(64)}` }),
     ...(uses(situation, 13, 0.3) && { causedByHost: true }),
     ...(uses(situation, 13, 0.3) && { retryAdvice: someRetryAdvice(situation) }),
+    ...(uses(situation, 14, 0.3) && { restartPayload: 'Mg==' }),
     ...(uses(situation, 13, 0.05) && { undeliveredBy: dice.pick(['c1', 'c2']) }),
   };
 }

@@ -1,9 +1,10 @@
 import { assert } from '@synod/base';
 import { parseJobId } from '../../records/job-id.js';
 import type { JobId, JobRecord, JobState } from '../../records/job.js';
+import { featureOfJournal } from '../../records/journal-needs.js';
 import type { WaitReason } from '../../records/wait-reasons.js';
 import { FINAL_JOB_STATES } from '../../records/job.js';
-import { EMPTY_JOURNAL, hasEntries, withoutWaitsFor } from '../../records/journal.js';
+import { EMPTY_JOURNAL, withoutWaitsFor } from '../../records/journal.js';
 import type { Journal } from '../../records/journal.js';
 import { MAX_KEPT_ATTEMPTS } from '../../records/options.js';
 import type { AttemptEntry } from '../../storage/attempt-entry.js';
@@ -261,7 +262,7 @@ export class JobTable {
 
   /** Replaces the journal of an unfinished job. A ready job moves to another class if that changes what it needs. */
   setJournal(job: JobEntry, journal: Journal | undefined): void {
-    const isRefiled = job.state === 'ready' && hasEntries(journal) !== hasEntries(job.journal);
+    const isRefiled = job.state === 'ready' && featureOfJournal(journal) !== featureOfJournal(job.journal);
     if (isRefiled) this.queues.of(job).moved(job, 'ready', undefined);
     job.journal = journal;
     if (isRefiled) this.queues.of(job).moved(job, undefined, 'ready');

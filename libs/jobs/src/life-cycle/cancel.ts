@@ -1,0 +1,98 @@
+import { noteWaitEnd } from '../features/notifications/alerts.js';
+import type { EntryContext } from '../model/entry-context.js';
+import { emitJobEvent } from '../model/entry-context.js';
+import type { JobsState } from '../model/jobs-state.js';
+import { CLEAN_RETRIES_LEVEL } from '../model/records/feature-levels.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { hasChildren } from '../model/tables/jobs/parents.js';
+import { cancelWaitingEntries, closeCleanUp, mayHaveWorkToUndo, openCleanUp } from './clean-up-journal.js';
+import { wakeJob } from './journal-waits.js';
+import { endWait, finishJob } from './transitions.js';
+
+/**
+ * Cancels a job. A job with `cleanUpTimeoutMs` that may have done some work first gets further attempts to undo it,
+ * unless it is cancelled `withoutGrace`.
+ */
+export function cancelUnfinished(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  reason: string,
+  withoutGrace: boolean,
+): void {
+  if (!job.cancelRequested && needsCleanUp(job)) {
+    openCleanUp(state, entry, job);
+    if (!withoutGrace) return interruptForCleanUp(state, entry, job, reason);
+  }
+  if (job.isCleaningUp && !withoutGrace) return;
+  closeCleanUp(state, job, 'aborted');
+  stopJob(state, entry, job, reason || job.cancelReason, withoutGrace);
+}
+
+/** Handles the timer of a job whose time for cleaning up is over. */
+export function timeOutCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  closeCleanUp(state, job, 'timedOut');
+  stopJob(state, entry, job, job.cancelReason, true);
+}
+
+/** Makes a retried job go on with the clean-up that its journal has kept, if there is one. */
+export function resumeCleanUp(state: JobsState, entry: EntryContext, job: JobEntry): void {
+  if (job.journal?.cleanUp === undefined) return;
+  openCleanUp(state, entry, job);
+  requestCancel(state, entry, job, 'it was retried to finish cleaning up after its cancellation');
+  // The deadline is running, so the clean-up doesn't wait for other runs of its schedule.
+  if (job.waitReason === 'overlap') endWait(state, entry, job);
+}
+
+function needsCleanUp(job: JobEntry): boolean {
+  const { cleanUpTimeoutMs, mode, task } = job.specWithoutPackedPayload;
+  return cleanUpTimeoutMs !== undefined && task.kind === 'handler' && mode !== 'atMostOnce' && mayHaveWorkToUndo(job);
+}
+
+/** Wakes a waiting job. An active attempt is asked to stop, and its end makes the job ready. */
+function interruptForCleanUp(state: JobsState, entry: EntryContext, job: JobEntry, reason: string): void {
+  requestCancel(state, entry, job, reason);
+  if (job.waitReason === 'signal') noteWaitEnd(state, job, 'cancelled');
+  if (job.state === 'waiting') wakeJob(state, entry, job);
+  cancelWaitingEntries(state, entry, job);
+}
+
+/** Cancels a waiting or ready job immediately, and asks an assigned or running job to stop. */
+function stopJob(state: JobsState, entry: EntryContext, job: JobEntry, reason: string, withoutGrace: boolean): void {
+  if (job.state === 'waiting' || job.state === 'ready') {
+    // A suspended job has no attempt to stop, but passes the lack of a grace period on to the jobs that it has called.
+    requestCancel(state, entry, job, reason, withoutGrace && job.journal !== undefined);
+    finishJob(state, entry, job, 'cancelled');
+  } else if (!job.cancelRequested || (withoutGrace && !job.terminated)) {
+    requestCancel(state, entry, job, reason, withoutGrace);
+  }
+}
+
+/**
+ * Marks a job as being cancelled, without finishing it. If the job has an active attempt, its worker is asked to stop
+ * the attempt.
+ */
+function requestCancel(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  reason: string,
+  withoutGrace = false,
+): void {
+  // A job that was retried below feature level 13 may still be marked from the stop before that retry.
+  if (!job.cancelRequested && state.featureLevel >= CLEAN_RETRIES_LEVEL) job.terminated = false;
+  job.cancelRequested = true;
+  job.cancelReason = reason;
+  job.terminated ||= withoutGrace;
+  if (hasChildren(job)) state.parents.changed.add(job);
+  state.jobs.touch(job);
+  const attempt = job.activeAttempt;
+  emitJobEvent(entry, job, {
+    type: 'cancelRequested',
+    jobId: job.jobId,
+    attempt: attempt?.attempt,
+    workerId: attempt?.workerId,
+    fencingToken: attempt?.fencingToken,
+    ...(withoutGrace ? { terminate: true } : {}),
+  });
+}

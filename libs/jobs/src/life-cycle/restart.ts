@@ -1,0 +1,64 @@
+import type { AttemptReport } from '../model/commands/commands.js';
+import type { EntryContext } from '../model/entry-context.js';
+import type { JobsState } from '../model/jobs-state.js';
+import type { AttemptEnd, Base64 } from '../model/records/job.js';
+import { EMPTY_JOURNAL } from '../model/records/journal.js';
+import { hasMessageFor } from '../model/records/mailbox.js';
+import type { JobEntry } from '../model/storage/job-entry.js';
+import { payloadOf, withPayload } from '../model/storage/payloads.js';
+import { redefineJob } from './redefine-job.js';
+import { replaceJournal, resetTries } from './replace-journal.js';
+import { refuseAttemptEnd } from './suspend.js';
+import { closeActiveAttempt, endWait, finishAttempt } from './transitions.js';
+
+/**
+ * Whether a job that reports success must restart instead. A message for its unique key has arrived since its last
+ * `receive`, and no other job would ever get that message.
+ */
+export function hasMissedMessage({ journal, terms, cancelRequested }: JobEntry): boolean {
+  if (terms.uniqueKey === undefined || cancelRequested) return false;
+  const receive = journal?.entries.findLast(({ kind }) => kind === 'receive');
+  return receive !== undefined && hasMessageFor(journal, receive);
+}
+
+/** Ends the job's active attempt, and makes the job ready to run from the start, without its journal's entries. */
+export function restartAttempt(
+  state: JobsState,
+  entry: EntryContext,
+  job: JobEntry,
+  request: AttemptEnd,
+  { finishedAtMs, restartPayload }: AttemptReport,
+): void {
+  const { errorType: _, ...end } = request;
+  if (job.cancelRequested) {
+    const message = 'it asked to restart while the job was being cancelled';
+    return finishAttempt(state, entry, job, { ...end, outcome: 'cancelled', message }, finishedAtMs);
+  }
+  if (job.spec.task.kind !== 'handler' || job.spec.mode === 'atMostOnce') {
+    const message = 'it asked to restart, which only a handler job can do, and not in mode atMostOnce';
+    return refuseAttemptEnd(state, entry, job, { ...end, message }, finishedAtMs);
+  }
+
+  const message = end.restarted ? 'restarted with an empty journal' : 'restarted, because it has an unread message';
+  const restarted = { ...end, outcome: 'snoozed', message, result: '', restarted: true } as const;
+  closeActiveAttempt(state, entry, job, restarted, finishedAtMs ?? entry.timeMs);
+  job.snoozedAttempts += 1;
+  resetTries(job);
+  const journal = job.journal ?? EMPTY_JOURNAL;
+  const payload = end.restarted && restartPayload;
+  replaceJournal(state, job, {
+    ...journal,
+    entries: [],
+    restarts: (journal.restarts ?? 0) + 1,
+    ...(job.part !== undefined && payload !== undefined && { payload }),
+  });
+  (entry.abandonedCalls ??= []).push({ caller: job, journal });
+  state.parents.childMoved(job, 'ready');
+  endWait(state, entry, job);
+  if (payload !== undefined) replacePayload(state, job, payload);
+}
+
+export function replacePayload(state: JobsState, job: JobEntry, payload: Base64): void {
+  if (payload === payloadOf(job.spec)) return;
+  redefineJob(state, job, { shared: state.specs.share(withPayload(job.spec, payload)), keepsPlace: true });
+}

@@ -1,0 +1,41 @@
+import { isParent } from '../storage/children-entry.js';
+import type { JobSpec } from './job.js';
+import { messageBytes } from './journal-sizes.js';
+import type { Journal, JournalEntry, MailboxMessage } from './journal.js';
+import { EMPTY_JOURNAL } from './journal.js';
+
+// These limits decide what a command does, so changing one needs a new feature level.
+
+export const MAX_MAILBOX_MESSAGES = 1_000;
+/** The most that the topics and data of one job's unread messages may take together. */
+export const MAX_MAILBOX_BYTES = 256 * 1024;
+
+/** Whether a `receive` takes messages of this topic. */
+export function takesTopic({ topics }: JournalEntry, topic: string): boolean {
+  return topics === undefined || topics.includes(topic);
+}
+
+/** Whether the entry is a `receive`, and the mailbox has a message of its topics. */
+export function hasMessageFor(journal: Journal | undefined, entry: JournalEntry): boolean {
+  return entry.kind === 'receive' && journal?.mailbox?.some(({ topic }) => takesTopic(entry, topic)) === true;
+}
+
+export function withMailbox({ mailbox: _, ...journal }: Journal, mailbox: readonly MailboxMessage[]): Journal {
+  return mailbox.length === 0 ? journal : { ...journal, mailbox };
+}
+
+/** Returns the size that counts towards {@link MAX_MAILBOX_BYTES}. */
+export function mailboxBytes(mailbox: readonly MailboxMessage[]): number {
+  return mailbox.reduce((sum, message) => sum + messageBytes(message), 0);
+}
+
+/** Returns a journal with nothing but the unread messages of this one, or undefined if there are none. */
+export function onlyMailbox(journal: Journal | undefined): Journal | undefined {
+  return journal?.mailbox && { ...EMPTY_JOURNAL, mailbox: journal.mailbox };
+}
+
+/** Returns why a job with this spec can never receive a message, or undefined if it can. */
+export function obstacleToMessages(spec: JobSpec): 'noHandler' | 'atMostOnce' | undefined {
+  if (spec.task.kind !== 'handler' || isParent(spec)) return 'noHandler';
+  return spec.mode === 'atMostOnce' ? 'atMostOnce' : undefined;
+}
