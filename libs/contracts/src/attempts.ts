@@ -35,6 +35,7 @@ import {
   JOURNAL_NAME_MAX_CHARACTERS,
   MESSAGE_MAX_CHARACTERS,
   OUTPUT_TAIL_MAX_BYTES,
+  PAYLOAD_MAX_BYTES,
   REPORTS_MAX,
   RESULT_MAX_BYTES,
 } from '@synod/wire';
@@ -108,8 +109,19 @@ function readReport(wire: WireAttemptReport, prefix: string, violations: Violati
     ...(isImageDigest(wire.imageDigest) ? { imageDigest: wire.imageDigest } : {}),
     ...(wire.causedByHost ? { causedByHost: true } : {}),
   };
+  if (wire.end?.restart && report.end?.outcome === 'failed')
+    return Object.assign(report, readRestart(wire.end.restart.payload, report.end));
   const advice = wire.end?.retryAdvice;
   return advice && report.end ? Object.assign(report, readRetryAdvice(advice, report.end)) : report;
+}
+
+/** A payload that is too large fails the attempt, because the worker would resend a refused report forever. */
+function readRestart(payload: Buffer, reported: AttemptEnd): Pick<AttemptReport, 'end' | 'restartPayload'> {
+  const { suspendedOn: _suspendedOn, snoozeMs: _snoozeMs, ...end } = reported;
+  if (payload.length <= PAYLOAD_MAX_BYTES)
+    return { end: { restarted: true, ...end }, restartPayload: base64FromBytes(payload) };
+  const message = `The payload of the restart takes ${payload.length} bytes; at most ${PAYLOAD_MAX_BYTES} are allowed: keep large data in a store.`;
+  return { end: { ...end, message } };
 }
 
 function optionalTime(
@@ -173,21 +185,30 @@ export interface AssignedAttempt extends AttemptRef {
   readonly failedAttempts?: number | undefined;
   /** Set only on the sending side. */
   readonly journal?: Journal | undefined;
+  /** Set if the job was cancelled, and this attempt cleans up. Set only on the sending side. */
+  readonly cleansUp?: true | undefined;
+}
+
+/** What an assignment needs if both the cluster and the worker support journals. */
+export interface JournalSupport {
+  /** The text from which the keys of the handler's steps derive. */
+  readonly scope: string;
+  /** Version 2 adds retries of steps, messages, restarts and cleaning up. */
+  readonly version: 1 | 2;
+  /** The cluster's time, from which the worker computes the rest of a step's back-off. */
+  readonly nowMs: number;
 }
 
 /**
  * Converts an assignment to its wire form. `before` is the previous assignment in the same message. If both are child
  * jobs with the same parent, step and spec, the shared data is not sent again: the spec is omitted, and the input holds
  * only `index` and `item`. `acceptsRetryAdvice` says whether the cluster's feature level allows such advice.
- *
- * `journalScope` is the text from which the keys of a handler's steps derive. It is given if both the cluster and the
- * worker support journals.
  */
 export function assignmentToWire(
   assigned: AssignedAttempt,
   before?: AssignedAttempt,
   acceptsRetryAdvice = false,
-  journalScope?: string,
+  journals?: JournalSupport,
 ): WireAssignmentInput {
   const { spec, input, gpus, failedAttempts = 0 } = assigned;
   const isAlike =
@@ -210,9 +231,14 @@ export function assignmentToWire(
   if (failedAttempts > 0) wire.failedAttempts = failedAttempts;
   if (spec.task.kind !== 'handler') return wire;
   if (acceptsRetryAdvice) wire.acceptsRetryAdvice = true;
-  if (journalScope !== undefined) {
-    wire.journalScope = journalScope;
+  if (journals !== undefined) {
+    wire.journalScope = journals.scope;
     if (assigned.journal !== undefined) wire.journal = replayedEntriesToWire(assigned.journal);
+  }
+  if (journals?.version === 2) {
+    wire.journalVersion = journals.version;
+    if (assigned.journal !== undefined) wire.assignedAtMs = journals.nowMs;
+    if (assigned.cleansUp) wire.cleansUp = true;
   }
   if (spec.retry !== undefined) {
     wire.hasRetryPolicy = true;

@@ -6,6 +6,7 @@ import { describeBacklogRefusal, describeMemoryRefusal } from './describe-backlo
 import { describeBundleRefusal } from './describe-bundle-refusal.js';
 import { describeCapRefusal } from './describe-cap-refusal.js';
 import { describeDeletionRefusal } from './describe-deletion-refusal.js';
+import { describeFullMailbox, describeUndeliverable } from './describe-message-refusal.js';
 import { describeRetryRefusal } from './describe-retry-refusal.js';
 import { describeSecretRefusal } from './describe-secret-refusal.js';
 import { conflictText } from './definition-conflicts.js';
@@ -188,6 +189,17 @@ function describeRefusal(refusal: CommandRefusal): StatusDescription {
         `Job ${refusal.jobId} waits for the jobs of its call "${refusal.name}", so it can't be retried or delayed. Retry or cancel those jobs instead. To see them, run: synod job show ${refusal.jobId}`,
         { metadata: { jobId: refusal.jobId, state: 'waiting' } },
       );
+    case 'jobAwaitsMessage':
+      return status(
+        'FAILED_PRECONDITION',
+        'JOB_STATE_UNFIT',
+        `Job ${refusal.jobId} waits for a message in "${refusal.name}", so it can't be retried or delayed. To end its wait, run: synod job send ${refusal.jobId} TOPIC`,
+        { metadata: { jobId: refusal.jobId, state: 'waiting' } },
+      );
+    case 'mailboxFull':
+      return describeFullMailbox(refusal);
+    case 'messageUndeliverable':
+      return describeUndeliverable(refusal);
     case 'retryRefused':
       return describeRetryRefusal(refusal);
     case 'uniqueKeyTaken':

@@ -39,6 +39,13 @@ function messageOf({ jobId, cause, names, nameCount }: RetryRefusal): string {
       return `The retry of ${jobId} would bring back more called jobs than one request can. First retry some of those jobs with synod job retry ID, or call them all again with: synod job retry ${jobId} --from NAME`;
     case 'calledJobsChanged':
       return `Jobs that ${jobId} has called were moved or deleted during its retry, which has changed nothing. Try again.`;
+    case 'cleanedUp': {
+      const subject =
+        nameCount === 0
+          ? `Job ${jobId}, or one of its child jobs, has`
+          : `Jobs that ${jobId} has called (${listed}) have`;
+      return `${subject} cleaned up after a cancellation, so a plain retry would continue work that was undone. To run the durable steps again from one of them, add --from NAME. To run them all again: synod job retry ${jobId} --fresh`;
+    }
     default:
       return unreachable(cause);
   }

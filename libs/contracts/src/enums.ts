@@ -43,6 +43,7 @@ export const overlapPolicies = enumCodec(ENUM_NAMES.OverlapPolicy);
 export const placementPolicies = enumCodec(ENUM_NAMES.PlacementPolicy);
 export const placementVerdicts = enumCodec(ENUM_NAMES.PlacementVerdict);
 export const pullPolicies = enumCodec(ENUM_NAMES.PullPolicy);
+export const journalEntryKinds = enumCodec(ENUM_NAMES.JournalEntryKind);
 export const waitReasons = enumCodec(ENUM_NAMES.WaitReason);
 export const workerChanges = enumCodec(ENUM_NAMES.WorkerChange);
 export const workerSchedulings = enumCodec(ENUM_NAMES.WorkerScheduling);

@@ -103,3 +103,75 @@ const BODIES: readonly Command[] = [
 export const GOLDEN_JOURNAL_COMMANDS: readonly GoldenCommand[] = BODIES.map((body) =>
   golden(body, JSON.stringify(body)),
 );
+
+const V2_ENTRIES: readonly JournalWrite['entry'][] = [
+  { kind: 'step', name: 'charge', durationMs: 3, value: '', error, isCaught: false, tries: 2, retryInMs: 4_000 },
+  { kind: 'call', name: 'label', specs: [called], isList: true, fingerprints: ['a1.b2'] },
+  { kind: 'receive', name: 'next', topics: ['add'], max: 10, timeoutMs: 0 },
+  { kind: 'caught', name: 'label' },
+  { kind: 'cancelled', name: 'next', entryKind: 'receive' },
+];
+
+const message = { topic: 'add', data: '1', sentAtMs: 5, order: 1 };
+
+const v2Journal: Journal = {
+  entries: [
+    { name: 'next', kind: 'receive', state: 'succeeded', ...times, value: '', topics: ['add'], messages: [message] },
+    {
+      name: 'charge',
+      kind: 'step',
+      state: 'failed',
+      ...times,
+      value: '',
+      error,
+      tries: 2,
+      caught: true,
+      cancelled: true,
+    },
+    {
+      name: 'label',
+      kind: 'call',
+      state: 'waiting',
+      ...times,
+      value: '',
+      children: [{ result: '', fingerprint: 'a1.b2' }],
+    },
+  ],
+  keptSignals: [],
+  mailbox: [{ ...message, order: 2 }],
+  restarts: 3,
+  payload: 'e30=',
+  cleanUp: { state: 'timedOut', deadlineMs: 9, afterAttempt: 1 },
+};
+
+const { suspendedOn: _, ...failure } = suspension;
+
+const V2_BODIES: readonly Command[] = [
+  { type: 'writeJournal', workerId: 'w1', incarnation: 2, writes: V2_ENTRIES.map((entry) => ({ ...ref, entry })) },
+  {
+    type: 'reportAttempts',
+    workerId: 'w1',
+    incarnation: 2,
+    reports: [
+      { ...ref, startedAtMs: 1, finishedAtMs: 2, end: { ...failure, restarted: true }, restartPayload: 'e30=' },
+    ],
+  },
+  { type: 'retryJob', jobId: 'j1', ifRevision: 4, part: 1, childJournal: v2Journal },
+  { type: 'cancelJob', jobId: 'j1', reason: '', force: true },
+  { type: 'sendMessage', jobId: 'j1', topic: 'add', data: '', idempotencyKey: '' },
+  {
+    type: 'sendMessage',
+    jobId: '',
+    job: { ...called, uniqueKey: 'cart-7', cleanUpTimeoutMs: 60_000 },
+    topic: 'add',
+    data: '1',
+    idempotencyKey: 'k',
+    idempotencyKeyLifetimeMs: 60_000,
+    source: { submitter: 'anna@web1', file: '' },
+  },
+];
+
+// Sample commands for messages, restarts, retries of steps and cleaning up.
+export const GOLDEN_JOURNAL_V2_COMMANDS: readonly GoldenCommand[] = V2_BODIES.map((body) =>
+  golden(body, JSON.stringify(body)),
+);

@@ -210,6 +210,8 @@ export type { ChatKind, Receiver } from './notifications.js';
 export { resourceProblem } from './demands.js';
 export { readStepsAhead } from './job-spec.js';
 export { changedValuesFromWire, checkScheduleValues, isMissingValue } from './parameter-values.js';
+export { sendMessageFromWire } from './messages.js';
+export type { JournalSupport } from './attempts.js';
 export { checkSignalName, signalRequestFromWire } from './signals.js';
 export type { SignalRequest } from './signals.js';
 export { memoryLimitText, moreMemoryAdvice } from './describe-backlog-refusal.js';

@@ -14,13 +14,15 @@ import type { WireJobInput, WireStepStatusInput } from '@synod/wire';
 import { attemptToWire } from './attempts.js';
 import { jobStates, waitReasons } from './enums.js';
 import { jobSpecToWire } from './job-spec.js';
-import { journalSummary, journalToWire } from './journals.js';
+import { cleanUpToWire, journalSummary, journalToWire } from './journals.js';
+import type { ShownJournal } from './journals.js';
 import { childrenToWire } from './child-jobs.js';
 import { fitsReply, withoutSteps } from './reply-sizes.js';
 import { awaitedRunToWire } from './awaited-runs.js';
 
 /** A job's record, or what stands for a child job that has none. */
 export type ShownJob = JobRecord & {
+  readonly journal?: ShownJournal;
   readonly skipped?: true;
   readonly attemptsNotKept?: true;
   /** Set in the summary of a job with a journal, which lacks the attempts and entries that its times come from. */
@@ -87,6 +89,7 @@ function convertJob(record: ShownJob, spec: JobSpec): WireJobInput {
   if (record.signal !== undefined) wire.signal = record.signal;
   const journal = journalToWire(record);
   if (journal !== undefined) wire.journal = journal;
+  if (record.journal?.cleanUp !== undefined) wire.cleanUp = cleanUpToWire(record.journal.cleanUp);
   if (record.calledBy !== undefined) {
     const { jobId, name, index } = record.calledBy;
     wire.calledBy = { jobId, name, index };

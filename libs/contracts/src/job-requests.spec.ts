@@ -61,15 +61,14 @@ describe('SubmitJobs', () => {
 
 describe('other requests', () => {
   it('CancelJob needs a job id, and keeps the reason', () => {
-    expect(cancelJobFromWire({ jobId: 'j', reason: 'r', ifRevision: '0' })).toEqual({
+    expect(cancelJobFromWire({ jobId: 'j', reason: 'r', ifRevision: '0', force: false })).toEqual({
       type: 'cancelJob',
       jobId: 'j',
       reason: 'r',
     });
-    expect(violatedFields(() => cancelJobFromWire({ jobId: '', reason: 'r'.repeat(2_001), ifRevision: '0' }))).toEqual([
-      'job_id',
-      'reason',
-    ]);
+    expect(
+      violatedFields(() => cancelJobFromWire({ jobId: '', reason: 'r'.repeat(2_001), ifRevision: '0', force: false })),
+    ).toEqual(['job_id', 'reason']);
     expect(violatedFields(() => jobIdFromWire({ jobId: 'a b' }))).toEqual(['job_id']);
   });
 

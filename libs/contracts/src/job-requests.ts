@@ -183,7 +183,8 @@ export class SubmissionReader {
   }
 }
 
-function readKey(
+/** Validates a request's idempotency key and the key's lifetime. */
+export function readKey(
   request: { readonly idempotencyKey: string; readonly idempotencyKeyLifetimeMs?: string },
   violations: Violations,
 ): Pick<SubmitJobs, 'idempotencyKey' | 'idempotencyKeyLifetimeMs'> {
@@ -218,7 +219,13 @@ export function cancelJobFromWire(request: WireCancelJobRequest): CancelJob {
   const reason = violations.text('', 'reason', request.reason, REASON_RULE);
   const ifRevision = readRevision(request.ifRevision, violations);
   violations.throwIfAny();
-  return { type: 'cancelJob', jobId, reason, ...(ifRevision === undefined ? {} : { ifRevision }) };
+  return {
+    type: 'cancelJob',
+    jobId,
+    reason,
+    ...(ifRevision === undefined ? {} : { ifRevision }),
+    ...(request.force && { force: true }),
+  };
 }
 
 export function retryJobFromWire(

@@ -89,10 +89,12 @@ export function deleteJobsFromWire(request: WireDeleteJobsRequest): Selection {
   return selectionOf(request, new Violations());
 }
 
-export function cancelJobsFromWire(request: WireCancelJobsRequest): Selection & { readonly reason: string } {
+export function cancelJobsFromWire(
+  request: WireCancelJobsRequest,
+): Selection & { readonly reason: string; readonly force: boolean } {
   const violations = new Violations();
   const reason = violations.text('', 'reason', request.reason, REASON_RULE);
-  return { reason, ...selectionOf(request, violations) };
+  return { reason, force: request.force, ...selectionOf(request, violations) };
 }
 
 export function changeJobsFromWire(request: WireChangeJobsRequest): Selection & Pick<ChangeJob, 'priority' | 'queue'> {

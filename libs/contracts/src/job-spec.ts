@@ -112,6 +112,7 @@ const readFields = messageReader<Omit<JobSpec, Apart>>(
     limitKey: orNone(text(LIMIT_KEY_RULE)),
     uniqueKey: orNone(text(UNIQUE_KEY_RULE)),
     maxDelayMs: orNone(span(DELAY_MAX_MS)),
+    cleanUpTimeoutMs: orNone(span(DELAY_MAX_MS)),
     array: inside(readArraySpec),
     resources: wantedResources,
     constraints,
@@ -169,6 +170,7 @@ export function readJobSpec(
   checkTogether(spec, prefix, violations);
   checkUniqueness(spec, prefix, violations);
   checkPoll(spec, prefix, violations);
+  if (spec.cleanUpTimeoutMs !== undefined) checkCleanUp(spec, prefix, violations);
   if (step !== undefined) refuseUniqueKey(spec, 'step', prefix, violations);
   checkArray(spec, isLoop, prefix, violations);
   if (task.kind === 'wait') {
@@ -218,6 +220,18 @@ function checkTogether(spec: JobSpec, prefix: string, violations: Violations): v
   if ((placement === 'consistentHash' || placement === 'boundedHash') && spec.placementKey === '') {
     const policy = placement === 'boundedHash' ? 'BOUNDED_HASH' : 'CONSISTENT_HASH';
     violations.add(prefix, 'placement_key', `is needed for ${policy}: give the key by which jobs stay together`);
+  }
+}
+
+function checkCleanUp({ task, mode }: JobSpec, prefix: string, violations: Violations): void {
+  const field = 'clean_up_timeout_ms';
+  if (task.kind === 'workflow') {
+    violations.add(prefix, field, 'is not for a workflow as a whole: give it to the steps that run handlers');
+  } else if (task.kind !== 'handler') {
+    const advice = task.kind === 'exec' ? 'a command cleans up in its grace period after SIGTERM' : 'remove it';
+    violations.add(prefix, field, `is only for handlers with durable steps: ${advice}`);
+  } else if (mode === 'atMostOnce') {
+    violations.add(prefix, field, 'asks to run the job again, which mode AT_MOST_ONCE forbids: keep one of the two');
   }
 }
 

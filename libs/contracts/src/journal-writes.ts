@@ -1,6 +1,16 @@
 import { isJson } from '@synod/jobs';
-import type { CallWrite, JobId, JournalError, JournalWrite, SignalWrite, StepWrite } from '@synod/jobs';
+import type {
+  CallWrite,
+  CancelledWrite,
+  JobId,
+  JournalError,
+  JournalWrite,
+  ReceiveWrite,
+  SignalWrite,
+  StepWrite,
+} from '@synod/jobs';
 import {
+  CALL_FINGERPRINT_MAX_CHARACTERS,
   CALLED_JOBS_MAX,
   DELAY_MAX_MS,
   ERROR_TYPE_MAX_CHARACTERS,
@@ -8,19 +18,24 @@ import {
   JOURNAL_NAME_MAX_CHARACTERS,
   JOURNAL_VALUE_MAX_BYTES,
   JOURNAL_WRITES_MAX,
+  MAILBOX_MAX_MESSAGES,
   MESSAGE_MAX_CHARACTERS,
+  RECEIVE_TOPICS_MAX,
 } from '@synod/wire';
 import type { WireJobSpec, WireJournalError, WireJournalWrite } from '@synod/wire';
 import { attemptRefFromWire } from './attempts.js';
+import { journalEntryKinds } from './enums.js';
 import { ContractError } from './errors.js';
 import { readJobSpec } from './job-spec.js';
 import type { SpecDefaults } from './job-spec.js';
 import { SUBMIT_MAX_BYTES } from './limits.js';
+import { readTopic } from './messages.js';
 import { SIGNAL_NAME_PATTERN } from './signals.js';
 import { boundOf, specBytes, specBytesBound } from './spec-bytes.js';
 import { shown, Violations } from './violations.js';
 
 const NAME_PATTERN = new RegExp(`^\\P{Cc}{1,${JOURNAL_NAME_MAX_CHARACTERS}}$`, 'u');
+const FINGERPRINT_PATTERN = new RegExp(`^[ -~]{1,${CALL_FINGERPRINT_MAX_CHARACTERS}}$`);
 const PROMPT_MAX_CHARACTERS = 1_000;
 /** The most that a write takes in the log beside its entry: its field names, ids and numbers. */
 const WRITE_FRAME_BYTES = 200;
@@ -60,7 +75,10 @@ export function journalWritesFromWire(wires: readonly WireJournalWrite[], defaul
 /** An upper bound for the size of a write in the log, computed without encoding the write. */
 export function journalWriteBytesBound({ entry }: JournalWrite): number {
   if (entry.kind !== 'call') return WRITE_FRAME_BYTES + boundOf(entry);
-  return entry.specs.reduce((sum, spec) => sum + specBytesBound(spec), WRITE_FRAME_BYTES + boundOf([entry.name]));
+  return entry.specs.reduce(
+    (sum, spec) => sum + specBytesBound(spec),
+    WRITE_FRAME_BYTES + boundOf({ ...entry, specs: [] }),
+  );
 }
 
 const NO_ATTEMPT = { jobId: '', attempt: 0, fencingToken: '0' };
@@ -78,7 +96,7 @@ function readWrite(wire: WireJournalWrite, defaults: CallDefaults): JournalWrite
 }
 
 function readEntry(
-  { name, step, sleepMs, signal, call }: WireJournalWrite,
+  { name, step, sleepMs, signal, call, receive, caught, cancelled }: WireJournalWrite,
   jobId: JobId,
   defaults: CallDefaults,
   violations: Violations,
@@ -87,11 +105,19 @@ function readEntry(
   if (signal) return readSignalWait(name, signal, violations);
   if (call) return readCall(name, call, defaults.queueOf(jobId) ?? '', defaults.ofQueue, violations);
   if (sleepMs !== undefined) return { kind: 'sleep', name, sleepMs: readWaitMs('sleep_ms', sleepMs, violations) };
+  if (receive) return readReceive(name, receive, violations);
+  if (caught) return { kind: 'caught', name };
+  if (cancelled !== undefined) return readCancelled(name, cancelled);
   return undefined;
 }
 
+function readCancelled(name: string, kind: WireJournalWrite['cancelled']): CancelledWrite | undefined {
+  const entryKind = journalEntryKinds.fromWire(kind);
+  return entryKind && { kind: 'cancelled', name, entryKind };
+}
+
 function readStep(name: string, wire: NonNullable<WireJournalWrite['step']>, violations: Violations): StepWrite {
-  const { value, isCaught } = wire;
+  const { value, isCaught, tries, retryInMs } = wire;
   const sizeBytes = Buffer.byteLength(value);
   if (sizeBytes > JOURNAL_VALUE_MAX_BYTES) {
     const most = `at most ${JOURNAL_VALUE_MAX_BYTES} are allowed: keep large data in a store, and return its address`;
@@ -101,8 +127,12 @@ function readStep(name: string, wire: NonNullable<WireJournalWrite['step']>, vio
   }
   // The duration is only for display, so a wrong clock on the worker must not cost the step's result.
   const durationMs = Math.min(Number(wire.durationMs), DELAY_MAX_MS);
-  if (!wire.error) return { kind: 'step', name, durationMs, value, isCaught: false };
-  return { kind: 'step', name, durationMs, value: '', error: readError(wire.error), isCaught };
+  const step: StepWrite = wire.error
+    ? { kind: 'step', name, durationMs, value: '', error: readError(wire.error), isCaught: isCaught && !tries }
+    : { kind: 'step', name, durationMs, value, isCaught: false };
+  if (retryInMs === undefined) return tries ? { tries, ...step } : step;
+  if (!tries || !wire.error) violations.add('', 'retry_in_ms', 'is only for a failed try: give tries and error too');
+  return { tries, retryInMs: readWaitMs('retry_in_ms', retryInMs, violations), ...step };
 }
 
 /** Texts that are too long are cut, because refusing the write would replace the step's own error with another. */
@@ -128,15 +158,32 @@ function readSignalWait(
   return { kind: 'signal', name, timeoutMs: readWaitMs('timeout_ms', timeoutMs, violations), prompt };
 }
 
+function readReceive(
+  name: string,
+  { topics, max, timeoutMs }: NonNullable<WireJournalWrite['receive']>,
+  violations: Violations,
+): ReceiveWrite {
+  violations.list('', 'topics', topics, RECEIVE_TOPICS_MAX);
+  violations.throwIfAny();
+  return {
+    kind: 'receive',
+    name,
+    topics: topics.map((topic, index) => readTopic(`topics[${index}]`, topic, violations)),
+    max: violations.integer('', 'max', max, { min: 1, max: MAILBOX_MAX_MESSAGES, fallback: 1 }),
+    ...(timeoutMs !== undefined && { timeoutMs: readWaitMs('timeout_ms', timeoutMs, violations) }),
+  };
+}
+
 function readCall(
   name: string,
-  { specs: wires, isList }: NonNullable<WireJournalWrite['call']>,
+  { specs: wires, isList, fingerprints }: NonNullable<WireJournalWrite['call']>,
   callerQueue: string,
   defaults: SpecDefaults,
   violations: Violations,
 ): CallWrite {
   violations.list('', 'jobs', wires, CALLED_JOBS_MAX);
   if (!isList && wires.length !== 1) violations.add('', 'jobs', `must be exactly one job, not ${wires.length}`);
+  if (fingerprints.length > 0) checkFingerprints(fingerprints, wires.length, violations);
   const fieldOf = (index: number): string => (isList ? `jobs[${index}]` : 'job');
   wires.forEach((wire, index) => refuseNestedJobs(wire, fieldOf(index), violations));
   violations.throwIfAny();
@@ -144,13 +191,25 @@ function readCall(
     readJobSpec({ ...wire, queue: wire.queue || callerQueue }, fieldOf(index), violations, defaults),
   );
   violations.throwIfAny();
-  const call: CallWrite = { kind: 'call', name, specs, isList };
+  const call: CallWrite = { kind: 'call', name, specs, isList, ...(fingerprints.length > 0 && { fingerprints }) };
   if (specs.reduce((sum, spec) => sum + specBytesBound(spec), 0) <= SUBMIT_MAX_BYTES) return call;
   const sizeBytes = specs.reduce((sum, spec) => sum + specBytes(spec), 0);
   if (sizeBytes > SUBMIT_MAX_BYTES) {
     violations.add('', 'jobs', `take ${sizeBytes} bytes; at most ${SUBMIT_MAX_BYTES} are allowed: make several calls`);
   }
   return call;
+}
+
+function checkFingerprints(fingerprints: readonly string[], jobCount: number, violations: Violations): void {
+  if (fingerprints.length !== jobCount) {
+    violations.add('', 'fingerprints', `has ${fingerprints.length} items for ${jobCount} jobs: give one for each job`);
+  } else if (!fingerprints.every((fingerprint) => FINGERPRINT_PATTERN.test(fingerprint))) {
+    violations.add(
+      '',
+      'fingerprints',
+      `must each have 1 to ${CALL_FINGERPRINT_MAX_CHARACTERS} printable ASCII characters`,
+    );
+  }
 }
 
 /**

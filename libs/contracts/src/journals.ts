@@ -1,24 +1,82 @@
 import { awaitedEntry, hidesJournal, journalWithoutValues, withoutSecretResults } from '@synod/jobs';
-import type { JobRecord, Journal, JournalEntry, JournalWriteResult, KeptSignal } from '@synod/jobs';
+import type {
+  CleanUp,
+  JobSpec,
+  Journal,
+  JournalEntry,
+  JournalWriteResult,
+  KeptSignal,
+  MailboxMessage,
+} from '@synod/jobs';
 import { ENUM_NAMES } from '@synod/wire';
-import type { WireJournalAnswerInput, WireJournalEntryInput, WireJournalInput } from '@synod/wire';
+import type {
+  WireCleanUpInput,
+  WireJournalAnswerInput,
+  WireJournalEntryInput,
+  WireJournalInput,
+  WireMailboxMessageInput,
+} from '@synod/wire';
 import { bytesFromBase64 } from './base64.js';
 import { jobStates } from './enums.js';
 
+/** A job's journal, or its summary. A summary has only the number of unread messages. */
+export type ShownJournal = Journal & { readonly unreadCount?: number };
+
 /** Converts a job's journal for API responses. Returns undefined if the journal has nothing to show. */
-export function journalToWire({ spec, journal }: Pick<JobRecord, 'spec' | 'journal'>): WireJournalInput | undefined {
-  if (journal === undefined || journal.entries.length + journal.keptSignals.length === 0) return undefined;
+export function journalToWire({
+  spec,
+  journal,
+}: {
+  readonly spec: JobSpec;
+  readonly journal?: ShownJournal;
+}): WireJournalInput | undefined {
+  if (journal === undefined) return undefined;
+  const { restarts } = journal;
+  const unreadCount = countUnread(journal);
+  if (journal.entries.length + journal.keptSignals.length + unreadCount === 0 && restarts === undefined)
+    return undefined;
   const hidden = hidesJournal(spec);
-  const { entries, keptSignals, waitsFor } = hidden ? journalWithoutValues(journal) : withoutSecretResults(journal);
-  return { entries: [...entries.map(journalEntryToWire), ...keptSignals.map(keptSignalToWire)], waitsFor, hidden };
+  const { entries, keptSignals, waitsFor, mailbox } = hidden
+    ? journalWithoutValues(journal)
+    : withoutSecretResults(journal);
+  return {
+    entries: [...entries.map(withoutFingerprints).map(journalEntryToWire), ...keptSignals.map(keptSignalToWire)],
+    waitsFor,
+    hidden,
+    unreadMessages: mailbox?.map(messageToWire),
+    unreadCount: unreadCount > 0 ? unreadCount : undefined,
+    restarts,
+  };
 }
 
-/** Reduces a journal to what a table shows: the entry that the job waits for, without its children. */
-export function journalSummary(journal: Journal): Journal {
+export function cleanUpToWire({ state, deadlineMs }: CleanUp): WireCleanUpInput {
+  return { state: ENUM_NAMES.CleanUpState[state], deadlineMs };
+}
+
+/** Reduces a journal to what a table shows: its counts, its clean-up, and the awaited entry without its children. */
+export function journalSummary(journal: ShownJournal): ShownJournal {
+  const { restarts, cleanUp } = journal;
+  const summary = {
+    entries: [],
+    keptSignals: [],
+    unreadCount: countUnread(journal),
+    ...(restarts !== undefined && { restarts }),
+    ...(cleanUp && { cleanUp }),
+  };
   const awaited = awaitedEntry(journal);
-  if (awaited === undefined) return { entries: [], keptSignals: [] };
+  if (awaited === undefined) return summary;
   const { children: _, ...entry } = awaited;
-  return { entries: [entry], keptSignals: [], waitsFor: entry.name };
+  return { ...summary, entries: [entry], waitsFor: entry.name };
+}
+
+function countUnread({ mailbox, unreadCount }: ShownJournal): number {
+  return unreadCount ?? mailbox?.length ?? 0;
+}
+
+/** A fingerprint is a hash of a called job's payload, so it would let a user test guesses of a secret payload. */
+function withoutFingerprints(entry: JournalEntry): JournalEntry {
+  const { children } = entry;
+  return children ? { ...entry, children: children.map(({ fingerprint: _, ...child }) => child) } : entry;
 }
 
 /** Converts the entries that an attempt gets with its assignment. Interrupted steps are left out, and so run again. */
@@ -26,6 +84,7 @@ export function replayedEntriesToWire({ entries }: Journal): WireJournalEntryInp
   return entries.filter(({ state }) => state !== 'interrupted').map(journalEntryToWire);
 }
 
+/** Converts an entry with everything that the job's worker needs, including secret values. */
 export function journalEntryToWire(entry: JournalEntry): WireJournalEntryInput {
   return {
     name: entry.name,
@@ -39,13 +98,23 @@ export function journalEntryToWire(entry: JournalEntry): WireJournalEntryInput {
     untilMs: entry.untilMs,
     prompt: entry.prompt,
     signal: entry.signal,
-    children: entry.children?.map(({ jobId, state, result, error }) => ({
+    children: entry.children?.map(({ jobId, state, result, error, fingerprint }) => ({
       jobId,
       state: state && jobStates.toWire[state],
       result: bytesFromBase64(result),
       error,
+      fingerprint,
     })),
+    tries: entry.tries,
+    caught: entry.caught,
+    cancelled: entry.cancelled,
+    topics: entry.topics,
+    messages: entry.messages?.map(messageToWire),
   };
+}
+
+function messageToWire({ topic, data, sentAtMs }: MailboxMessage): WireMailboxMessageInput {
+  return { topic, data, sentAtMs };
 }
 
 function keptSignalToWire({ name, signal }: KeptSignal): WireJournalEntryInput {

@@ -13,7 +13,7 @@ import { GOLDEN_LEVEL_5_COMMANDS } from './golden-level-5.spec-support.js';
 import { GOLDEN_LEVEL_7_COMMANDS } from './golden-level-7.spec-support.js';
 import { GOLDEN_NOTIFICATION_COMMANDS } from './golden-notifications.spec-support.js';
 import { GOLDEN_SCHEDULE_COMMANDS } from './golden-schedules.spec-support.js';
-import { GOLDEN_JOURNAL_COMMANDS } from './golden-journals.spec-support.js';
+import { GOLDEN_JOURNAL_COMMANDS, GOLDEN_JOURNAL_V2_COMMANDS } from './golden-journals.spec-support.js';
 import { GOLDEN_SECRET_COMMANDS } from './golden-secrets.spec-support.js';
 import { GOLDEN_SIGNAL_COMMANDS } from './golden-signals.spec-support.js';
 import { GOLDEN_STAGING_COMMANDS } from './golden-staging.spec-support.js';
@@ -55,6 +55,7 @@ const GOLDEN = [
   ...GOLDEN_SECRET_COMMANDS,
   ...GOLDEN_JOURNAL_COMMANDS,
   ...GOLDEN_CLUSTER_TIME_COMMANDS,
+  ...GOLDEN_JOURNAL_V2_COMMANDS,
 ];
 /**
  * The expected output of `encodeCommand` for each sample command, one per line. Comparing with it detects accidental

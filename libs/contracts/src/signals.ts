@@ -75,7 +75,7 @@ export function signalRequestFromWire(request: WireSignalJobRequest): SignalRequ
   const read = {
     jobId: violations.text('', 'job_id', request.jobId, SIGNAL_TARGET_RULE),
     rejected: request.reject,
-    data: readData(request.data, violations),
+    data: readJsonData(request.data, violations),
     reason: violations.text('', 'reason', request.reason, SIGNAL_REASON_RULE),
     sender: violations.text('', 'sender', request.sender, SUBMITTER_RULE),
     idempotencyKey: violations.text('', 'idempotency_key', request.idempotencyKey, IDEMPOTENCY_KEY_RULE),
@@ -96,7 +96,8 @@ export function checkSignalName(name: string): void {
   violations.throwIfAny();
 }
 
-function readData(data: string, violations: Violations): string {
+/** Validates the data of a signal or a message, which is JSON text or empty. */
+export function readJsonData(data: string, violations: Violations): string {
   const sizeBytes = Buffer.byteLength(data);
   if (sizeBytes > RESULT_MAX_BYTES) {
     const most = `at most ${RESULT_MAX_BYTES} are allowed: keep large data in a store, and pass its address`;

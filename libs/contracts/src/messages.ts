@@ -1,0 +1,70 @@
+import type { JobSpec, SendMessage } from '@synod/jobs';
+import { TOPIC_MAX_CHARACTERS } from '@synod/wire';
+import type { WireJobSpec, WireSendMessageRequest } from '@synod/wire';
+import { readKey } from './job-requests.js';
+import { readSource } from './job-source.js';
+import { CLUSTER_DEFAULTS, readJobSpec } from './job-spec.js';
+import type { SpecDefaults } from './job-spec.js';
+import { JOB_ID_RULE } from './rules.js';
+import { readJsonData } from './signals.js';
+import { Violations } from './violations.js';
+
+const TOPIC_PATTERN = new RegExp(`^\\P{Cc}{1,${TOPIC_MAX_CHARACTERS}}$`, 'u');
+
+/** Validates a SendMessage request. The command's `jobId` is as the caller wrote it. Throws `invalidRequest`. */
+export function sendMessageFromWire(
+  request: WireSendMessageRequest,
+  defaults: SpecDefaults = CLUSTER_DEFAULTS,
+): SendMessage {
+  const violations = new Violations();
+  const jobId = violations.text('', 'job_id', request.jobId, { ...JOB_ID_RULE, required: false });
+  if (jobId !== '' && request.spec) violations.add('', 'spec', 'is given together with job_id: keep one');
+  if (jobId === '' && !request.spec)
+    violations.add('', 'job_id', 'is missing: give it, or the spec of a job with a unique key');
+  const job = request.spec && readRecipient(request.spec, defaults, violations);
+  const command: SendMessage = {
+    type: 'sendMessage',
+    jobId,
+    topic: readTopic('topic', request.topic, violations),
+    data: readJsonData(request.data, violations),
+    ...readKey(request, violations),
+    ...(job && { job, ...readSource(request, violations) }),
+  };
+  violations.throwIfAny();
+  return command;
+}
+
+export function readTopic(field: string, topic: string, violations: Violations): string {
+  if (!TOPIC_PATTERN.test(topic)) {
+    violations.add('', field, `must have 1 to ${TOPIC_MAX_CHARACTERS} characters, and no control characters`);
+  }
+  return topic;
+}
+
+/** Validates the job that is created if its unique key has none. */
+function readRecipient(wire: WireJobSpec, defaults: SpecDefaults, violations: Violations): JobSpec | undefined {
+  // This check comes before the conversion, which is slow for a workflow.
+  if (!wire.handler) {
+    violations.add('spec', 'handler', 'is missing: only a handler can receive messages');
+    return undefined;
+  }
+  const spec = readJobSpec(wire, 'spec', violations, defaults);
+  if (spec.uniqueKey === undefined) {
+    violations.add(
+      'spec',
+      'unique_key',
+      'is missing: give the key of the job that gets the message, or send to a job id',
+    );
+  }
+  if (spec.array !== undefined || spec.broadcast) {
+    violations.add(
+      'spec',
+      spec.broadcast ? 'broadcast' : 'array',
+      'creates several jobs, but a message goes to one: remove it',
+    );
+  }
+  if (spec.mode === 'atMostOnce') {
+    violations.add('spec', 'mode', 'is AT_MOST_ONCE, in which a handler cannot wait for messages: choose another mode');
+  }
+  return spec;
+}
