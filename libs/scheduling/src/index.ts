@@ -15,3 +15,4 @@ export { pendingReasonOfTurn } from './explain/child-job-reasons.js';
 export { searchWorkers } from './explain/worker-search.js';
 export { hasDemands, SubmissionPlan } from './preview/plan-submission.js';
 export { startableJobs } from './startable-jobs.js';
+export { journalNotes } from './explain/journal-notes.js';

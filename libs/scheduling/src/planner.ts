@@ -1,6 +1,6 @@
 import { assert } from '@synod/base';
 import type { RingOptions } from '@synod/hashing';
-import { isSchedulable, placementOf, workerFits } from '@synod/jobs';
+import { isSchedulable, placementOf, specToPlace, workerFits } from '@synod/jobs';
 import type { JobSpec, JobsView, ProposedAssignment, ReadyClass, ReadyJob, WorkerRecord } from '@synod/jobs';
 import { futureJobClass, mayStartAtOnce } from './future-job.js';
 import { ClassMerge } from './order/class-merge.js';
@@ -190,7 +190,8 @@ export class Planner {
     if (rivals === undefined || rivals.some(({ queue }) => queue === spec.queue)) return undefined;
 
     this.plannedSubmissions += 1;
-    const readyClass = futureJobClass(spec, `submission ${this.plannedSubmissions}`);
+    const needs = spec.cleanUpTimeoutMs === undefined ? spec : specToPlace({ spec });
+    const readyClass = futureJobClass(needs, `submission ${this.plannedSubmissions}`);
     const round = this.beginRound(view, eligible);
     let workerIndex = this.chooseWorker(round, readyClass, readyClass.first(), []);
     if (workerIndex === undefined) {

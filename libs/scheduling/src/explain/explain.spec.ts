@@ -234,6 +234,8 @@ const CODES: Readonly<
       | 'signal'
       | 'sleep'
       | 'call'
+      | 'message'
+      | 'stepBackOff'
       | 'snooze'
       | 'uniqueKey'
     >,

@@ -1,6 +1,7 @@
 import { awaitedEntry, specToPlace, waitProperties } from '@synod/jobs';
 import type { ChildrenRecord, JobRecord, JobsView, JobState } from '@synod/jobs';
 import { awaitedRunReason } from './awaited-run-reason.js';
+import { journalNotes } from './journal-notes.js';
 import { orderReasons } from './order-reasons.js';
 import { cleanUpText, postponedReasons, progressText, sampleChildren } from './child-job-reasons.js';
 import { limitReasons, pauseReasons, reindexReasons } from './queue-reasons.js';
@@ -46,7 +47,7 @@ export function explainJob(
   const hindrances = pendingReasonsOf(view, job, isReachable, nowMs);
   const hasPlace = job.state === 'ready' && hindrances.every(({ code }) => code !== 'queueReindexing');
   const jobsBefore = hasPlace ? (view.readyPlace(jobId)?.jobsBefore ?? 0) : undefined;
-  return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances), hindrances };
+  return { state: job.state, jobsBefore, summary: summaryOf(job, hindrances) + journalNotes(job), hindrances };
 }
 
 /** Explains a running workflow or array by the pending reasons of its child jobs. */
@@ -77,7 +78,7 @@ function explainParent(
   // The parent is not stalled if a child job has no pending reason, or waits only for called jobs that have none.
   if (isWorking || ofChildren.some(({ reasons }) => reasons.every(({ code }) => code === 'call')))
     return { ...explanation, summary: `${progress}; ${reason}` };
-  const stalledBy = main.code === 'signal' ? `${reason}; run: ${main.remedy}` : reason;
+  const stalledBy = main.code === 'signal' || main.code === 'message' ? `${reason}; run: ${main.remedy}` : reason;
   return { ...explanation, summary: `${progress}; no child job can start: ${reason}`, stalledBy };
 }
 
@@ -164,6 +165,8 @@ const WAITS: ReadonlySet<PendingReason['code']> = new Set([
   'signal',
   'sleep',
   'call',
+  'message',
+  'stepBackOff',
   'scheduleRun',
   'uniqueKey',
 ]);

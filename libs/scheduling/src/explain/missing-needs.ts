@@ -28,6 +28,13 @@ export function missingNeeds(
   if (features.includes('containers') && !able.some(({ labels }) => supportsFeature(labels, 'containers'))) {
     return missingEngine(able, flagsOf(labelsFor(spec)));
   }
+  if (features.includes('journalsV2') && !able.some(({ labels }) => supportsFeature(labels, 'journalsV2'))) {
+    return {
+      message:
+        'the job uses messages, restarts, retries of steps or a clean-up, and the online workers with its handler lack the feature journalsV2',
+      remedy: `start a worker with a newer Synod library${flagsOf(labelsFor(spec))}`,
+    };
+  }
   if (features.includes('journals') && !able.some(({ labels }) => supportsFeature(labels, 'journals'))) {
     return {
       message:

@@ -9,6 +9,8 @@ export interface PendingReason {
     | 'signal'
     | 'sleep'
     | 'call'
+    | 'message'
+    | 'stepBackOff'
     | 'scheduleRun'
     | 'scheduleRunStalled'
     | 'queuePaused'

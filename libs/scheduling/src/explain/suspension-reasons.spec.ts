@@ -5,6 +5,7 @@ import { Scene } from './scene.spec-support.js';
 
 const DAY_MS = 86_400_000;
 const APPROVAL = { kind: 'signal', name: 'approve', timeoutMs: 7 * DAY_MS, prompt: 'Ship it?' } as const;
+const RECEIVE = { kind: 'receive', name: 'next', topics: ['add'], max: 1, timeoutMs: DAY_MS } as const;
 
 const handler = (name: string): Partial<JobSpec> => ({ task: { kind: 'handler', handler: name, payload: '' } });
 const callOf = (...names: readonly string[]): JournalWrite['entry'] => ({
@@ -17,7 +18,7 @@ const callOf = (...names: readonly string[]): JournalWrite['entry'] => ({
 let scene: Scene;
 beforeEach(() => {
   scene = new Scene(false);
-  const labels = { ...featureLabels(['journals']), [CHILD_JOBS_LABEL]: '' };
+  const labels = { ...featureLabels(['journals', 'journalsV2']), [CHILD_JOBS_LABEL]: '' };
   scene.open('w1', { capacity: 1, handlers: ['order'], labels });
 });
 
@@ -69,6 +70,56 @@ describe('the explanation of a suspended job', () => {
         untilMs: scene.nowMs + 7 * DAY_MS,
       },
     ]);
+  });
+
+  it('a receive is explained by its topic, timeout and command, and by the unread messages of other topics', () => {
+    const jobId = suspendedJob(RECEIVE);
+    scene.command({ type: 'sendMessage', jobId, topic: 'ad', data: '', idempotencyKey: '' });
+    expect(scene.explain(jobId)?.hindrances).toEqual([
+      {
+        code: 'message',
+        message:
+          'it waits in "next" for a message of the topic add, for up to 1d (messages of other topics are unread: ad)',
+        remedy: `synod job send ${jobId} add [--data JSON]`,
+        untilMs: scene.nowMs + DAY_MS,
+      },
+    ]);
+  });
+
+  it('the back-off of a step is explained by its next try and the type of its error, without the message', () => {
+    const error = { type: 'Busy', message: 'hunter2', details: '' };
+    const jobId = suspendedJob({
+      kind: 'step',
+      name: 'charge',
+      durationMs: 1,
+      value: '',
+      error,
+      isCaught: false,
+      tries: 1,
+      retryInMs: DAY_MS,
+    });
+    expect(scene.explain(jobId)).toMatchObject({
+      summary: 'its step "charge" has failed with Busy, and waits for try 2',
+      hindrances: [{ code: 'stepBackOff', untilMs: scene.nowMs + DAY_MS }],
+    });
+  });
+
+  it('a job that waits during its clean-up says that it was cancelled, and how to stop it', () => {
+    const jobId = scene.submitOne({ ...handler('order'), cleanUpTimeoutMs: DAY_MS });
+    suspendNext(APPROVAL);
+    scene.command({ type: 'cancelJob', jobId, reason: '' });
+    suspendNext({ kind: 'sleep', name: 'settle', sleepMs: 60_000 });
+    expect(scene.explain(jobId)?.summary).toBe(
+      `its handler is in the sleep "settle"; it was cancelled, and is cleaning up (to stop that: synod job cancel ${jobId} --force)`,
+    );
+  });
+
+  it('a job that a message has woken counts its unread messages, and names the feature that older workers lack', () => {
+    const jobId = suspendedJob(RECEIVE);
+    scene.close('w1');
+    scene.open('old', { handlers: ['order'], labels: featureLabels(['journals']) });
+    scene.command({ type: 'sendMessage', jobId, topic: 'add', data: '', idempotencyKey: '' });
+    expect(scene.explain(jobId)?.summary).toContain('lack the feature journalsV2; it has 1 unread message');
   });
 
   it('a call is explained by its unfinished jobs, and by what holds the first of them', () => {

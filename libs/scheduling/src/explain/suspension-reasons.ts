@@ -3,6 +3,8 @@ import type { JobRecord, JobsView, JournalEntry } from '@synod/jobs';
 import type { PendingReason } from './pending-reason.js';
 
 const MAX_NAMED = 3;
+/** Matches a text that needs no quotes in a shell, and can't be taken for a flag. */
+const SHELL_WORD = /^\w[\w.:/-]*$/;
 
 /**
  * Explains the wait of a job that is suspended on an entry of its journal. For a call, the reasons of the first
@@ -16,6 +18,8 @@ export function suspensionReasons(
 ): readonly PendingReason[] {
   if (wait.kind === 'sleep') return [sleepReason(job, wait)];
   if (wait.kind === 'signal') return [signalWaitReason(job, wait)];
+  if (wait.kind === 'receive') return [messageReason(job, wait)];
+  if (wait.kind === 'step') return [stepBackOffReason(job, wait)];
   const unfinished = (wait.children ?? []).flatMap(({ jobId, state }) => (state === undefined && jobId) || []);
   const first = unfinished[0] === undefined ? undefined : view.job(unfinished[0]);
   const own = callReason(job, wait, unfinished);
@@ -47,6 +51,35 @@ function signalWaitReason({ jobId, journal }: JobRecord, wait: JournalEntry): Pe
     code: 'signal',
     message: `it waits for the signal ${name}${timeout}${question}${unused}`,
     remedy: `synod job signal ${jobId}.${name} [--data JSON] [--reject]`,
+    untilMs,
+  };
+}
+
+function messageReason({ jobId, journal }: JobRecord, wait: JournalEntry): PendingReason {
+  const { name, topics = [], startedAtMs, untilMs } = wait;
+  const wanted =
+    topics.length === 0 ? '' : ` of ${topics.length === 1 ? 'the topic' : 'one of the topics'} ${listed(topics)}`;
+  const timeout = untilMs === undefined ? '' : `, for up to ${timeoutText(untilMs - startedAtMs)}`;
+  // An unread message may be the awaited one with a misspelt topic.
+  const others = [...new Set(journal?.mailbox?.map(({ topic }) => topic))];
+  const unread = others.length === 0 ? '' : ` (messages of other topics are unread: ${listed(others)})`;
+  const [first = ''] = topics;
+  const topic = topics.length === 1 && SHELL_WORD.test(first) ? first : 'TOPIC';
+  return {
+    code: 'message',
+    message: `it waits in ${JSON.stringify(name)} for a message${wanted}${timeout}${unread}`,
+    remedy: `synod job send ${jobId} ${topic} [--data JSON]`,
+    untilMs,
+  };
+}
+
+/** Names only the type of the error, because its message may be secret. */
+function stepBackOffReason({ jobId }: JobRecord, { name, tries = 1, error, untilMs }: JournalEntry): PendingReason {
+  const cause = error?.type ? ` with ${error.type}` : '';
+  return {
+    code: 'stepBackOff',
+    message: `its step ${JSON.stringify(name)} has failed${cause}, and waits for try ${tries + 1}`,
+    remedy: `wait, or try the step now: synod job retry ${jobId}`,
     untilMs,
   };
 }

@@ -5,11 +5,12 @@ import type { PendingReason } from './pending-reason.js';
 export function uniqueKeyReasons(view: JobsView, { jobId, spec }: JobRecord): readonly PendingReason[] {
   const holder = view.uniqueKeyHolder(spec);
   if (holder === undefined || holder === jobId) return [];
+  const force = view.job(holder)?.journal?.cleanUp === undefined ? '' : ' --force';
   return [
     {
       code: 'uniqueKey',
       message: `${holder} has the same unique key, and has to finish first`,
-      remedy: `wait for it, or cancel it: synod job cancel ${holder}`,
+      remedy: `wait for it, or cancel it: synod job cancel ${holder}${force}`,
       untilMs: undefined,
     },
   ];

@@ -2,6 +2,7 @@ import {
   arrayTaskSpec,
   isParent,
   isSchedulable,
+  specToPlace,
   stepSpec,
   supportsFeature,
   timeoutText,
@@ -142,7 +143,7 @@ function* subjectsOf(whole: JobSpec): Generator<Subject> {
 }
 
 function attemptSpec(spec: JobSpec): JobSpec {
-  return isParent(spec) ? arrayTaskSpec(spec) : spec;
+  return specToPlace({ spec: isParent(spec) ? arrayTaskSpec(spec) : spec });
 }
 
 function keyOf(spec: JobSpec): string {

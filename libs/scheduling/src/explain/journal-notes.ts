@@ -1,0 +1,28 @@
+import type { CleanUpState, JobRecord } from '@synod/jobs';
+
+const CLEAN_UP_TEXTS: Readonly<Record<CleanUpState, string>> = {
+  running: 'is cleaning up',
+  finished: 'has finished cleaning up',
+  failed: 'its clean-up has failed',
+  timedOut: 'ran out of time for cleaning up',
+  aborted: 'its clean-up was stopped by force',
+};
+
+/** Continues a job's summary with its clean-up and its unread messages. Empty if it has neither. */
+export function journalNotes(job: JobRecord): string {
+  return cleanUpNote(job) + unreadNote(job);
+}
+
+function cleanUpNote({ jobId, journal }: JobRecord): string {
+  const state = journal?.cleanUp?.state;
+  if (state === undefined) return '';
+  const advice = state === 'running' ? ` (to stop that: synod job cancel ${jobId} --force)` : '';
+  return `; it was cancelled, and ${CLEAN_UP_TEXTS[state]}${advice}`;
+}
+
+function unreadNote({ journal, waitReason }: JobRecord): string {
+  const count = journal?.mailbox?.length ?? 0;
+  // The pending reason of a job that waits for a message names the unread topics.
+  if (count === 0 || waitReason === 'message') return '';
+  return `; it has ${count} unread ${count === 1 ? 'message' : 'messages'}`;
+}
