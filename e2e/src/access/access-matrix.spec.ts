@@ -26,7 +26,7 @@ const SUBMITTER = [
   pauseSchedule resumeSchedule triggerSchedule backfillSchedule resubmitJob cancelJobs retryJobs changeJobs`),
   ...names('setWorkdays deleteWorkdays uploadBundle'),
   ...names('applyDefinition pruneDefinition checkJobFile'),
-  ...names('deleteJob deleteJobs'),
+  ...names('deleteJob deleteJobs sendMessage'),
 ];
 const OPERATOR = [
   ...SUBMITTER,

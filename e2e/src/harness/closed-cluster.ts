@@ -112,10 +112,12 @@ function endpointsOf(paths: Record<string, Record<string, Operation>>, jobId: st
     name,
     verb: 'gRPC',
     path,
-    body: requestSerialize(fields),
+    body: requestSerialize(name === 'sendMessage' ? { ...fields, spec: null, topic: 'add' } : fields),
   }));
   const routes = Object.entries(paths).flatMap(([path, operations]) =>
-    Object.entries(operations).map(([verb, { operationId: name, requestBody }]) => {
+    Object.entries(operations).map(([verb, { operationId, requestBody }]) => {
+      // Both routes for messages are allowed and refused as one method.
+      const name = operationId === 'sendMessageByKey' ? 'sendMessage' : operationId;
       const example = name === 'setAccess' ? { access: 'tokens' } : requestBody?.content['application/json']?.example;
       const filled =
         path.replace(/\{(\w+)\}/, (_all, id: string) => ids[id] ?? '') +

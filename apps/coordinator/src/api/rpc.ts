@@ -33,8 +33,8 @@ export interface RouteTools {
 /** Everything about one RPC: who may call it, where HTTP serves it, and what it does. */
 export interface Rpc<Handler> {
   readonly permission: Permission;
-  /** The RPC's HTTP route, or a function that builds it. If absent, the RPC is served over gRPC only. */
-  readonly http?: UnaryRoute | ((tools: RouteTools) => Route);
+  /** The RPC's HTTP route, or a function that builds its routes. If absent, the RPC is served over gRPC only. */
+  readonly http?: UnaryRoute | ((tools: RouteTools) => Route | readonly Route[]);
   readonly handler: Handler;
 }
 

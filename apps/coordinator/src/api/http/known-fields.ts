@@ -1,6 +1,8 @@
 import { ALL_FIELDS } from '@synod/rpc';
 import { addedFieldsOf } from '@synod/wire';
 
+const ADDED_IN_0_4 = ['JobSpec.cleanUpTimeoutMs'];
+
 /** The fields of definitions that each version of the Python library lacks, by its `User-Agent`. That of 0.2 has no version. */
 const UNKNOWN_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
   [
@@ -17,8 +19,10 @@ const UNKNOWN_FIELDS: ReadonlyMap<string, readonly string[]> = new Map([
       'WebhookVerification.WEBHOOK_VERIFICATION_STRIPE',
       'QueueSettings.keepSucceededMs',
       'QueueSettings.keepFailedMs',
+      ...ADDED_IN_0_4,
     ],
   ],
+  ['synod-python/0.3', ADDED_IN_0_4],
 ]);
 
 const knownByUserAgent = new Map<string, string>();

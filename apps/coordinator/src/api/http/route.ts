@@ -72,8 +72,10 @@ export interface Route {
   readonly method: 'GET' | 'POST' | 'PUT' | 'PATCH' | 'DELETE';
   /** The path in OpenAPI notation, such as `/v1/jobs/{jobId}:cancel`. */
   readonly path: string;
-  /** The OpenAPI operation id. For a route that exposes an RPC, this is the RPC's name. */
+  /** The OpenAPI operation id. For the first route of an RPC, this is the RPC's name. */
   readonly operationId: string;
+  /** The RPC whose permission applies, if its name is not `operationId`. */
+  readonly rpc?: string;
   readonly tag: string;
   readonly summary: string;
   readonly description?: string;

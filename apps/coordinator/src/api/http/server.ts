@@ -49,7 +49,7 @@ import fastify from 'fastify';
 export interface HttpServerModules extends WebhookRouteModules, AdmissionModules {
   readonly routes: readonly Route[];
   readonly gate: Pick<Gate, 'guard' | 'failed' | 'mode'>;
-  /** The permission that a caller needs for each route, keyed by the route's OpenAPI `operationId`. */
+  /** The permission that a caller needs for each route, keyed by the route's `rpc` or `operationId`. */
   readonly permissions: Permissions;
   readonly clusterId: string;
   readonly origins: MemberOrigins;
@@ -184,8 +184,9 @@ function addRoute(
   calls: Set<HttpCall>,
 ): void {
   const check = checks.of(route);
-  const permission = modules.permissions.get(route.operationId);
-  const guard = modules.gate.guard(route.operationId, permission);
+  const method = route.rpc ?? route.operationId;
+  const permission = modules.permissions.get(method);
+  const guard = modules.gate.guard(method, permission);
   // During startup, only routes that need no authentication (public routes) are served. The other routes can't be
   // served yet, because the setting that says whether tokens are required is not loaded.
   const isPublic = permission?.public === true;

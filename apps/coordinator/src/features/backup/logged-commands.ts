@@ -26,6 +26,7 @@ export function loggedCommands(entry: Entry): readonly LoggedCommand[] {
 
 /** Says in a few words what a command acts on, such as `schedule nightly`. Never contains a secret. May be empty. */
 export function targetOf(command: Command): string {
+  if (command.type === 'sendMessage' && command.job !== undefined) return `a job in queue ${command.job.queue}`;
   if ('jobId' in command) return `job ${command.jobId}`;
   if ('scheduleId' in command) return `schedule ${command.scheduleId}`;
   if ('queue' in command) return `queue ${command.queue}`;

@@ -98,10 +98,10 @@ export function bulkRpcs(modules: BulkModules) {
           }),
         ),
       handler: unary((request, call) => {
-        const { reason, ...selection } = cancelJobsFromWire(request);
+        const { reason, force, ...selection } = cancelJobsFromWire(request);
         return act(modules, selection, call, {
           states: ['waiting', 'ready', 'assigned', 'running'],
-          denial: ({ cancelRequested }) => (cancelRequested ? 'it is being cancelled already' : undefined),
+          denial: ({ cancelRequested }) => (cancelRequested && !force ? 'it is being cancelled already' : undefined),
           async apply(jobModules, { jobId, revision }) {
             // The job may have started running since the filter selected it. A filter that excludes running jobs must
             // not cancel such a job. So with such a filter, cancel only if the job's revision is unchanged.
@@ -111,6 +111,7 @@ export function bulkRpcs(modules: BulkModules) {
               type: 'cancelJob',
               jobId,
               reason,
+              ...(force && { force }),
               ...condition,
             });
             const hadEnded = await cancelJob(jobModules, command);

@@ -27,6 +27,7 @@ async function retry(selected: readonly JobRecord[], ...parents: readonly JobRec
   const bulkRetry = new BulkRetry(findJob, {
     findAnyJob: findJob,
     isInState: () => true,
+    isInOpenCall: (jobId) => jobId === 'awaited',
     featureLevel: () => MAX_FEATURE_LEVEL,
   });
   const reasons = await Promise.all(selected.map((job) => bulkRetry.retry({ propose, findJob }, job)));
@@ -60,6 +61,11 @@ describe('a bulk retry', () => {
     const called = { ...aJob('label', 'failed'), calledBy: { jobId: 'order', name: 'label', index: 0, depth: 1 } };
     const outcome = await retry([called], aJob('order', 'succeeded'));
     expect(outcome).toEqual({ reasons: [expect.stringContaining('its caller order')], retried: [] });
+  });
+
+  it('retries a called job that is still awaited, although the job that first called it has ended', async () => {
+    const called = { ...aJob('awaited', 'failed'), calledBy: { jobId: 'order', name: 'label', index: 0, depth: 1 } };
+    expect(await retry([called], aJob('order', 'failed'))).toEqual({ reasons: [undefined], retried: ['awaited'] });
   });
 
   it('skips a child job whose parent the caller may not see', async () => {

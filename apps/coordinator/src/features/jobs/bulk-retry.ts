@@ -1,9 +1,9 @@
-import { countAllowedFailures, FINAL_JOB_STATES, isInOpenCall } from '@synod/jobs';
+import { countAllowedFailures, FINAL_JOB_STATES } from '@synod/jobs';
 import type { JobId, JobRecord } from '@synod/jobs';
 import { problemOfLostItems } from '../workflows/index.js';
 import { retryJob } from './ended-jobs.js';
 import type { EndedJobModules } from './ended-jobs.js';
-import { prepareJournalRetry } from './journal-retry.js';
+import { abandoningCall, prepareJournalRetry } from './journal-retry.js';
 import type { JournalRetryModules } from './journal-retry.js';
 
 /** The reason why a job was skipped, or undefined if it was retried. */
@@ -25,13 +25,11 @@ export class BulkRetry {
   ) {}
 
   async retry(modules: EndedJobModules, job: JobRecord): Outcome {
-    const { jobId, part, state, calledBy } = job;
-    if (calledBy !== undefined && FINAL_JOB_STATES.has(state)) {
-      // The caller may already have compensated for the job's failure, or have called another job in its place.
-      const isWanted = isInOpenCall(await this.findParent(calledBy.jobId), jobId, calledBy);
-      if (!isWanted)
-        return `its caller ${calledBy.jobId} no longer waits for it: retry the caller, or use synod job retry`;
-    }
+    const { part, state } = job;
+    // The caller may already have compensated for the job's failure, or have called another job in its place.
+    const call = abandoningCall(this.journals, job);
+    if (call !== undefined)
+      return `its caller ${call.jobId} no longer waits for it: retry the caller, or use synod job retry`;
     if (part !== undefined && FINAL_JOB_STATES.has(state)) {
       if (state === 'succeeded') return 'it is a child job that succeeded: use synod job retry';
       return this.retryParent(modules, part.parent, state === 'cancelled');

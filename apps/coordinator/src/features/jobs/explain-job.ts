@@ -2,7 +2,7 @@ import { jobIdFromWire, jobStates, RequestRefusedError } from '@synod/contracts'
 import { conditionWarnings, countAllowedFailures, specToPlace, stepsOf } from '@synod/jobs';
 import type { JobRecord } from '@synod/jobs';
 import { unary } from '@synod/rpc';
-import { explainJob, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
+import { explainJob, journalNotes, pendingReasonOfTurn, searchWorkers } from '@synod/scheduling';
 import type { PendingReason } from '@synod/scheduling';
 import { ENUM_NAMES } from '@synod/wire';
 import { findJobFor } from '../../api/access/caller.js';
@@ -70,7 +70,7 @@ function retiredToWire(jobId: string, job: JobRecord | undefined) {
   const why = reason === '' ? '' : `: ${reason}`;
   return {
     state: jobStates.toWire[job.state],
-    summary: `it has ended${why}${allowedFailuresText(job)}${warningsText(job)}`,
+    summary: `it has ended${why}${journalNotes(job)}${allowedFailuresText(job)}${warningsText(job)}`,
     hindrances: [],
     ...choiceToWire(job),
   };

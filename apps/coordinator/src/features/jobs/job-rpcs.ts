@@ -48,6 +48,7 @@ import { listCalledJobs } from './list-called-jobs.js';
 import { checkHoldable, planJobsHandler } from './plan-jobs.js';
 import { readEncodedSubmission } from './read-submission.js';
 import { matchingChildDates, pageWithRunInputs, withRunInputs } from './runs-of-children.js';
+import { messageRpcs } from './send-message.js';
 import type { StoredJobsModules } from './stored-jobs.js';
 import type { Submissions, Submitted } from './submissions.js';
 import { submitRoute } from './submit-route.js';
@@ -169,6 +170,8 @@ export function jobRpcs(modules: JobRpcModules) {
     },
 
     ...changeRpcs(modules),
+
+    ...messageRpcs(modules),
 
     ...deleteRpcs(modules),
 

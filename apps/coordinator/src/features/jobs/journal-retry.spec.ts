@@ -1,10 +1,10 @@
 import { describeError } from '@synod/contracts';
-import type { Command, CommandReply, JobId, JobSpec, JournalWrite, RetryJob, Step } from '@synod/jobs';
+import type { Command, CommandReply, JobId, JobRecord, JobSpec, JournalWrite, RetryJob, Step } from '@synod/jobs';
 import { aSpec, aWorker } from '../../testing/basics.spec-support.js';
 import { aStep, aWorkflow, TestParent } from '../../testing/workflows.spec-support.js';
 import { BulkRetry } from './bulk-retry.js';
 import { retryJob } from './ended-jobs.js';
-import { journalRetryModules, prepareJournalRetry } from './journal-retry.js';
+import { abandoningCall, journalRetryModules, prepareJournalRetry } from './journal-retry.js';
 
 const HANDLER = aSpec({ task: { kind: 'handler', handler: 'work', payload: '' } });
 
@@ -22,7 +22,10 @@ class Cluster extends TestParent {
 
   constructor(spec: Partial<JobSpec>, level?: number) {
     super(spec, level);
-    const worker = aWorker('w2', { handlers: ['work'], labels: { '!parts': '', '!supports.journals': '' } });
+    const worker = aWorker('w2', {
+      handlers: ['work'],
+      labels: { '!parts': '', '!supports.journals': '', '!supports.journalsV2': '' },
+    });
     this.apply({ type: 'openAgentSession', worker, held: [] });
   }
 
@@ -65,6 +68,27 @@ it('a retry brings a called job back from the history, and says what it keeps', 
   expect(journal).toMatchObject({ kept: ['charge'], removed: ['label'], retriedCalledJobs: 1, recreatedCalledJobs: 0 });
   await retryJob(cluster.changing, command);
   expect(cluster.machine.job(child)?.state).toBe('ready');
+});
+
+it('the retry of a called job names the call of a handler that no longer waits for it', async () => {
+  const { cluster, child } = await failedCaller();
+  const called = (await cluster.findJob(child)) as JobRecord;
+  expect(abandoningCall(cluster.journals, called)).toEqual({ jobId: cluster.jobId, name: 'label', index: 0 });
+});
+
+it('a retry names the failures that it keeps, and counts the messages that it returns to the mailbox', async () => {
+  const cluster = new Cluster(HANDLER);
+  cluster.apply({ type: 'sendMessage', jobId: cluster.jobId, topic: 'add', data: '', idempotencyKey: '' });
+  const error = { type: 'Busy', message: '', details: '' };
+  cluster.attempt(
+    cluster.jobId,
+    'failed',
+    { kind: 'receive', name: 'next', topics: [], max: 1 },
+    { kind: 'step', name: 'charge', durationMs: 1, value: '', error, isCaught: false, tries: 1 },
+    { kind: 'caught', name: 'charge' },
+  );
+  expect((await cluster.prepare()).journal).toMatchObject({ kept: ['next', 'charge'], keptFailures: ['charge'] });
+  expect((await cluster.prepare({ fresh: true })).journal).toMatchObject({ keptFailures: [], returnedMessages: 1 });
 });
 
 it('a retry reports a called job that is no longer kept, and a bulk retry skips its caller', async () => {

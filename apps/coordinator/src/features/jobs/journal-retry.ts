@@ -13,7 +13,7 @@ import {
   retryRefusal,
   stepsOf,
 } from '@synod/jobs';
-import type { Journal, JobId, JobRecord, JobsView, RetryJob } from '@synod/jobs';
+import type { CalledBy, Journal, JobId, JobRecord, JobsView, RetryJob } from '@synod/jobs';
 import { isFinal } from '../../kernel/state/job-lookup.js';
 import type { FindJob } from '../../kernel/state/job-lookup.js';
 import { secretResultsNotKept } from './ended-jobs.js';
@@ -26,6 +26,7 @@ export interface JournalRetryModules {
   readonly findAnyJob: FindJob;
   /** Whether the replicated state has the job, so that a command needs no copy of its record. */
   readonly isInState: (jobId: JobId) => boolean;
+  readonly isInOpenCall: JobsView['isInOpenCall'];
   readonly featureLevel: () => number;
 }
 
@@ -33,14 +34,25 @@ export function journalRetryModules({
   view,
   findJob,
 }: {
-  readonly view: Pick<JobsView, 'job' | 'featureLevel'>;
+  readonly view: Pick<JobsView, 'job' | 'isInOpenCall' | 'featureLevel'>;
   readonly findJob: FindJob;
 }): JournalRetryModules {
   return {
     findAnyJob: findJob,
     isInState: (jobId) => view.job(jobId) !== undefined,
+    isInOpenCall: (jobId, calledBy) => view.isInOpenCall(jobId, calledBy),
     featureLevel: () => view.featureLevel,
   };
+}
+
+/** Returns the call that created a finished job, if its handler no longer waits for the outcome of a retry. */
+export function abandoningCall(
+  { isInOpenCall }: JournalRetryModules,
+  job: JobRecord,
+): Pick<CalledBy, 'jobId' | 'name' | 'index'> | undefined {
+  if (job.calledBy === undefined || !isFinal(job) || isInOpenCall(job.jobId, job.calledBy)) return undefined;
+  const { jobId, name, index } = job.calledBy;
+  return { jobId, name, index };
 }
 
 /** What a retry does with journals. The API's message JournalRetry describes the fields. */
@@ -51,6 +63,9 @@ export interface JournalSummary {
   readonly restartedChildren: number;
   readonly retriedCalledJobs: number;
   readonly recreatedCalledJobs: number;
+  readonly keptFailures: string[];
+  readonly returnedMessages?: number;
+  readonly resumesCleanUp?: true;
 }
 
 /**
@@ -72,12 +87,12 @@ export async function prepareJournalRetry(
   }
   const childJournal = await journalOfNamedChild(modules, job, asked);
   const wanted = { ...asked, ...(childJournal && { childJournal }) };
-  const plan = planJournalRetry(job, wanted);
+  const plan = planJournalRetry(job, wanted, level);
   if ('code' in plan) throw new CommandRefusedError(plan);
-  const { journals, ...ofJournals } = plan;
+  const { journals, returnedMessages, resumesCleanUp, ...ofJournals } = plan;
   if (journals.some(lacksSecretResults)) throw secretResultsNotKept(job.jobId);
   const { kept, removed, resumedChildren, restartedChildren } = plan;
-  const isConcerned = kept.length + removed.length + resumedChildren + restartedChildren > 0;
+  const isConcerned = kept.length + removed.length + resumedChildren + restartedChildren > 0 || resumesCleanUp;
   if (!isConcerned && !cutsJournal(asked)) return { command: wanted };
   const called =
     (await readCalledJobs(modules, job.jobId, journals, () => false)) ??
@@ -87,7 +102,13 @@ export async function prepareJournalRetry(
   return {
     // The summary holds only for this revision of the job.
     command: { ...wanted, ...fields, ifRevision: job.revision },
-    journal: { ...ofJournals, retriedCalledJobs, recreatedCalledJobs },
+    journal: {
+      ...ofJournals,
+      retriedCalledJobs,
+      recreatedCalledJobs,
+      ...(returnedMessages > 0 && { returnedMessages }),
+      ...(resumesCleanUp && { resumesCleanUp }),
+    },
   };
 }
 
@@ -106,7 +127,7 @@ async function journalOfNamedChild(
   return child.journal ?? (child.state === 'succeeded' ? undefined : EMPTY_JOURNAL);
 }
 
-/** A job that has never run can be created again without repeating work or losing a signal. Only its id changes. */
+/** A job that has never run can be created again without repeating work or losing a signal or a message. */
 function hasNeverRun({ attempts, journal }: JobRecord): boolean {
   return attempts.length === 0 && isEmptyJournal(journal ?? EMPTY_JOURNAL);
 }
@@ -117,7 +138,7 @@ function hasNeverRun({ attempts, journal }: JobRecord): boolean {
  * because their callers create them again.
  */
 async function readCalledJobs(
-  { findAnyJob, isInState }: JournalRetryModules,
+  { findAnyJob, isInState, featureLevel }: JournalRetryModules,
   jobId: JobId,
   journals: readonly Journal[],
   isReplaced: (job: JobRecord) => boolean,
@@ -126,7 +147,7 @@ async function readCalledJobs(
   const missingCalledJobs: JobId[] = [];
   let bytes = 0;
   let replaced = 0;
-  const search = findCalledJobs(journals);
+  const search = findCalledJobs(journals, featureLevel());
   let step = search.next();
   while (!step.done) {
     const found = await findAnyJob(step.value);

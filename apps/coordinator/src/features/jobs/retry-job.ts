@@ -17,7 +17,7 @@ import {
 } from '../workflows/index.js';
 import { changingFor, retryJob } from './ended-jobs.js';
 import { queueDefaults } from '../../api/queue-defaults.js';
-import { journalRetryModules, prepareJournalRetry } from './journal-retry.js';
+import { abandoningCall, journalRetryModules, prepareJournalRetry } from './journal-retry.js';
 import { checkHoldable } from './plan-jobs.js';
 import { checkUpstreamsOfRun } from '../schedules/index.js';
 
@@ -37,10 +37,12 @@ export async function handleRetry(
   const { featureLevel } = view;
   const planned = await planRetry(job, wanted, { alsoFrom, keepResults, dryRun, featureLevel });
   const { plan } = planned;
+  const journals = journalRetryModules(context);
   const { command, journal } =
     job === undefined
       ? { command: planned.command, journal: undefined }
-      : await prepareJournalRetry(journalRetryModules(context), job, planned.command);
+      : await prepareJournalRetry(journals, job, planned.command);
+  const abandonedBy = job && abandoningCall(journals, job);
   const revision = dryRun ? (job?.revision ?? 0) : await retryJob(modules, command);
   if (job === undefined) return { revision };
   if (command.corrected === undefined || plan === undefined) {
@@ -49,6 +51,7 @@ export async function handleRetry(
       scheduleChanged: hasScheduleChanged(view, job),
       ...(plan && { plan }),
       ...(journal && { journal }),
+      ...(abandonedBy && { abandonedBy }),
     };
   }
   const correction = describeCorrection(job.spec, command.corrected, plan.steps);

@@ -17,12 +17,25 @@ import { isFinal } from '../../kernel/state/job-lookup.js';
 
 type Content = Pick<Signal, 'rejected' | 'data'>;
 
-const KIND_TEXTS = { step: 'a step', sleep: 'a sleep', signal: 'a signal', call: 'a call', callAll: 'a call' };
+const KIND_TEXTS = {
+  step: 'a step',
+  sleep: 'a sleep',
+  signal: 'a signal',
+  call: 'a call',
+  callAll: 'a call',
+  receive: 'a wait for messages',
+};
 
 /** Returns the error for a signal whose target, `written`, is a handler job without the name of a signal. */
 export function missingNameError(written: string, job: JobRecord): Error {
   const awaited = awaitedEntry(job.journal);
   const target = job.parts === undefined ? written : `${written}.INDEX`;
+  if (awaited?.kind === 'receive') {
+    return failedPrecondition(
+      'NOT_A_WAIT_STEP',
+      `${written} waits for a message, not a signal. Run: synod job send ${written} TOPIC`,
+    );
+  }
   const advice =
     awaited?.kind === 'signal'
       ? `It waits for the signal ${awaited.name}, so run: synod job signal ${target}.${awaited.name}`
@@ -85,7 +98,7 @@ function tooLateError(job: JobRecord, name: string): Error {
   const tooLate = (why: string) =>
     failedPrecondition('SIGNAL_TOO_LATE', `${jobId} takes no signal ${name} any more: ${why}`);
   const wait = findEntry(journal, name);
-  if (wait?.kind === 'signal' && wait.state === 'failed')
+  if (wait?.kind === 'signal' && wait.state === 'failed' && !wait.cancelled)
     return tooLate(`the wait has timed out. ${askAgain(job, name)}`);
   if (!isFinal(job)) {
     return tooLate(

@@ -97,6 +97,17 @@ describe('replacing a schedule that has fields added after the first 0.2 release
     expect(answer).toMatchObject({ json: { code: 'CLIENT_TOO_OLD' } });
   });
 
+  it('no older client or Python library can drop the time for cleaning up', async () => {
+    const job = { handler: { handler: 'book' } };
+    await set('cleaning', { ...job, cleanUpTimeoutMs: 60_000 });
+    await expect(set('cleaning', job)).rejects.toMatchObject(TOO_OLD);
+    const putFrom = (userAgent: string) =>
+      bench.call('PUT', '/v1/schedules/cleaning', { spec: { cron: '@yearly', job } }, { 'user-agent': userAgent });
+    expect(await putFrom('synod-python')).toMatchObject({ json: { code: 'CLIENT_TOO_OLD' } });
+    expect(await putFrom('synod-python/0.3')).toMatchObject({ json: { code: 'CLIENT_TOO_OLD' } });
+    expect(await putFrom('synod-python/0.4')).toMatchObject({ status: 200 });
+  });
+
   it('neither an older client nor the older Python library can drop onDayOff, and its default hinders neither', async () => {
     await bench.call('PUT', '/v1/workdays/de', { spec: {} });
     const spec = { cron: '@yearly', workdays: 'de', job: COMMAND };

@@ -43,9 +43,19 @@ export function readyForMs(job: JobRecord | undefined, nowMs: number): number {
   if (job === undefined) return 0;
   const last = job.attempts.at(-1);
   const snoozeMs = last?.state === 'snoozed' ? (last.end?.snoozeMs ?? 0) : 0;
-  const suspendedOn = last?.end?.suspendedOn;
-  const resumedAtMs = suspendedOn === undefined ? 0 : (findEntry(job.journal, suspendedOn)?.finishedAtMs ?? 0);
-  return Math.max(0, nowMs - Math.max(dueAtMs(job), (last?.finishedAtMs ?? 0) + snoozeMs, resumedAtMs));
+  return Math.max(0, nowMs - Math.max(dueAtMs(job), (last?.finishedAtMs ?? 0) + snoozeMs, resumedAtMs(job)));
+}
+
+/** Returns when a suspended job was woken, or 0 if its last attempt was not suspended. */
+function resumedAtMs({ attempts, journal }: JobRecord): number {
+  const suspendedOn = attempts.at(-1)?.end?.suspendedOn;
+  const wait = suspendedOn === undefined ? undefined : findEntry(journal, suspendedOn);
+  if (wait === undefined) return 0;
+  if (wait.finishedAtMs !== undefined) return wait.finishedAtMs;
+  // A step and a `receive` stay unfinished until the next attempt has come to them.
+  if (wait.kind !== 'receive') return wait.dueAtMs ?? 0;
+  const first = journal?.mailbox?.find(({ topic }) => wait.topics?.includes(topic) ?? true);
+  return first?.sentAtMs ?? wait.untilMs ?? 0;
 }
 
 /**

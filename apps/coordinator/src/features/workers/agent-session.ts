@@ -8,7 +8,7 @@ import {
   heldFromHello,
   workerDescriptionFromHello,
 } from '@synod/contracts';
-import { DURABLE_STEPS_LEVEL, supportsFeature, UNDELIVERED_ATTEMPTS_LEVEL } from '@synod/jobs';
+import { DURABLE_STEPS_LEVEL, JOURNALS_V2_LEVEL, supportsFeature, UNDELIVERED_ATTEMPTS_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptRef, Command, CommandReply, JobsView, WorkerDescription } from '@synod/jobs';
 import {
   clusterOutdated,
@@ -34,7 +34,7 @@ import { JournalWriter } from './journal-writer.js';
 import { ReportAcknowledger } from './report-acknowledger.js';
 import type { AcknowledgerTime } from './report-acknowledger.js';
 import { assignmentMessages, MAX_DECODED_BYTES, reportChunks } from './session-messages.js';
-import type { WithSecretValues } from './session-messages.js';
+import type { SessionJournals, WithSecretValues } from './session-messages.js';
 import { supportedReports } from './supported-reports.js';
 import { undeliveredReport } from './undelivered-attempts.js';
 import type { WorkerMoves } from './undelivered-attempts.js';
@@ -205,7 +205,7 @@ export class AgentSession {
     if (attempts.length === 0) return;
     const { view, withSecretValues } = this.modules;
     const leftOut = (jobId: string, error: unknown): void => this.takeBack(jobId, error);
-    this.send(assignmentMessages(this.stillActive(attempts), view, leftOut, withSecretValues, this.journalPrefix()));
+    this.send(assignmentMessages(this.stillActive(attempts), view, leftOut, withSecretValues, this.journalSupport()));
   }
 
   /** Called when the stream has room again. */
@@ -340,8 +340,11 @@ export class AgentSession {
     });
     modules.opened(this);
     const has = new Set(held.map(keyOf));
-    this.assign(active.filter((attempt) => !has.has(keyOf(attempt))));
-    this.cancel(active.filter((attempt) => attempt.cancelRequested));
+    const missing = active.filter((attempt) => !has.has(keyOf(attempt)));
+    // The worker's handlers are about to start steps again, so their cancellations must not wait behind assignments.
+    this.cancel(active.filter((attempt) => attempt.cancelRequested && has.has(keyOf(attempt))));
+    this.assign(missing);
+    this.cancel(missing.filter((attempt) => attempt.cancelRequested));
     this.evict(active.filter((attempt) => attempt.evicting));
     modules.logger.info(
       { worker: worker.workerId, incarnation: worker.incarnation, held: held.length, outdated: outdated.length },
@@ -416,13 +419,16 @@ export class AgentSession {
   }
 
   /**
-   * Returns the prefix of each assignment's journal scope, or undefined if this worker gets no journals. A restore must
-   * not change the keys of steps, so the prefix is the cluster's first id.
+   * Returns undefined if this worker gets no journals. A restore must not change the keys of steps, so their scope starts
+   * with the cluster's first id.
    */
-  private journalPrefix(): string | undefined {
+  private journalSupport(): SessionJournals | undefined {
     const { view, clusterId, firstClusterId = clusterId } = this.modules;
-    if (view.featureLevel < DURABLE_STEPS_LEVEL || this.description === undefined) return undefined;
-    return supportsFeature(this.description.labels, 'journals') ? firstClusterId : undefined;
+    const { featureLevel } = view;
+    const labels = this.description?.labels ?? {};
+    if (featureLevel < DURABLE_STEPS_LEVEL || !supportsFeature(labels, 'journals')) return undefined;
+    const version = featureLevel >= JOURNALS_V2_LEVEL && supportsFeature(labels, 'journalsV2') ? 2 : 1;
+    return { scopePrefix: firstClusterId, version, nowMs: view.timeMs };
   }
 
   /**

@@ -1,57 +1,10 @@
-import { attemptRefToWire, jobToWire, summaryOf } from '@synod/contracts';
-import { MAX_FEATURE_LEVEL } from '@synod/jobs';
-import type { InnerSpec, JobRecord, JobSpec } from '@synod/jobs';
-import { JOURNAL_VALUE_MAX_BYTES, loadWire, messageBytes } from '@synod/wire';
-import type { WireJournalWriteInput, WireSessionRequest } from '@synod/wire';
+import { jobToWire, summaryOf } from '@synod/contracts';
+import type { InnerSpec } from '@synod/jobs';
+import { JOURNAL_VALUE_MAX_BYTES, messageBytes } from '@synod/wire';
+import type { WireJournalWriteInput } from '@synod/wire';
 import { settled, watched } from '../../testing/basics.spec-support.js';
-import { endOf, hello, reports, TestCoordinator, TestStream } from './agent-session.spec-support.js';
-
-const HANDLER = { kind: 'handler', handler: 'noop', payload: '' } as const;
-const STEP = { name: 'charge', step: { value: '"paid"' } };
-const SLEEP = { name: 'nap', sleepMs: 5_000 };
-
-interface Setup {
-  readonly level?: number;
-  readonly features?: readonly string[];
-  readonly spec?: Partial<JobSpec>;
-}
-
-/** Opens a session with one assigned handler job. */
-async function running({ level = MAX_FEATURE_LEVEL, features = ['journals'], spec = {} }: Setup = {}) {
-  const coordinator = new TestCoordinator();
-  coordinator.apply({ type: 'setFeatureLevel', level });
-  const stream = new TestStream();
-  const session = coordinator.session(stream, { firstClusterId: 'k0' });
-  watched(session.receive({ hello: { ...hello().hello, features, runsParts: true } } as WireSessionRequest));
-  await coordinator.applyNext();
-  const [jobId = ''] = coordinator.state.submit(1, { task: HANDLER, ...spec });
-  coordinator.assign(jobId);
-  let sequence = 0;
-
-  function send(...entries: readonly WireJournalWriteInput[]): Promise<void> {
-    const attempt = attemptRefToWire(coordinator.state.refOf(jobId));
-    const writes = entries.map((entry) => ({ sequence: (sequence += 1), attempt, ...entry }));
-    const { serialize, deserialize } = loadWire().messages.SessionRequest;
-    return session.receive(deserialize(serialize({ journalWrites: { writes } })));
-  }
-
-  async function applyAll(): Promise<void> {
-    await settled();
-    while (coordinator.proposed.length > 0) await coordinator.applyNext();
-  }
-
-  return {
-    coordinator,
-    stream,
-    session,
-    jobId,
-    send,
-    applyAll,
-    job: () => coordinator.state.machine.job(jobId) as JobRecord,
-    answers: () => stream.written.flatMap((response) => response.journalAnswers?.answers ?? []),
-    lastAssignment: () => stream.written.flatMap((response) => response.assignments?.assignments ?? []).at(-1),
-  };
-}
+import { endOf, reports } from './agent-session.spec-support.js';
+import { HANDLER, running, SLEEP, STEP } from './journal-session.spec-support.js';
 
 describe('journal writes on a session', () => {
   it('a write is answered only after it is applied, and the answer to a wait has the stored entry', async () => {
@@ -80,6 +33,15 @@ describe('journal writes on a session', () => {
     ['a dot in the name of a signal', { name: 'a.b', signal: {} }, 'for a signal'],
     ['a call without a job', { name: 'a', call: {} }, 'exactly one job'],
     ['a call of an invalid job', { name: 'a', call: { specs: [{}] } }, 'must say what to run'],
+    [
+      'too few fingerprints',
+      { name: 'a', call: { specs: [{}, {}], isList: true, fingerprints: ['a'] } },
+      'one for each job',
+    ],
+    ['an empty topic', { name: 'a', receive: { topics: [''] } }, 'topics[0]'],
+    ['too high a number of messages', { name: 'a', receive: { max: 1_001 } }, 'from 1 to 1000'],
+    ['a back-off after a success', { name: 'a', step: { tries: 1, retryInMs: 0 } }, 'only for a failed try'],
+    ['a cancellation of no kind', { name: 'a', cancelled: 'JOURNAL_ENTRY_KIND_UNSPECIFIED' }, 'does not know'],
     ['no entry', { name: 'a' }, 'does not know'],
     ['no attempt', { ...STEP, attempt: null }, 'attempt.job_id'],
   ])('a write with %s is refused, and its neighbour is accepted', async (_what, bad, problem) => {

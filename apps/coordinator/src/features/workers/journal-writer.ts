@@ -9,7 +9,7 @@ import {
   triesLeft,
 } from '@synod/contracts';
 import type { ReadJournalWrite } from '@synod/contracts';
-import { DURABLE_STEPS_LEVEL, findEntry } from '@synod/jobs';
+import { findEntry, MAX_FEATURE_LEVEL, neededFeatureLevel } from '@synod/jobs';
 import type {
   AttemptReport,
   Command,
@@ -30,8 +30,6 @@ const MAX_COMMAND_BYTES = 2 * 1024 * 1024;
 const MAX_ANSWERS_BYTES = 2 * 1024 * 1024;
 /** The most that an answer takes in a message beside its entry and its text. */
 const ANSWER_FRAME_BYTES = 48;
-
-const LEVEL_TOO_LOW = `durable steps need feature level ${DURABLE_STEPS_LEVEL}: upgrade all coordinators`;
 
 export interface JournalWriterModules {
   readonly view: Pick<JobsView, 'activeAttempt' | 'featureLevel' | 'queue'>;
@@ -78,8 +76,8 @@ export class JournalWriter {
       queueOf: (jobId) => view.activeAttempt(jobId)?.spec.queue,
       ofQueue: queueDefaults(view),
     });
-    if (view.featureLevel >= DURABLE_STEPS_LEVEL) return read;
-    return read.map(({ sequence }) => ({ sequence, write: undefined, problem: LEVEL_TOO_LOW }));
+    if (view.featureLevel >= MAX_FEATURE_LEVEL) return read;
+    return read.map((item) => refuseAboveLevel(item, view.featureLevel));
   }
 
   private count(writes: readonly JournalWrite[], change: 1 | -1): void {
@@ -121,10 +119,28 @@ export class JournalWriter {
     const answer = journalAnswerToWire(sequence, result);
     answer.failedAttempts = failedAttempts;
     answer.triesLeft = triesLeft(spec, failedAttempts);
-    const wait = write.entry.kind === 'step' ? undefined : findEntry(journal, write.entry.name);
-    if (wait !== undefined) answer.entry = journalEntryToWire(wait);
+    const stored = needsStoredEntry(write) ? findEntry(journal, write.entry.name) : undefined;
+    if (stored !== undefined) answer.entry = journalEntryToWire(stored);
     return answer;
   }
+}
+
+/** Refuses a write that the cluster's feature level doesn't allow. Proposing it would end the whole session. */
+function refuseAboveLevel(item: ReadJournalWrite, level: number): ReadJournalWrite {
+  const { sequence, write } = item;
+  if (write === undefined) return item;
+  const needed = neededFeatureLevel({ type: 'writeJournal', workerId: '', incarnation: 0, writes: [write] });
+  if (needed <= level) return item;
+  return {
+    sequence,
+    write: undefined,
+    problem: `such durable steps need feature level ${needed}: upgrade all coordinators`,
+  };
+}
+
+/** The worker knows a step's result. For a failed try, it needs the error as stored, which every replay will get. */
+function needsStoredEntry({ entry }: JournalWrite): boolean {
+  return entry.kind === 'step' ? entry.tries !== undefined && entry.error !== undefined : entry.kind !== 'caught';
 }
 
 function resultsOf(reply: CommandReply): readonly JournalWriteResult[] {

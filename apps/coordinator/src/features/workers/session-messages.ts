@@ -1,6 +1,6 @@
 import { splitBySize } from '@synod/base';
 import { assignmentToWire } from '@synod/contracts';
-import type { AssignedAttempt } from '@synod/contracts';
+import type { AssignedAttempt, JournalSupport } from '@synod/contracts';
 import { RETRY_ADVICE_LEVEL } from '@synod/jobs';
 import type { ActiveAttempt, AttemptReport, JobId, JobSpec, JobsView } from '@synod/jobs';
 import { messageBytes, REPLY_ITEM_MAX_BYTES } from '@synod/wire';
@@ -28,19 +28,24 @@ const ESCAPED_BYTES = 6;
 /** Returns a spec with the values of its named secrets, or the same spec if it has none. Throws if one is unavailable. */
 export type WithSecretValues = (spec: JobSpec) => JobSpec;
 
+/** How a worker's session supports journals. */
+export interface SessionJournals extends Pick<JournalSupport, 'version' | 'nowMs'> {
+  /** Starts the scope of the steps' keys, so that the keys of two clusters differ even if their jobs have the same ids. */
+  readonly scopePrefix: string;
+}
+
 /**
  * Packs assignments into messages, keeping their order. Each message is built only when it is asked for. An assignment
  * that can't be converted is passed to `leftOut`, so that it doesn't hold up the others.
  *
- * `journalPrefix` is given if both the cluster and the worker support journals. It starts the scope of the steps' keys,
- * so that the keys of two clusters differ even if their jobs have the same ids.
+ * `journals` is given if both the cluster and the worker support journals.
  */
 export function* assignmentMessages(
   attempts: Iterable<ActiveAttempt>,
   view: Pick<JobsView, 'partInput' | 'journalScope' | 'featureLevel'>,
   leftOut: (jobId: JobId, error: unknown) => void,
   withSecretValues: WithSecretValues = (spec) => spec,
-  journalPrefix?: string,
+  journals?: SessionJournals,
 ): Generator<WireSessionResponseInput, void, undefined> {
   const acceptsRetryAdvice = view.featureLevel >= RETRY_ADVICE_LEVEL;
   let assignments: WireAssignmentInput[] = [];
@@ -50,7 +55,7 @@ export function* assignmentMessages(
   for (const active of attempts) {
     let attempt: AssignedAttempt;
     let wire: WireAssignmentInput;
-    let journalScope: string | undefined;
+    let support: JournalSupport | undefined;
     try {
       // The tasks of an array must keep sharing one spec, so that a message holds it only once.
       const spec =
@@ -58,10 +63,11 @@ export function* assignmentMessages(
           ? before.spec
           : withCheckTimeout(withSecretValues(active.spec));
       attempt = withInput(spec === active.spec ? active : { ...active, spec }, view);
-      if (journalPrefix !== undefined && spec.task.kind === 'handler') {
-        journalScope = `${journalPrefix}/${view.journalScope(active)}`;
+      if (journals !== undefined && spec.task.kind === 'handler') {
+        const { scopePrefix, version, nowMs } = journals;
+        support = { scope: `${scopePrefix}/${view.journalScope(active)}`, version, nowMs };
       }
-      wire = assignmentToWire(attempt, before, acceptsRetryAdvice, journalScope);
+      wire = assignmentToWire(attempt, before, acceptsRetryAdvice, support);
       bytes += sizeOf(wire);
     } catch (error) {
       leftOut(active.jobId, error);
@@ -73,7 +79,7 @@ export function* assignmentMessages(
     if (assignments.length > 0 && bytes > maxBytes) {
       yield { assignments: { assignments } };
       assignments = [];
-      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice, journalScope);
+      if (wire.spec === null) wire = assignmentToWire(attempt, undefined, acceptsRetryAdvice, support);
       bytes = sizeOf(wire);
     }
     assignments.push(wire);
@@ -84,10 +90,10 @@ export function* assignmentMessages(
 }
 
 function withInput(active: ActiveAttempt, view: Pick<JobsView, 'partInput'>): AssignedAttempt {
-  const { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts, journal } = active;
+  const { jobId, attempt, fencingToken, spec, part, gpus, prefetched, failedAttempts, journal, cleansUp } = active;
   if (part === undefined) return active;
   const input = view.partInput(part);
-  return { jobId, attempt, fencingToken, spec, gpus, prefetched, failedAttempts, journal, input };
+  return { jobId, attempt, fencingToken, spec, gpus, prefetched, failedAttempts, journal, cleansUp, input };
 }
 
 function sizeOf(assignment: WireAssignmentInput): number {
@@ -99,9 +105,9 @@ export function reportChunks(reports: readonly AttemptReport[]): (readonly Attem
   return [...splitBySize(reports, MAX_REPORT_BYTES, reportBytesBound)];
 }
 
-function reportBytesBound({ end, retryAdvice }: AttemptReport): number {
+function reportBytesBound({ end, retryAdvice, restartPayload = '' }: AttemptReport): number {
   if (end === undefined) return REPORT_FRAME_BYTES;
-  const base64 = end.result.length + end.stdoutTail.length + end.stderrTail.length;
+  const base64 = end.result.length + end.stdoutTail.length + end.stderrTail.length + restartPayload.length;
   const text = end.message.length + end.signal.length + (end.errorType?.length ?? 0) + (end.suspendedOn?.length ?? 0);
   const advice = retryAdvice === undefined ? 0 : RETRY_ADVICE_BYTES;
   return REPORT_FRAME_BYTES + advice + base64 + ESCAPED_BYTES * text;

@@ -1,4 +1,10 @@
-import { DURABLE_STEPS_LEVEL, HOST_LOSSES_LEVEL, RETRY_ADVICE_LEVEL, SHARING_LEVEL } from '@synod/jobs';
+import {
+  DURABLE_STEPS_LEVEL,
+  HOST_LOSSES_LEVEL,
+  JOURNALS_V2_LEVEL,
+  RETRY_ADVICE_LEVEL,
+  SHARING_LEVEL,
+} from '@synod/jobs';
 import type { AttemptReport } from '@synod/jobs';
 
 /**
@@ -7,11 +13,22 @@ import type { AttemptReport } from '@synod/jobs';
  */
 export function supportedReports(reports: AttemptReport[], featureLevel: number): AttemptReport[] {
   let supported = reports;
+  if (featureLevel < JOURNALS_V2_LEVEL) supported = supported.map(withoutRestart);
   if (featureLevel < DURABLE_STEPS_LEVEL) supported = supported.map(withoutSuspension);
   if (featureLevel < RETRY_ADVICE_LEVEL) supported = supported.map(withoutAdvice);
   if (featureLevel < HOST_LOSSES_LEVEL) supported = supported.map(withoutCause);
   if (featureLevel < SHARING_LEVEL) supported = supported.map(withoutSnooze);
   return supported;
+}
+
+function withoutRestart(report: AttemptReport): AttemptReport {
+  if (report.end?.restarted === undefined) return report;
+  const { restartPayload: _payload, ...rest } = report;
+  const { restarted: _restarted, ...end } = report.end;
+  return {
+    ...rest,
+    end: { ...end, message: `a restart needs feature level ${JOURNALS_V2_LEVEL}: upgrade all coordinators` },
+  };
 }
 
 function withoutAdvice(report: AttemptReport): AttemptReport {

@@ -23,7 +23,8 @@ export async function cancelOfChild(modules: ChildChangeModules, command: Cancel
   const job = isChildName(command.jobId) ? await findChild(modules, command) : undefined;
   if (job?.part === undefined) return command;
   if (!isChildName(job.jobId)) return { ...command, jobId: job.jobId };
-  return { type: 'cancelJob', jobId: job.part.parent, part: job.part.index, reason: command.reason };
+  const { reason, force } = command;
+  return { type: 'cancelJob', jobId: job.part.parent, part: job.part.index, reason, ...(force && { force }) };
 }
 
 export async function changeOfChild(modules: ChildChangeModules, command: ChangeJob): Promise<ChangeJob> {

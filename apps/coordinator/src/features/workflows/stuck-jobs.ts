@@ -23,7 +23,16 @@ const LASTING: Codes = new Set([
   'scheduleRunStalled',
 ]);
 /** The waits that the job's own definition asks for. */
-const INTENDED: Codes = new Set(['delay', 'backOff', 'snooze', 'sleep', 'signal', 'scheduleRun']);
+const INTENDED: Codes = new Set([
+  'delay',
+  'backOff',
+  'snooze',
+  'sleep',
+  'signal',
+  'message',
+  'stepBackOff',
+  'scheduleRun',
+]);
 
 interface Modules {
   readonly view: JobsView;

@@ -1,6 +1,6 @@
 import { shownReceiver } from '@synod/contracts';
 import { jobWithoutSecrets, SECRET_MASK, withoutSecrets, withoutWebhookKey } from '@synod/jobs';
-import type { Command, JournalWrite } from '@synod/jobs';
+import type { AttemptReport, Command, JournalWrite } from '@synod/jobs';
 
 /** Returns the command with a placeholder in place of each secret value, token hash, key and receiver's path. */
 export function commandWithoutSecrets(command: Command): Command {
@@ -24,6 +24,14 @@ export function commandWithoutSecrets(command: Command): Command {
     case 'signalHandler':
       // The command doesn't say whether the job's payload is secret, which would hide the data in its journal.
       return command.data === '' ? command : { ...command, data: SECRET_MASK };
+    case 'sendMessage':
+      return {
+        ...command,
+        data: command.data && SECRET_MASK,
+        ...(command.job && { job: withoutSecrets(command.job) }),
+      };
+    case 'reportAttempts':
+      return { ...command, reports: command.reports.map(maskedReport) };
     case 'setSchedule':
       return { ...command, spec: { ...withoutWebhookKey(command.spec), job: withoutSecrets(command.spec.job) } };
     case 'setNotification': {
@@ -44,9 +52,17 @@ export function commandWithoutSecrets(command: Command): Command {
   }
 }
 
+/** The command doesn't say whether the job's payload is secret, so the payload of every restart is masked. */
+function maskedReport(report: AttemptReport): AttemptReport {
+  return report.restartPayload === undefined ? report : { ...report, restartPayload: SECRET_MASK };
+}
+
 /** The command doesn't say whether the job's payload is secret, so every step's outcome is masked. */
 function maskedEntry(entry: JournalWrite['entry']): JournalWrite['entry'] {
-  if (entry.kind === 'call') return { ...entry, specs: entry.specs.map(withoutSecrets) };
+  if (entry.kind === 'call') {
+    const { fingerprints: _, ...call } = entry;
+    return { ...call, specs: entry.specs.map(withoutSecrets) };
+  }
   if (entry.kind !== 'step') return entry;
   const error = entry.error && { error: { ...entry.error, message: SECRET_MASK, details: '' } };
   return { ...entry, value: SECRET_MASK, ...error };

@@ -87,8 +87,12 @@ function readingOrder({ spec }: JobRecord): readonly number[] {
  * Attempts whose records show that they wrote nothing are left out, so that no worker needs to be asked.
  */
 export function attemptsWithOutput({ attempts, journal }: JobRecord): number[] {
-  const shown = hasEntries(journal) ? attempts : attempts.slice(-1);
+  const shown = isDurable(journal) ? attempts : attempts.slice(-1);
   return shown.filter(mayHaveOutput).map(({ attempt }) => attempt);
+}
+
+function isDurable(journal: JobRecord['journal']): boolean {
+  return hasEntries(journal) || journal?.restarts !== undefined;
 }
 
 function mayHaveOutput({ end }: AttemptRecord): boolean {
@@ -97,5 +101,5 @@ function mayHaveOutput({ end }: AttemptRecord): boolean {
 
 /** Whether the record no longer keeps some of the attempts whose output would be shown. */
 export function lacksShownAttempts({ attempts, attemptsNotKept, journal }: ShownJob): boolean {
-  return attemptsNotKept === true || (hasEntries(journal) && (attempts[0]?.attempt ?? 1) > 1);
+  return attemptsNotKept === true || (isDurable(journal) && (attempts[0]?.attempt ?? 1) > 1);
 }
