@@ -45,6 +45,7 @@ const RESULTS = {
   DeleteJobResponse: 'DeleteResult',
   BulkResult: 'BulkResult',
   SignalJobResponse: 'SignalResult',
+  SendMessageResponse: 'SendResult',
   ExplainJobResponse: 'Explanation',
   PlannedJob: 'PlannedJob',
   CheckFenceResponse: 'FenceCheck',

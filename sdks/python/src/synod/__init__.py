@@ -7,8 +7,19 @@ from synod._current_context import current_async_context, current_context
 from synod._default_client import default_client, set_default_client
 from synod._retries import Retry, RetryRefused, SoftTimeout
 from synod._warnings import SynodWarning
-from synod.context import AsyncContext, Cancelled, CancelReason, Context, Snoozed, Suspended, WebhookDelivery
-from synod.durable.errors import CallFailed, CallOutcome, DurableStepError, SignalRejected, SignalTimedOut
+from synod.context import (
+    AsyncContext,
+    Cancelled,
+    CancelReason,
+    Context,
+    JobCancelled,
+    Restarted,
+    Snoozed,
+    Suspended,
+    WebhookDelivery,
+)
+from synod.durable.errors import CallFailed, CallOutcome, DurableStepError, SignalRejected, SignalTimedOut, StepFailed
+from synod.durable.message import Message
 from synod.errors import (
     ClientClosedError,
     ConflictError,
@@ -88,20 +99,24 @@ __all__ = [
     "InvalidArgumentError",
     "InvalidPayload",
     "InvalidResult",
+    "JobCancelled",
     "JobFailedError",
     "JobId",
+    "Message",
     "MiddlewareError",
     "NotFoundError",
     "OutOfRangeError",
     "PermissionDeniedError",
     "Progress",
     "ResourceExhaustedError",
+    "Restarted",
     "Retry",
     "RetryRefused",
     "SignalRejected",
     "SignalTimedOut",
     "Snoozed",
     "SoftTimeout",
+    "StepFailed",
     "Stream",
     "Submission",
     "Suspended",

@@ -4,6 +4,7 @@ from __future__ import annotations
 
 import contextlib
 import datetime
+import logging
 import math
 import re
 import sys
@@ -14,11 +15,13 @@ from functools import cached_property, partial
 from typing import TYPE_CHECKING, Any, Literal, NoReturn, TypeVar, cast, overload
 
 from synod._retries import JobTries, Retry, RetryRefused, RetryRules
+from synod._try_signal import TrySignal, current_try
+from synod.durable.message import Message
 from synod.serialization import parse_result
 
 if TYPE_CHECKING:
     from synod.handlers import HandlerDefinition, HandlerJob
-    from synod.models import JobSpec
+    from synod.models import JobSpec, RetryPolicy
     from synod.worker.durable.journal import Journal
 
 Result = TypeVar("Result")
@@ -36,6 +39,10 @@ class Cancelled(BaseException):
     """Ends a handler that was asked to stop. Like `asyncio.CancelledError`, it passes through `except Exception`."""
 
 
+class JobCancelled(Cancelled):
+    """Raised by the current step or wait of a cancelled job with `clean_up_timeout`. Further steps may then run."""
+
+
 class Snoozed(BaseException):
     """Raised by `Context.snooze` to leave the handler. It passes through `except Exception`."""
 
@@ -51,6 +58,16 @@ class Suspended(Snoozed):
         super().__init__(datetime.timedelta(0))
         self.args = (name,)
         self.name = name
+
+
+class Restarted(Snoozed):
+    """Raised by `Context.restart` to leave the handler. `payload_text` is the JSON with which the job runs again."""
+
+    def __init__(self, payload_text: str = "") -> None:
+        super().__init__(datetime.timedelta(0))
+        # The payload may be secret, so it stays out of tracebacks.
+        self.args = ()
+        self.payload_text = payload_text
 
 
 @dataclass(frozen=True, kw_only=True)
@@ -122,6 +139,7 @@ class Context:
         self._journal: Journal | None = None
         self._create_journal: Callable[[Context], Journal] | None = None
         """The worker sets this, and test clients set `_journal`. Other contexts get a journal that stores nothing."""
+        self._definition: HandlerDefinition[Any, Any] | None = None
         self._handler_thread_id: int | None = None
         self._has_handler_ended = False
         self._lock = threading.RLock()
@@ -170,14 +188,26 @@ class Context:
         one_line = re.sub(r"[\r\n]+", " ", text)
         self.log(f"[progress {percent:g}%] {one_line}".rstrip())
 
-    def step(self, name: str, function: Callable[[], Result] | Callable[[str], Result]) -> Result:
+    def step(
+        self,
+        name: str,
+        function: Callable[[], Result] | Callable[[str], Result],
+        *,
+        retry: RetryPolicy | None = None,
+        timeout: datetime.timedelta | None = None,
+    ) -> Result:
         """Runs `function`, and returns its result once the cluster has stored it. Later attempts get that result.
 
         A step that was interrupted runs again. If `function` takes an argument, it gets an idempotency key for the
         systems that it calls, which is the same each time. The result passes through JSON, and is decoded by the
         function's return annotation. In an `async def`, await this and the other durable calls: see `AsyncContext`.
+
+        With `retry` or `timeout`, the step is tried by its own policy, and raises StepFailed after its last try.
+        `retry` has the fields and defaults of a job's policy, and a back-off of over a second frees the worker.
+        `timeout` limits each try: an async function is cancelled, and any other sees `cancelled`. The next try starts
+        only when the function has returned.
         """
-        result: Result = self._perform("step", name, function)
+        result: Result = self._perform("step", name, function, retry, timeout)
         return result
 
     def sleep(self, name: str, duration: datetime.timedelta) -> None:
@@ -194,6 +224,28 @@ class Context:
         `prompt` is shown to the person who gives the signal. Raises SignalRejected or SignalTimedOut.
         """
         return self._perform("wait_for_signal", name, timeout, prompt)
+
+    def receive(
+        self, name: str, *, topics: Iterable[str] | None = None, max: int = 1, timeout: datetime.timedelta | None = None
+    ) -> list[Message]:
+        """Takes up to `max` of the oldest messages of `topics` (by default, of all topics) from the job's mailbox.
+
+        If there is none, suspends the job until a client's `send` brings one. Returns an empty list at the timeout.
+        """
+        messages: list[Message] = self._perform("receive", name, topics, max, timeout)
+        return messages
+
+    def restart(self, /, *args: Any, **kwargs: Any) -> NoReturn:
+        """Runs the job again from its start with an empty journal, so that a loop can go on without an end.
+
+        Takes a handler's next payload, or a task's next arguments. Without any, the payload stays the same. The job
+        keeps its id, its unique key and its unread messages, and its steps get new keys. Raises `Restarted` to leave
+        the handler, so an `async def` needn't await it.
+        """
+        # That module imports this one.
+        from synod.worker.durable.restart import restart
+
+        restart(args, kwargs, self._open_journal())
 
     @overload
     def call(self, name: str, job: HandlerJob[Result]) -> Result: ...
@@ -222,6 +274,16 @@ class Context:
     def suspended_on(self) -> str | None:
         """The name of the wait that has suspended the job, or None. `snoozed_for` is then set too, to zero."""
         return self._journal.suspended_on if self._journal else None
+
+    def _warn(self, message: str) -> None:
+        """Writes to the attempt's log, also in a replay. A worker copies that log to its own output."""
+        self.write_log(f"warning: {message}")
+        if self._create_journal is None:
+            logging.getLogger("synod.worker").warning("Job %s: %s", self.job_id, message)
+
+    def _current_try(self) -> TrySignal | None:
+        signal = current_try.get()
+        return signal if signal is not None and signal.context is self else None
 
     def _perform(self, operation: str, name: str, *arguments: object) -> Any:
         # That module imports this one.
@@ -281,7 +343,7 @@ class Context:
 
     def will_retry(self, error: BaseException) -> bool:
         """Whether the job runs again if the handler raises `error`. Middleware can report only final failures."""
-        if self._journal is not None and self._journal.misuse is not None:
+        if self._journal is not None and (self._journal.misuse or self._journal.clean_up.is_finished_by(error)):
             return False
         if self._snoozed_for is not None and not self._rules().job.is_at_most_once:
             return True
@@ -302,18 +364,23 @@ class Context:
 
     @property
     def cancelled(self) -> bool:
-        """Whether the handler should stop: the job was cancelled or timed out, or the worker is stopping."""
+        """Whether the handler should stop: the job was cancelled or timed out, or the worker is stopping.
+
+        Inside a step, this and the related methods also report the step's own `timeout`.
+        """
         return self.cancel_reason is not None
 
     @property
     def cancel_reason(self) -> CancelReason | None:
         self._is_watched = True
+        if self._journal is not None and (signal := self._current_try()) and signal.is_aborted:
+            return self._cancel_reason or "timed_out"
         return self._cancel_reason
 
     def raise_if_cancelled(self) -> None:
         """Raises `Cancelled` if the handler should stop."""
         if self.cancel_reason is not None:
-            raise Cancelled(self._cancel_reason)
+            raise Cancelled(self.cancel_reason)
 
     def wait_cancelled(self, timeout: datetime.timedelta | None = None) -> bool:
         """Blocks until the handler should stop or `timeout` has passed, and returns `cancelled`.
@@ -334,6 +401,8 @@ class Context:
 
         The callback may run in another thread and must not block. Returns a function that removes the callback.
         """
+        if self._journal is not None and (signal := self._current_try()):
+            return signal.on_abort(callback)
         with self._lock:
             already_cancelled = self.cancelled
             if not already_cancelled:
@@ -354,6 +423,11 @@ class Context:
                 return
             self._cancel_reason = reason
             callbacks, self._cancel_callbacks = self._cancel_callbacks, []
+        if self._journal is not None:
+            self._journal.stop_requested()
+        self._run_cancel_callbacks(callbacks)
+
+    def _run_cancel_callbacks(self, callbacks: Iterable[Callable[[], object]]) -> None:
         for callback in callbacks:
             try:
                 callback()
@@ -367,17 +441,45 @@ class AsyncContext(Context):
     if TYPE_CHECKING:
 
         @overload  # type: ignore[override]
-        def step(self, name: str, function: Callable[[], Awaitable[Result]]) -> Coroutine[Any, Any, Result]: ...
-
-        @overload
-        def step(self, name: str, function: Callable[[str], Awaitable[Result]]) -> Coroutine[Any, Any, Result]: ...
+        def step(
+            self,
+            name: str,
+            function: Callable[[], Awaitable[Result]],
+            *,
+            retry: RetryPolicy | None = None,
+            timeout: datetime.timedelta | None = None,
+        ) -> Coroutine[Any, Any, Result]: ...
 
         @overload
         def step(
-            self, name: str, function: Callable[[], Result] | Callable[[str], Result]
+            self,
+            name: str,
+            function: Callable[[str], Awaitable[Result]],
+            *,
+            retry: RetryPolicy | None = None,
+            timeout: datetime.timedelta | None = None,
         ) -> Coroutine[Any, Any, Result]: ...
 
-        def step(self, name: str, function: Any) -> Any: ...
+        @overload
+        def step(
+            self,
+            name: str,
+            function: Callable[[], Result] | Callable[[str], Result],
+            *,
+            retry: RetryPolicy | None = None,
+            timeout: datetime.timedelta | None = None,
+        ) -> Coroutine[Any, Any, Result]: ...
+
+        def step(self, name: str, function: Any, **options: Any) -> Any: ...
+
+        async def receive(  # type: ignore[override]
+            self,
+            name: str,
+            *,
+            topics: Iterable[str] | None = None,
+            max: int = 1,
+            timeout: datetime.timedelta | None = None,
+        ) -> list[Message]: ...
 
         async def sleep(self, name: str, duration: datetime.timedelta) -> None: ...  # type: ignore[override]
 

@@ -3,7 +3,7 @@
 from __future__ import annotations
 
 import importlib
-from collections.abc import Awaitable, Callable, Coroutine, Iterable
+from collections.abc import Awaitable, Callable, Coroutine, Iterable, Mapping
 from dataclasses import dataclass, field
 from functools import cached_property, partial
 from types import ModuleType
@@ -139,6 +139,12 @@ class HandlerDefinition(Generic[Payload, Result]):
     def check_types(self) -> None:
         """Raises TypeError if an annotation can't be resolved, or if JSON can't represent it."""
         _ = self._payload_codec, self._result_codec
+
+    def _payload_of(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Any:
+        """Converts the arguments of `Context.restart` to a payload. Raises TypeError."""
+        if len(args) + len(kwargs) != 1 or kwargs.keys() - {"payload"}:
+            raise TypeError(f"the handler {self.name!r} takes one payload")
+        return args[0] if args else kwargs["payload"]
 
     def _encode_payload(self, payload: Any, *, secret: bool) -> bytes:
         has_default = self._signature.payload_default is not None

@@ -2031,6 +2031,18 @@ class SignalResult:
 
 
 @dataclasses.dataclass(frozen=True, kw_only=True)
+class SendResult:
+    """What became of a message."""
+
+    job_id: str = ""
+    """The job whose mailbox got the message."""
+    created: bool = False
+    """True if the job was created for this message."""
+    replayed: bool = False
+    """True if the idempotency key was used before, and this is the original response."""
+
+
+@dataclasses.dataclass(frozen=True, kw_only=True)
 class Explanation:
     """An explanation of why a job is not running."""
 
@@ -2056,7 +2068,8 @@ class Hindrance:
     code: str = ""
     """A code for why the job can't start, such as `delay`, `backOff`, `queuePaused`, `queueFull`,
     `rateLimited`, `keyFull`, `noWorkers`, `workersUnfit`, `workersFull`, `workersClosed`, `signal`,
-    `sleep`, `call` or `ahead`. `message` explains the code. New codes may be added."""
+    `sleep`, `call`, `message`, `stepBackOff` or `ahead`. The field `message` explains the code. New
+    codes may be added."""
     message: str = ""
     """A human-readable description of the reason."""
     remedy: str = ""

@@ -9,7 +9,7 @@ import pytest
 
 import synod
 from synod.testing import TestClient, journals
-from synod.worker.durable import journal
+from synod.worker.durable import wait_gate
 from synod.worker.durable.entries import Answer, SignalWrite, Write
 
 ANSWER_TURNS = 100
@@ -66,7 +66,7 @@ def test_a_job_is_suspended_only_after_a_parallel_chain_of_steps(
 
 
 def test_the_log_names_the_step_that_holds_up_a_wait(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(journal, "_HELD_UP_SECONDS", 0)
+    monkeypatch.setattr(wait_gate, "_HELD_UP_SECONDS", 0)
 
     @synod.task
     async def held_up() -> None:

@@ -17,7 +17,7 @@ from typing_extensions import assert_type
 import synod
 from synod.models import Job
 from synod.testing import AsyncTestClient, TestClient, run_handler
-from synod.worker.durable import journal
+from synod.worker.durable import wait_gate
 
 DAY = timedelta(days=1)
 TWO_TRIES: Any = {"max_attempts": 2}
@@ -217,7 +217,7 @@ def test_two_waits_at_once_are_refused() -> None:
 
 
 def test_a_wait_in_a_thread_of_a_step_fails_instead_of_hanging(monkeypatch: pytest.MonkeyPatch) -> None:
-    monkeypatch.setattr(journal, "_UNKNOWN_CALLER_SECONDS", 0.01)
+    monkeypatch.setattr(wait_gate, "_UNKNOWN_CALLER_SECONDS", 0.01)
 
     def handler(_: None, context: synod.Context) -> None:
         with ThreadPoolExecutor() as pool:

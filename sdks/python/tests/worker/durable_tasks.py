@@ -4,6 +4,7 @@ import asyncio
 import os
 from dataclasses import dataclass
 from datetime import timedelta
+from pathlib import Path
 
 import synod
 
@@ -92,3 +93,48 @@ def catch_in_replay(is_generated: bool) -> str:
         context.sleep("nap", timedelta(milliseconds=1))
         return f"caught in attempt {context.attempt}"
     return "not raised"
+
+
+@synod.task(name="cart", unique_key="cart")
+def cart(items: list[int]) -> list[object]:
+    context = synod.current_context()
+    [message] = context.receive("next")
+    if message.topic == "add":
+        context.restart([*items, message.data])
+    try:
+        context.step("pay", decline, retry={"max_attempts": 2, "initial": timedelta(seconds=1.3), "jitter_percent": 0})
+    except synod.StepFailed as error:
+        failure = f"{error.error_name} {error.tries}"
+    # The replay lists the jobs in another order.
+    is_replay = context.step("attempt", lambda: context.attempt) != context.attempt
+    return [failure, context.call_all("double", map(double.job, sorted(items, reverse=is_replay)))]
+
+
+@synod.task(name="booking", clean_up_timeout=timedelta(minutes=2))
+def booking() -> None:
+    context = synod.current_context()
+
+    def book() -> None:
+        Path("started").touch()
+        context.wait_cancelled()
+
+    try:
+        context.step("book", book)
+    except synod.JobCancelled:
+        context.step("undo", lambda: note("undo"))
+        raise
+
+
+@synod.task(name="async_booking", clean_up_timeout=timedelta(minutes=2))
+async def async_booking() -> None:
+    context = synod.current_async_context()
+
+    async def book() -> None:
+        Path("started").touch()
+        await asyncio.Event().wait()
+
+    try:
+        await context.step("book", book, timeout=timedelta(minutes=2))
+    except synod.JobCancelled:
+        await context.sleep("pause", timedelta(milliseconds=1))
+        await context.step("undo", lambda: note("undo"))

@@ -39,3 +39,32 @@ def test_without_the_safeguard_a_replayed_error_needs_a_class_that_its_module_ho
     attempt = harness.wait(harness.submit(durable_tasks.catch_in_replay.job(is_generated=True))).attempts[-1]
     assert attempt.error_type == "DurableStepError"
     assert "durable_tasks.Throttled is not loaded" in attempt.message
+
+
+def test_a_worker_receives_messages_restarts_and_retries_a_step_as_a_test_client_does(
+    harness: Harness, monkeypatch: pytest.MonkeyPatch
+) -> None:
+    shutil.copy(Path(durable_tasks.__file__), harness.directory)
+    monkeypatch.chdir(harness.directory)
+    harness.start("durable_tasks")
+    for client in (harness.client, TestClient()):
+        job_id = client.send(durable_tasks.cart.job([]), "add", 1).job_id
+        assert not client.send(durable_tasks.cart.job([]), "add", 2).created
+        client.send(job_id, "pay", idempotency_key="pay")
+        assert client.result(job_id, timeout=HANG_LIMIT) == ["Declined 2", [4, 2]]
+        assert client.send(job_id, "pay", idempotency_key="pay").replayed
+        journal = client.get(job_id).journal
+        assert journal and journal.restarts == 2
+        assert [entry.name for entry in journal.entries if entry.caught] == ["pay"]
+
+
+def test_a_job_that_is_cancelled_during_a_step_cleans_up_unless_that_is_forced(harness: Harness) -> None:
+    shutil.copy(Path(durable_tasks.__file__), harness.directory)
+    harness.start("durable_tasks")
+    plain, asynchronous = durable_tasks.booking.job(), durable_tasks.async_booking.job()
+    for booking, ending in [(plain, "finished"), (asynchronous, "finished"), (plain, "aborted")]:
+        job_id = harness.submit_and_await_start(booking)
+        harness.client.cancel(job_id, force=ending == "aborted")
+        job = harness.wait(job_id)
+        assert job.clean_up and (job.state, job.clean_up.state) == ("cancelled", ending)
+    assert (harness.directory / "ran").read_text().split() == ["undo", "undo"]

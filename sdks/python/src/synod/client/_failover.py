@@ -183,6 +183,6 @@ def _is_retryable(error: SynodError) -> bool:
     if is_temporary_proxy_error(error):
         return True
     if isinstance(error, ResourceExhaustedError):
-        # A queue can stay at its cap for hours, so the caller decides whether to wait.
-        return error.retry_after is not None and error.reason != "QUEUE_CAP_REACHED"
+        # A queue or a mailbox can stay at its cap for hours, so the caller decides whether to wait.
+        return error.retry_after is not None and error.reason not in ("QUEUE_CAP_REACHED", "MAILBOX_FULL")
     return isinstance(error, UnavailableError)

@@ -9,12 +9,13 @@ from datetime import timedelta
 from typing import Any
 from urllib.parse import quote, urlencode
 
-from synod.client._encode import encode, to_milliseconds
+from synod.client._encode import encode, json_text, to_milliseconds
 from synod.client._http import Endpoint, HttpRequest, encode_request
 from synod.client._settings import header_value
 from synod.errors import InvalidArgumentError
+from synod.worker.durable.limits import topic_problem
 
-_USER_AGENT = "synod-python/0.3"
+_USER_AGENT = "synod-python/0.4"
 """Tells coordinators which fields of schedules and queues this library knows, so that an edit drops no others."""
 
 PATIENT_TRY_SECONDS = 5.0
@@ -115,20 +116,49 @@ def key_or_random(key: str | None) -> str:
 
 def submission(body: Mapping[str, Any], submitter: str, key: str | None, lifetime: timedelta | None) -> Request:
     """Create the request that submits a job, or a list of `jobs`. All its tries share one idempotency key."""
-    if key and lifetime == _OWN_KEY_LIFETIME:
-        # With exactly one hour, the cluster would take the caller's key for one that an older library has generated.
-        lifetime = _OWN_KEY_LIFETIME + timedelta(milliseconds=1)
-    is_own_key = not key
+    lifetime_ms = _key_lifetime_ms(key, lifetime)
     key = key_or_random(key)
     headers = {"Idempotency-Key": key}
-    if lifetime is not None:
-        headers["Idempotency-Key-Lifetime-Ms"] = str(to_milliseconds(lifetime, "idempotency_key_lifetime"))
-    elif is_own_key:
-        headers["Idempotency-Key-Lifetime-Ms"] = str(_OWN_KEY_LIFETIME_MS)
+    if lifetime_ms is not None:
+        headers["Idempotency-Key-Lifetime-Ms"] = str(lifetime_ms)
     if submitter:
         headers["Synod-Submitter"] = submitter
     min_try_seconds = PATIENT_TRY_SECONDS if "jobs" in body else 0
     return Request("POST", "/v1/jobs", body, headers=headers, idempotency_key=key, min_try_seconds=min_try_seconds)
+
+
+def message_data(topic: object, data: object) -> str:
+    """Check a message's topic, and return its data as JSON text."""
+    if problem := topic_problem(topic):
+        raise InvalidArgumentError.for_field("topic", problem)
+    return "" if data is None else json_text(data, "data", f"the message {topic!r}")
+
+
+def message(
+    to: object, topic: str, data: object, submitter: str, key: str | None, lifetime: timedelta | None
+) -> Request:
+    """Create the request that sends a message to a job's id, or by a job's unique key."""
+    lifetime_ms = _key_lifetime_ms(key, lifetime)
+    key = key_or_random(key)
+    body = {
+        "topic": topic,
+        "data": message_data(topic, data),
+        "idempotencyKey": key,
+        "idempotencyKeyLifetimeMs": lifetime_ms,
+    }
+    if isinstance(to, str):
+        return Request("POST", path_of("jobs", to, "/messages"), body, idempotency_key=key)
+    by_key = {**body, "spec": encode("JobSpec", to), "submitter": submitter}
+    return Request("POST", "/v1/messages", by_key, idempotency_key=key)
+
+
+def _key_lifetime_ms(key: str | None, lifetime: timedelta | None) -> int | None:
+    if lifetime is None:
+        return None if key else _OWN_KEY_LIFETIME_MS
+    if key and lifetime == _OWN_KEY_LIFETIME:
+        # With exactly one hour, the cluster would take the caller's key for one that an older library has generated.
+        return _OWN_KEY_LIFETIME_MS + 1
+    return to_milliseconds(lifetime, "idempotency_key_lifetime")
 
 
 def _query_string(query: Mapping[str, Any]) -> str:

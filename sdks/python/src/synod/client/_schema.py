@@ -740,6 +740,11 @@ FIELDS: dict[str, dict[str, Field]] = {
         "name": Field("name", "string", has_presence=True),
         "waits_for": Field("waitsFor", "string", has_presence=True),
     },
+    "SendResult": {
+        "job_id": Field("jobId", "string"),
+        "created": Field("created", "bool"),
+        "replayed": Field("replayed", "bool"),
+    },
     "Explanation": {
         "state": Field("state", "JobState"),
         "jobs_before": Field("jobsBefore", "int64", has_presence=True),

@@ -17,7 +17,7 @@ from synod.django._handlers import project_handlers
 from synod.errors import JobFailedError
 from synod.handlers import Handler, HandlerJob, find_handlers
 from synod.hooks.bridge import is_loop_running
-from synod.models import Job, RetryResult, SignalResult
+from synod.models import CancelResult, Job, RetryResult, SendResult, SignalResult
 from synod.testing.clients import TestClient
 from synod.testing.jobs import RunningAttempt
 from synod.testing.run import run_encoded, run_encoded_async
@@ -61,6 +61,21 @@ class EagerClient(TestClient):
             self._run_now(self._outermost(str(step_id).rpartition(".")[0]))
         return result
 
+    def send(self, to: Any, topic: str, data: object = None, **options: Any) -> SendResult:
+        """Also runs the job that gets the message."""
+        self._prepare([to], options.get("idempotency_key"))
+        result = super().send(to, topic, data, **options)
+        if not result.replayed:
+            self._resume(result.job_id)
+        return result
+
+    def cancel(self, job_id: str, **options: Any) -> CancelResult:
+        """Also lets the job clean up."""
+        result = super().cancel(job_id, **options)
+        if self.get(job_id).clean_up is not None:
+            self._resume(job_id)
+        return result
+
     def retry(self, job_id: str, **options: Any) -> RetryResult:
         result = super().retry(job_id, **options)
         if not options.get("dry_run"):
@@ -70,6 +85,12 @@ class EagerClient(TestClient):
     def _run(self, job_id: str, *, until_signal: bool) -> None:
         self._learn_project_handlers()
         super()._run(job_id, until_signal=until_signal)
+
+    def _resume(self, job_id: str) -> None:
+        """A job whose workflow or caller is being run goes on with that run."""
+        outer_id = self._outermost(job_id)
+        if self.get(job_id).state == "ready" and outer_id not in map(self._outermost, list(self._jobs._running)):
+            self._run_now(outer_id)
 
     def _outermost(self, job_id: str) -> str:
         job = self.get(job_id)

@@ -2,7 +2,7 @@
 
 from __future__ import annotations
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from typing import Any
 
@@ -16,6 +16,28 @@ class DurableStepError(BaseException):
 
 class HandlerEnded(BaseException):
     """Ends a thread or a task that makes a durable call after its handler has returned or raised."""
+
+
+class StepFailed(Exception):
+    """A step with `retry` or `timeout` has used its last try. The exception is the same in every replay.
+
+    Attributes:
+        error_name: The class name of the last try's exception, or `timedOut`.
+        message: That exception's message.
+        data: That exception's attributes, as far as they are small JSON values that don't look like credentials.
+    """
+
+    def __init__(self, step_name: str, error_name: str, message: str, data: Mapping[str, Any], tries: int) -> None:
+        super().__init__(step_name, error_name, message, data, tries)
+        self.step_name = step_name
+        self.error_name = error_name
+        self.message = message
+        self.data = data
+        self.tries = tries
+
+    def __str__(self) -> str:
+        tries = "1 try" if self.tries == 1 else f"{self.tries} tries"
+        return f"the step {self.step_name!r} failed after {tries}: {self.error_name}: {self.message}"
 
 
 class SignalRejected(Exception):

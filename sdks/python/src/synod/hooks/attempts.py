@@ -34,6 +34,7 @@ def run_attempt(
     """
     # A test may pass a stand-in of its own, which has no journal.
     if issubclass(type(context), Context):
+        context._definition = handler
         invoke = partial(run_handler, context, invoke, handler.is_async)
     if not around_attempts.entries:
         value = invoke()

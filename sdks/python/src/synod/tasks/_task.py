@@ -97,6 +97,9 @@ class Task(TaskWithOptions[Parameters, Returned], Handler[Mapping[str, Any], Any
     def check_types(self) -> None:
         self._signature.check_types()
 
+    def _payload_of(self, args: tuple[Any, ...], kwargs: Mapping[str, Any]) -> Any:
+        return self._signature.arguments_of(args, kwargs)
+
     def _encode_payload(self, payload: Any, *, secret: bool) -> bytes:
         if payload is not None and not isinstance(payload, Mapping):
             raise ValueError(f"it must be a dict with the arguments by name, not {type(payload).__name__}")

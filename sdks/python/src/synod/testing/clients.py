@@ -28,9 +28,9 @@ from synod.handlers import Handler, find_handlers
 from synod.hooks.submissions import with_submit_middleware
 from synod.testing.jobs import RunningAttempt, needs_cluster
 from synod.testing.queries import cancel_jobs, count_jobs, progress_of
+from synod.testing.retries import InMemoryRetries
 from synod.testing.run import run_encoded, run_encoded_async
 from synod.testing.schedules import AsyncRecordedSchedules, InMemorySchedules, RecordedSchedules
-from synod.testing.waits import InMemoryWaits
 
 Result = TypeVar("Result", default=Any)
 
@@ -45,15 +45,16 @@ class TestClient(Client):
     queue limits have no effect, and a schedule fires only when it is triggered. Jobs of other kinds are stored for
     `get` and `list`. Whatever needs a cluster raises NotImplementedError.
 
-    A durable sleep is skipped, and a called job runs with its caller. `drain` doesn't end a wait for a signal. `wait`
-    makes that wait time out, or raises `WaitTimeoutError` if the wait has no timeout. With `interrupt_steps`, a handler
-    starts again after each durable step, which shows whether it can be replayed.
+    Durable sleeps and the back-offs of steps are skipped, and a called job runs with its caller. `drain` doesn't end a
+    wait for a signal or a message. `wait` makes that wait time out, or raises `WaitTimeoutError` if the wait has no
+    timeout. A step's own `timeout` applies in real time. With `interrupt_steps`, a handler starts again after each
+    durable step, which shows whether it can be replayed.
     """
 
     __test__ = False  # Keeps pytest from collecting this class.
 
     def __init__(self, *handlers: str | ModuleType | Handler[Any, Any], interrupt_steps: bool = False) -> None:
-        self._jobs = InMemoryWaits(find_handlers(handlers), interrupt_steps=interrupt_steps)
+        self._jobs = InMemoryRetries(find_handlers(handlers), interrupt_steps=interrupt_steps)
         self._calls = _NoCalls(InMemorySchedules(self._jobs))
         self._submitter = ""
         self.schedules = RecordedSchedules(self._calls, self._jobs)
@@ -88,7 +89,7 @@ class TestClient(Client):
     def drain(self) -> None:
         """Runs all pending handler jobs, and those that they submit. Then raises JobFailedError if one has failed.
 
-        A job that waits for a signal is left waiting.
+        A job that waits for a signal or a message is left waiting.
         """
         for job_id in self._jobs.to_drain():
             self._run(job_id, until_signal=True)
@@ -102,10 +103,21 @@ class TestClient(Client):
         return iter(self._jobs.matching(options))
 
     def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
-        return self._jobs.cancel(job_id, options.get("reason") or "")
+        return self._jobs.cancel(job_id, options.get("reason") or "", force=bool(options.get("force")))
 
     def signal(self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]) -> models.SignalResult:
         return self._jobs.signal(step_id, data, options)
+
+    def send(
+        self,
+        to: str | models.JobSpec | models.HasSpec,
+        topic: str,
+        data: object = None,
+        *,
+        idempotency_key: str | None = None,
+        idempotency_key_lifetime: timedelta | None = None,
+    ) -> models.SendResult:
+        return self._jobs.send(to, topic, data, idempotency_key)
 
     def retry(self, job_id: str, **options: Unpack[models.RetryOptions]) -> models.RetryResult:
         return self._jobs.retry(job_id, options)
@@ -128,11 +140,12 @@ class TestClient(Client):
         job_ids: Iterable[str] | None = None,
         *,
         reason: str = "",
+        force: bool = False,
         dry_run: bool = False,
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
-        return cancel_jobs(self._jobs, id_list(job_ids), conditions, reason, dry_run=dry_run)
+        return cancel_jobs(self._jobs, id_list(job_ids), conditions, reason, force=force, dry_run=dry_run)
 
     def count(
         self, *, group_by: models.JobGrouping | None = None, **conditions: Unpack[models.JobFilter]
@@ -159,7 +172,7 @@ class AsyncTestClient(AsyncClient):
     __test__ = False  # Keeps pytest from collecting this class.
 
     def __init__(self, *handlers: str | ModuleType | Handler[Any, Any], interrupt_steps: bool = False) -> None:
-        self._jobs = InMemoryWaits(find_handlers(handlers), interrupt_steps=interrupt_steps)
+        self._jobs = InMemoryRetries(find_handlers(handlers), interrupt_steps=interrupt_steps)
         self._stored_schedules = InMemorySchedules(self._jobs)
         self._calls = _AsyncNoCalls(self._stored_schedules)
         self._submitter = ""
@@ -195,7 +208,7 @@ class AsyncTestClient(AsyncClient):
     async def drain(self) -> None:
         """Runs all pending handler jobs, and those that they submit. Then raises JobFailedError if one has failed.
 
-        A job that waits for a signal is left waiting.
+        A job that waits for a signal or a message is left waiting.
         """
         for job_id in self._jobs.to_drain():
             await self._run(job_id, until_signal=True)
@@ -210,12 +223,23 @@ class AsyncTestClient(AsyncClient):
             yield job
 
     async def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
-        return self._jobs.cancel(job_id, options.get("reason") or "")
+        return self._jobs.cancel(job_id, options.get("reason") or "", force=bool(options.get("force")))
 
     async def signal(
         self, step_id: str, data: object = None, **options: Unpack[models.SignalOptions]
     ) -> models.SignalResult:
         return self._jobs.signal(step_id, data, options)
+
+    async def send(
+        self,
+        to: str | models.JobSpec | models.HasSpec,
+        topic: str,
+        data: object = None,
+        *,
+        idempotency_key: str | None = None,
+        idempotency_key_lifetime: timedelta | None = None,
+    ) -> models.SendResult:
+        return self._jobs.send(to, topic, data, idempotency_key)
 
     async def retry(self, job_id: str, **options: Unpack[models.RetryOptions]) -> models.RetryResult:
         return self._jobs.retry(job_id, options)
@@ -250,11 +274,12 @@ class AsyncTestClient(AsyncClient):
         job_ids: Iterable[str] | None = None,
         *,
         reason: str = "",
+        force: bool = False,
         dry_run: bool = False,
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
-        return cancel_jobs(self._jobs, id_list(job_ids), conditions, reason, dry_run=dry_run)
+        return cancel_jobs(self._jobs, id_list(job_ids), conditions, reason, force=force, dry_run=dry_run)
 
     async def count(
         self, *, group_by: models.JobGrouping | None = None, **conditions: Unpack[models.JobFilter]

@@ -1,5 +1,6 @@
 """Calls the listeners of `on_attempt` for a test client."""
 
+from dataclasses import replace
 from datetime import timedelta
 from typing import cast
 
@@ -10,6 +11,8 @@ from synod.models import Attempt
 
 
 def notify_listeners(context: Context, attempt: Attempt, *, is_retried: bool) -> None:
+    if attempt.state == "succeeded" and context._open_journal().clean_up.has_begun:
+        attempt = replace(attempt, state="cancelled")
     if attempt.state not in events.observed_outcomes():
         return
     started_at, finished_at = attempt.started_at, attempt.finished_at

@@ -15,6 +15,7 @@ from synod.client._decode import decode
 from synod.client._encode import encode
 from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder
+from synod.client._own_duplicate import warn_if_own_job
 from synod.context import AsyncContext, Cancelled, Context, Snoozed
 from synod.errors import ConflictError, InvalidArgumentError, NotFoundError
 from synod.handlers import Handler
@@ -65,6 +66,8 @@ class RunningAttempt:
 class _Submission:
     specs: list[JobSpec]
     ids: list[JobId[Any]]
+    message: tuple[str, str, str] | None = None
+    """If the idempotency key belongs to a message, the job's id as it was given, the topic and the data."""
 
 
 class InMemoryJobs:
@@ -83,11 +86,7 @@ class InMemoryJobs:
         specs = [_checked_spec(job) for job in jobs]
         with self._lock:
             self.learn_tasks(jobs)
-            earlier = self._submissions.get(key or "")
-            if earlier and without_trace_context(earlier.specs) != without_trace_context(specs):
-                raise ConflictError(
-                    f"the idempotency key {key!r} was used for a different submission", reason="IDEMPOTENCY_KEY_REUSED"
-                )
+            earlier = self._earlier_use_of(key, specs)
             ids = earlier.ids if earlier else [self._add_or_merge(spec) for spec in specs]
             if key:
                 self._submissions[key] = _Submission(specs, ids)
@@ -169,6 +168,9 @@ class InMemoryJobs:
             request = running.context.retry_request
             journal = running.context._open_journal()
             has_left = request is not None or journal.misuse is not None or running.context.snoozed_for is not None
+            if not has_left and not running.context.cancelled and journal.clean_up.is_finished_by(error):
+                record = replace(record, state="succeeded")
+                return
             is_outcome = has_left or isinstance(error, Exception | Cancelled | Snoozed | Retry | SystemExit)
             if not is_outcome or isinstance(error, KeyboardInterrupt):
                 raise
@@ -191,6 +193,18 @@ class InMemoryJobs:
             record = self._end(job_id, record, is_retried=is_retried)
             notify_listeners(running.context, record, is_retried=is_retried)
 
+    def _earlier_use_of(
+        self, key: str | None, specs: list[JobSpec], message: tuple[str, str, str] | None = None
+    ) -> _Submission | None:
+        earlier = self._submissions.get(key or "")
+        if earlier is None:
+            return None
+        if earlier.message != message or without_trace_context(earlier.specs) != without_trace_context(specs):
+            raise ConflictError(
+                f"the idempotency key {key!r} was used for a different submission", reason="IDEMPOTENCY_KEY_REUSED"
+            )
+        return earlier
+
     def _start(self, job_id: str, write_log: Callable[[str], object]) -> RunningAttempt:
         with self._lock:
             job = self.get(job_id)
@@ -211,21 +225,26 @@ class InMemoryJobs:
             context = self._running.pop(job_id)
             job = self.get(job_id)
             if context.snoozed_for is not None and context._open_journal().misuse is None:
-                attempt = with_snooze(job, attempt, None if context.suspended_on else context.snoozed_for)
+                attempt = with_snooze(job, attempt, context)
                 # A refused snooze is an ordinary failure.
                 is_retried = _is_retried(job.spec, job.failed_attempts + 1, attempt.error_type)
             if attempt.state == "snoozed":
                 self._update(job_id, snoozed_attempts=(job.snoozed_attempts or 0) + 1)
             failures = job.failed_attempts + (attempt.state == "failed")
             self._update(job_id, state="ready", attempts=[*job.attempts, attempt], failed_attempts=failures)
-            if attempt.state == "succeeded":
-                self._finish(job_id, "succeeded")
-            elif job.cancel_requested:
-                self._finish(job_id, "cancelled")
-            elif attempt.state == "failed" and not is_retried:
-                self._finish(job_id, "failed")
-                self._submit_on_failure(job)
+            self._conclude(self._jobs[job_id], context, is_retried=is_retried)
         return attempt
+
+    def _conclude(self, job: Job, context: Context, *, is_retried: bool) -> None:
+        """Decides what the job's last attempt means for the job, which stays ready unless it finishes here."""
+        outcome = job.attempts[-1].state
+        if outcome == "succeeded":
+            self._finish(job.job_id, "succeeded")
+        elif job.cancel_requested:
+            self._finish(job.job_id, "cancelled")
+        elif outcome == "failed" and not is_retried:
+            self._finish(job.job_id, "failed")
+            self._submit_on_failure(job)
 
     def _submit_on_failure(self, job: Job) -> None:
         if "on_failure" in job.spec:
@@ -251,6 +270,7 @@ class InMemoryJobs:
                 if spec.get("on_duplicate") == "replace":
                     self._update(job.job_id, spec=spec)
                 warn_of_handler_conflict(_handler_conflict(spec, job.spec))
+                warn_if_own_job(job.job_id)
                 return JobId(job.job_id, duplicate=True)
         job_id = self._add(spec)
         if others:
@@ -278,6 +298,8 @@ def _checked_spec(job: JobSpec | HasSpec) -> JobSpec:
     if "retry" in encoded:
         encoded["retry"].setdefault("maxAttempts", DEFAULT_MAX_ATTEMPTS)
     spec = decode(JobSpec, encoded)
+    if spec.get("clean_up_timeout") and ("handler" not in spec or spec.get("mode") == "atMostOnce"):
+        raise InvalidArgumentError.for_field("clean_up_timeout", "needs a handler job that is not atMostOnce")
     spec.setdefault("queue", "default")
     return spec
 

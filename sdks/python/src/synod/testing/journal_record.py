@@ -7,9 +7,12 @@ from dataclasses import dataclass, field, replace
 from datetime import datetime, timedelta, timezone
 
 from synod.errors import InvalidArgumentError
-from synod.models import CalledJob, Journal, JournalEntry, JournalEntryState, JournalError, Signal
+from synod.models import CalledJob, Journal, JournalEntry, JournalEntryState, JournalError, MailboxMessage, Signal
 from synod.worker.durable import limits
-from synod.worker.durable.entries import Child, Entry, StepWrite, StoredError
+from synod.worker.durable.entries import Child, Entry, StepWrite, StoredError, StoredMessage
+
+RECEIVED_MESSAGE_OVERHEAD_BYTES = 32
+"""What a message takes of a journal besides its topic and its data."""
 
 
 def new_scope() -> str:
@@ -23,6 +26,9 @@ class JournalRecord:
     kept_signals: dict[str, Signal] = field(default_factory=dict)
     """The signals that came before the handler waited for them."""
     waits_for: str | None = None
+    mailbox: list[MailboxMessage] = field(default_factory=list)
+    restarts: int = 0
+    clean_up_time_left: timedelta = timedelta(0)
 
     @property
     def awaited(self) -> JournalEntry | None:
@@ -34,11 +40,23 @@ class JournalRecord:
             for name, it in self.kept_signals.items()
         ]
         entries = [*self.entries.values(), *kept]
-        return Journal(entries=entries, waits_for=self.waits_for) if entries else None
+        if not entries and not self.mailbox and not self.restarts:
+            return None
+        return Journal(
+            entries=entries,
+            waits_for=self.waits_for,
+            unread_messages=list(self.mailbox),
+            unread_count=len(self.mailbox) or None,
+            restarts=self.restarts or None,
+        )
 
     def has_room_for(self, entry: JournalEntry) -> bool:
+        return self.room_beside(entry) >= 0
+
+    def room_beside(self, entry: JournalEntry) -> int:
+        """How many bytes are free once the entry is stored."""
         others = sum(_size_of(other) for other in self.entries.values() if other.name != entry.name)
-        return others + _size_of(entry) <= limits.MAX_JOURNAL_BYTES
+        return limits.MAX_JOURNAL_BYTES - others - _size_of(entry)
 
     def end_wait(self, entry: JournalEntry, error: JournalError | None = None) -> None:
         state: JournalEntryState = "succeeded" if error is None else "failed"
@@ -65,26 +83,39 @@ class JournalRecord:
             raise InvalidArgumentError(f"the journal has no entry {name!r}: it has {', '.join(names) or 'none'}")
         return names[names.index(name) :]
 
-    def wait_to_reopen(self) -> JournalEntry | None:
-        """The last entry, if it is a wait that failed or was cancelled."""
-        last = next(reversed(self.entries.values()), None)
-        return last if last and last.kind in ("signal", "call", "callAll") and last.state != "succeeded" else None
+    def put_last(self, entry: JournalEntry) -> None:
+        self.entries.pop(entry.name, None)
+        self.entries[entry.name] = entry
+
+    def cancel_entry(self, entry: JournalEntry) -> None:
+        self.end_wait(
+            replace(entry, cancelled=True), JournalError(type="JobCancelled", message="the job was cancelled")
+        )
+
+    def unread_for(self, entry: JournalEntry) -> list[MailboxMessage]:
+        """The unread messages of the topics that a `receive` names."""
+        return [message for message in self.mailbox if not entry.topics or message.topic in entry.topics]
 
 
 def entry_of_step(write: StepWrite, attempt: int) -> JournalEntry:
-    return JournalEntry(
+    entry = JournalEntry(
         name=write.name,
         kind="step",
-        state="succeeded" if write.error is None else "failed" if write.is_caught else "interrupted",
+        state="succeeded" if write.error is None else "failed" if write.is_caught or write.tries else "interrupted",
         attempt=attempt,
         started_at=now() - timedelta(milliseconds=write.duration_ms),
         finished_at=now(),
         value=write.value,
         error=None if write.error is None else JournalError(**write.error._asdict()),
+        tries=write.tries or None,
     )
+    if write.retry_in_ms is None:
+        return entry
+    return replace(entry, state="waiting", finished_at=None, until=now() + timedelta(milliseconds=write.retry_in_ms))
 
 
 def for_handler(entry: JournalEntry) -> Entry:
+    due_in_ms = limits.milliseconds(entry.until - now()) if entry.until else 0
     return Entry(
         name=entry.name,
         kind=entry.kind or "",
@@ -92,7 +123,14 @@ def for_handler(entry: JournalEntry) -> Entry:
         value=entry.value,
         error=_stored_error(entry),
         reason=entry.signal.reason if entry.signal else "",
-        children=[Child(it.job_id, it.state, it.result, _stored_error(it)) for it in entry.children],
+        children=[
+            Child(it.job_id, it.state, it.result, _stored_error(it), it.fingerprint or "") for it in entry.children
+        ],
+        messages=[StoredMessage(it.topic, it.data) for it in entry.messages],
+        tries=entry.tries or 0,
+        due_in_ms=due_in_ms if due_in_ms > limits.MAX_BACK_OFF_IN_PLACE_MS else 0,
+        is_caught=bool(entry.caught),
+        is_cancelled=bool(entry.cancelled),
     )
 
 
@@ -109,4 +147,6 @@ def _size_of(entry: JournalEntry) -> int:
     errors = [it for it in (entry.error, *(child.error for child in entry.children)) if it is not None]
     reason = "" if entry.signal is None else entry.signal.reason
     texts = [entry.name, entry.value, entry.prompt, reason, *(it.type + it.message + it.details for it in errors)]
-    return sum(len(text.encode()) for text in texts) + sum(len(child.result) for child in entry.children)
+    texts += [*entry.topics, *(message.topic + message.data for message in entry.messages)]
+    overhead = len(entry.messages) * RECEIVED_MESSAGE_OVERHEAD_BYTES
+    return overhead + sum(len(text.encode()) for text in texts) + sum(len(child.result) for child in entry.children)

@@ -11,19 +11,52 @@ from typing import Any, cast
 
 from synod.client._payload_size import payload_size_problem
 from synod.handlers import Handler, HandlerJob
-from synod.models import Attempt, CalledBy, CalledJob, Job, JobSpec, JobState, JournalEntry, JournalError, ListOptions
+from synod.models import (
+    Attempt,
+    CalledBy,
+    CalledJob,
+    Job,
+    JobSpec,
+    JobState,
+    JournalEntry,
+    JournalError,
+    ListOptions,
+    WaitReason,
+)
 from synod.testing.jobs import RunningAttempt, _checked_spec, max_tries_of
 from synod.testing.journal_record import JournalRecord, entry_of_step, for_handler, now
 from synod.testing.workflows import InMemoryWorkflows
 from synod.worker.durable import limits
-from synod.worker.durable.entries import Answer, CallWrite, Entry, SignalWrite, SleepWrite, StepWrite, Write, answered
+from synod.worker.durable.entries import (
+    Answer,
+    CallWrite,
+    CancelledWrite,
+    CaughtWrite,
+    Entry,
+    ReceiveWrite,
+    SignalWrite,
+    SleepWrite,
+    StepWrite,
+    Write,
+    answered,
+)
 from synod.worker.guarded_journal import create_guarded_journal
 from synod.worker.handlers.options import snapshot
 
 _OPTIONS_REFUSED_IN_CALLS = ("on_failure", "array", "broadcast", "unique_key")
+_WAIT_REASONS: Mapping[str | None, WaitReason] = {
+    "step": "stepBackOff",
+    "sleep": "sleep",
+    "signal": "signal",
+    "receive": "message",
+    "call": "call",
+    "callAll": "call",
+}
+
+_EntryWrite = StepWrite | SleepWrite | SignalWrite | CallWrite | ReceiveWrite
 
 
-class _Refused(Exception):
+class Refused(Exception):
     """A cluster would refuse the write."""
 
 
@@ -36,6 +69,10 @@ class _Store:
     is_secret: bool
     is_at_most_once: bool
     answer: Callable[[Write], Answer]
+    has_clean_up: bool
+    cleans_up: bool
+    version: int = 2
+    skipped_back_off_ms: float = limits.MAX_BACK_OFF_IN_PLACE_MS
 
     def refusal(self) -> str | None:
         return limits.AT_MOST_ONCE if self.is_at_most_once else None
@@ -79,6 +116,8 @@ class InMemoryJournals(InMemoryWorkflows):
                 is_secret=bool(spec["handler"].get("secret_payload")),
                 is_at_most_once=spec.get("mode") == "atMostOnce",
                 answer=partial(self._answer, job_id, running.context.attempt),
+                has_clean_up=bool(spec.get("clean_up_timeout")),
+                cleans_up=self._jobs[job_id].clean_up is not None,
             )
             running.context._journal = create_guarded_journal(running.context, store)
             return running
@@ -91,7 +130,7 @@ class InMemoryJournals(InMemoryWorkflows):
             if name and self._jobs[job_id].state == "ready" and record.entries[name].state == "waiting":
                 record.waits_for = name
                 entry = record.entries[name]
-                reason = "call" if entry.children else entry.kind
+                reason = _WAIT_REASONS[entry.kind]
                 self._update(job_id, state="waiting", wait_reason=reason, waits_until=entry.until)
                 self._publish(job_id)
             return attempt
@@ -102,18 +141,23 @@ class InMemoryJournals(InMemoryWorkflows):
             record.waits_for = None
             self._update(job_id, waits_until=None)
             self._publish(job_id)
-            for entry in list(record.entries.values()):
-                for child in entry.children:
-                    if child.state == "unknown":
-                        self.cancel(child.job_id, f"its caller {job_id} has ended")
+            self._cancel_called_jobs(job_id, f"its caller {job_id} has ended")
         if (call := self._jobs[job_id].called_by) and call.job_id in self._jobs:
             self._child_ended(self._jobs[job_id], call)
+
+    def _cancel_called_jobs(self, job_id: str, reason: str) -> None:
+        for entry in list(self._records[job_id].entries.values()):
+            for child in entry.children:
+                if child.state == "unknown" and child.job_id in self._jobs:
+                    self.cancel(child.job_id, reason)
 
     def _publish(self, job_id: str) -> None:
         """Shows the journal in the job's record, and makes the job ready if its wait is over."""
         record, job = self._records[job_id], self._jobs[job_id]
+        if (awaited := record.awaited) and awaited.kind == "receive" and record.unread_for(awaited):
+            record.waits_for = None
         self._update(job_id, journal=record.view())
-        if record.waits_for is None and job.wait_reason in ("sleep", "signal", "call"):
+        if record.waits_for is None and job.wait_reason in _WAIT_REASONS.values():
             self._update(job_id, state="ready", wait_reason=None, waits_until=None)
 
     def _answer(self, job_id: str, attempt: int, write: Write) -> Answer:
@@ -121,33 +165,44 @@ class InMemoryJournals(InMemoryWorkflows):
             context = self._running.get(job_id)
             if context is None or context.attempt != attempt:
                 return Answer("stale")
-            record = self._records[job_id]
-            is_new = write.name not in record.entries or record.entries[write.name].state == "interrupted"
             try:
-                if is_new:
-                    self._add_entry(job_id, attempt, write)
-                elif isinstance(write, CallWrite):
-                    self._create_children(job_id, write)
-            except _Refused as refusal:
+                self._apply_write(job_id, attempt, write)
+            except Refused as refusal:
                 return Answer("refused", str(refusal))
-            entry = record.entries[write.name]
-            if is_new and entry.state != "interrupted":
-                self._update(job_id, failed_attempts=0)
+            entry = self._records[job_id].entries[write.name]
             self._publish(job_id)
             job = self._jobs[job_id]
             tries = (job.failed_attempts, max(1, max_tries_of(job.spec) - job.failed_attempts))
             is_interrupted = self._interrupt_steps and isinstance(write, StepWrite)
             return Answer("interrupted" if is_interrupted else "accepted", entry=for_handler(entry), tries=tries)
 
-    def _add_entry(self, job_id: str, attempt: int, write: Write) -> None:
+    def _apply_write(self, job_id: str, attempt: int, write: Write) -> None:
+        """Raises Refused."""
+        record = self._records[job_id]
+        stored = record.entries.get(write.name)
+        if isinstance(write, CaughtWrite):
+            record.entries[write.name] = replace(record.entries[write.name], caught=True)
+        elif stored is not None and stored.state in ("succeeded", "failed"):
+            return
+        elif isinstance(write, CancelledWrite):
+            new = JournalEntry(name=write.name, kind=write.kind, attempt=attempt, started_at=now())
+            record.put_last(stored or new)
+            record.cancel_entry(stored or new)
+        elif stored is None or stored.state == "interrupted" or isinstance(write, StepWrite):
+            self._add_entry(job_id, attempt, write)
+            if record.entries[write.name].state != "interrupted":
+                self._update(job_id, failed_attempts=0)
+        elif isinstance(write, CallWrite):
+            self._create_children(job_id, write)
+
+    def _add_entry(self, job_id: str, attempt: int, write: _EntryWrite) -> None:
         record = self._records[job_id]
         entry = _entry_of(write, attempt)
         if not record.has_room_for(entry):
-            raise _Refused(f"the journal would pass {limits.MAX_JOURNAL_BYTES} bytes: store large values elsewhere")
+            raise Refused(f"the journal would pass {limits.MAX_JOURNAL_BYTES} bytes: store large values elsewhere")
         if isinstance(write, CallWrite):
             self._check_call(job_id, write)
-        record.entries.pop(write.name, None)
-        record.entries[write.name] = entry
+        record.put_last(entry)
         if isinstance(write, CallWrite):
             self._create_children(job_id, write)
         elif isinstance(write, SignalWrite) and write.name in record.kept_signals:
@@ -158,17 +213,17 @@ class InMemoryJournals(InMemoryWorkflows):
     def _check_call(self, job_id: str, write: CallWrite) -> None:
         called = sum(len(entry.children) for entry in self._records[job_id].entries.values())
         if called + len(write.jobs) > limits.MAX_CALLED_JOBS:
-            raise _Refused(f"a job can call at most {limits.MAX_CALLED_JOBS} jobs: do more in each job")
+            raise Refused(f"a job can call at most {limits.MAX_CALLED_JOBS} jobs: do more in each job")
         depth, call = 1, self._jobs[job_id].called_by
         while call is not None:
             depth, call = depth + 1, self._jobs[call.job_id].called_by if call.job_id in self._jobs else None
         if depth > limits.MAX_CALL_DEPTH:
-            raise _Refused(f"calls can be nested at most {limits.MAX_CALL_DEPTH} levels deep")
+            raise Refused(f"calls can be nested at most {limits.MAX_CALL_DEPTH} levels deep")
         for spec in map(_checked_spec, write.jobs):
             if option := next(filter(spec.get, _OPTIONS_REFUSED_IN_CALLS), None):
-                raise _Refused(f"a called job can't have the option {option}: submit such a job in a step")
+                raise Refused(f"a called job can't have the option {option}: submit such a job in a step")
             if problem := payload_size_problem(spec):
-                raise _Refused(problem)
+                raise Refused(problem)
 
     def _create_children(self, job_id: str, write: CallWrite) -> None:
         """Creates the jobs that the call's entry lacks."""
@@ -181,7 +236,7 @@ class InMemoryJournals(InMemoryWorkflows):
                 self._handlers.setdefault(job.handler.name, job.handler)
             spec = dict(snapshot(getattr(job, "spec", job)))
             spec["queue"] = spec.get("queue") or self._jobs[job_id].spec["queue"]
-            children[index] = CalledJob(job_id=self._add(_checked_spec(cast(JobSpec, spec))))
+            children[index] = replace(children[index], job_id=self._add(_checked_spec(cast(JobSpec, spec))))
             self._update(children[index].job_id, called_by=CalledBy(job_id=job_id, name=write.name, index=index))
         record.entries[write.name] = replace(record.entries[write.name], children=children)
 
@@ -193,18 +248,22 @@ class InMemoryJournals(InMemoryWorkflows):
         children = list(entry.children)
         if call.index >= len(children) or children[call.index].job_id != child.job_id:
             return
-        children[call.index] = _outcome_of(child)
+        children[call.index] = replace(_outcome_of(child), fingerprint=children[call.index].fingerprint)
         if not record.has_room_for(replace(entry, children=children)):
             message = f"its result doesn't fit into its caller's journal of {limits.MAX_JOURNAL_BYTES} bytes"
             error = JournalError(type="ResultTooLarge", message=message)
-            children[call.index] = CalledJob(job_id=child.job_id, state=child.state, error=error)
+            children[call.index] = replace(children[call.index], result=b"", error=error)
         entry = record.entries[call.name] = replace(entry, children=children)
         if all(it.state != "unknown" for it in children):
             record.end_wait(entry, _failure_of_call(entry))
         self._publish(call.job_id)
 
 
-def _entry_of(write: Write, attempt: int) -> JournalEntry:
+def is_handler_job(job: Job) -> bool:
+    return "handler" in job.spec and "array" not in job.spec and job.parts is None
+
+
+def _entry_of(write: _EntryWrite, attempt: int) -> JournalEntry:
     if isinstance(write, StepWrite):
         return entry_of_step(write, attempt)
     entry = JournalEntry(name=write.name, state="waiting", attempt=attempt, started_at=now())
@@ -213,7 +272,11 @@ def _entry_of(write: Write, attempt: int) -> JournalEntry:
     if isinstance(write, SignalWrite):
         until = entry.started_at + timedelta(milliseconds=write.timeout_ms) if write.timeout_ms else None
         return replace(entry, kind="signal", until=until, prompt=write.prompt)
-    return replace(entry, kind="callAll" if write.is_list else "call", children=[CalledJob()] * len(write.jobs))
+    if isinstance(write, ReceiveWrite):
+        until = None if write.timeout_ms is None else entry.started_at + timedelta(milliseconds=write.timeout_ms)
+        return replace(entry, kind="receive", until=until, topics=write.topics)
+    children = [CalledJob(fingerprint=fingerprint) for fingerprint in write.fingerprints]
+    return replace(entry, kind="callAll" if write.is_list else "call", children=children)
 
 
 def _outcome_of(job: Job) -> CalledJob:

@@ -7,6 +7,7 @@ from typing import cast
 from synod.client._progress import Progress, ProgressReader
 from synod.errors import InvalidArgumentError
 from synod.models import BulkResult, Job, JobCount, JobCounts, JobFilter, JobGrouping, ListOptions, LogChunk, SkippedJob
+from synod.testing.clean_ups import InMemoryCleanUps
 from synod.testing.jobs import InMemoryJobs, needs_cluster
 
 _GROUP_KEYS: Mapping[str, Callable[[Job], str]] = {
@@ -27,16 +28,16 @@ def count_jobs(jobs: InMemoryJobs, conditions: JobFilter, group_by: JobGrouping 
 
 
 def cancel_jobs(
-    jobs: InMemoryJobs, job_ids: list[str] | None, conditions: JobFilter, reason: str, *, dry_run: bool
+    jobs: InMemoryCleanUps, job_ids: list[str] | None, conditions: JobFilter, reason: str, *, force: bool, dry_run: bool
 ) -> BulkResult:
     matching = jobs.matching(cast(ListOptions, conditions))
     if job_ids is None and not any(conditions.values()) and not dry_run:
         raise InvalidArgumentError("say which jobs to cancel, by their ids or by conditions")
-    unfinished = [job.job_id for job in matching if job.finished_at is None and not job.cancel_requested]
+    unfinished = [job.job_id for job in matching if job.finished_at is None and (force or not job.cancel_requested)]
     chosen = [job_id for job_id in unfinished if job_ids is None or job_id in job_ids]
     if not dry_run:
         for job_id in chosen:
-            jobs.cancel(job_id, reason)
+            jobs.cancel(job_id, reason, force=force)
     why = "it is not an unfinished job that meets the conditions"
     skipped = [SkippedJob(job_id=job_id, reason=why) for job_id in job_ids or () if job_id not in chosen]
     return BulkResult(job_ids=chosen, skipped=skipped)

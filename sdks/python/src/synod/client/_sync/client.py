@@ -27,8 +27,9 @@ from synod.client._files.notices import warn_of_files
 from synod.client._files.pack import pack_files, path_list
 from synod.client._handler_conflict import warn_of_handler_conflict
 from synod.client._job_id import JobId, ResultDecoder, TypedJob, decoder_of
+from synod.client._own_duplicate import warn_if_own_job
 from synod.client._progress import Progress, ProgressReader
-from synod.client._request import Request, bulk_action, key_or_random, path_of, submission, upload
+from synod.client._request import Request, bulk_action, key_or_random, message, path_of, submission, upload
 from synod.client._settings import header_value, resolve_settings
 from synod.client._tls import FilePath
 from synod.client._workflow import Workflow
@@ -126,6 +127,8 @@ class Client:
         request = submission(encode("JobSpec", job), self._submitter, idempotency_key, idempotency_key_lifetime)
         answer = self._calls.send(request)
         warn_of_handler_conflict(answer.get("handlerConflict"))
+        if answer.get("duplicate"):
+            warn_if_own_job(answer["jobId"])
         return JobId(
             answer["jobId"],
             replayed=answer["replayed"],
@@ -153,6 +156,8 @@ class Client:
         answer = self._calls.send(submission(body, self._submitter, idempotency_key, idempotency_key_lifetime))
         warn_of_handler_conflict(answer.get("handlerConflict"))
         duplicates = set(answer.get("duplicates", ()))
+        for job_id in {answer["jobIds"][position] for position in duplicates}:
+            warn_if_own_job(job_id)
         return [
             JobId(
                 job_id,
@@ -227,7 +232,10 @@ class Client:
         return decode(models.JobCounts, self._calls.send(Request("GET", "/v1/jobs:count", query=query)))
 
     def cancel(self, job_id: str, **options: Unpack[models.CancelOptions]) -> models.CancelResult:
-        """Cancel a job, without waiting for it to stop. Cancelling a finished job changes nothing."""
+        """Cancel a job, without waiting for it to stop. Cancelling a finished job changes nothing.
+
+        A job with `clean_up_timeout` first cleans up, unless `force` is true.
+        """
         request = Request("POST", path_of("jobs", job_id, ":cancel"), encode("CancelOptions", options))
         return decode(models.CancelResult, self._calls.send(request))
 
@@ -253,6 +261,8 @@ class Client:
         request = Request("POST", path_of("jobs", job_id, ":resubmit"), body, idempotency_key=key)
         answer = self._calls.send(request)
         warn_of_handler_conflict(answer.get("handlerConflict"))
+        if answer.get("duplicate"):
+            warn_if_own_job(answer["jobId"])
         return JobId(
             answer["jobId"],
             replayed=answer["replayed"],
@@ -299,12 +309,16 @@ class Client:
         job_ids: Iterable[str] | None = None,
         *,
         reason: str = "",
+        force: bool = False,
         dry_run: bool = False,
         cursor: str | None = None,
         **conditions: Unpack[models.JobFilter],
     ) -> models.BulkResult:
         """Cancel up to 10,000 jobs, as in `cancel_many(queue="mail")`. It selects them as `delete_many` does."""
-        request = bulk_action("cancel", job_ids, conditions, dryRun=dry_run, cursor=cursor, reason=reason)
+        # Older coordinators refuse the field `force`, even if it is false.
+        request = bulk_action(
+            "cancel", job_ids, conditions, dryRun=dry_run, cursor=cursor, reason=reason, force=force or None
+        )
         return decode(models.BulkResult, self._calls.send_once(request))
 
     def retry_many(
@@ -374,6 +388,31 @@ class Client:
             body["data"] = json_text(data, "data", f"the signal for step {str(step_id).rpartition('.')[2]!r}")
         request = Request("POST", path_of("jobs", step_id, ":signal"), body, idempotency_key=key)
         return decode(models.SignalResult, self._calls.send(request))
+
+    def send(
+        self,
+        to: str | models.JobSpec | models.HasSpec,
+        topic: str,
+        data: object = None,
+        *,
+        idempotency_key: str | None = None,
+        idempotency_key_lifetime: timedelta | None = None,
+    ) -> models.SendResult:
+        """Append a message to a job's mailbox, from which its handler takes it with `receive`.
+
+        Args:
+            to: A job's id, or a handler's job with a `unique_key`. The message then goes to the key's started job, or
+                else to its pending job. If there is neither, the given job is created, without submit middleware.
+            data: Encoded like a payload, in at most 64 KiB.
+            idempotency_key: Sending the same message with the same key adds no second one. The default is a random
+                key, which covers the client's own retries.
+
+        Raises:
+            ConflictError: The job has finished, or has no handler.
+            ResourceExhaustedError: The mailbox is full.
+        """
+        request = message(to, topic, data, self._submitter, idempotency_key, idempotency_key_lifetime)
+        return decode(models.SendResult, self._calls.send(request))
 
     def explain(self, job_id: str) -> models.Explanation:
         """Say why a job is not running, and what would let it start."""

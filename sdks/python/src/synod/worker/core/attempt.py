@@ -43,6 +43,7 @@ class Attempt:
         self.timeout_at = math.inf
         self.kill_at = math.inf
         self.stop_cause: StopCause | None = None
+        self.has_cleaned_up = False
         self.deferred_end: wire.AttemptEnd | None = None
         """The handler's outcome, if it may be reported only when the work that the handler has left is gone."""
         self.has_certain_leftovers = True
@@ -103,6 +104,10 @@ class Attempt:
             self.nominal_lease_seconds,
             self.assignment.journal_scope,
             tuple(entry.SerializeToString() for entry in journal) if journal else (),
+            self.assignment.journal_version,
+            self.assignment.assigned_at_ms,
+            spec.clean_up_timeout_ms > 0,
+            self.assignment.cleans_up,
         )
 
     def report(self, end: wire.AttemptEnd | None = None) -> wire.AttemptReport:

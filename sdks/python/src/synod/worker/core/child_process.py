@@ -167,6 +167,7 @@ class ChildProcess:
         # A kill takes a moment, in which an outdated attempt must not start a step.
         if not self._is_killed:
             self._shared.set_contact(self._lease.contact.last_at, self._lease.contact.longest_gap)
+            self._shared.is_session_current = self._lease.is_session_current
 
     def welcomed(self) -> None:
         """Lets waiting durable calls go on. Call it after stopping the attempts that the Welcome lists as outdated."""
@@ -179,6 +180,7 @@ class ChildProcess:
         if attempt.stop_cause is None:
             attempt.stop_cause = cause
             attempt.kill_at = min(attempt.kill_at, time.monotonic() + attempt.grace_seconds)
+            self._shared.count_sent_stop()
             self._stops.write(messages.encode(messages.Stop(key, "stopped" if cause == "evicted" else cause)))
         if not grace:
             self.kill()
@@ -341,6 +343,7 @@ class ChildProcess:
     def _finished(self, finished: messages.Finished) -> None:
         self._read_output()
         attempt = self.attempts[finished.key]
+        attempt.has_cleaned_up = finished.has_cleaned_up
         end = outcome.of_handler(finished, attempt.stop_cause)
         # A handler that returned before it saw its timeout has succeeded as far as the child knows.
         is_late = finished.may_have_background_work and end.outcome != wire.ATTEMPT_STATE_SUCCEEDED

@@ -62,6 +62,10 @@ class Run(NamedTuple):
     """Empty if the cluster keeps no journals."""
     journal: tuple[bytes, ...] = ()
     """Each item is an encoded `JournalEntry`."""
+    journal_version: int = 0
+    assigned_at_ms: int = 0
+    has_clean_up: bool = False
+    cleans_up: bool = False
 
 
 class JournalWrite(NamedTuple):
@@ -128,6 +132,10 @@ class Finished(NamedTuple):
     """An encoded `RetryAdvice`, if the handler wants its failure to be retried, or to be final."""
     suspended_on: str | None = None
     """The name of the wait for which the job is suspended. `snooze_ms` is set too."""
+    restart_payload: bytes | None = None
+    """The payload with which the job restarts. `snooze_ms` is set too."""
+    has_cleaned_up: bool = False
+    """The handler of a cancelled job has finished cleaning up, which the cluster expects as a success."""
 
 
 class Cleared(NamedTuple):

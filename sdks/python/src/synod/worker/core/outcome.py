@@ -48,6 +48,9 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
         # A snooze frees the worker, which is all that a drain or a shutdown asks for.
         if cause is not None and cause not in ("evicted", "stopped"):
             return of_stop(cause)
+        if finished.restart_payload is not None:
+            restart = wire.Restart(payload=finished.restart_payload)
+            return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, restart=restart)
         if finished.suspended_on is not None:
             return wire.AttemptEnd(outcome=wire.ATTEMPT_STATE_FAILED, suspended_on=finished.suspended_on)
         return _of_snooze(finished.snooze_ms)
@@ -68,7 +71,7 @@ def of_handler(finished: Finished, cause: StopCause | None) -> wire.AttemptEnd:
 
 def is_snooze(end: wire.AttemptEnd) -> bool:
     """Whether the attempt asks to run again later. It is reported with the outcome FAILED, but is no failure."""
-    return end.HasField("snooze_ms") or bool(end.suspended_on)
+    return end.HasField("snooze_ms") or bool(end.suspended_on) or end.HasField("restart")
 
 
 def apply_retry_for(end: wire.AttemptEnd, assignment: wire.Assignment) -> None:

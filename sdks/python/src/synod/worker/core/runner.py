@@ -78,6 +78,9 @@ class Runner:
             report.end.error_type = "notStarted"
         if attempt.stop_cause == "outdated":
             end = outcome.of_stop("outdated")
+        elif attempt.has_cleaned_up and end.outcome == wire.ATTEMPT_STATE_SUCCEEDED:
+            # Listeners must not take a cancelled job for a successful one.
+            end = outcome.of_stop("cancelled")
         if end.outcome != wire.ATTEMPT_STATE_SUCCEEDED:
             _log_end(attempt, end)
         self._events.attempt_ended(attempt, end)
@@ -153,6 +156,12 @@ class Runner:
             # The fencing tokens of a newly founded cluster start over.
             self._cluster_id = welcome.cluster_id
             self._highest_token = 0
+
+    def set_session_current(self, is_current: bool) -> None:
+        """No step starts without a current session, because its job may have been cancelled meanwhile."""
+        self._lease.is_session_current = is_current
+        for child in self._pool.children:
+            child.update_contact()
 
     def assign(self, assignments: Sequence[wire.Assignment]) -> bool:
         """Returns False if an assignment may be outdated. The worker must then accept no more in this session."""

@@ -3,7 +3,7 @@
 import mmap
 import time
 
-SIZE_BYTES = 48
+SIZE_BYTES = 64
 
 
 class SharedState:
@@ -13,7 +13,8 @@ class SharedState:
         memory = memoryview(mmap.mmap(fd, SIZE_BYTES))
         self._times = memory[:32].cast("d")
         self._started_key = memory[32:40].cast("Q")
-        self._flags = memory[40:]
+        self._flags = memory[40:48]
+        self._stop_counts = memory[48:].cast("Q")
 
     @property
     def deadline(self) -> float:
@@ -79,3 +80,23 @@ class SharedState:
     @needs_new_session.setter
     def needs_new_session(self, value: bool) -> None:
         self._flags[2] = value
+
+    @property
+    def is_session_current(self) -> bool:
+        """Whether the session is open, and has caught up with the cancellations. Written by the supervisor."""
+        return bool(self._flags[3])
+
+    @is_session_current.setter
+    def is_session_current(self, value: bool) -> None:
+        self._flags[3] = value
+
+    @property
+    def has_pending_stop(self) -> bool:
+        """Whether the supervisor has sent a `Stop` that the child has not handled yet."""
+        return self._stop_counts[0] != self._stop_counts[1]
+
+    def count_sent_stop(self) -> None:
+        self._stop_counts[0] += 1
+
+    def count_handled_stop(self) -> None:
+        self._stop_counts[1] += 1

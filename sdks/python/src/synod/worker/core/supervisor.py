@@ -135,7 +135,7 @@ class Supervisor:
     def hello(self) -> wire.Hello:
         self._lease.hello_sent(time.monotonic())
         extra = self._extra_slots
-        features = ["params", "webhooks", "journals"]
+        features = ["params", "webhooks", "journals", "journalsV2"]
         if extra:
             features.append("moreHandlers")
         # Prefetched attempts would start in the added processes, beyond the capacity. While a process is replaced,
@@ -181,7 +181,11 @@ class Supervisor:
     def output_to_copy(self) -> list[wire.AttemptRef]:
         return self._runner.output_to_copy()
 
+    def caught_up(self) -> None:
+        self._runner.set_session_current(True)
+
     def session_closed(self) -> None:
+        self._runner.set_session_current(False)
         self._log_pusher.cancel_all()
 
     def attempts(self) -> Collection[Attempt]:

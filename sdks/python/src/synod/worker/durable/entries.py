@@ -6,7 +6,7 @@ from collections.abc import Sequence
 from concurrent.futures import Future
 from typing import Any, Literal, NamedTuple, Protocol
 
-Kind = Literal["step", "sleep", "signal", "call", "callAll"]
+Kind = Literal["step", "sleep", "signal", "call", "callAll", "receive"]
 
 METHODS: dict[str, str] = {
     "step": "step",
@@ -14,6 +14,7 @@ METHODS: dict[str, str] = {
     "signal": "wait_for_signal",
     "call": "call",
     "callAll": "call_all",
+    "receive": "receive",
 }
 """The method of `Context` that creates each kind of entry."""
 
@@ -32,6 +33,13 @@ class Child(NamedTuple):
     state: str
     result: bytes = b""
     error: StoredError | None = None
+    fingerprint: str = ""
+
+
+class StoredMessage(NamedTuple):
+    topic: str
+    data: str
+    """JSON text, or empty."""
 
 
 class Entry(NamedTuple):
@@ -44,6 +52,13 @@ class Entry(NamedTuple):
     reason: str = ""
     """What the sender of a signal gave as its reason."""
     children: Sequence[Child] = ()
+    messages: Sequence[StoredMessage] = ()
+    tries: int = 0
+    """How many tries of a step with `retry` or `timeout` have ended."""
+    due_in_ms: int = 0
+    """How long after the attempt's start a waiting step is tried again."""
+    is_caught: bool = False
+    is_cancelled: bool = False
 
 
 class StepWrite(NamedTuple):
@@ -53,6 +68,9 @@ class StepWrite(NamedTuple):
     error: StoredError | None = None
     is_caught: bool = False
     """Whether the handler has gone on after the error, so that later attempts must get the same error."""
+    tries: int = 0
+    """For a step with `retry` or `timeout`, the number of the try that has ended."""
+    retry_in_ms: int | None = None
 
 
 class SleepWrite(NamedTuple):
@@ -72,9 +90,31 @@ class CallWrite(NamedTuple):
     jobs: Sequence[Any]
     """Each is a `HandlerJob` or a `JobSpec`."""
     is_list: bool
+    fingerprints: Sequence[str] = ()
 
 
-Write = StepWrite | SleepWrite | SignalWrite | CallWrite
+class ReceiveWrite(NamedTuple):
+    name: str
+    topics: Sequence[str]
+    """Empty means all topics."""
+    max: int
+    timeout_ms: int | None
+
+
+class CaughtWrite(NamedTuple):
+    """Records that the handler goes on after the failed entry `name`."""
+
+    name: str
+
+
+class CancelledWrite(NamedTuple):
+    """Records that the job's cancellation has hit a step or a wait."""
+
+    name: str
+    kind: Kind
+
+
+Write = StepWrite | SleepWrite | SignalWrite | CallWrite | ReceiveWrite | CaughtWrite | CancelledWrite
 
 
 class Answer(NamedTuple):
@@ -82,7 +122,7 @@ class Answer(NamedTuple):
     """Only a test client answers `interrupted`. It has stored the write, and wants the handler to start again."""
     message: str = ""
     entry: Entry | None = None
-    """The stored entry of an accepted wait."""
+    """The stored entry of an accepted wait, cancellation or failed try."""
     tries: tuple[int, int] | None = None
     """The job's failures and remaining tries after an accepted write."""
 
@@ -96,6 +136,14 @@ class Store(Protocol):
     """What earlier attempts have recorded."""
     is_secret: bool
     """Whether the job's payload is secret, so that no message may quote a value."""
+    version: int
+    """From 2, the store knows retries of steps, messages, restarts and cleaning up."""
+    has_clean_up: bool
+    """Whether the job has the option `clean_up_timeout`."""
+    cleans_up: bool
+    """Whether the job was cancelled, and this attempt is for cleaning up."""
+    skipped_back_off_ms: float
+    """A step's back-off up to this length is skipped, so that tests don't wait."""
 
     def refusal(self) -> str | None:
         """Says why the attempt can make no durable call at all, or returns None if it can."""

@@ -5,53 +5,44 @@ from __future__ import annotations
 import asyncio
 import hashlib
 import threading
-import time
 import weakref
 from collections.abc import Callable, Coroutine, Sequence
 from concurrent.futures import Future
-from contextvars import ContextVar
-from dataclasses import dataclass, field, replace
+from dataclasses import dataclass, replace
 from datetime import timedelta
 from functools import partial
 from typing import Any
 
-from synod._current_context import running_context
+from synod._clock import monotonic_seconds
 from synod._retries import Retry, is_group
 from synod._warnings import warn_once
-from synod.context import Cancelled, Context, Snoozed, Suspended
+from synod.context import Cancelled, Context, Restarted, Snoozed, Suspended
 from synod.durable.errors import DurableStepError, HandlerEnded
 from synod.worker.durable import limits, stored_errors
-from synod.worker.durable.entries import METHODS, Answer, Entry, Kind, StepWrite, Store, StoredError, Write
+from synod.worker.durable.clean_up import CleanUp
+from synod.worker.durable.entries import (
+    METHODS,
+    Answer,
+    CancelledWrite,
+    CaughtWrite,
+    Entry,
+    Kind,
+    StepWrite,
+    Store,
+    StoredError,
+    Write,
+)
 from synod.worker.durable.held_log import HeldLog
 from synod.worker.durable.pending_calls import PendingCall, PendingCalls
+from synod.worker.durable.replay_coverage import ReplayCoverage
 from synod.worker.durable.replay_order import ReplayOrder
+from synod.worker.durable.running_steps import RunningStep, RunningSteps
 from synod.worker.durable.runtimes import BLOCKING, OnLoop, Runtime, current_task, run_blocking
+from synod.worker.durable.wait_gate import patience_of_caller
 
 _NO_ROOM_SNOOZE = timedelta(seconds=5)
-# How long a wait in an unknown thread lets steps run before it fails the job. A thread doesn't inherit context
-# variables, so nothing shows whether a running step has started the thread. If a step has, and joins that thread, the
-# step and the wait would block each other for ever.
-_UNKNOWN_CALLER_SECONDS = 30.0
-# How long steps may hold up a wait before the attempt's log says so.
-_HELD_UP_SECONDS = 30.0
-# How long a wait in another thread than the handler's lets parallel threads start their steps.
-_SIBLING_THREADS_SECONDS = 0.02
 # How often a call asks again while it is unknown whether the job has moved to another worker.
 _OWNERSHIP_POLL_SECONDS = 0.05
-
-
-@dataclass(eq=False)
-class RunningStep:
-    """A step from its preparation until its caller has the stored result, or its error is held."""
-
-    name: str
-    loop: asyncio.AbstractEventLoop | None
-    started_at: float = field(default_factory=time.monotonic)
-    has_nested_call: bool = False
-
-    @property
-    def duration_ms(self) -> int:
-        return round((time.monotonic() - self.started_at) * 1000)
 
 
 @dataclass(frozen=True)
@@ -62,8 +53,6 @@ class Thrown:
 
 
 Operation = Callable[["Journal", Runtime], Coroutine[Any, Any, Any]]
-
-current_step: ContextVar[RunningStep | None] = ContextVar("synod_step", default=None)
 
 
 class Journal:
@@ -76,6 +65,10 @@ class Journal:
         self.store = store
         self.misuse: DurableStepError | None = None
         self.suspended_on: str | None = None
+        self.restart_payload: bytes | None = None
+        self.opened_at = monotonic_seconds()
+        self.steps = RunningSteps()
+        self.clean_up = CleanUp(store)
         # Most attempts make no durable call, and a cycle would keep their payloads until the next garbage collection.
         self._weak_context = weakref.ref(context)
         self._context_in_use: Context | None = None
@@ -86,13 +79,12 @@ class Journal:
         self.held_log = HeldLog(context.write_log) if self._stored else None
         self._lock = threading.RLock()
         self._names: set[str] = set()
-        self._running: set[RunningStep] = set()
-        self._step_ended: Future[None] | None = None
+        self._coverage = ReplayCoverage(store.entries)
         self._wait_name: str | None = None
-        self._held_up_wait: str | None = None
-        """The last wait that the log has reported as held up."""
         self._held_errors: list[StepWrite] = []
         """The errors of steps, until it is known whether the handler goes on after them."""
+        self._thrown_failures: list[str] = []
+        """The failed entries whose errors the handler has got, and that are not marked as caught yet."""
         self._error_writes: list[Future[Answer]] = []
         self._replayed_errors: list[tuple[str, BaseException]] = []
         self._replay_orders: dict[asyncio.AbstractEventLoop, ReplayOrder] = {}
@@ -104,14 +96,14 @@ class Journal:
         self._has_ended = context._has_handler_ended
 
     @property
-    def _context(self) -> Context:
+    def context(self) -> Context:
         context = self._weak_context()
         assert context is not None, "a journal is used only while its context is"
         return context
 
     def perform(self, name: str, operation: Operation, *, is_wait: bool) -> Any:
         """Runs a durable call. A caller that is a coroutine gets an awaitable, and any other caller is blocked."""
-        self._context_in_use = self._context
+        self._context_in_use = self.context
         task = current_task()
         if task is None or task is self.blocked_task:
             return self._unwrap(run_blocking(operation(self, BLOCKING)))
@@ -119,15 +111,25 @@ class Journal:
         self._unawaited.add(name, call, is_wait=is_wait)
         return call
 
+    def check_call(self, subject: str) -> None:
+        """Raises unless the caller may make a durable call now."""
+        self.raise_if_left()
+        if problem := self.store.refusal():
+            raise self.fail(problem)
+        if (outer := self.steps.enclosing()) is not None:
+            outer.has_nested_call = True
+            raise self.fail(f"{subject} is nested inside the step {outer.name!r}: call it from the handler itself")
+
+    def require_version_2(self, subject: str) -> None:
+        if self.store.version < 2:
+            raise self.fail(f"{subject} needs feature level 14: upgrade all coordinators")
+
     def claim(self, name: str, kind: Kind) -> Entry | None:
         """Checks a durable call, and returns its entry if an earlier attempt has recorded one."""
         with self._lock:
-            self.raise_if_left()
-            if problem := self.store.refusal() or limits.name_problem(name, kind):
+            self.check_call(repr(name))
+            if problem := limits.name_problem(name, kind):
                 raise self.fail(problem)
-            if (outer := self._enclosing_step()) is not None:
-                outer.has_nested_call = True
-                raise self.fail(f"{name!r} is nested inside the step {outer.name!r}: call it from the handler itself")
             if name in self._names:
                 raise self.fail(
                     f"the name {name!r} is used twice: give each call its own name, in a loop with an index"
@@ -142,11 +144,40 @@ class Journal:
                     f"{METHODS[kind]}(): give the new call another name"
                 )
             else:
+                self._coverage.use(entry)
                 self._count_replay()
             return entry
 
-    async def replay_turn(self, name: str, runtime: Runtime) -> None:
-        """On an event loop, waits for this entry's turn in the replay order. Call it before returning an outcome."""
+    async def outcome_of(self, name: str, kind: Kind, entry: Entry | None, runtime: Runtime) -> Entry | None:
+        """Returns the entry of a claimed call that is over or cancelled, or None if the call has to run."""
+        if entry is not None and entry.state != "waiting":
+            await self._replay_turn(name, runtime)
+        elif self.clean_up.is_due:
+            entry = (await self.accepted(self.record_cancellation(name, kind), runtime)).entry
+            assert entry is not None, "a cancellation is answered with its entry"
+        else:
+            return None
+        if entry.is_cancelled:
+            # The calls that were made together with this one must be cancelled too, before the clean-up begins.
+            await runtime.let_other_tasks_run()
+        return entry
+
+    def record_cancellation(self, name: str, kind: Kind) -> Future[Answer]:
+        with self._lock:
+            self._record_going_on()
+            write = self.write(CancelledWrite(name, kind))
+            self._error_writes.append(write)
+            return write
+
+    def throw(self, entry: Entry, error: BaseException) -> Thrown:
+        """Gives the handler the error of a failed entry. Starting anything new then marks that entry as caught."""
+        if self.store.version >= 2 and not entry.is_caught:
+            with self._lock:
+                self._thrown_failures.append(entry.name)
+        return Thrown(error)
+
+    async def _replay_turn(self, name: str, runtime: Runtime) -> None:
+        """On an event loop, waits for this entry's turn in the replay order."""
         if runtime.loop is not None:
             if runtime.loop not in self._replay_orders:
                 self._replay_orders[runtime.loop] = ReplayOrder(list(self._stored.values()))
@@ -181,6 +212,7 @@ class Journal:
                         self._held_errors.remove(held)
                         _warn_unless_restorable(held, self.search_class)
                         self._error_writes.append(self.write(held._replace(is_caught=True)))
+                self._record_going_on()
                 pending = self._error_writes = [write for write in self._error_writes if not write.done()]
             if pending:
                 await runtime.wait(pending[0])
@@ -191,6 +223,13 @@ class Journal:
         self.raise_if_left()
         if self.held_log is not None:
             self.held_log.release()
+
+    async def confirm_ownership(self, runtime: Runtime) -> None:
+        """Call it before a step's later tries, which don't show that the handler has gone on after any error."""
+        while not self.store.confirm_ownership():
+            self.raise_if_left()
+            await runtime.sleep(_OWNERSHIP_POLL_SECONDS)
+        self.raise_if_left()
 
     async def refuse_skipped_wait(self, runtime: Runtime) -> None:
         """Fails the job if the current task has created a wait without awaiting it.
@@ -203,33 +242,39 @@ class Journal:
             if (name := self._unawaited.first_own_wait()) is not None:
                 raise self._fail_unawaited(name)
 
-    def start_step(self, name: str, runtime: Runtime) -> RunningStep:
+    def start_step(self, step: RunningStep) -> None:
         with self._lock:
             self.raise_if_left()
-            step = RunningStep(name, runtime.loop)
-            self._running.add(step)
-            return step
+            self.steps.add(step)
 
-    def end_step(self, step: RunningStep) -> None:
-        with self._lock:
-            self._running.discard(step)
-            ended, self._step_ended = self._step_ended, None
-        if ended is not None:
-            ended.set_result(None)
+    def stop_requested(self) -> None:
+        """Passes a request to stop on to the running steps."""
+        for step in self.steps.active():
+            if step.is_in_function and self.clean_up.follows(self.context):
+                self.cut_off(step)
+            if (signal := step.signal) is not None:
+                signal.abort()
+
+    def cut_off(self, step: RunningStep) -> None:
+        """Records that the job's cancellation has hit a running step. Repeating that changes nothing."""
+        self.clean_up.has_cut_off_handler = True
+        self.store.write(CancelledWrite(step.name, "step"))
 
     def hold_error(self, step: RunningStep, error: BaseException) -> None:
         """Keeps a step's error until it is known whether the handler goes on.
 
         An error after a request to stop is probably due to that request, so it is not kept.
         """
-        if self._context._cancel_reason is not None or step.has_nested_call:
+        if self.context._cancel_reason is not None or step.has_nested_call:
             return
         if isinstance(error, asyncio.CancelledError):
             stored = stored_errors.store_cancellation(step.duration_ms)
         else:
             stored = stored_errors.store(error, self.last_result_name)
+        # Only another try can end the entry of a step that waits for one.
+        tries = step.failed_tries + 1 if step.failed_tries else 0
         with self._lock:
-            self._held_errors.append(StepWrite(step.name, step.duration_ms, error=stored))
+            self._held_errors.append(StepWrite(step.name, step.duration_ms, error=stored, tries=tries))
 
     def restore_error(self, name: str, stored: StoredError) -> Thrown:
         try:
@@ -254,19 +299,6 @@ class Journal:
     def end_wait(self) -> None:
         self._wait_name = None
 
-    async def settle_before_wait(self, name: str, runtime: Runtime) -> None:
-        """Returns when no parallel branch runs a step or is about to start one, and the caught errors are stored."""
-        while True:
-            # Parallel branches start their steps first, and a second wait among them is noticed however fast the
-            # store is.
-            await self._let_siblings_run(runtime)
-            await self.finish_replays(runtime)
-            if not self._has_running_steps():
-                await self.prepare(runtime)
-                if not self._has_running_steps():
-                    return
-            await self._settle_for_wait(name, runtime)
-
     def write(self, write: Write) -> Future[Answer]:
         """Returns a future that completes when the answer has taken effect on the attempt."""
         applied: Future[Answer] = Future()
@@ -281,16 +313,38 @@ class Journal:
     async def accepted(self, write: Future[Answer], runtime: Runtime) -> Answer:
         """Waits for the answer to a write, and leaves the handler unless it may go on."""
         await runtime.wait(write)
-        if write.result().outcome != "accepted":
+        answer = write.result()
+        if answer.entry is not None and answer.entry.is_cancelled and not self.store.cleans_up:
+            # The answer has overtaken the request to stop.
+            self.context.request_cancel()
             self.raise_if_left()
-        return write.result()
+        if answer.outcome != "accepted":
+            self.raise_if_left()
+        return answer
 
     def suspend(self, name: str) -> None:
         """Suspends the job, unless the attempt is already ending in another way."""
-        with self._lock, self._context._lock:
+        with self._lock, self.context._lock:
             if self._exit() is None:
                 self.suspended_on = str.__str__(name)
-                self._context._snoozed_for = timedelta(0)
+                self.context._snoozed_for = timedelta(0)
+
+    def restart(self, payload: bytes) -> Restarted:
+        """Makes the job restart once its running steps have ended. Returns the exception to raise."""
+        with self._lock, self.context._lock:
+            self.raise_if_left()
+            if (name := self._unawaited.first()) is not None:
+                raise self._fail_unawaited(name)
+            self.restart_payload = payload
+            self.context._snoozed_for = timedelta(0)
+        self.warn_of_unused_entries()
+        return Restarted(payload.decode())
+
+    def warn_of_unused_entries(self) -> None:
+        with self._lock:
+            warning = self._coverage.take_warning()
+        if warning is not None and not self.clean_up.has_begun:
+            self.context._warn(warning)
 
     def fail(self, message: str) -> DurableStepError:
         """Makes the job fail for good. Returns the exception to raise, which is that of the attempt's first misuse."""
@@ -304,6 +358,8 @@ class Journal:
     def raise_if_left(self) -> None:
         """Raises the exception that ends the attempt, if there is one."""
         if (error := self._exit()) is not None:
+            if self.clean_up.follows(self.context):
+                self.clean_up.has_cut_off_handler = True
             raise error
 
     def key_of(self, name: str) -> str:
@@ -313,7 +369,7 @@ class Journal:
         # Most processes never need this module.
         from shlex import quote
 
-        return f"`synod job retry {self._context.job_id} --from {quote(name)}` runs the step again"
+        return f"`synod job retry {self.context.job_id} --from {quote(name)}` runs the step again"
 
     def note_on(self, failure: BaseException) -> str | None:
         """Explains an attempt's failure that is due to a replayed error, which no plain retry can change."""
@@ -335,25 +391,40 @@ class Journal:
         with self._lock:
             has_succeeded = error is None and self._exit() is None
             caught = list(self._held_errors) if has_succeeded else []
+            if has_succeeded:
+                self._record_going_on()
             self._has_ended = True
         try:
-            if self._running:
-                await self._settle(runtime)
+            await self.steps.settle(runtime)
         finally:
             if self.held_log is not None:
                 self.held_log.release()
             held_errors, self._held_errors = self._held_errors, []
             for held in held_errors:
                 # These writes only inform people, so their answers don't matter.
-                self.store.write(held._replace(is_caught=held in caught))
+                if held in caught or not held.tries:
+                    self.store.write(held._replace(is_caught=held in caught))
         if has_succeeded and (name := self._unawaited.first()) is not None:
             self._fail_unawaited(name)
         if self.misuse is not None:
             raise self.misuse
         if self.suspended_on is not None and (error is None or isinstance(error, Exception)):
             if error is not None:
-                self._context.log(f"The handler raised {type(error).__name__}, but the job had been suspended before.")
+                self.context.log(f"The handler raised {type(error).__name__}, but the job had been suspended before.")
             raise Suspended(self.suspended_on)
+        if self.restart_payload is not None and error is None:
+            raise Restarted(self.restart_payload.decode())
+        if self.clean_up.has_cut_off_handler and error is None:
+            raise Cancelled("cancelled")
+        if has_succeeded and self.clean_up.has_begun:
+            # A cancelled job has no result, so what the handler has returned needn't fit its annotation.
+            raise self.clean_up.begin()
+        if has_succeeded:
+            self.warn_of_unused_entries()
+
+    def _record_going_on(self) -> None:
+        names, self._thrown_failures = self._thrown_failures, []
+        self._error_writes += [self.write(CaughtWrite(name)) for name in names]
 
     async def _perform_async(self, operation: Operation) -> Any:
         runtime = OnLoop(asyncio.get_running_loop())
@@ -361,8 +432,12 @@ class Journal:
             outcome = await operation(self, runtime)
         except (Snoozed, Retry, DurableStepError):
             # A task group would cancel the running steps as soon as it got this exception.
-            if self._enclosing_step() is None:
-                await self._settle(runtime, self._patience_of_caller(runtime))
+            if self.steps.enclosing() is None:
+                await self.steps.settle(runtime, patience_of_caller(self.context, runtime))
+            raise
+        except asyncio.CancelledError:
+            if self.clean_up.follows(self.context):
+                self.clean_up.has_cut_off_handler = True
             raise
         return self._unwrap(outcome)
 
@@ -374,11 +449,13 @@ class Journal:
         return outcome
 
     def _exit(self) -> BaseException | None:
-        context = self._context
+        context = self.context
         if self.misuse is not None:
             return self.misuse
         if self.suspended_on is not None:
             return Suspended(self.suspended_on)
+        if self.restart_payload is not None:
+            return Restarted(self.restart_payload.decode())
         if context.snoozed_for is not None:
             return Snoozed(context.snoozed_for)
         if context.retry_request is not None:
@@ -389,7 +466,7 @@ class Journal:
         return HandlerEnded("a durable call was made after the handler had ended") if self._has_ended else None
 
     def _apply(self, name: str, answer: Answer) -> None:
-        context = self._context
+        context = self.context
         if answer.tries is not None and context.retry_rules is not None:
             failures, tries_left = answer.tries
             tries = context.retry_rules.job._replace(failures=failures, tries_left=tries_left)
@@ -411,10 +488,10 @@ class Journal:
 
     def _count_new_entry(self, name: str) -> None:
         self._entry_count += 1
-        if self._entry_count > limits.MAX_ENTRIES:
+        if self._entry_count > limits.MAX_ENTRIES and not self.clean_up.is_due:
             raise self.fail(
                 f"{name!r} would pass the limit of {limits.MAX_ENTRIES} entries in a journal: "
-                "do more in each step, or go on in a new job"
+                "do more in each step, or call restart() to go on with an empty journal"
             )
 
     def _count_replay(self) -> None:
@@ -423,10 +500,6 @@ class Journal:
         self._replayed_count += 1
         if self._replayed_count == len(self._stored):
             self.held_log.release()
-
-    def _enclosing_step(self) -> RunningStep | None:
-        step = current_step.get()
-        return step if step in self._running else None
 
     def _fail_unawaited(self, name: str) -> DurableStepError:
         return self.fail(f"{name!r} was never awaited: in an `async def`, put `await` before each durable call")
@@ -442,54 +515,6 @@ class Journal:
                 "small JSON values that don't look like credentials: read it inside the step, and return or raise "
                 "what the handler needs"
             )
-
-    async def _let_siblings_run(self, runtime: Runtime) -> None:
-        await runtime.let_other_tasks_run()
-        if runtime.loop is None and threading.get_ident() != self._context._handler_thread_id:
-            time.sleep(_SIBLING_THREADS_SECONDS)
-
-    def _patience_of_caller(self, runtime: Runtime) -> float | None:
-        if runtime.loop is None:
-            is_known = threading.get_ident() == self._context._handler_thread_id
-        else:
-            is_known = running_context.get() is self._context
-        return None if is_known else _UNKNOWN_CALLER_SECONDS
-
-    def _has_running_steps(self) -> bool:
-        with self._lock:
-            # A step on an event loop that the handler has stopped will never end.
-            return any(step.loop is None or step.loop.is_running() for step in self._running)
-
-    async def _settle_for_wait(self, name: str, runtime: Runtime) -> None:
-        """A step that awaits the wait never ends, but looks like a slow step. So a known caller is only warned."""
-        if (patience := self._patience_of_caller(runtime)) is not None:
-            if not await self._settle(runtime, patience):
-                raise self.fail(
-                    f"{name!r} was called in another thread, and steps still ran {patience:g} s later, "
-                    "so it may be nested inside one of them: call it from the handler itself"
-                )
-        elif not await self._settle(runtime, _HELD_UP_SECONDS):
-            self._warn_of_held_up_wait(name)
-            await self._settle(runtime)
-
-    def _warn_of_held_up_wait(self, name: str) -> None:
-        with self._lock:
-            steps = sorted(step.name for step in self._running)
-        if steps and self._held_up_wait != name and self.describe_held_up_wait is not None:
-            self._held_up_wait = name
-            self._context.log(self.describe_held_up_wait(name, steps, _HELD_UP_SECONDS))
-
-    async def _settle(self, runtime: Runtime, timeout_seconds: float | None = None) -> bool:
-        """Waits until no step runs. Returns False if the timeout has passed first."""
-        deadline = None if timeout_seconds is None else time.monotonic() + timeout_seconds
-        while True:
-            with self._lock:
-                if not self._has_running_steps():
-                    return True
-                ended = self._step_ended = self._step_ended or Future()
-            if deadline is not None and time.monotonic() >= deadline:
-                return False
-            await runtime.wait(ended, None if deadline is None else deadline - time.monotonic())
 
 
 def _warn_unless_restorable(write: StepWrite, search_class: stored_errors.SearchClass | None) -> None:

@@ -1,5 +1,6 @@
 """The cluster's rules for durable calls, as far as a worker can check them before anything runs."""
 
+import math
 import re
 from datetime import timedelta
 
@@ -13,6 +14,12 @@ MAX_CALLED_JOBS = 1_000
 MAX_CALL_DEPTH = 8
 MAX_PROMPT_CHARACTERS = 1_000
 MAX_WAIT = timedelta(days=366)
+MAX_TOPIC_CHARACTERS = 128
+MAX_RECEIVE_TOPICS = 16
+MAX_MAILBOX_MESSAGES = 1_000
+MAX_MAILBOX_BYTES = 256 * 1024
+MAX_BACK_OFF_IN_PLACE_MS = 1_000
+"""A step's back-off that is longer than this suspends the job."""
 
 AT_MOST_ONCE = "a job in the mode atMostOnce can't make durable calls, because its handler may never run again"
 
@@ -31,6 +38,18 @@ def name_problem(name: object, kind: str) -> str | None:
             f"{shown} can't name a durable call: use 1 to {MAX_NAME_CHARACTERS} characters, without control characters"
         )
     return None
+
+
+def topic_problem(topic: object) -> str | None:
+    if not isinstance(topic, str):
+        return f"a topic must be a str, not {type(topic).__name__}"
+    if not 0 < characters_in(topic) <= MAX_TOPIC_CHARACTERS or _CONTROL_OR_SURROGATE.search(topic):
+        return f"a topic must have 1 to {MAX_TOPIC_CHARACTERS} characters, without control characters"
+    return None
+
+
+def milliseconds(duration: timedelta) -> int:
+    return math.ceil(duration / timedelta(milliseconds=1))
 
 
 def duration_problem(duration: object, role: str) -> str | None:

@@ -1,10 +1,11 @@
 """The store of a context that belongs to no job."""
 
+import math
 from collections.abc import Sequence
 from concurrent.futures import Future
 
 from synod._warnings import warn_once
-from synod.worker.durable.entries import Answer, Entry, SleepWrite, StepWrite, Write, answered
+from synod.worker.durable.entries import Answer, CaughtWrite, Entry, SleepWrite, StepWrite, Write, answered
 
 
 class LocalStore:
@@ -12,6 +13,10 @@ class LocalStore:
 
     entries: Sequence[Entry] = ()
     is_secret = False
+    version = 2
+    has_clean_up = False
+    cleans_up = False
+    skipped_back_off_ms = math.inf
 
     def __init__(self, job_id: str) -> None:
         self.scope = job_id
@@ -23,11 +28,11 @@ class LocalStore:
         return True
 
     def write(self, write: Write) -> Future[Answer]:
-        if isinstance(write, StepWrite):
+        if isinstance(write, StepWrite | CaughtWrite):
             return answered(Answer("accepted"))
         if isinstance(write, SleepWrite):
             if self.scope.startswith("direct-"):
                 warn_once("direct sleep", f"a task that is called directly skips its sleep {write.name!r}: use `delay`")
             return answered(Answer("accepted", entry=Entry(write.name, "sleep", "succeeded")))
-        advice = "signals and calls need a job: submit one, in a test to synod.testing.TestClient"
+        advice = "messages, signals and calls need a job: submit one, in a test to synod.testing.TestClient"
         return answered(Answer("refused", advice))

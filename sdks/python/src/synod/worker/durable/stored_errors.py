@@ -64,6 +64,30 @@ def store(error: BaseException, after: str = "") -> StoredError:
     return StoredError(shortened(type(error).__name__, MAX_NAME_CHARACTERS), _message_of(error), details)
 
 
+def store_try(error: BaseException) -> StoredError:
+    """Converts the error of a step with `retry` or `timeout`, of which the handler gets only what `StepFailed` has."""
+    for limit in _VALUE_LIMITS:
+        described = _describe(error, limit, causes=0)
+        attributes = {**described.get("attributes", {}), **described.get("slots", {})}
+        data = {name: value for name, value in attributes.items() if not name.startswith("_")}
+        if isinstance(error, OSError) and type(error.errno) is int:
+            data["errno"] = error.errno
+        details = json.dumps({"data": data}, separators=(",", ":"))
+        if len(details) <= MAX_ERROR_DETAILS_BYTES:
+            break
+    return StoredError(shortened(type(error).__name__, MAX_NAME_CHARACTERS), _message_of(error), details)
+
+
+def data_of(stored: StoredError) -> dict[str, Any]:
+    data = _details_of(stored).get("data")
+    return data if isinstance(data, dict) else {}
+
+
+def is_of_try(stored: StoredError) -> bool:
+    """False if the error has interrupted the step's tries, and so has reached the handler as it was."""
+    return not _details_of(stored).keys() & {"class", "cancelledMs"}
+
+
 def store_cancellation(duration_ms: int) -> StoredError:
     """Describes a step whose task the handler itself has cancelled, as a task group or `asyncio.wait_for` does."""
     return StoredError("CancelledError", "the handler cancelled the step", json.dumps({"cancelledMs": duration_ms}))

@@ -136,6 +136,7 @@ class Executor:
                 # Later attempts need this thread, even if a callback calls `sys.exit`.
                 with suppress(BaseException):
                     call.context.request_cancel(stop.reason)
+            self._shared.count_handled_stop()
 
     def _accept(self, run: Run) -> Call:
         if time.monotonic() >= self._shared.deadline:
@@ -264,11 +265,15 @@ class Executor:
             self._log_traceback(key, misuse)
             failure = Finished(key, error_type=errors.type_of(misuse), error_message=errors.message_of(misuse))
             return as_final(failure, context)
+        if journal.clean_up.is_finished_by(error) and context.snoozed_for is None and not context.retry_request:
+            return Finished(key, has_cleaned_up=True)
         if error is not None and not _is_requested_exit(error, context):
             self._log_traceback(key, error)
         if context.snoozed_for is not None:
             snooze_ms = math.ceil(context.snoozed_for / timedelta(milliseconds=1))
-            return Finished(key, snooze_ms=snooze_ms, suspended_on=journal.suspended_on)
+            return Finished(
+                key, snooze_ms=snooze_ms, suspended_on=journal.suspended_on, restart_payload=journal.restart_payload
+            )
         if request := context.retry_request:
             error = request if request.error is None else request.error
             if error is not request:

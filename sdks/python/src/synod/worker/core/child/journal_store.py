@@ -47,6 +47,10 @@ class ClusterStore:
     def __init__(self, run: Run, writes: JournalWrites, shared: SharedState, *, is_at_most_once: bool) -> None:
         self.scope = run.journal_scope
         self.is_secret = run.secret_payload
+        self.version = run.journal_version
+        self.has_clean_up = run.has_clean_up
+        self.cleans_up = run.cleans_up
+        self.skipped_back_off_ms = 0.0
         self.entries: Sequence[Entry] = ()
         self._key = run.key
         self._writes = writes
@@ -56,7 +60,7 @@ class ClusterStore:
         if run.journal:
             from synod.worker.core.child.journal_wire import decode_entry
 
-            self.entries = [decode_entry(data) for data in run.journal]
+            self.entries = [decode_entry(data, run.assigned_at_ms) for data in run.journal]
 
     def refusal(self) -> str | None:
         if self._is_at_most_once:
@@ -70,7 +74,7 @@ class ClusterStore:
     def confirm_ownership(self) -> bool:
         """After a long time without contact, asks for a new session, whose Welcome lists the outdated attempts."""
         if self._shared.longest_silence() < self._nominal_lease_seconds:
-            return True
+            return self._shared.is_session_current and not self._shared.has_pending_stop
         self._shared.needs_new_session = True
         return False
 

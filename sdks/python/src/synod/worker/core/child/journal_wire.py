@@ -2,16 +2,20 @@
 
 from typing import Any, Literal
 
-from synod.worker.core.session.enum_words import enum_word
+from synod.worker.core.session.enum_words import enum_number, enum_word
 from synod.worker.durable.entries import (
     Answer,
     CallWrite,
+    CancelledWrite,
+    CaughtWrite,
     Child,
     Entry,
+    ReceiveWrite,
     SignalWrite,
     SleepWrite,
     StepWrite,
     StoredError,
+    StoredMessage,
     Write,
 )
 from synod.worker.generated import wire
@@ -35,7 +39,12 @@ def encode_write(write: Write) -> bytes:
             error = write.error and wire.JournalError(**write.error._asdict())
             message.step.CopyFrom(
                 wire.StepOutcome(
-                    duration_ms=write.duration_ms, value=write.value, error=error, is_caught=write.is_caught
+                    duration_ms=write.duration_ms,
+                    value=write.value,
+                    error=error,
+                    is_caught=write.is_caught,
+                    tries=write.tries,
+                    retry_in_ms=write.retry_in_ms,
                 )
             )
             message.step.SetInParent()
@@ -46,11 +55,18 @@ def encode_write(write: Write) -> bytes:
             message.signal.SetInParent()
         case CallWrite():
             message.call.CopyFrom(_encode_call(write))
+        case ReceiveWrite():
+            message.receive.CopyFrom(wire.Receive(topics=write.topics, max=write.max, timeout_ms=write.timeout_ms))
+        case CaughtWrite():
+            message.caught = True
+        case CancelledWrite():
+            message.cancelled = enum_number(message.DESCRIPTOR.fields_by_name["cancelled"].enum_type, write.kind)
     return message.SerializeToString()
 
 
-def decode_entry(data: bytes) -> Entry:
-    return _entry_of(wire.JournalEntry.FromString(data))
+def decode_entry(data: bytes, assigned_at_ms: int) -> Entry:
+    entry = wire.JournalEntry.FromString(data)
+    return _entry_of(entry)._replace(due_in_ms=max(0, entry.until_ms - assigned_at_ms))
 
 
 def decode_answer(data: bytes) -> Answer:
@@ -70,11 +86,14 @@ def _encode_call(write: CallWrite) -> wire.Call:
     call = wire.Call(specs=[encode_spec(job) for job in write.jobs], is_list=write.is_list)
     if call.ByteSize() > _MAX_CALL_BYTES:
         raise ValueError(f"its jobs take {call.ByteSize()} bytes, more than {_MAX_CALL_BYTES}: make several calls")
+    call.MergeFrom(wire.Call(fingerprints=write.fingerprints))
     return call
 
 
 def _entry_of(entry: wire.JournalEntry) -> Entry:
-    children = [Child(it.job_id, _word_of(it, "state"), it.result, _error_of(it)) for it in entry.children]
+    children = [
+        Child(it.job_id, _word_of(it, "state"), it.result, _error_of(it), it.fingerprint) for it in entry.children
+    ]
     return Entry(
         name=entry.name,
         kind=_word_of(entry, "kind"),
@@ -83,6 +102,10 @@ def _entry_of(entry: wire.JournalEntry) -> Entry:
         error=_error_of(entry),
         reason=entry.signal.reason,
         children=children,
+        messages=[StoredMessage(it.topic, it.data) for it in entry.messages],
+        tries=entry.tries,
+        is_caught=entry.caught,
+        is_cancelled=entry.cancelled,
     )
 
 

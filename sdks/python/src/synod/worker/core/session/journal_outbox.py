@@ -12,7 +12,7 @@ OnAnswer = Callable[[wire.JournalAnswer], None]
 
 
 class JournalOutbox:
-    """The outbox needs no size limit, because an attempt has at most one write for each entry of its journal."""
+    """The outbox needs no size limit, because an attempt has only a few unanswered writes for each entry."""
 
     def __init__(self, due: asyncio.Event) -> None:
         self._due = due

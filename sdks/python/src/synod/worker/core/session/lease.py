@@ -30,6 +30,8 @@ class Contact:
 
 class Lease:
     def __init__(self) -> None:
+        self.is_session_current = False
+        """Whether the session is open, and the cancellations that followed its Welcome have arrived."""
         self.renewed_at = -math.inf
         """When the last acknowledged heartbeat was sent."""
         self.hello_at = -math.inf

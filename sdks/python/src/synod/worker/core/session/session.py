@@ -28,6 +28,7 @@ _MAX_BACKOFF_SECONDS = 2.0
 class SessionOwner(Protocol):
     def hello(self) -> wire.Hello: ...
     def welcomed(self, welcome: wire.Welcome, address: str) -> None: ...
+    def caught_up(self) -> None: ...
     def received(self, response: wire.SessionResponse, address: str) -> None: ...
     def output_to_copy(self) -> list[wire.AttemptRef]: ...
     def session_closed(self) -> None: ...
@@ -44,6 +45,8 @@ class Session:
         self._served = wire.Hello()
         """The fields of Hello by which an outdated cluster recognizes that it is outdated."""
         self._failures = 0
+        self._catch_up_sequence: int | None = None
+        """The batch of reports whose acknowledgement comes after the cancellations that follow the Welcome."""
         self._draining = False
         self._pause_reason: str | None = None
         self._has_paused = False
@@ -143,6 +146,12 @@ class Session:
         hello.MergeFrom(self._served)
         await stream.write(wire.SessionRequest(hello=hello))
         await welcomed.wait()
+        if hello.held:
+            barrier = self._outbox.barrier()
+            self._catch_up_sequence = barrier.sequence
+            await stream.write(wire.SessionRequest(reports=barrier))
+        else:
+            self._owner.caught_up()
         draining_sent = pause_sent = False
         # The pause of an earlier session may still be in force.
         is_ready_due = self._has_paused and self._knows_ready
@@ -192,6 +201,8 @@ class Session:
                 case "reports_acknowledged":
                     for sequence in response.reports_acknowledged.sequences:
                         self._outbox.acknowledge(sequence)
+                        if sequence == self._catch_up_sequence:
+                            self._owner.caught_up()
                 case "journal_answers":
                     self._outbox.journal.answer(response.journal_answers.answers)
                 case _:

@@ -1,0 +1,135 @@
+"""Adds messages and restarts to the jobs of a test client."""
+
+from __future__ import annotations
+
+from dataclasses import replace
+
+from synod.client._job_id import JobId
+from synod.client._request import message_data
+from synod.context import Context
+from synod.errors import ConflictError, InvalidArgumentError, ResourceExhaustedError
+from synod.models import (
+    HasSpec,
+    Job,
+    JobSpec,
+    MailboxMessage,
+    SendResult,
+)
+from synod.testing.jobs import _checked_spec, _handler_of, _Submission
+from synod.testing.journal_record import RECEIVED_MESSAGE_OVERHEAD_BYTES, JournalRecord, new_scope, now
+from synod.testing.journals import InMemoryJournals, Refused, is_handler_job
+from synod.worker.durable import limits
+from synod.worker.durable.entries import ReceiveWrite, Write
+from synod.worker.handlers.options import snapshot
+
+
+class InMemoryMailboxes(InMemoryJournals):
+    def send(self, to: str | JobSpec | HasSpec, topic: str, data: object, key: str | None) -> SendResult:
+        message = MailboxMessage(topic=topic, data=message_data(topic, data), sent_at=now())
+        if len(message.data.encode()) > limits.MAX_VALUE_BYTES:
+            raise InvalidArgumentError.for_field("data", f"has more than {limits.MAX_VALUE_BYTES} bytes")
+        to = snapshot(to)
+        specs = [] if isinstance(to, str) else [_checked_spec(to)]
+        content = (to if isinstance(to, str) else "", topic, message.data)
+        with self._lock:
+            self.learn_tasks(to)
+            earlier = self._earlier_use_of(key, specs, content)
+            if earlier is not None:
+                [job_id] = earlier.ids
+            else:
+                job_id = JobId(to, duplicate=True) if isinstance(to, str) else self._job_of_key(specs[0])
+                self._append(self.get(job_id), message)
+            if key:
+                self._submissions[key] = _Submission(specs, [job_id], content)
+        return SendResult(job_id=str(job_id), created=not job_id.duplicate, replayed=earlier is not None)
+
+    def _job_of_key(self, spec: JobSpec) -> JobId[object]:
+        """Returns the started or else the pending job of the spec's unique key as a duplicate, or creates the job."""
+        if not spec.get("unique_key") or "handler" not in spec or "array" in spec or spec.get("mode") == "atMostOnce":
+            raise InvalidArgumentError(
+                "send needs a job's id, or a handler job with a unique_key that is not atMostOnce"
+            )
+        candidates = [job for job in self._with_key_of(spec) if not job.cancel_requested]
+        if not candidates:
+            return self.submit([spec], None)[0]
+        job = min(candidates, key=lambda job: job.wait_reason == "uniqueKey")
+        if _handler_of(job.spec) != _handler_of(spec):
+            raise _undeliverable(job, "has this unique key, but another handler")
+        return JobId(job.job_id, duplicate=True)
+
+    def _append(self, job: Job, message: MailboxMessage) -> None:
+        if job.finished_at is not None:
+            raise _undeliverable(job, "has finished")
+        if not is_handler_job(job) or job.spec.get("mode") == "atMostOnce":
+            raise _undeliverable(job, "has no handler that can make durable calls")
+        if job.parent is not None and job.state == "waiting" and not job.attempts:
+            raise _undeliverable(job, "is a step that has not had its turn")
+        record = self._records.setdefault(job.job_id, JournalRecord())
+        mailbox = [*record.mailbox, message]
+        if len(mailbox) > limits.MAX_MAILBOX_MESSAGES or sum(map(_size_of, mailbox)) > limits.MAX_MAILBOX_BYTES:
+            raise ResourceExhaustedError(
+                f"the mailbox of job {job.job_id} is full: let the job receive its messages first",
+                reason="MAILBOX_FULL",
+            )
+        record.mailbox = mailbox
+        self._publish(job.job_id)
+
+    def _apply_write(self, job_id: str, attempt: int, write: Write) -> None:
+        super()._apply_write(job_id, attempt, write)
+        record = self._records[job_id]
+        if isinstance(write, ReceiveWrite) and record.entries[write.name].state == "waiting":
+            _take_messages(record, write)
+
+    def _conclude(self, job: Job, context: Context, *, is_retried: bool) -> None:
+        outcome = job.attempts[-1].state
+        payload = context._open_journal().restart_payload
+        if outcome == "snoozed" and payload is not None:
+            self._restart(job, payload)
+        elif outcome == "succeeded" and self._has_missed_message(job):
+            self._restart(job, job.spec["handler"].get("payload", b""))
+        else:
+            super()._conclude(job, context, is_retried=is_retried)
+
+    def _has_missed_message(self, job: Job) -> bool:
+        """Whether the job is the consumer of a unique key, and its last `receive` would now return something."""
+        if not job.spec.get("unique_key") or job.cancel_requested:
+            return False
+        record = self._records[job.job_id]
+        last = next((entry for entry in reversed(record.entries.values()) if entry.kind == "receive"), None)
+        return last is not None and bool(record.unread_for(last))
+
+    def _restart(self, job: Job, payload: bytes) -> None:
+        self._cancel_called_jobs(job.job_id, f"its caller {job.job_id} has restarted")
+        record = self._records[job.job_id]
+        record.entries.clear()
+        record.scope = new_scope()
+        record.restarts += 1
+        spec = {**job.spec, "handler": {**job.spec["handler"], "payload": payload}}
+        self._update(job.job_id, spec=spec, failed_attempts=0)
+        self._publish(job.job_id)
+
+
+def _take_messages(record: JournalRecord, write: ReceiveWrite) -> None:
+    entry = record.entries[write.name]
+    room_bytes = record.room_beside(entry)
+    taken: list[MailboxMessage] = []
+    size_bytes = 0
+    for message in record.unread_for(entry)[: write.max]:
+        size_bytes += _size_of(message) + RECEIVED_MESSAGE_OVERHEAD_BYTES
+        # A batch leaves room for the steps that handle it.
+        if taken and size_bytes > room_bytes / 2:
+            break
+        if size_bytes > room_bytes:
+            raise Refused("the next message doesn't fit into the journal: call restart() after each batch")
+        taken.append(message)
+        record.mailbox.remove(message)
+    if taken or write.timeout_ms == 0:
+        record.end_wait(replace(entry, messages=taken))
+
+
+def _size_of(message: MailboxMessage) -> int:
+    return len((message.topic + message.data).encode())
+
+
+def _undeliverable(job: Job, cause: str) -> ConflictError:
+    return ConflictError(f"job {job.job_id} {cause}, so it can't get the message", reason="MESSAGE_UNDELIVERABLE")

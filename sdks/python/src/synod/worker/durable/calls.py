@@ -1,0 +1,114 @@
+"""`call` and `call_all`, which create child jobs and wait for them."""
+
+from __future__ import annotations
+
+from collections.abc import Iterable, Mapping, Sequence
+from functools import partial
+from typing import Any
+
+from synod.durable.errors import CallFailed, CallOutcome
+from synod.errors import InvalidArgumentError
+from synod.hooks.registry import around_submissions
+from synod.hooks.submissions import with_submit_middleware
+from synod.serialization import parse_result
+from synod.worker.durable import fingerprints, limits
+from synod.worker.durable.entries import (
+    CallWrite,
+    Child,
+    Entry,
+    Kind,
+)
+from synod.worker.durable.journal import Journal, Thrown
+from synod.worker.durable.runtimes import Runtime, run_blocking
+from synod.worker.durable.waits import send, wait
+
+
+async def call(name: str, given: Any, is_list: bool, journal: Journal, runtime: Runtime) -> Any:
+    kind: Kind = "callAll" if is_list else "call"
+    entry = journal.claim(name, kind)
+    if is_list and (not isinstance(given, Iterable) or isinstance(given, str | Mapping)):
+        raise journal.fail(f"{name!r} needs a list of jobs, not {type(given).__name__}: for one job, use call")
+    jobs = list(given) if is_list else [given]
+    if entry is not None and not entry.is_cancelled and len(entry.children) != len(jobs):
+        raise journal.fail(
+            f"{name!r} was recorded with {len(entry.children)} jobs, but now has {len(jobs)}: "
+            "build the list from the payload and the results of steps, or give the new call another name"
+        )
+    if not jobs:
+        return []
+    if len(jobs) > limits.MAX_CALLED_JOBS:
+        raise journal.fail(f"{name!r} has {len(jobs)} jobs, more than {limits.MAX_CALLED_JOBS}: do more in each job")
+    prints = [fingerprints.of_spec(spec) for spec in _checked_specs(name, jobs, is_list, journal)]
+    order = _stored_order(entry, prints, journal)
+    sent_prints = [prints[index] for index in order] if journal.store.version >= 2 else []
+    write = CallWrite(name, [jobs[index] for index in order], is_list, sent_prints)
+    ended = await wait(name, kind, entry, partial(_send_call, write, entry, journal, runtime), journal, runtime)
+    if isinstance(ended, Thrown):
+        return ended
+    children = dict(zip(order, ended.children, strict=True))
+    outcomes = [_outcome_of(children[index], job) for index, job in enumerate(jobs)]
+    if ended.error is not None:
+        return journal.throw(ended, CallFailed(ended.error.message, outcomes))
+    return [outcome.result for outcome in outcomes] if is_list else outcomes[0].result
+
+
+def _checked_specs(name: str, jobs: Sequence[Any], is_list: bool, journal: Journal) -> list[dict[str, Any]]:
+    # A worker's processes import the client only if they use it.
+    from synod.client._encode import encode
+
+    try:
+        specs = [encode("JobSpec", job, f"jobs[{index}]" if is_list else "") for index, job in enumerate(jobs)]
+    except InvalidArgumentError as error:
+        raise journal.fail(f"{name!r} has an invalid job: {error}") from None
+    if not all("handler" in spec for spec in specs):
+        raise journal.fail(f"{name!r} can call only the jobs of handlers and tasks: submit others in a step")
+    return specs
+
+
+def _stored_order(entry: Entry | None, prints: Sequence[str], journal: Journal) -> Sequence[int]:
+    """Returns, for each stored child, the index of its job in the present list."""
+    if entry is None or entry.is_cancelled or not all(child.fingerprint for child in entry.children):
+        return range(len(prints))
+    order, changed = fingerprints.match([child.fingerprint for child in entry.children], prints)
+    if changed:
+        journal.context._warn(
+            f"{changed} of the {len(prints)} jobs of {entry.name!r} differ in handler or payload from the recorded "
+            "ones, and get those jobs' results in order: build jobs from the payload and the results of steps"
+        )
+    return order
+
+
+async def _send_call(write: CallWrite, stored: Entry | None, journal: Journal, runtime: Runtime) -> Entry:
+    # A worker's processes import the client only if they use it.
+    from synod.client._job_id import JobId
+
+    creates_jobs = stored is None or not all(child.job_id for child in stored.children)
+    if not creates_jobs or not around_submissions.entries:
+        return await send(write, journal, runtime)
+
+    entries: list[Entry] = []
+
+    async def submit_async(_client: None, jobs: Sequence[Any]) -> list[JobId[Any]]:
+        entries.append(await send(write._replace(jobs=jobs), journal, runtime))
+        return [JobId(child.job_id) for child in entries[0].children]
+
+    def submit_blocking(_client: None, jobs: Sequence[Any]) -> list[JobId[Any]]:
+        return run_blocking(submit_async(None, jobs))
+
+    if runtime.loop is None:
+        with_submit_middleware(submit_blocking)(None, write.jobs)
+    else:
+        await with_submit_middleware(submit_async)(None, write.jobs)
+    return entries[0]
+
+
+def _outcome_of(child: Child, job: Any) -> CallOutcome:
+    if child.error is not None:
+        return CallOutcome(
+            job_id=child.job_id, state=child.state, error_type=child.error.type, message=child.error.message
+        )
+    if hasattr(job, "decode_result"):
+        result = job.decode_result(child.result)
+    else:
+        result = parse_result(child.result.decode(errors="replace")) if child.result else None
+    return CallOutcome(job_id=child.job_id, state=child.state, result=result)

@@ -1,0 +1,46 @@
+"""Recognizes the jobs of a call in a replay, whose list may be in another order.
+
+The first half of a fingerprint stands for the handler and the payload, and the second half for the other options.
+"""
+
+import base64
+import hashlib
+import json
+from collections import defaultdict, deque
+from collections.abc import Mapping, Sequence
+from typing import Any
+
+_HALF_CHARACTERS = 12
+
+
+def of_spec(spec: Mapping[str, Any]) -> str:
+    """Takes a handler job as the JSON of the HTTP API."""
+    call = spec["handler"]
+    encoded = call.get("payload", "")
+    try:
+        payload = {"json": json.loads(base64.b64decode(encoded))}
+    except (ValueError, RecursionError):
+        payload = {"base64": encoded}
+    return _hash([call.get("handler"), payload]) + _hash({**spec, "handler": None})
+
+
+def match(stored: Sequence[str], present: Sequence[str]) -> tuple[list[int], int]:
+    """Returns the index of the present job for each stored one, and how many pairs differ in handler or payload."""
+    pairs: dict[int, int] = {}
+    # Equal jobs are paired first, then those that differ only in options, and then the rest, each time in order.
+    for length in (2 * _HALF_CHARACTERS, _HALF_CHARACTERS, 0):
+        unpaired: dict[str, deque[int]] = defaultdict(deque)
+        taken = set(pairs.values())
+        for index, fingerprint in enumerate(present):
+            if index not in taken:
+                unpaired[fingerprint[:length]].append(index)
+        for position, fingerprint in enumerate(stored):
+            if position not in pairs and (candidates := unpaired[fingerprint[:length]]):
+                pairs[position] = candidates.popleft()
+    changed = sum(stored[old][:_HALF_CHARACTERS] != present[new][:_HALF_CHARACTERS] for old, new in pairs.items())
+    return [pairs[position] for position in range(len(stored))], changed
+
+
+def _hash(value: object) -> str:
+    digest = hashlib.sha256(json.dumps(value, sort_keys=True).encode()).digest()
+    return base64.urlsafe_b64encode(digest).decode()[:_HALF_CHARACTERS]

@@ -1,0 +1,38 @@
+"""Leaves a handler, so that its job runs again with an empty journal."""
+
+from collections.abc import Mapping
+from typing import Any, NoReturn
+
+from synod.client._payload_size import payload_size_problem
+from synod.worker.durable.entries import Entry
+from synod.worker.durable.journal import Journal
+
+_CANCELLED_RESTART = Entry("(restart)", "step", "failed")
+"""Without a cancelled entry, the cluster would take the end of the clean-up for the job's success."""
+
+
+def restart(args: tuple[Any, ...], kwargs: Mapping[str, Any], journal: Journal) -> NoReturn:
+    journal.check_call("restart()")
+    journal.require_version_2("restart()")
+    if journal.clean_up.is_due:
+        journal.record_cancellation(_CANCELLED_RESTART.name, "step")
+        raise journal.throw(_CANCELLED_RESTART, journal.clean_up.begin()).error
+    if journal.clean_up.has_begun:
+        raise journal.clean_up.begin()
+    raise journal.restart(_next_payload(args, kwargs, journal))
+
+
+def _next_payload(args: tuple[Any, ...], kwargs: Mapping[str, Any], journal: Journal) -> bytes:
+    handler = journal.context._definition
+    if handler is None:
+        raise journal.fail("restart() needs a job: submit one, in a test to synod.testing.TestClient")
+    if not args and not kwargs:
+        return journal.context.payload_text.encode()
+    try:
+        payload = handler._encode_payload(handler._payload_of(args, kwargs), secret=journal.store.is_secret)
+    except (TypeError, ValueError) as error:
+        detail = "" if journal.store.is_secret else f": {error}"
+        raise journal.fail(f"the payload of restart() is not what {handler.name} takes{detail}") from None
+    if problem := payload_size_problem({"handler": {"handler": handler.name, "payload": payload}}):
+        raise journal.fail(f"the job can't restart, because {problem}")
+    return payload

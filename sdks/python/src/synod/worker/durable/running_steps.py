@@ -1,0 +1,76 @@
+"""The steps of one attempt that have started and not ended."""
+
+from __future__ import annotations
+
+import asyncio
+import threading
+import time
+from concurrent.futures import Future
+from contextvars import ContextVar
+from dataclasses import dataclass, field
+
+from synod._try_signal import TrySignal
+from synod.worker.durable.runtimes import Runtime
+
+
+@dataclass(eq=False)
+class RunningStep:
+    """A step from its preparation until its caller has the stored result, or its error is held."""
+
+    name: str
+    loop: asyncio.AbstractEventLoop | None
+    started_at: float = field(default_factory=time.monotonic)
+    has_nested_call: bool = False
+    has_run: bool = False
+    is_in_function: bool = False
+    signal: TrySignal | None = None
+    failed_tries: int = 0
+    next_try_at: float | None = None
+    """During a back-off, the `monotonic_seconds` at which it ends."""
+
+    @property
+    def duration_ms(self) -> int:
+        return round((time.monotonic() - self.started_at) * 1000)
+
+
+current_step: ContextVar[RunningStep | None] = ContextVar("synod_step", default=None)
+
+
+class RunningSteps:
+    def __init__(self) -> None:
+        self._steps: set[RunningStep] = set()
+        self._step_ended: Future[None] | None = None
+        self._lock = threading.RLock()
+
+    def add(self, step: RunningStep) -> None:
+        with self._lock:
+            self._steps.add(step)
+
+    def end(self, step: RunningStep) -> None:
+        with self._lock:
+            self._steps.discard(step)
+            ended, self._step_ended = self._step_ended, None
+        if ended is not None:
+            ended.set_result(None)
+
+    def active(self) -> list[RunningStep]:
+        with self._lock:
+            # A step on an event loop that the handler has stopped will never end.
+            return [step for step in self._steps if step.loop is None or step.loop.is_running()]
+
+    def enclosing(self) -> RunningStep | None:
+        """The step inside whose function the caller runs."""
+        step = current_step.get()
+        return step if step in self._steps else None
+
+    async def settle(self, runtime: Runtime, timeout_seconds: float | None = None) -> bool:
+        """Waits until no step runs. Returns False if the timeout has passed first."""
+        deadline = None if timeout_seconds is None else time.monotonic() + timeout_seconds
+        while True:
+            with self._lock:
+                if not self.active():
+                    return True
+                ended = self._step_ended = self._step_ended or Future()
+            if deadline is not None and time.monotonic() >= deadline:
+                return False
+            await runtime.wait(ended, None if deadline is None else deadline - time.monotonic())

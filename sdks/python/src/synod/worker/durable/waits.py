@@ -1,0 +1,123 @@
+"""Sleeps, signals and messages, and how any wait is replayed or suspends its job."""
+
+from __future__ import annotations
+
+import math
+from collections.abc import Awaitable, Callable, Iterable
+from datetime import timedelta
+from functools import partial
+from typing import Any
+
+from synod.durable.errors import SignalRejected, SignalTimedOut
+from synod.durable.message import Message
+from synod.serialization import parse_result
+from synod.worker.durable import limits
+from synod.worker.durable.entries import (
+    Entry,
+    Kind,
+    ReceiveWrite,
+    SignalWrite,
+    SleepWrite,
+    Write,
+)
+from synod.worker.durable.journal import Journal, Thrown
+from synod.worker.durable.runtimes import Runtime
+from synod.worker.durable.wait_gate import WaitGate
+
+
+async def sleep(name: str, duration: timedelta, journal: Journal, runtime: Runtime) -> Thrown | None:
+    entry = journal.claim(name, "sleep")
+    if problem := limits.duration_problem(duration, f"the duration of the sleep {name!r}"):
+        raise journal.fail(problem)
+    write = SleepWrite(name, max(0, limits.milliseconds(duration)))
+    begin = partial(send, write, journal, runtime)
+    ended = await wait(name, "sleep", entry, begin, journal, runtime, duration.total_seconds())
+    return ended if isinstance(ended, Thrown) else None
+
+
+async def wait_for_signal(name: str, timeout: timedelta | None, prompt: str, journal: Journal, runtime: Runtime) -> Any:
+    stored = journal.claim(name, "signal")
+    if timeout is not None and (problem := limits.duration_problem(timeout, f"the timeout of {name!r}")):
+        raise journal.fail(problem)
+    if not isinstance(prompt, str) or limits.characters_in(prompt) > limits.MAX_PROMPT_CHARACTERS:
+        raise journal.fail(f"the prompt of {name!r} must be a str of at most {limits.MAX_PROMPT_CHARACTERS} characters")
+    # For the cluster, 0 means no limit. A deadline that has passed must time out instead.
+    timeout_ms = 0 if timeout is None else max(1, limits.milliseconds(timeout))
+    write = SignalWrite(name, timeout_ms, limits.shortened(prompt, limits.MAX_PROMPT_CHARACTERS))
+    entry = await wait(name, "signal", stored, partial(send, write, journal, runtime), journal, runtime)
+    if isinstance(entry, Thrown):
+        return entry
+    if entry.error is None:
+        return parse_result(entry.value) if entry.value else None
+    if entry.error.type == "SignalTimedOut":
+        return journal.throw(entry, SignalTimedOut(entry.error.message))
+    return journal.throw(entry, SignalRejected(entry.error.message, entry.reason))
+
+
+async def receive(
+    name: str, topics: object, max_count: int, timeout: timedelta | None, journal: Journal, runtime: Runtime
+) -> list[Message] | Thrown:
+    entry = journal.claim(name, "receive")
+    journal.require_version_2("receive()")
+    if timeout is not None and (problem := limits.duration_problem(timeout, f"the timeout of {name!r}")):
+        raise journal.fail(problem)
+    if type(max_count) is not int or not 1 <= max_count <= limits.MAX_MAILBOX_MESSAGES:
+        raise journal.fail(f"the option max of {name!r} must be an int from 1 to {limits.MAX_MAILBOX_MESSAGES}")
+    timeout_ms = None if timeout is None else max(0, limits.milliseconds(timeout))
+    write = ReceiveWrite(name, _checked_topics(name, topics, journal), max_count, timeout_ms)
+    ended = await wait(name, "receive", entry, partial(send, write, journal, runtime), journal, runtime)
+    if isinstance(ended, Thrown):
+        return ended
+    return [Message(it.topic, parse_result(it.data) if it.data else None) for it in ended.messages]
+
+
+async def wait(
+    name: str,
+    kind: Kind,
+    stored: Entry | None,
+    begin: Callable[[], Awaitable[Entry]],
+    journal: Journal,
+    runtime: Runtime,
+    sleep_seconds: float = math.inf,
+) -> Entry | Thrown:
+    """Returns the entry of a wait that is over, or its cancellation. Suspends the job if the wait is not over."""
+    entry = await journal.outcome_of(name, kind, stored, runtime)
+    if entry is None:
+        gate = WaitGate(name, journal, runtime, sleep_seconds)
+        journal.start_wait(name)
+        try:
+            await gate.until_open()
+            if stored is None:
+                journal.warn_of_unused_entries()
+            entry = await begin()
+            if entry.state == "waiting":
+                # A parallel branch may have started a step while the write was on its way.
+                await gate.until_open()
+                journal.suspend(name)
+                journal.raise_if_left()
+        finally:
+            journal.end_wait()
+    if entry.is_cancelled:
+        return journal.throw(entry, journal.clean_up.begin())
+    journal.last_result_name = name
+    return entry
+
+
+async def send(write: Write, journal: Journal, runtime: Runtime) -> Entry:
+    answer = await journal.accepted(journal.write(write), runtime)
+    assert answer.entry is not None, "an accepted wait is answered with its entry"
+    return answer.entry
+
+
+def _checked_topics(name: str, given: object, journal: Journal) -> list[str]:
+    if given is None:
+        return []
+    if not isinstance(given, Iterable) or isinstance(given, str):
+        raise journal.fail(f'the topics of {name!r} must be a list, such as ["add"], not {type(given).__name__}')
+    topics = list(given)
+    if not 1 <= len(topics) <= limits.MAX_RECEIVE_TOPICS:
+        raise journal.fail(f"{name!r} must name 1 to {limits.MAX_RECEIVE_TOPICS} topics, or leave the option out")
+    for topic in topics:
+        if problem := limits.topic_problem(topic):
+            raise journal.fail(f"{name!r} has an invalid topic: {problem}")
+    return [str.__str__(topic) for topic in topics]

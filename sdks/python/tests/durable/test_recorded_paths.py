@@ -1,0 +1,105 @@
+"""A replay takes the path that the handler took before, or its log says why it may not have."""
+
+import asyncio
+from datetime import timedelta
+from typing import Any
+
+import pytest
+
+import synod
+from synod.testing import TestClient
+
+HOUR = timedelta(hours=1)
+
+
+@synod.task
+def invert(number: int) -> float:
+    return 1 / number
+
+
+def log_of(job: synod.HandlerJob[Any]) -> str:
+    client = TestClient()
+    return "".join(attempt.stdout_tail.decode() for attempt in client.wait(client.submit(job)).attempts)
+
+
+def test_a_retry_keeps_a_failed_call_after_which_a_step_was_stopped() -> None:
+    def refund() -> str:
+        if synod.current_context().attempt == 2:
+            raise SystemExit
+        return "refunded"
+
+    @synod.task
+    def order() -> str:
+        context = synod.current_context()
+        try:
+            context.call("reserve", invert.job(0))
+        except synod.CallFailed:
+            return context.step("refund", refund)
+        return "shipped"
+
+    client = TestClient()
+    job_id = client.submit(order.job())
+    assert client.wait(job_id).state == "failed"
+    [child] = client.list(parent=job_id)
+    assert client.retry(child.job_id, dry_run=True).abandoned_by == child.called_by
+    plan = client.retry(job_id).journal
+    assert plan and plan.kept_failures == ["reserve"]
+    assert client.result(job_id) == "refunded"
+
+
+@pytest.mark.parametrize(("replayed", "warnings"), [([4, 1, 2], 0), ([4, 9, 2], 1)])
+def test_call_all_matches_its_jobs_in_any_order_and_warns_of_a_changed_one(replayed: list[int], warnings: int) -> None:
+    @synod.task
+    def invert_all() -> None:
+        context = synod.current_context()
+        numbers = [1, 2, 4] if context.attempt == 1 else replayed
+        context.log(context.call_all("all", map(invert.with_options(priority=context.attempt).job, numbers)))
+
+    log = log_of(invert_all.job())
+    assert "[0.25, 1.0, 0.5]" in log
+    assert log.count("warning") == warnings
+
+
+def test_an_unused_entry_is_reported_in_both_logs(caplog: pytest.LogCaptureFixture) -> None:
+    @synod.task
+    def changed() -> None:
+        context = synod.current_context()
+        if context.attempt == 1:
+            context.step("fallback", lambda: 1)
+        context.sleep("nap", HOUR)
+
+    assert "unused: 'fallback'. Either a step was removed or renamed, or a race" in log_of(changed.job())
+    assert "unused: 'fallback'" in caplog.text
+
+
+def test_the_log_tells_of_a_due_sleep_that_a_step_holds_up(caplog: pytest.LogCaptureFixture) -> None:
+    async def until_warned() -> None:
+        while not caplog.text:
+            await asyncio.sleep(0)
+
+    @synod.task
+    async def race() -> None:
+        context = synod.current_async_context()
+        await asyncio.gather(context.step("slow", until_warned), context.sleep("limit", timedelta(milliseconds=1)))
+
+    log = log_of(race.job())
+    assert "the sleep 'limit' is due, but running steps hold it up: 'slow'" in log
+    assert log.count("warning") == 1
+
+
+def test_the_log_tells_of_a_step_that_a_cancellation_has_refused() -> None:
+    @synod.task
+    def book() -> None:
+        context = synod.current_context()
+        synod.default_client().cancel(context.job_id)
+        context.step("undo", lambda: 1)
+
+    assert "the step 'undo' was refused, because the job was cancelled" in log_of(book.job())
+
+
+def test_the_log_tells_of_a_submission_that_was_merged_into_its_own_job() -> None:
+    @synod.task(unique_key="subscription", on_duplicate="drop")
+    def bill() -> None:
+        bill.delay()
+
+    assert "no job was added" in log_of(bill.job())
